@@ -135,13 +135,13 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     levels,
     roles,
     setup,
-    accessRestorers: () => ({ ...access.restorers, users }),
+    accessRestorers: () => ({ ...access.restorers, users, systemSettings }),
     health: async () => await health.report(),
   }
   const features = await createFeatures(context, hostDriver)
   const all: Feature[] = Object.values(features)
 
-  const { accounts, auth, users, sessions, tokens, directory, routes } = await openAuth({
+  const { accounts, auth, users, sessions, tokens, directory, routes, systemSettings } = await openAuth({
     core,
     hostDb,
     throttle,

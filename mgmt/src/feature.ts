@@ -12,6 +12,7 @@ import type { Routes } from './core/api/http.ts'
 import type { MemberPort } from './core/api/peers.ts'
 import type { Core, Service, SupportData } from './core/api/ports.ts'
 import type { WithoutHost } from './core/api/silent-host.ts'
+import type { SystemSetting } from './core/api/system-setting.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
 import type { HostKeyring } from './core/secrets/host-keyring.ts'
 import type { SqlDatabase } from './core/store/database.ts'
@@ -110,6 +111,7 @@ export interface Feature<Offer = unknown> {
   /** Health checks, by their name in the report. */
   checks?: Record<string, HealthCheck>
   supportData?: SupportData
+  systemSettings?: SystemSetting[]
   /** Its resources on a host that does not respond. */
   withoutHost?: WithoutHost
 }

@@ -122,6 +122,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     },
     get restorers() {
       const { vms, cluster, networks } = features
+      const all: Feature[] = Object.values(features)
+      const access = context.accessRestorers()
       return {
         folders: vms.service.folders.store,
         affinityRules: cluster.service.affinityRules,
@@ -130,7 +132,11 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
         routers: features.routers.store,
         resourcePools: features.resourcePools.store,
         alertRules: features.alerts.rules,
-        ...context.accessRestorers(),
+        vpns: features.routers.vpns,
+        channels: features.notifications.store,
+        snapshotSchedules: vms.service.schedules,
+        ...access,
+        systemSettings: [...all.flatMap(({ systemSettings = [] }) => systemSettings), ...access.systemSettings],
       }
     },
     get repositories() {

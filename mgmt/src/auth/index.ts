@@ -18,6 +18,7 @@ import { createOpenIdClient } from './sso/provider.client.openid.ts'
 import { ssoRoutes } from './sso/sso.routes.ts'
 import { createSsoService } from './sso/sso.service.ts'
 import { ssoStore } from './sso/sso.store.ts'
+import { loginSettings } from './system-settings.ts'
 import { createThrottle, type Throttle } from './throttle.ts'
 import { tokenRoutes } from './token.routes.ts'
 import { tokenStore } from './tokens.ts'
@@ -97,5 +98,6 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, .
     twoFactorRoutes(enrolment, auth),
     sessionListRoutes(sessions, core.hostId),
   ]
-  return { accounts, auth, users, sessions, tokens, directory, routes }
+  const systemSettings = loginSettings({ ldap, sso, saml, enrolment })
+  return { accounts, auth, users, sessions, tokens, directory, routes, systemSettings }
 }

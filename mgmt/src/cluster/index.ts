@@ -1,8 +1,10 @@
+import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
 import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { run as filter } from '../system/network/nft.ts'
 import { affinityRoutes } from './affinity/affinity.routes.ts'
 import { type AffinityService, createAffinityService } from './affinity/affinity.service.ts'
+import { BalancingConfig } from './balancing/balancing.schema.ts'
 import { balancing } from './balancing/index.ts'
 import type { NeighbourPort } from './cluster.port.ts'
 import { clusterRoutes } from './cluster.routes.ts'
@@ -26,6 +28,7 @@ import { type LocalActions, localActions } from './membership/local-actions.ts'
 import { createRoleService } from './membership/role.service.ts'
 import { createPeers, type Peers } from './peers/index.ts'
 import { failoverCapacityRoutes } from './placement/failover-capacity.routes.ts'
+import { FailoverCapacityConfig } from './placement/failover-capacity.schema.ts'
 import { placementRoutes } from './placement/placement.routes.ts'
 import { previewPlacement } from './placement/placement.ts'
 import { reservedVms } from './placement/reservations.ts'
@@ -184,6 +187,30 @@ export function clusterFeature(
       mapRoutes(map),
       failoverCapacityRoutes(peers.failoverCapacity),
       placementRoutes(query => previewPlacement(query, core.store, peers.all())),
+    ],
+    systemSettings: [
+      systemSetting({
+        key: 'balancing',
+        title: 'Load balancing',
+        scope: 'cluster',
+        schema: BalancingConfig,
+        async read() {
+          const found = await balanced.service.get()
+          return ifSaved({ ...found, settings: found.balancing.config })
+        },
+        write: saved => balanced.service.update(saved, NEVER_SAVED),
+      }),
+      systemSetting({
+        key: 'failover-capacity',
+        title: 'Failover capacity',
+        scope: 'cluster',
+        schema: FailoverCapacityConfig,
+        async read() {
+          const { capacity, revision } = await peers.failoverCapacity.get()
+          return ifSaved({ settings: capacity.config, revision })
+        },
+        write: saved => peers.failoverCapacity.update(saved, NEVER_SAVED),
+      }),
     ],
     background: {
       cluster: service,

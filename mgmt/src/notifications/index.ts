@@ -15,7 +15,7 @@ const tag = 'alerts'
 export function notificationsFeature(
   { core, sim, config }: FeatureContext,
   ports: Ports,
-): Feature<{ list(): Promise<NotificationChannel[]> }> {
+): Feature<{ list(): Promise<NotificationChannel[]> }> & { store: Ports['restorers']['channels'] } {
   const { cluster, alerts } = ports.monitoring
   const ledgers = ledgerStore(core)
   const channels = createChannelService(core, ledgers, cluster)
@@ -30,6 +30,7 @@ export function notificationsFeature(
   const list = async () => await channels.view(await channels.list())
   return {
     service: { list },
+    store: channels.store,
     routes: [
       resourceRoutes(channels, {
         tag,

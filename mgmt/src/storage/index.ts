@@ -1,7 +1,9 @@
 import { join } from 'node:path'
+import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { stopLeftBehind } from '../system/systemd/run-outside.ts'
 import { createHttpDownloads } from './download/download.client.http.ts'
+import { DownloadSettings } from './download/download.schema.ts'
 import { createLinuxEncryption } from './encryption/encryption.driver.linux.ts'
 import { hostKeysIn } from './encryption/host-keys.ts'
 import { imagePeers } from './images/image.peers.ts'
@@ -72,6 +74,16 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
     background: { storage: { start, close: () => service.close() } },
     withoutHost: service.ofUnreachableHost,
     checks: { pool: () => service.pools.check() },
+    systemSettings: [
+      systemSetting({
+        key: 'downloads',
+        title: 'Downloads from private addresses',
+        scope: 'installation',
+        schema: DownloadSettings,
+        read: () => service.downloads.settings().then(ifSaved),
+        write: saved => service.downloads.change(saved, NEVER_SAVED),
+      }),
+    ],
     supportData: {
       volumes: () => service.volumes.list({}),
       images: () => service.images.list(),

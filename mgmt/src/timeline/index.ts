@@ -1,4 +1,5 @@
 import type { MemberPort } from '../core/api/peers.ts'
+import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import { kindsNamed } from '../core/kinds/registry.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
@@ -12,6 +13,7 @@ import { retentionStore } from './retention.store.ts'
 import { createRetention, DAY_MS } from './retention.ts'
 import { searchStore } from './search.store.ts'
 import { timelineRoutes } from './timeline.routes.ts'
+import { AuditRetention } from './timeline.schema.ts'
 import { createTimelineService } from './timeline.service.ts'
 import { createVerification } from './verification.ts'
 
@@ -118,6 +120,17 @@ export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureCont
     routes: [
       timelineRoutes(timeline, verification, retention),
       chainRoutes({ held: timeline.held, keep, check: verification.check, compare: chains.compare }),
+    ],
+    systemSettings: [
+      systemSetting({
+        key: 'audit-retention',
+        title: 'Audit log retention',
+        scope: 'installation',
+        schema: AuditRetention,
+        caution: 'Records that are older than it allows are deleted.',
+        read: () => retention.get().then(ifSaved),
+        write: saved => retention.change(saved, NEVER_SAVED),
+      }),
     ],
     background: { timeline: background },
   } satisfies Feature

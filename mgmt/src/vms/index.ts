@@ -1,3 +1,4 @@
+import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
@@ -7,6 +8,7 @@ import { createLibvirtDriver } from './libvirt/vm.driver.libvirt.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
 import { diskMoveRoutes } from './migration/disks/disk-moves.routes.ts'
 import { migrationSettingsRoutes } from './migration/queue/settings.routes.ts'
+import { MigrationSettings } from './migration/queue/settings.schema.ts'
 import { migrationSettings } from './migration/queue/settings.ts'
 import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
 import { vmRoutes } from './vm.routes.ts'
@@ -25,6 +27,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
   const openScreen = (id: string, signal: AbortSignal) => service.openConsole(id, 'vnc', signal)
   // Several simulations run on one computer.
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
+  const limits = migrationSettings(core)
   return {
     service,
     routes: [
@@ -35,11 +38,21 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
       vmRecoveryRoutes(service.failover.recovery),
       diskMoveRoutes(service.diskMoves),
       obstacleRoutes(service.migration.obstacles),
-      migrationSettingsRoutes(migrationSettings(core)),
+      migrationSettingsRoutes(limits),
     ],
     background: { vms: service, viewers: { start: async () => {}, close: async () => viewers.close() } },
     withoutHost: { vms: service.ofUnreachableHost },
     checks: { hypervisor: () => driver.ping() },
+    systemSettings: [
+      systemSetting({
+        key: 'migration-limits',
+        title: 'Migration limits',
+        scope: 'cluster',
+        schema: MigrationSettings,
+        read: () => limits.get().then(ifSaved),
+        write: saved => limits.update(saved, NEVER_SAVED),
+      }),
+    ],
     supportData: { 'virtual-machines': () => service.list() },
   }
 }

@@ -8,6 +8,7 @@ import type { BackupRequests } from '../backup-requests.ts'
 import { PASSWORD } from '../context.ts'
 
 const UPLINK = { networkId: 'uplink', address: '10.0.2.200/24', gateway: '10.0.2.2' }
+const PRICES = { currency: 'EUR', cpu: 0.02 }
 
 /** A customer with everything that an administrator sets up for one. */
 async function addCustomer(site: BackupRequests) {
@@ -39,6 +40,7 @@ export function backupSettingsStage(site: BackupRequests, secondSite: () => Prom
     const wanted = { name: 'filed', tags: ['clerk'], memoryMiB: 128, folderId: 'office', nics: [{ networkId: 'lab' }] }
     const vm = await site.vm((await site.done(site.post('/vms', wanted))).id)
     await addCustomer(site)
+    await api.change('PUT', '/api/v1/prices', PRICES)
     const schedule = { every: 'day', time: new Date(Date.now() - 3_600_000).toISOString().slice(11, 16) }
     const job = { name: 'office', backupTargetId: site.targetId, folderIds: ['office'], includeSettings: true }
     await site.post('/backup-jobs', { ...job, schedule })
@@ -51,7 +53,14 @@ export function backupSettingsStage(site: BackupRequests, secondSite: () => Prom
     const missing = async () =>
       (await get<{ items: RestorableSetting[] }>(`${report}/preview`)).items.filter(each => each.status === 'missing')
     await far.done(far.post(`${report}/actions/restore`, {}))
-    expect((await missing()).map(({ kind }) => kind)).toEqual(['routers', 'users', 'roles', 'user-groups', 'grants'])
+    expect((await missing()).map(({ kind }) => kind)).toEqual([
+      'routers',
+      'users',
+      'roles',
+      'user-groups',
+      'grants',
+      'system',
+    ])
     const network = await get<Network>('/networks/lab')
     expect(await far.context.run(`ip -br -4 address show ${network.state.bridge}`)).toContain('10.88.0.1/24')
 
@@ -88,6 +97,7 @@ export function backupSettingsStage(site: BackupRequests, secondSite: () => Prom
     await visitor.screenshot('restore all settings')
     await page.getByRole('button', { name: 'Restore', exact: true }).click()
     await expect.poll(() => api.get('/api/v1/grants')).toMatchObject({ items: [{ state: { role: 'helpdesk' } }] })
+    await expect.poll(() => api.get('/api/v1/prices')).toMatchObject(PRICES)
     expect(visitor.problems).toEqual([])
 
     await expect.poll(async () => (await site.context.machine.sh('ping -c 1 -W 1 10.0.2.200')).code).toBe(0)

@@ -21,6 +21,8 @@ const BATCH_MS = 250
 const PAUSE_MS_PER_ROW = 0.2
 /** Every host takes part in a request for the timeline. */
 const TIMELINE_PAUSE_MS = 2000
+/** Tasks that can leave a pending change, which the banner shows on every page. */
+const MAY_NEED_CONFIRMATION = ['certificate.order', 'backup-target.restore-settings']
 
 type Listed = { id: string }
 
@@ -81,8 +83,7 @@ export function createInvalidator(client: QueryClient) {
       if (!shown.has(task.id) || !isOpen(task)) mark(['tasks', 'list'])
       // Snapshots have no events of their own.
       if (task.kind.endsWith('snapshot') && !isOpen(task)) mark(['snapshots'])
-      // A new certificate may have to be confirmed, which the banner shows on every page.
-      if (task.kind === 'certificate.order' && !isOpen(task)) mark(['hosts', 'changes'])
+      if (MAY_NEED_CONFIRMATION.includes(task.kind) && !isOpen(task)) mark(['hosts', 'changes'])
     }
   }
 

@@ -4394,12 +4394,17 @@ export type ResourceRef = {
 export type RestorableSetting = {
   /** Resource identifier (UUID) */
   id: string
-  kind: 'projects' | 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs' | 'resource-pools' | 'alert-rules' | 'routers' | 'users' | 'roles' | 'user-groups' | 'grants'
+  kind: 'projects' | 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs' | 'resource-pools' | 'alert-rules' | 'routers' | 'users' | 'roles' | 'user-groups' | 'grants' | 'vpns' | 'snapshot-schedules' | 'system' | 'notification-channels'
   name: string
   /** only missing settings are restored; one that is present is never changed */
   status: 'missing' | 'present' | 'blocked'
-  /** restored by a request without `items`; never routers, users or permissions */
+  /** restored by a request without `items` */
   preselected: boolean
+  /** what a request has to supply, because reports contain no secrets */
+  secrets: Array<{
+    field: 'url' | 'secret'
+    label: string
+  }>
   /** what will differ from the report, or why it is blocked */
   note: string | null
 }
@@ -4912,6 +4917,13 @@ export type Session = {
 export type SettingsRestore = {
   /** ids from the preview; the preselected ones when absent. Missing settings that they refer to are included */
   items?: string[] | undefined
+  /** those that the preview lists for the items */
+  secrets?: Array<{
+    /** Resource identifier (UUID) */
+    item: string
+    url?: string | undefined
+    secret?: string | undefined
+  }> | undefined
 }
 
 export type SettingsRestorePreview = {

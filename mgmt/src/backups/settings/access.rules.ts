@@ -19,6 +19,7 @@ import {
   type Report,
   readable,
   savedWith,
+  unreadable,
 } from './report.rules.ts'
 
 /** Which projects, users and permissions of a report can be created here. */
@@ -58,6 +59,8 @@ function planUser(user: z.infer<typeof SavedUser>, present: Present): PlannedSet
   return missing({ kind: 'users', id, name, config: { fullName, role, disabled } }, 'Reset the password afterwards.')
 }
 
+const isBuiltIn = (role: Named) => BUILT_IN_ROLES.some(({ id }) => id === role.id)
+
 const grantKey = (config: GrantConfig) => JSON.stringify(config, Object.keys(GrantConfig.shape))
 
 /** `projects` is their plan. A grant is restored whole or not at all, so none becomes wider. */
@@ -70,7 +73,7 @@ export function planPermissions(
   const users = readable(report, 'users', SavedUser).map(user => planUser(user, present))
   const userNames = new Set(users.filter(({ status }) => status !== 'blocked').map(({ name }) => name))
   const roles = readable(report, 'roles', savedWith(AccessRoleConfig))
-    .filter(role => !BUILT_IN_ROLES.some(({ id }) => id === role.id))
+    .filter(role => !isBuiltIn(role))
     .map(({ id, name, config }) => planById({ kind: 'roles', id, name, config }, present.roles))
   const groups = readable(report, 'user-groups', savedWith(UserGroupConfig)).map(({ id, name, config }) => {
     const members = config.users.filter(user => userNames.has(user))
@@ -103,3 +106,11 @@ export function planPermissions(
   })
   return [...users, ...roles, ...groups, ...grants]
 }
+
+export const unreadableAccess = (report: Report): PlannedSetting[] => [
+  ...unreadable(report, 'projects', SavedProject),
+  ...unreadable(report, 'users', SavedUser),
+  ...unreadable(report, 'roles', savedWith(AccessRoleConfig)).filter(role => !isBuiltIn(role)),
+  ...unreadable(report, 'user-groups', savedWith(UserGroupConfig)),
+  ...unreadable(report, 'grants', SavedGrant),
+]

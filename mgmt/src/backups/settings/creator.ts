@@ -1,4 +1,6 @@
 import { projectKind } from '../../access/projects/project.kind.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import { NEVER_SAVED } from '../../core/api/system-setting.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { quotaRecord } from '../../core/quotas/quota.kind.ts'
@@ -6,6 +8,7 @@ import type { BackupContext } from '../backup.context.ts'
 import type { JobService } from '../jobs/job.service.ts'
 import type { Creation } from './report.rules.ts'
 import { peerGroupOf } from './restore.rules.ts'
+import type { SuppliedSecrets } from './settings.schema.ts'
 
 /** Settings can refer to each other in a circle, so some references are added when all exist. */
 export interface Completion {
@@ -13,8 +16,17 @@ export interface Completion {
   run(): Promise<unknown>
 }
 
+export interface Supplied {
+  secrets: readonly SuppliedSecrets[]
+  by: Requestor
+}
+
 /** Creates the settings of one restore, in the order of its plan. */
-export function settingsCreator({ core, ports: { restorers } }: BackupContext, jobs: JobService) {
+export function settingsCreator(
+  { core, ports: { restorers } }: BackupContext,
+  jobs: JobService,
+  { secrets, by }: Supplied,
+) {
   const projects = openKind(core, projectKind)
   /** Unlike the others, networks get new ids. */
   const newNetworkIds = new Map<string, string>()
@@ -22,6 +34,7 @@ export function settingsCreator({ core, ports: { restorers } }: BackupContext, j
 
   return async (creation: Creation, later: (completion: Completion) => void): Promise<unknown> => {
     const { kind, id, name, projectId, config } = creation
+    const { url = null, secret = '' } = secrets.find(({ item }) => item === id) ?? {}
     switch (kind) {
       case 'projects': {
         // First, so that a crash leaves no project without its limits.
@@ -45,6 +58,14 @@ export function settingsCreator({ core, ports: { restorers } }: BackupContext, j
         const networkIds = config.networkIds.map(networkId)
         return await restorers.routers.create({ id, name, config: { ...config, uplink, networkIds } })
       }
+      case 'system':
+        return await creation.setting.write(config, { secret, by })
+      case 'notification-channels':
+        return await restorers.channels.create({ id, name, config: { ...config, url, secret } })
+      case 'vpns':
+        return await restorers.vpns.create({ name, ...config })
+      case 'snapshot-schedules':
+        return await restorers.snapshotSchedules.set(id, config, NEVER_SAVED)
       case 'folders':
         return await restorers.folders.create({ id, name, projectId, config })
       case 'backup-jobs':

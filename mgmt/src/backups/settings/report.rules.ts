@@ -6,13 +6,17 @@ import type { User } from '../../auth/user.schema.ts'
 import type { PlacementRuleConfig } from '../../cluster/affinity/affinity.schema.ts'
 import { Id, Name, shownProject } from '../../core/api/common.schema.ts'
 import { type InProject, isSameProject } from '../../core/api/project-id.ts'
+import type { SystemSetting } from '../../core/api/system-setting.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import type { QuotaLimits } from '../../core/quotas/quota.schema.ts'
 import type { NetworkConfig } from '../../network/network.schema.ts'
 import type { RouterConfig } from '../../network/routers/router.schema.ts'
+import type { VpnConfig } from '../../network/routers/vpn/vpn.schema.ts'
 import type { SecurityGroupConfig } from '../../network/security/security-group.schema.ts'
+import type { ChannelConfig } from '../../notifications/channel.schema.ts'
 import type { FolderNode } from '../../vms/folders/folder.rules.ts'
 import type { ResourcePoolConfig } from '../../vms/resource-pools/resource-pool.schema.ts'
+import type { SnapshotSchedule } from '../../vms/schedule/schedule.schema.ts'
 import type { BackupJobConfig } from '../jobs/job.schema.ts'
 import type { RestorableSetting } from './settings.schema.ts'
 
@@ -36,6 +40,12 @@ export interface Present {
   roles: readonly Named[]
   userGroups: readonly Named[]
   grants: readonly (Named & { config: GrantConfig })[]
+  vpns: readonly Named[]
+  channels: readonly Named[]
+  /** The VMs of this host, with their snapshot schedules. */
+  schedules: readonly (Named & { config: SnapshotSchedule | null })[]
+  system: readonly { setting: SystemSetting; value: unknown }[]
+  hostName: string
   hosts: readonly Named[]
   targets: readonly (Named & { config: { repositoryId: string; readOnly: boolean } })[]
   vmIds: ReadonlySet<string>
@@ -52,13 +62,18 @@ export type Creation = Named &
     | { kind: 'routers'; config: RouterConfig }
     | { kind: 'resource-pools'; config: ResourcePoolConfig }
     | { kind: 'alert-rules'; config: AlertRuleConfig }
+    | { kind: 'vpns'; config: VpnConfig }
+    | { kind: 'notification-channels'; config: Omit<ChannelConfig, 'url' | 'secret'> }
+    | { kind: 'snapshot-schedules'; config: SnapshotSchedule }
+    | { kind: 'system'; config: unknown; setting: SystemSetting }
     | { kind: 'users'; config: Pick<User, 'fullName' | 'role' | 'disabled'> }
     | { kind: 'roles'; config: AccessRoleConfig }
     | { kind: 'user-groups'; config: UserGroupConfig }
     | { kind: 'grants'; config: GrantConfig }
   )
 
-export interface PlannedSetting extends Omit<RestorableSetting, 'preselected'> {
+export interface PlannedSetting extends Omit<RestorableSetting, 'preselected' | 'secrets'> {
+  secrets?: RestorableSetting['secrets']
   /** Of one that is missing. */
   creation?: Creation
 }
@@ -67,7 +82,7 @@ export type Report = Readonly<Record<string, unknown>>
 
 export const SavedName = z.object({ id: Id, name: z.string(), ...shownProject })
 
-const UNREADABLE = 'This version cannot read it. Update the host.'
+export const UNREADABLE = 'This version cannot read it. Update the host.'
 
 export const entriesOf = (report: Report, topic: string): unknown[] =>
   Array.isArray(report[topic]) ? report[topic] : []
@@ -99,7 +114,7 @@ export const existing = (kind: Creation['kind'], { id, name }: Named): PlannedSe
 })
 
 /** Plans those entries of a topic that this version can read and this installation lacks. */
-export function planEach<T extends Named>(
+export function planEach<T>(
   kind: Creation['kind'],
   { entries, schema, present }: { entries: unknown[]; schema: z.ZodType<T>; present: readonly Named[] },
   plan: (saved: T) => PlannedSetting | [],
@@ -112,6 +127,10 @@ export function planEach<T extends Named>(
     return saved === undefined ? blocked(kind, named, UNREADABLE) : plan(saved)
   })
 }
+
+/** The entries of a topic that `readable` omits. */
+export const unreadable = (report: Report, kind: Creation['kind'], schema: z.ZodType): PlannedSetting[] =>
+  planEach(kind, { entries: entriesOf(report, kind), schema, present: [] }, () => [])
 
 export const leftOut = (count: number) =>
   count > 0 && (count === 1 ? 'A VM that is not here is left out.' : `${count} VMs that are not here are left out.`)

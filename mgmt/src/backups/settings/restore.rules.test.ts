@@ -1,9 +1,10 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
+import { z } from 'zod'
 import { AlertRuleCreate } from '../../alerts/custom/alert-rule.schema.ts'
 import { newId } from '../../core/lib/id.ts'
 import { SecurityGroupCreate } from '../../network/security/security-input.schema.ts'
 import { BackupJobCreate } from '../jobs/job.schema.ts'
-import type { Present } from './report.rules.ts'
+import { type Present, UNREADABLE } from './report.rules.ts'
 import { planSettings } from './restore.rules.ts'
 import { isPreselected, withNeeded } from './selection.rules.ts'
 
@@ -57,6 +58,11 @@ const BLANK: Present = {
   userGroups: [],
   grants: [],
   targets: [],
+  vpns: [],
+  channels: [],
+  schedules: [],
+  system: [],
+  hostName: 'bravo',
   vmIds: new Set(),
 }
 const plan = (present: Partial<Present>) => planSettings(report, { ...BLANK, ...present })
@@ -172,3 +178,31 @@ it('does not turn an alert rule for one VM into a rule for all', () => {
   expect(planSettings(saved, BLANK)).toMatchObject([{ status: 'blocked' }])
   expect(planSettings(saved, { ...BLANK, vmIds: new Set([web.id]) })).toMatchObject([{ creation: { config } }])
 })
+
+it('only restores a system setting that has its defaults, and only on request', () => {
+  const setting = {
+    key: 'limit',
+    title: 'Limit',
+    scope: 'host',
+    schema: z.number(),
+    read: vi.fn(),
+    write: vi.fn(),
+  } as const
+  const planned = (config: unknown, value?: number, key = 'limit') =>
+    planSettings({ system: [{ ...named('Limit'), key, config }] }, { ...BLANK, system: [{ setting, value }] })
+  expect(planned(5)).toMatchObject([{ status: 'missing', note: 'Applies to bravo.' }])
+  expect(planned(5).some(isPreselected)).toBe(false)
+  expect(planned(5, 5)).toMatchObject([{ status: 'present' }])
+  expect(planned(5, 6)).toMatchObject([{ status: 'blocked', note: 'It has other values here, which are kept.' }])
+  for (const each of [planned('five'), planned(5, undefined, 'newer')])
+    expect(each).toMatchObject([{ status: 'blocked', note: UNREADABLE }])
+})
+
+it.each(['projects', 'folders', 'resource-pools', 'users', 'roles', 'user-groups', 'grants'])(
+  'shows %s that it cannot read',
+  kind => {
+    expect(planSettings({ [kind]: [named('newer')] }, BLANK)).toMatchObject([
+      { kind, status: 'blocked', note: UNREADABLE },
+    ])
+  },
+)

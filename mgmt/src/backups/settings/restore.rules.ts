@@ -4,15 +4,17 @@ import { PlacementRuleConfig, RuleName } from '../../cluster/affinity/affinity.s
 import { Id, Name, shownProject } from '../../core/api/common.schema.ts'
 import { NetworkConfig } from '../../network/network.schema.ts'
 import { RouterConfig } from '../../network/routers/router.schema.ts'
+import { VpnConfig } from '../../network/routers/vpn/vpn.schema.ts'
 import { SecurityGroupConfig, type SecurityRule } from '../../network/security/security-group.schema.ts'
 import { folderPath, withParents } from '../../vms/folders/folder.rules.ts'
 import { FolderName } from '../../vms/folders/folder.schema.ts'
 import { ResourcePoolConfig } from '../../vms/resource-pools/resource-pool.schema.ts'
 import { pathTo } from '../../vms/resource-pools/tree.rules.ts'
+import { SnapshotSchedule } from '../../vms/schedule/schedule.schema.ts'
 import { BackupJobConfig } from '../jobs/job.schema.ts'
 import { selectsNothing } from '../jobs/selection.rules.ts'
 import { BackupName } from '../targets/target.schema.ts'
-import { planPermissions, planProjects } from './access.rules.ts'
+import { planPermissions, planProjects, unreadableAccess } from './access.rules.ts'
 import {
   blocked,
   entriesOf,
@@ -31,7 +33,9 @@ import {
   SavedName,
   sameName,
   savedWith,
+  unreadable,
 } from './report.rules.ts'
+import { planChannels, planSystem } from './system.rules.ts'
 
 /** Which settings of a report can be created here. Nothing that exists is changed. */
 
@@ -46,6 +50,8 @@ const SavedGroup = z.strictObject({ id: Id, name: Name, ...shownProject, config:
 const SavedRule = z.strictObject({ id: Id, name: RuleName, config: PlacementRuleConfig })
 const SavedJob = z.strictObject({ id: Id, name: BackupName, config: BackupJobConfig })
 const SavedRouter = savedWith(RouterConfig)
+const SavedVpn = savedWith(VpnConfig)
+const SavedSchedule = savedWith(SnapshotSchedule).extend({ name: z.string() })
 const SavedAlertRule = savedWith(AlertRuleConfig).extend({ name: RuleName })
 const SavedTarget = z.object({ id: Id, name: z.string(), state: z.object({ repositoryId: z.string() }) })
 
@@ -178,6 +184,22 @@ function planRouter(
   )
 }
 
+function planVpn(saved: z.infer<typeof SavedVpn>, routerId: string | undefined) {
+  if (routerId === undefined) return blocked('vpns', saved, 'Its router cannot be restored.')
+  return missing(
+    { kind: 'vpns', ...saved, config: { ...saved.config, routerId } },
+    'It gets a new key, so update the public key in the configuration of each peer.',
+  )
+}
+
+function planSchedule(saved: z.infer<typeof SavedSchedule>, present: Present) {
+  const kind = 'snapshot-schedules'
+  const vm = present.schedules.find(({ id }) => id === saved.id)
+  if (vm !== undefined) return vm.config === null ? missing({ kind, ...saved }) : existing(kind, saved)
+  const isElsewhere = present.vmIds.has(saved.id)
+  return blocked(kind, saved, isElsewhere ? `Its VM is not on ${present.hostName}.` : 'Restore its VM first.')
+}
+
 /** Parents first. They keep their ids, so that restored VMs find them. */
 function planResourcePools(report: Report, present: Present, projects: readonly PlannedSetting[]) {
   const saved = readable(report, 'resource-pools', savedWith(ResourcePoolConfig))
@@ -224,8 +246,15 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     ({ id, name, projectId, config }) =>
       config.builtIn ? [] : missing({ kind: 'networks', id, name, projectId, config: config.network }),
   )
-  const [networkHere, planned] = [idsHere(report, 'networks', present.networks), idsOfMissing(networks)]
-  const networkId = (id: string) => (planned.has(id) ? id : networkHere(id))
+  const plannedOrHere = (topic: 'networks' | 'routers', plan: PlannedSetting[]) => {
+    const [here, planned] = [idsHere(report, topic, present[topic]), idsOfMissing(plan)]
+    return (id: string) => (planned.has(id) ? id : here(id))
+  }
+  const networkId = plannedOrHere('networks', networks)
+  const routers = planEach('routers', of('routers', SavedRouter, present.routers), router =>
+    planRouter(router, present, networkId),
+  )
+  const routerId = plannedOrHere('routers', routers)
   const projects = planProjects(report, present, networkId)
   return [
     ...projects,
@@ -244,9 +273,14 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     ...planEach('alert-rules', of('alert-rules', SavedAlertRule, present.alertRules), rule =>
       planAlertRule(rule, report, present),
     ),
-    ...planEach('routers', of('routers', SavedRouter, present.routers), router =>
-      planRouter(router, present, networkId),
-    ),
+    ...planEach('snapshot-schedules', of('snapshot-schedules', SavedSchedule, []), each => planSchedule(each, present)),
+    ...routers,
+    ...planEach('vpns', of('vpns', SavedVpn, present.vpns), vpn => planVpn(vpn, routerId(vpn.config.routerId))),
     ...planPermissions(report, present, projects, folders.idHere),
+    ...planSystem(report, present),
+    ...planChannels(report, present),
+    ...unreadable(report, 'folders', SavedFolder),
+    ...unreadable(report, 'resource-pools', savedWith(ResourcePoolConfig)),
+    ...unreadableAccess(report),
   ]
 }

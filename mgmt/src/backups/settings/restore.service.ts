@@ -10,11 +10,18 @@ import { poolKind } from '../../storage/storage.kind.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { JobService } from '../jobs/job.service.ts'
-import { type Completion, settingsCreator } from './creator.ts'
+import { type Completion, type Supplied, settingsCreator } from './creator.ts'
 import type { PlannedSetting, Present } from './report.rules.ts'
 import { planSettings } from './restore.rules.ts'
 import { isPreselected, withNeeded } from './selection.rules.ts'
+import type { SettingsRestore } from './settings.schema.ts'
 import type { SettingsService } from './settings.service.ts'
+
+const NOUNS: Partial<Record<PlannedSetting['kind'], string>> = {
+  users: 'user',
+  system: 'setting',
+  'snapshot-schedules': 'snapshot schedule of',
+}
 
 export type SettingsRestoreService = ReturnType<typeof createSettingsRestoreService>
 
@@ -42,6 +49,11 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
       userGroups: await ports.restorers.userGroups.list(),
       grants: await ports.restorers.grants.list(),
       users: ports.restorers.users.list(),
+      vpns: await ports.restorers.vpns.list(),
+      channels: await ports.restorers.channels.list(),
+      schedules: await settings.schedules(),
+      system: await settings.system(),
+      hostName: ports.peers.hostName(core.hostId),
       hosts: settings.hostNames(),
       targets: await store.targets.list(),
       vmIds: new Set(vms.map(({ id }) => id)),
@@ -51,23 +63,23 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
     planSettings(await settings.report(target, reportId), await present())
 
   /** One that fails does not stop the others, and a second run continues. */
-  const createAll = async (items: readonly PlannedSetting[], task: TaskContext) => {
+  const createAll = async (items: readonly PlannedSetting[], supplied: Supplied, task: TaskContext) => {
     const failures: string[] = []
     const fail = (message: string) => {
       failures.push(message)
       task.log(message)
     }
-    const create = settingsCreator(context, jobs)
+    const create = settingsCreator(context, jobs, supplied)
     const incomplete: (Completion & { what: string })[] = []
     for (const [at, { kind, name, note, creation }] of items.entries()) {
       // A second run would not complete them.
       if (incomplete.length === 0) task.signal.throwIfAborted()
-      const what = `${kind === 'users' ? 'user' : collectionNamed(kind)?.noun} ${name}`
+      const what = `${NOUNS[kind] ?? collectionNamed(kind)?.noun} ${name}`
       try {
         if (creation !== undefined) await create(creation, completion => incomplete.push({ ...completion, what }))
-        task.log(`Created the ${what}${note === null ? '' : `. ${note}`}`)
+        task.log(`Restored the ${what}${note === null ? '' : `. ${note}`}`)
       } catch (error) {
-        fail(`The ${what} was not created: ${messageOf(context, error)}`)
+        fail(`The ${what} was not restored: ${messageOf(context, error)}`)
       }
       task.progress(at + 1, items.length)
     }
@@ -79,9 +91,18 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
 
   return {
     preview: async (target: StoredTarget, reportId: string) =>
-      (await plan(target, reportId)).map(({ creation: _, ...item }) => ({ ...item, preselected: isPreselected(item) })),
+      (await plan(target, reportId)).map(({ creation: _, secrets = [], ...item }) => ({
+        ...item,
+        secrets,
+        preselected: isPreselected(item),
+      })),
 
-    async restore(target: StoredTarget, reportId: string, ids: string[] | undefined, by: Requestor) {
+    async restore(
+      target: StoredTarget,
+      reportId: string,
+      { items: ids, secrets = [] }: SettingsRestore,
+      by: Requestor,
+    ) {
       const all = await plan(target, reportId)
       const byId = new Map(all.map(item => [item.id, item]))
       for (const id of ids ?? []) {
@@ -91,12 +112,18 @@ export function createSettingsRestoreService(context: BackupContext, settings: S
       }
       const items = ids ? withNeeded(all, ids).filter(({ status }) => status === 'missing') : all.filter(isPreselected)
       if (items.length === 0) throw new ApiError('illegal_state', 'There is nothing to restore.')
+      for (const { id, name, secrets: needed } of items) {
+        const lacking = needed?.find(({ field }) => !secrets.find(({ item }) => item === id)?.[field])
+        if (lacking) throw new ApiError('invalid_request', `Enter "${lacking.label}" to restore ${name}.`)
+      }
       const spec = {
         kind: 'backup-target.restore-settings',
         title: `Restore settings from ${target.name}`,
         targets: [],
       }
-      return await core.tasks.start({ ...spec, requestor: by.name, cancellable: true }, task => createAll(items, task))
+      return await core.tasks.start({ ...spec, requestor: by.name, cancellable: true }, task =>
+        createAll(items, { secrets, by }, task),
+      )
     },
   }
 }

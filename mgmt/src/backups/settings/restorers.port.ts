@@ -3,12 +3,16 @@ import type { AlertRuleConfig } from '../../alerts/custom/alert-rule.schema.ts'
 import type { User } from '../../auth/user.schema.ts'
 import type { PlacementRuleConfig } from '../../cluster/affinity/affinity.schema.ts'
 import type { InProject } from '../../core/api/project-id.ts'
+import type { SystemSetting } from '../../core/api/system-setting.ts'
 import type { Resource } from '../../core/kinds/declarations.ts'
 import type { KindStore } from '../../core/kinds/kind-store.ts'
 import type { NetworkCreate } from '../../network/network.schema.ts'
 import type { RouterConfig } from '../../network/routers/router.schema.ts'
+import type { VpnConfig, VpnCreate } from '../../network/routers/vpn/vpn.schema.ts'
 import type { SecurityGroupConfig } from '../../network/security/security-group.schema.ts'
+import type { ChannelConfig } from '../../notifications/channel.schema.ts'
 import type { ResourcePoolConfig } from '../../vms/resource-pools/resource-pool.schema.ts'
+import type { SnapshotSchedule } from '../../vms/schedule/schedule.schema.ts'
 
 interface Creator<Input> {
   create(input: Input): Promise<unknown>
@@ -21,6 +25,7 @@ export interface AccessRestorers {
   readonly roles: Store<AccessRoleConfig>
   readonly userGroups: Store<UserGroupConfig>
   readonly grants: Store<GrantConfig>
+  readonly systemSettings: readonly SystemSetting[]
   describedGrants(): Promise<Grant[]>
 }
 
@@ -31,6 +36,12 @@ export interface Restorers extends AccessRestorers {
   readonly networks: { create(input: NetworkCreate): Promise<{ id: string }> }
   readonly securityGroups: Store<SecurityGroupConfig>
   readonly routers: Store<RouterConfig>
+  readonly vpns: Creator<VpnCreate> & { list(): Promise<Resource<VpnConfig>[]> }
+  readonly channels: Store<ChannelConfig>
+  readonly snapshotSchedules: {
+    all(): Promise<Map<string, SnapshotSchedule>>
+    set(vmId: string, schedule: SnapshotSchedule, revision: number): Promise<void>
+  }
   readonly resourcePools: Store<ResourcePoolConfig>
   readonly alertRules: Store<AlertRuleConfig>
 }

@@ -1,8 +1,17 @@
 import type { Creation, PlannedSetting } from './report.rules.ts'
 import { peerGroupOf } from './restore.rules.ts'
 
-/** These could give back access that was revoked, or take the addresses of a site that still runs. */
-const ON_REQUEST: readonly Creation['kind'][] = ['routers', 'users', 'roles', 'user-groups', 'grants']
+/** These could give back access that was revoked, take the addresses of a site that still runs, or only suit that site. */
+const ON_REQUEST: readonly Creation['kind'][] = [
+  'routers',
+  'vpns',
+  'users',
+  'roles',
+  'user-groups',
+  'grants',
+  'system',
+  'notification-channels',
+]
 
 export const isPreselected = ({ kind, status }: PlannedSetting) => status === 'missing' && !ON_REQUEST.includes(kind)
 
@@ -22,6 +31,8 @@ function neededBy({ kind, config }: Creation, idOfUser: (name?: string) => Refer
       return [config.parentId, ...config.projectIds]
     case 'routers':
       return [...config.networkIds, config.uplink?.networkId]
+    case 'vpns':
+      return [config.routerId]
     case 'user-groups':
       return config.users.map(idOfUser)
     case 'grants':

@@ -49,7 +49,7 @@ export function settingsRoutes(
         schema: {
           operationId: 'restoreSettings',
           tags,
-          summary: 'Create the missing folders, networks, affinity rules and backup jobs of a report',
+          summary: 'Restore the missing settings of a report',
           params: SettingsReportParams,
           body: SettingsRestore,
           response: { 202: TaskAccepted },
@@ -59,11 +59,7 @@ export function settingsRoutes(
       async (request, reply) => {
         const { params, body } = request
         const target = await targets.require(params.id)
-        return accepted(
-          reply,
-          await restorer.restore(target, params.reportId, body.items, requestorOf(request)),
-          target.id,
-        )
+        return accepted(reply, await restorer.restore(target, params.reportId, body, requestorOf(request)), target.id)
       },
     )
   }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { ChannelConfig } from '../../notifications/channel.schema.ts'
 import { BackupId } from '../catalog/backup.schema.ts'
 
 export const BackedUpSettings = z.strictObject({
@@ -33,22 +34,40 @@ export const RestorableSetting = z.strictObject({
     'roles',
     'user-groups',
     'grants',
+    'vpns',
+    'snapshot-schedules',
+    'system',
+    'notification-channels',
   ]),
   name: z.string(),
   status: z.enum(['missing', 'present', 'blocked']).meta({
     description: 'only missing settings are restored; one that is present is never changed',
   }),
-  preselected: z
-    .boolean()
-    .meta({ description: 'restored by a request without `items`; never routers, users or permissions' }),
+  preselected: z.boolean().meta({ description: 'restored by a request without `items`' }),
+  secrets: z
+    .array(z.strictObject({ field: z.enum(['url', 'secret']), label: z.string() }))
+    .meta({ description: 'what a request has to supply, because reports contain no secrets' }),
   note: z.string().nullable().meta({ description: 'what will differ from the report, or why it is blocked' }),
 })
 export type RestorableSetting = z.infer<typeof RestorableSetting>
 export const SettingsRestorePreview = z.strictObject({ items: z.array(RestorableSetting) })
+
+const SuppliedSecrets = z.strictObject({
+  item: Id,
+  url: ChannelConfig.shape.url.unwrap().optional().meta({ writeOnly: true }),
+  secret: z.string().max(1000).optional().meta({ writeOnly: true }),
+})
+export type SuppliedSecrets = z.infer<typeof SuppliedSecrets>
 
 export const SettingsRestore = z.strictObject({
   items: z.array(Id).min(1).max(20_000).optional().meta({
     description:
       'ids from the preview; the preselected ones when absent. Missing settings that they refer to are included',
   }),
+  secrets: z
+    .array(SuppliedSecrets)
+    .max(100)
+    .optional()
+    .meta({ description: 'those that the preview lists for the items' }),
 })
+export type SettingsRestore = z.infer<typeof SettingsRestore>

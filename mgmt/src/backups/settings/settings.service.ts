@@ -8,6 +8,7 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import { newId } from '../../core/lib/id.ts'
 import { quotaRecord } from '../../core/quotas/quota.kind.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { serverOf } from '../../notifications/channel.rules.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { Operation } from '../engine/engine.driver.ts'
@@ -49,8 +50,17 @@ export function createSettingsService({ core, store, ports, engine, repositories
     return await Promise.all(own.map(async project => ({ ...project, quota: (await quotas.get(project.id))?.value })))
   }
 
+  const system = () =>
+    Promise.all(ports.restorers.systemSettings.map(async setting => ({ setting, value: await setting.read() })))
+
+  const schedules = async () => {
+    const own = (await store.inventory()).vms.filter(vm => core.owns(vm))
+    const all = await ports.restorers.snapshotSchedules.all()
+    return own.map(({ id, name }) => ({ id, name, config: all.get(id) ?? null }))
+  }
+
   const collect = async () => {
-    const { users, roles, userGroups, describedGrants, resourcePools } = ports.restorers
+    const { users, roles, userGroups, describedGrants, resourcePools, channels } = ports.restorers
     const report: Record<string, unknown> = {
       projects: await projects(),
       // A restore selects entries by id, and users have none of their own.
@@ -63,6 +73,17 @@ export function createSettingsService({ core, store, ports, engine, repositories
       })),
       'resource-pools': await resourcePools.list(),
       folders: (await store.inventory()).folders,
+      system: (await system())
+        .filter(({ value }) => value !== undefined)
+        .map(({ setting: { key, title }, value }) => ({ id: newId(), key, name: title, config: value })),
+      'notification-channels': (await channels.list()).map(({ id, name, config: { url, secret, ...config } }) => ({
+        id,
+        name,
+        config,
+        server: serverOf({ ...config, url }),
+        hasSecret: secret !== '',
+      })),
+      'snapshot-schedules': (await schedules()).filter(({ config }) => config !== null),
       'host-names': hostNames(),
       'alert-rules': await readKind(core.store, alertRuleKind).list(),
       'affinity-rules': await readKind(core.store, affinityRuleKind).list(),
@@ -91,6 +112,8 @@ export function createSettingsService({ core, store, ports, engine, repositories
 
   return {
     hostNames,
+    system,
+    schedules,
     report: (target: StoredTarget, id: string) => within(READ_MS, closing, each => contentOf(target, id, each)),
 
     async save({ name, config }: StoredTarget, task: TaskContext): Promise<void> {

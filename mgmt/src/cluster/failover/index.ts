@@ -1,3 +1,4 @@
+import { systemSetting } from '../../core/api/system-setting.ts'
 import { keyOf } from '../../core/kinds/keys.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { isSystemStopping } from '../../system/systemd/systemctl.ts'
@@ -12,6 +13,7 @@ import { respondsBefore } from './bmc/responds.ts'
 import { leaseRecord } from './failover.kind.ts'
 import { failoverRoutes } from './failover.routes.ts'
 import { SIM_TIMES, TIMES } from './failover.rules.ts'
+import { FailoverSettings } from './failover.schema.ts'
 import { createFailoverService, type FailoverService } from './failover.service.ts'
 import { createGuardUnit } from './guard/guard.driver.linux.ts'
 import { createSimGuard } from './guard/guard.driver.sim.ts'
@@ -67,6 +69,17 @@ export function failoverFeature(
     service: { ...service, bmcs },
     routes: [failoverRoutes(service), bmcRoutes(bmcs)],
     background: { 'high availability': service },
+    systemSettings: [
+      systemSetting({
+        key: 'high-availability',
+        title: 'High availability',
+        scope: 'cluster',
+        schema: FailoverSettings,
+        caution: 'Enter the BMCs of the hosts again.',
+        read: async () => ((await service.get()).enabled ? { enabled: true } : undefined),
+        write: saved => service.set(saved),
+      }),
+    ],
     supportData: { 'high-availability': async () => ({ ...(await service.get()), bmcs: await bmcs.list() }) },
   }
 }

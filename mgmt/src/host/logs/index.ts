@@ -1,7 +1,9 @@
+import { ifSaved, systemSetting } from '../../core/api/system-setting.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { createSimForwardDriver } from './forward.driver.sim.ts'
 import { createTlsForwardDriver } from './forward.driver.tls.ts'
 import { forwardRoutes } from './forward.routes.ts'
+import { ForwardConfig } from './forward.schema.ts'
 import { createForwardService } from './forward.service.ts'
 import { createJournalDriver } from './log.driver.journal.ts'
 import { createSimLogDriver } from './log.driver.sim.ts'
@@ -16,6 +18,19 @@ export function logsFeature({ core, config, sim }: FeatureContext, { hosts }: Po
   return {
     service,
     routes: [logRoutes(service), forwardRoutes(forwarding)],
+    systemSettings: [
+      systemSetting({
+        key: 'log-forwarding',
+        title: 'Log forwarding',
+        scope: 'host',
+        schema: ForwardConfig,
+        async read() {
+          const { forward, revision } = await forwarding.get(core.hostId)
+          return ifSaved({ settings: forward.config, revision })
+        },
+        write: saved => forwarding.set(core.hostId, saved, () => {}),
+      }),
+    ],
     background: { 'log forwarding': forwarding },
   }
 }

@@ -1,7 +1,9 @@
+import { systemSetting } from '../../core/api/system-setting.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { createLinuxTimeDriver } from './time.driver.linux.ts'
 import { createSimTimeDriver } from './time.driver.sim.ts'
 import { timeRoutes } from './time.routes.ts'
+import { TimeConfig } from './time.schema.ts'
 import { createTimeService, type TimeService } from './time.service.ts'
 
 export function timeFeature({ core, config, sim }: FeatureContext, { hosts }: Ports): Feature<TimeService> {
@@ -10,6 +12,19 @@ export function timeFeature({ core, config, sim }: FeatureContext, { hosts }: Po
   return {
     service,
     routes: [timeRoutes(service)],
+    systemSettings: [
+      systemSetting({
+        key: 'time',
+        title: 'Time zone and time servers',
+        scope: 'host',
+        schema: TimeConfig,
+        async read() {
+          const current = await driver.read(core.hostId)
+          return current.timeZone === 'UTC' && current.ntpServers.length === 0 ? undefined : current
+        },
+        write: saved => service.set(core.hostId, saved, () => {}),
+      }),
+    ],
     supportData: { time: async hostId => (await service.get(hostId)).time },
   }
 }

@@ -18,7 +18,10 @@ export function routersFeature(
   { core, config, sim }: FeatureContext,
   ports: Ports,
   networks: NetworkService,
-): Feature<RoutingPort & { list(): Promise<Router[]> }> & { store: Ports['restorers']['routers'] } {
+): Feature<RoutingPort & { list(): Promise<Router[]> }> & {
+  store: Ports['restorers']['routers']
+  vpns: Ports['restorers']['vpns']
+} {
   const driver = sim ? createSimRouters() : createOvsRouters()
   const vpnDriver = sim ? createSimVpns() : createWireguardVpns(config.runDir)
   const routing = createRoutingService(
@@ -32,6 +35,7 @@ export function routersFeature(
   return {
     service: { ...routing, list },
     store: routers.store,
+    vpns,
     routes: [
       resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate }),
       resourceRoutes(vpns, { item: Vpn, create: VpnCreate, update: VpnUpdate }),

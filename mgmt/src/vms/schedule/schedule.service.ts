@@ -9,6 +9,8 @@ import { type StoredSchedule, scheduleStore } from './schedule.store.ts'
 export interface ScheduleService {
   /** Throws `not_found` for an unknown VM. */
   get(vmId: string): Promise<{ view: SnapshotScheduleView; revision: number }>
+  /** Those of this host, by VM. */
+  all(): Promise<Map<string, SnapshotSchedule>>
   /** null removes it; its snapshots stay. Throws `etag_mismatch`. */
   set(vmId: string, schedule: SnapshotSchedule | null, revision: number): Promise<void>
   forget(vmId: string): Promise<void>
@@ -70,6 +72,7 @@ export function createScheduleService(
 
   return {
     tick,
+    all: async () => new Map((await store.all()).map(({ vmId, stored }) => [vmId, stored.schedule])),
     async get(vmId) {
       context.require(vmId)
       const { stored, revision } = await store.get(vmId)

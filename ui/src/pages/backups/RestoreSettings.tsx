@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
+import { Fragment, useState } from 'react'
 import { api } from '../../api/client.ts'
 import { read, readItems } from '../../api/query.ts'
 import type { BackupTarget, RestorableSetting } from '../../api/types.ts'
@@ -9,6 +9,7 @@ import { QueryError } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
+import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatDateTime } from '../../util/time.ts'
@@ -28,6 +29,10 @@ const TITLES: Record<RestorableSetting['kind'], string> = {
   roles: 'Roles',
   'user-groups': 'Groups',
   grants: 'Grants',
+  vpns: 'VPNs',
+  'snapshot-schedules': 'Snapshot schedules',
+  system: 'System settings',
+  'notification-channels': 'Notification channels',
 }
 
 /** What exists changes from one visit to the next. */
@@ -36,6 +41,7 @@ const NOT_KEPT = { gcTime: 0 }
 export function RestoreSettings({ target: { id, name }, onClose }: { target: BackupTarget; onClose: () => void }) {
   const [wantedId, setWantedId] = useState<string>()
   const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({})
+  const [typed, setTyped] = useState<Readonly<Record<string, { url?: string; secret?: string }>>>({})
   const reports = useQuery({
     ...read(['settings-reports', id], '/backup-targets/{id}/settings', { params: { id } }),
     ...NOT_KEPT,
@@ -51,11 +57,16 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
   const absent = all.filter(each => each.status !== 'present')
   const missing = all.filter(each => each.status === 'missing')
   const isChosen = (each: RestorableSetting) => each.status === 'missing' && (choices[each.id] ?? each.preselected)
-  const items = missing.filter(isChosen).map(each => each.id)
+  const chosen = missing.filter(isChosen)
+  const items = chosen.map(each => each.id)
+  const secrets = chosen.filter(each => each.secrets.length > 0).map(each => ({ item: each.id, ...typed[each.id] }))
+  const incomplete = chosen.find(each => each.secrets.some(({ field }) => !typed[each.id]?.[field]))
+  const lacking = incomplete ? `Enter the credentials of ${incomplete.name}, or deselect it` : null
   const restore = useAction({
     title: 'Restore settings',
     quiet: true,
-    run: () => api('POST', '/backup-targets/{id}/settings/{reportId}/actions/restore', { params, body: { items } }),
+    run: () =>
+      api('POST', '/backup-targets/{id}/settings/{reportId}/actions/restore', { params, body: { items, secrets } }),
     done: 'Restoring settings',
     refresh: [['tasks']],
     onSuccess: onClose,
@@ -67,7 +78,7 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
       title={`Restore settings from ${name}`}
       description="Creates the selected settings, and those that they refer to. Nothing that exists is changed."
       action="Restore"
-      reason={items.length === 0 ? 'Nothing is selected' : null}
+      reason={items.length === 0 ? 'Nothing is selected' : lacking}
       submit={restore}
       onClose={onClose}
     >
@@ -93,7 +104,7 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
           hint={
             missing.every(each => each.preselected)
               ? undefined
-              : 'Includes routers, users and permissions, even those that were deleted on purpose.'
+              : 'Includes system settings, routers, users and permissions, even those that were deleted on purpose.'
           }
           checked={items.length === missing.length}
           onChange={isOn => setChoices(Object.fromEntries(missing.map(each => [each.id, isOn])))}
@@ -102,19 +113,35 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
       {[...Map.groupBy(absent, ({ kind }) => kind)].map(([kind, settings]) => (
         <Section key={kind} title={TITLES[kind]}>
           {settings.map(setting => (
-            <Checkbox
-              key={setting.id}
-              label={setting.name}
-              hint={setting.note ?? undefined}
-              disabled={setting.status !== 'missing'}
-              checked={isChosen(setting)}
-              onChange={isOn => setChoices({ ...choices, [setting.id]: isOn })}
-            />
+            <Fragment key={setting.id}>
+              <Checkbox
+                label={setting.name}
+                hint={setting.note ?? undefined}
+                disabled={setting.status !== 'missing'}
+                checked={isChosen(setting)}
+                onChange={isOn => setChoices({ ...choices, [setting.id]: isOn })}
+              />
+              {isChosen(setting) &&
+                setting.secrets.map(({ field, label }) => (
+                  <div key={field} className="ml-6">
+                    <Field label={label}>
+                      <Input
+                        type={field === 'url' ? 'url' : 'password'}
+                        autoComplete={field === 'url' ? 'off' : 'new-password'}
+                        value={typed[setting.id]?.[field] ?? ''}
+                        onChange={event =>
+                          setTyped({ ...typed, [setting.id]: { ...typed[setting.id], [field]: event.target.value } })
+                        }
+                      />
+                    </Field>
+                  </div>
+                ))}
+            </Fragment>
           ))}
         </Section>
       ))}
       <p className="text-ink-2">
-        Pools, secrets and the settings of hosts are{' '}
+        Pools, host networks and certificates are{' '}
         <TextLink href={paths.help('site-loss', 'settings')}>entered again by hand</TextLink>.
       </p>
     </FormDialog>

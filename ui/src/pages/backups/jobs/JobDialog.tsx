@@ -177,7 +177,7 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
         />
         <Checkbox
           label="Include a settings report"
-          hint="Hosts, networks, pools and jobs, without secrets, for rebuilding the site."
+          hint="The settings of hosts and cluster, without secrets, for rebuilding the site."
           checked={config.includeSettings}
           onChange={includeSettings => change({ includeSettings })}
         />
