@@ -9,9 +9,10 @@ import { until } from '../lib/wait.ts'
 import { StageContext } from '../system/context.ts'
 import { withFrozen } from '../system/frozen.ts'
 import { guestConsole } from '../system/guest-console.ts'
+import { overlayMtuStage } from '../system/stages/overlay-mtu.ts'
 import { threeTiersStage } from '../system/stages/three-tiers.ts'
 import { tolerate } from './lab/health.ts'
-import { onContainers } from './lab/suite.ts'
+import { onContainer, onContainers } from './lab/suite.ts'
 
 const OVERLAY = { type: 'overlay', description: '', subnet: '10.88.0.0/24', dnsServers: [] }
 /** The first adapter in an overlay network has the address 2. */
@@ -267,3 +268,6 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
 
   if (process.env.FULL === '1') threeTiersStage(context)
 })
+
+if (process.env.FULL === '1')
+  onContainer({ title: 'the MTU of an overlay', name: 'mtu', browser: true, stages: [overlayMtuStage] })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { GUEST_MTU, MESH } from '../../mgmt/src/network/overlay/overlay.rules.ts'
+import { MESH } from '../../mgmt/src/network/overlay/overlay.rules.ts'
 import { HOST_NAME } from './context.ts'
 import { onHosts } from './on-hosts.ts'
 import { APP, eventually, LONG, OUTSIDE, routedSite, UPLINK } from './routed-site.ts'
@@ -7,15 +7,17 @@ import { filteredBalancerStage } from './stages/load-balancers.ts'
 import { vpnStage } from './stages/vpn.ts'
 import { BRAVO } from './three-hosts.ts'
 
+/** More than fits between the hosts, so WireGuard has to fragment. */
+const MTU = 1500
 const PINGS = 20
 /** With the headers of IPv4 and ICMP, the largest packet. */
-const PING_BYTES = GUEST_MTU - 28
+const PING_BYTES = MTU - 28
 
 /** Only what containers cannot show: the kernel's datapath, connection tracking and WireGuard. */
 onHosts(
   'two appliances',
   hosts => {
-    const site = routedSite(hosts)
+    const site = routedSite(hosts, { mtu: MTU })
 
     it('form a cluster', async () => await hosts.bootAndJoin(BRAVO), 2_400_000)
 

@@ -1,6 +1,7 @@
 import { expect } from 'vitest'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { Network } from '../../mgmt/src/network/network.schema.ts'
+import { GUEST_MTU } from '../../mgmt/src/network/overlay/mtu.rules.ts'
 import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
 import type { NetworkTrace } from '../../mgmt/src/network/security/trace.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
@@ -40,7 +41,7 @@ export const httpGet = (address: string, port: number, path: string) =>
  * 22, and serves /tmp/www on port 8080, where /cgi-bin/peer is the address of the client. With `isStandalone`, both are
  * on the first.
  */
-export function routedSite(hosts: ThreeHosts, { isStandalone = false } = {}) {
+export function routedSite(hosts: ThreeHosts, { isStandalone = false, mtu = GUEST_MTU } = {}) {
   const context = new StageContext()
   const probes = probesOf(context)
   const hostIds = new Map<string, string>()
@@ -69,7 +70,7 @@ export function routedSite(hosts: ThreeHosts, { isStandalone = false } = {}) {
         ['web', HOST_NAME, 'front', '10.90.1.0/24'],
         ['app', isStandalone ? HOST_NAME : BRAVO.name, 'back', '10.90.2.0/24'],
       ] as const) {
-        const body = { name: network, config: { type: 'overlay', subnet } }
+        const body = { name: network, config: { type: 'overlay', subnet, mtu } }
         const created = await hosts.api.call<Network>('POST', '/api/v1/networks', { body, timeoutMs: BUSY_MS })
         const nics = [{ networkId: created.body.id, model: 'virtio' as const }]
         const vm = { name, hostId: hostIds.get(host) ?? '', memoryMiB: 128, disks: [], tags: ['pool'], nics }

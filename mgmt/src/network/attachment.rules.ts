@@ -2,6 +2,7 @@ import { ApiError } from '../core/api/errors.ts'
 import type { Attachment } from './network.port.ts'
 import { bridgeOf, bridgeOfUplink } from './network.rules.ts'
 import type { NetworkConfig } from './network.schema.ts'
+import { customMtu } from './overlay/mtu.rules.ts'
 import { INTEGRATION_BRIDGE } from './overlay/overlay.rules.ts'
 import { canFilter, trunkRefusal } from './security/membership.rules.ts'
 import { portVlanOf } from './vlan.rules.ts'
@@ -22,7 +23,12 @@ export function attachmentOf(
 ): Attachment {
   if (group === undefined || config.type === 'overlay') {
     const vlan = config.type === 'bridged' ? portVlanOf(config) : null
-    return { name, bridge: switchOf(id, config, managementBridge), vlan }
+    return {
+      name,
+      bridge: switchOf(id, config, managementBridge),
+      vlan,
+      ...(config.type === 'overlay' && customMtu(config)),
+    }
   }
   if (!canFilter(config)) throw new ApiError('illegal_state', trunkRefusal(group, name))
   return { name, bridge: INTEGRATION_BRIDGE, vlan: null, isFiltered: true }

@@ -7,6 +7,8 @@ export interface Attachment {
   vlan: PortVlan
   /** It reaches the bridge of its network through OVN, which enforces its security groups. */
   isFiltered?: true
+  /** Of an overlay network that does not have the default. */
+  mtu?: number
 }
 
 /** Networks, for other features. */

@@ -5,6 +5,7 @@ import { isSameName } from './host-networks/host-network.rules.ts'
 import type { HostLinkState } from './host-networks/host-network.schema.ts'
 import { configProblem, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
 import type { Network, NetworkConfig } from './network.schema.ts'
+import { mtuOf } from './overlay/mtu.rules.ts'
 import { isSameVlans } from './vlan.rules.ts'
 
 /** Validation of networks. Pure. */
@@ -76,6 +77,9 @@ export function checkChange(name: string, before: NetworkConfig, after: NetworkC
   if (before.type !== after.type) {
     throw new ApiError('illegal_state', `The type of "${name}" cannot be changed. Create another network.`)
   }
+  // Snapshots with memory and routers depend on it, also while no adapter is connected.
+  if (before.type === 'overlay' && after.type === 'overlay' && mtuOf(before) !== mtuOf(after))
+    throw new ApiError('illegal_state', `The MTU of "${name}" must stay ${mtuOf(before)}. Create another network.`)
   if (usedBy === 0) return
   if (before.type === 'bridged' && after.type === 'bridged' && !isSameName(before.uplink, after.uplink))
     throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its uplink.`)

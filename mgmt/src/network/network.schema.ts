@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject } from '../core/api/common.schema.ts'
+import { GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
 
 const Ipv4 = z.ipv4()
@@ -57,6 +58,13 @@ export const OverlayConfig = z.strictObject({
   description: Description,
   subnet: Cidr4.meta({ description: 'between /17 and /29; the first address is the gateway, on each host' }),
   dnsServers: z.array(NameServer4).max(4).meta({ description: 'sent by DHCP; the host of the VM when empty' }),
+  mtu: z
+    .number()
+    .int()
+    .min(MTU_RANGE.min)
+    .max(MTU_RANGE.max)
+    .optional()
+    .meta({ description: `${GUEST_MTU} when absent; cannot be changed` }),
 })
 
 export const NetworkConfig = z.discriminatedUnion('type', [BridgedConfig, NatConfig, OverlayConfig])

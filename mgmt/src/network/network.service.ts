@@ -125,6 +125,7 @@ export function createNetworkService(
   }
 
   const requireSupported = async (config: NetworkConfig) => {
+    if (config.type === 'overlay' && config.mtu !== undefined) core.level.require(2, 'The MTU of an overlay network')
     if (config.type !== 'bridged') return
     // Hosts of level 1 let every VLAN through a trunk, which is only right for `all`.
     if (config.trunk !== undefined && config.trunk !== 'all') core.level.require(2, 'A trunk of selected VLANs')

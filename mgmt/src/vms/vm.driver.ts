@@ -38,6 +38,8 @@ export interface VmSpec {
     connected: boolean
     /** On a bridged or NAT network, but plugged into OVN's bridge, where its security groups are enforced. */
     isFiltered?: true
+    /** Of an overlay network that does not have the default. */
+    mtu?: number
   }[]
   /** The control group of its resource pool, from its next start. */
   partition?: string

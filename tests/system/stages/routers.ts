@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { GUEST_MTU } from '../../../mgmt/src/network/overlay/overlay.rules.ts'
 import { gateOf } from '../../../mgmt/src/network/routers/devices.rules.ts'
 import type { Router } from '../../../mgmt/src/network/routers/router.schema.ts'
 import { HOST_NAME } from '../context.ts'
@@ -9,12 +8,14 @@ import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
 import { filteredBalancerStage, loadBalancersStage } from './load-balancers.ts'
 import { vpnStage } from './vpn.ts'
 
+/** More than the default, and within what the cable between containers carries. */
+const MTU = 1400
 const FAILOVER_MS = 15_000
 
 /** A router between two overlay networks, with a guest in each on two hosts. Its uplink is the network of the hosts. */
 export function routersStage(hosts: ThreeHosts): void {
   describe('a router', () => {
-    const site = routedSite(hosts)
+    const site = routedSite(hosts, { mtu: MTU })
     const { context, inGuest, pings, dial, dialFromOutside, getFromOutside, change, untilActiveOn, verdict } = site
     const bravo = () => hosts.machineOf(BRAVO)
     let gate: string
@@ -37,6 +38,13 @@ export function routersStage(hosts: ThreeHosts): void {
       await eventually(() => verdict(WEB, APP, 22)).toBe('passes')
       for (const guest of ['web', 'app']) await eventually(() => pings(guest, OUTSIDE.gateway)).toBe(true)
       expect(await pings('web', BRAVO.address)).toBe(false)
+    })
+
+    it('carries packets of the MTU of its networks, which cannot be changed', LONG, async () => {
+      expect(await inGuest('web', 'cat /sys/class/net/eth0/mtu')).toBe(String(MTU))
+      await eventually(() => inGuest('web', `ping -c 1 -W 5 -s ${MTU - 28} ${APP}`)).toContain('1 packets received')
+      const config = { type: 'overlay', subnet: '10.90.1.0/24', mtu: 1500 }
+      await expect(hosts.api.change('PATCH', '/api/v1/networks/front', { config })).rejects.toThrow(`must stay ${MTU}`)
     })
 
     it('resolves names and addresses across its networks, and leaves the rest to the host', LONG, async () => {
@@ -74,7 +82,7 @@ export function routersStage(hosts: ThreeHosts): void {
       }
       await site.downloadFromApp(OUTSIDE.router)
       const large = async () => (await hosts.first.sh(`ping -c 1 -W 2 -M do -s 1472 ${OUTSIDE.floating} 2>&1`)).output
-      await eventually(large).toMatch(new RegExp(`mtu ?= ?${GUEST_MTU}`))
+      await eventually(large).toMatch(new RegExp(`mtu ?= ?${MTU}`))
     })
 
     it('lets nothing else in, and sends no ICMP errors that quote a packet', LONG, async () => {

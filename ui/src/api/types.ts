@@ -3365,6 +3365,8 @@ export type NetworkCreate = {
     subnet: string
     /** sent by DHCP; the host of the VM when empty */
     dnsServers?: string[] | undefined
+    /** 1342 when absent; cannot be changed */
+    mtu?: number | undefined
   }
 }
 
@@ -3417,6 +3419,8 @@ export type NetworkUpdate = {
     subnet: string
     /** sent by DHCP; the host of the VM when empty */
     dnsServers?: string[] | undefined
+    /** 1342 when absent; cannot be changed */
+    mtu?: number | undefined
   } | undefined
 }
 
@@ -3693,6 +3697,8 @@ export type OverlayConfig = {
   subnet: string
   /** sent by DHCP; the host of the VM when empty */
   dnsServers: string[]
+  /** 1342 when absent; cannot be changed */
+  mtu?: number | undefined
 }
 
 export type OwnPermissions = {

@@ -14,9 +14,10 @@ import { bridgeMac, bridgeOf, isOurBridge } from '../network.rules.ts'
 import { gatesOf, planGates } from '../routers/gateway/gates.plan.ts'
 import { namesBehind, ROUTER_TABLES, renderRouter } from '../routers/router.render.ts'
 import { POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
+import { meshMtu, mtuOf } from './mtu.rules.ts'
 import { createNamePublisher } from './names.driver.dnsmasq.ts'
-import type { OverlayDriver, OverlayPeer, OverlayState } from './overlay.driver.ts'
-import { GUEST_MTU, INTEGRATION_BRIDGE, MESH, MESH_MTU, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
+import type { OverlayDriver, OverlayState } from './overlay.driver.ts'
+import { INTEGRATION_BRIDGE, MESH, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
 import { awaitFlows, chassisName, settles, tunnelError } from './ovn.probes.ts'
 import { NORTHBOUND_TABLES, namesOf, planChassis, renderNorthbound } from './ovn.render.ts'
 import { type KnownRows, knownRowsOf, planRows } from './ovsdb.plan.ts'
@@ -129,7 +130,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   /** The last `apply` has succeeded. */
   let isComplete = false
   /** The last mesh that was set up. */
-  let mesh: string | undefined
+  let mesh: { config: string; mtu: number } | undefined
   let gateways = ''
   let mappings = ''
   /** The last state that was written to the databases. */
@@ -151,7 +152,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
     return keys
   }
 
-  const connect = async (hostId: string, peers: readonly OverlayPeer[], isCheck: boolean) => {
+  const connect = async ({ hostId, peers, networks }: OverlayState, isCheck: boolean) => {
     const { privateKey } = await readKeys()
     const known = peers.flatMap(({ hostId: id, publicKey, address }) =>
       publicKey === undefined || address === undefined
@@ -165,18 +166,19 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
           ],
     )
     const next = known.length === 0 ? '' : renderWireguard(privateKey, MESH_PORT, known)
-    if (next === mesh && !isCheck) return
+    const mtu = meshMtu(networks)
+    if (next === mesh?.config && mtu === mesh.mtu && !isCheck) return
     if (next === '') {
       await removeWireguard(MESH)
       await files.remove(meshFile)
     } else {
-      if (next !== mesh) {
+      if (next !== mesh?.config) {
         await files.makeDirectory(meshDir, 0o700)
         await files.replaceFile(meshFile, next, 0o600)
       }
-      await ensureWireguard(MESH, `${meshAddressOf(hostId)}/32`, MESH_MTU, meshFile)
+      await ensureWireguard(MESH, `${meshAddressOf(hostId)}/32`, mtu, meshFile)
     }
-    mesh = next
+    mesh = { config: next, mtu }
   }
 
   const prepareSwitch = async (hostId: string) => {
@@ -208,14 +210,15 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   }
 
   /** An interface of the host in each network, as its gateway. */
-  const makeGateways = async (ids: readonly string[], isCheck: boolean) => {
+  const makeGateways = async ({ networks }: OverlayState, isCheck: boolean) => {
+    const ids = networks.map(({ id }) => id)
     const wanted = ids.join()
     if (wanted === gateways && !isCheck) return
     const names = new Set(ids.map(bridgeOf))
     for (const port of await ovs.listPorts(INTEGRATION_BRIDGE))
       if (isOurBridge(port) && !names.has(port)) await ovs.deletePort(INTEGRATION_BRIDGE, port)
-    for (const id of ids) {
-      const port = { name: bridgeOf(id), mac: bridgeMac(id), mtu: GUEST_MTU, interfaceId: id }
+    for (const { id, config } of networks) {
+      const port = { name: bridgeOf(id), mac: bridgeMac(id), mtu: mtuOf(config), interfaceId: id }
       await ovs.ensureInternalPort(INTEGRATION_BRIDGE, port)
     }
     gateways = wanted
@@ -241,10 +244,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
       isPresent = true
       isComplete = false
       if (isFull) await prepareSwitch(state.hostId)
-      await makeGateways(
-        state.networks.map(({ id }) => id),
-        isFull,
-      )
+      await makeGateways(state, isFull)
       if (isFull) for (const unit of [DATABASES, NORTHD]) await systemctl.startUnit(unit, START_MS)
       const gates = planGates(state.routers ?? [], await readPorts())
       await ovs.transact(gates.additions)
@@ -264,7 +264,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
       // After the databases are filled: with empty ones it would remove the flows of running VMs.
       if (isFull) await systemctl.startUnit(CONTROLLER, START_MS)
       // Last, so that the VMs of this host reach each other without it.
-      await connect(state.hostId, state.peers, isFull)
+      await connect(state, isFull)
       await forgetNeighbours(state)
       await publishNames(namesByNetwork(state))
       isComplete = true

@@ -10,15 +10,6 @@ export const MESH_PORT = 51_820
 /** Of Geneve. */
 export const TUNNEL_PORT = 6081
 
-const ETHERNET_MTU = 1500
-/** IPv6, UDP, and WireGuard's header and checksum. */
-const ENCRYPTION = 80
-/** IPv6, UDP, Geneve with OVN's option, and the Ethernet header of the guest. */
-const TUNNEL = 78
-export const MESH_MTU = ETHERNET_MTU - ENCRYPTION
-/** The same on all hosts, because VMs migrate. */
-export const GUEST_MTU = MESH_MTU - TUNNEL
-
 /** A private prefix (RFC 4193) that only exists between the hosts. */
 const MESH_PREFIX = 'fd6c:7178'
 const MESH_DIGITS = 24

@@ -1,7 +1,8 @@
 import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
 import type { Candidate } from '../security/membership.rules.ts'
-import { type Adapter, addressAt, GATEWAY_NUMBER, GUEST_MTU, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
+import { mtuOf } from './mtu.rules.ts'
+import { type Adapter, addressAt, GATEWAY_NUMBER, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
 import type { CurrentRows, Row } from './ovsdb.plan.ts'
 import { switchPort, switchWith } from './rows.render.ts'
 
@@ -35,7 +36,7 @@ const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
     dns_server: servers.length === 1 ? servers.join('') : `{${servers.join(', ')}}`,
     domain_name: `"${DOMAIN}"`,
     lease_time: LEASE_SECONDS,
-    mtu: String(GUEST_MTU),
+    mtu: String(mtuOf(config)),
   }
   return { table: 'DHCP_Options', key: `dhcp ${id}`, columns: { cidr: config.subnet, options: { map: options } } }
 }

@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { formatSubnet, overlap, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 import { gatewayOf } from '../nat.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
+import { mtuOf } from '../overlay/mtu.rules.ts'
 import type { Adapter } from '../overlay/overlay.rules.ts'
 import type { OverlayNetwork } from '../overlay/ovn.render.ts'
 import { TRANSIT } from './devices.rules.ts'
@@ -48,8 +49,15 @@ function checkNetworks({ networkIds, uplink }: RouterConfig, { networks, routers
     return network
   }
   const connected: Connected[] = [{ subnet: TRANSIT.subnet, by: "the router's internal link" }]
+  let first: { name: string; mtu: number } | undefined
   for (const { id, name, config } of networkIds.map(each => find('networkIds', each))) {
     if (config.type !== 'overlay') throw invalid('networkIds', `"${name}" is not an overlay network.`)
+    first ??= { name, mtu: mtuOf(config) }
+    if (first.mtu !== mtuOf(config))
+      throw invalid(
+        'networkIds',
+        `The networks of a router need the same MTU: "${first.name}" has ${first.mtu}, and "${name}" has ${mtuOf(config)}.`,
+      )
     const other = routers.find(router => router.config.networkIds.includes(id))
     if (other) throw inUse('networkIds', `"${name}" is already connected to the router "${other.name}".`)
     refuseOverlap('networkIds', config.subnet, connected)

@@ -1,4 +1,5 @@
-import { GUEST_MTU, INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
+import { mtuOf } from '../../network/overlay/mtu.rules.ts'
+import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { storedBus } from '../devices/devices.rules.ts'
 import { isOverlay } from '../vlans/filters.rules.ts'
 import { limitsElement } from './disk-limits.ts'
@@ -97,7 +98,7 @@ export function nicElement(nic: Nic, boot?: number): El {
     el('virtualport', { type: 'openvswitch' }, isInOvn ? el('parameters', { interfaceid: nic.id }) : null),
     vlanElement(nic.vlan),
     el('model', { type: nic.model }),
-    isOverlay(nic) ? el('mtu', { size: GUEST_MTU }) : null,
+    isOverlay(nic) ? el('mtu', { size: mtuOf(nic) }) : null,
     nic.connected ? null : el('link', { state: 'down' }),
     bootElement(boot),
     el('alias', { name: alias.nic(nic.id) }),

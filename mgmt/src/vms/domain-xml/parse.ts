@@ -1,3 +1,4 @@
+import { customMtu } from '../../network/overlay/mtu.rules.ts'
 import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { NicModel } from '../devices/devices.schema.ts'
 import { chosenOptions } from '../hardware/hardware.rules.ts'
@@ -96,6 +97,7 @@ function nicOf(device: El): Nic[] {
   if (mac === undefined) return []
   // While it runs, libvirt adds the bridge to the name of its network.
   const bridge = attribute(find(device, 'source'), 'network') ?? attribute(find(device, 'source'), 'bridge') ?? ''
+  const mtu = attribute(find(device, 'mtu'), 'size')
   return [
     {
       id: idOf(device, alias.nic(''), mac),
@@ -104,8 +106,9 @@ function nicOf(device: El): Nic[] {
       mac: mac.toLowerCase(),
       model: NicModel.safeParse(attribute(find(device, 'model'), 'type')).data ?? 'virtio',
       connected: attribute(find(device, 'link'), 'state') !== 'down',
-      // An adapter in an overlay network has a smaller MTU.
-      ...(bridge === INTEGRATION_BRIDGE && find(device, 'mtu') === undefined && { isFiltered: true }),
+      // Only an adapter in an overlay network has an MTU.
+      ...(bridge === INTEGRATION_BRIDGE &&
+        (mtu === undefined ? { isFiltered: true } : customMtu({ mtu: Number(mtu) }))),
     },
   ]
 }

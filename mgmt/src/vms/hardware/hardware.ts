@@ -124,7 +124,9 @@ export function describeDrift(wanted: Hardware, found: Hardware): string | undef
   )
   if (differ(wanted.disks, found.disks, disk => disk.path)) parts.push('disks differ')
   if (
-    differ(wanted.nics, found.nics, nic => `${nic.mac} ${nic.bridge} ${nic.vlan} ${nic.connected} ${nic.isFiltered}`)
+    differ(wanted.nics, found.nics, nic =>
+      [nic.mac, nic.bridge, nic.vlan, nic.connected, nic.isFiltered, nic.mtu].join(' '),
+    )
   ) {
     parts.push('network adapters differ')
   }

@@ -1,3 +1,4 @@
+import { GUEST_MTU, OVERHEAD } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { useMayEverywhere } from '../../api/can.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
@@ -27,7 +28,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
   // Members of projects can only create overlay networks.
   const hasChoice = useMayEverywhere('networks:write') && !fixedType
   const filled = derived(draft)
-  const text = (field: 'name' | 'vlan' | 'trunk' | 'subnet' | 'rangeStart' | 'rangeEnd' | 'dnsServers') => ({
+  const text = (field: 'name' | 'vlan' | 'trunk' | 'subnet' | 'rangeStart' | 'rangeEnd' | 'dnsServers' | 'mtu') => ({
     value: draft[field],
     onChange: (event: React.ChangeEvent<HTMLInputElement>) => onChange({ [field]: event.target.value }),
   })
@@ -125,6 +126,15 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
             </Field>
           )}
         </>
+      )}
+      {draft.type === 'overlay' && !fixedType && (
+        <Field
+          label="MTU"
+          error={errors.mtu}
+          hint={`For full speed, the network between the hosts needs ${OVERHEAD} bytes more. It cannot be changed later.`}
+        >
+          <Input inputMode="numeric" placeholder={String(GUEST_MTU)} {...text('mtu')} />
+        </Field>
       )}
       <Field label="Description">
         <TextArea

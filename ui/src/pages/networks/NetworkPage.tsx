@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
 import { Pencil, Trash2 } from 'lucide-react'
 import { useState } from 'react'
+import { mtuOf } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
@@ -116,6 +117,7 @@ function NetworkView({ network }: { network: Tagged<Network> }) {
                     value: config.dnsServers.length > 0 ? config.dnsServers.join(', ') : 'The host itself',
                   }
                 : null,
+              config.type === 'overlay' ? { label: 'MTU', value: String(mtuOf(config)) } : null,
               { label: 'Created by', value: state.builtIn ? 'System' : 'User' },
               { label: 'Created', value: <Ago at={network.createdAt} /> },
               config.description === '' ? null : { label: 'Description', value: config.description },

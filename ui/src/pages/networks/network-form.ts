@@ -8,6 +8,7 @@ import {
   withPrefixLength,
 } from '../../../../mgmt/src/core/lib/ipv4.ts'
 import { configProblem, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
+import { MTU_RANGE } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.rules.ts'
 import type { Network, NetworkConfig } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
@@ -31,6 +32,8 @@ export type NetworkDraft = {
   rangeEnd: string
   /** Separated by spaces or commas. */
   dnsServers: string
+  /** Empty for the default. */
+  mtu: string
 }
 export type NetworkIssues = Partial<Record<keyof NetworkDraft, string>>
 
@@ -57,6 +60,7 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     rangeStart: '',
     rangeEnd: '',
     dnsServers: '',
+    mtu: '',
   }
   if (!existing) return blank
   const { config } = existing
@@ -68,7 +72,7 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
   }
   const { subnet } = config
   const addressed = { ...common, subnet, dnsServers: config.dnsServers.join(' ') }
-  if (config.type === 'overlay') return addressed
+  if (config.type === 'overlay') return { ...addressed, mtu: String(config.mtu ?? '') }
   return {
     ...addressed,
     dhcp: config.dhcp !== null,
@@ -79,6 +83,8 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
 
 export const vlansOf = (draft: NetworkDraft) =>
   draft.isTrunk ? parseTrunk(draft.trunk.trim() || ALL) : parseVlan(draft.vlan)
+
+const mtuIn = ({ mtu }: NetworkDraft) => (mtu.trim() === '' ? {} : { mtu: Number(mtu) })
 
 const subnetOf = (draft: NetworkDraft) => withPrefixLength(draft.subnet)
 
@@ -133,6 +139,10 @@ export function networkIssues(draft: NetworkDraft, others: readonly Network[]): 
   const names = new Set(others.map(network => network.name.toLowerCase()))
   const name = nameProblem(draft.name, names, 'network')
   const issues: NetworkIssues = name ? { name } : {}
+  const { min, max } = MTU_RANGE
+  const { mtu = min } = mtuIn(draft)
+  if (draft.type === 'overlay' && !(Number.isInteger(mtu) && mtu >= min && mtu <= max))
+    issues.mtu = `Enter a number from ${min} to ${max}.`
   if (draft.type !== 'bridged') return { ...issues, ...subnetIssues(draft, others) }
   const vlans = vlansOf(draft)
   if ('problem' in vlans) issues[draft.isTrunk ? 'trunk' : 'vlan'] = vlans.problem
@@ -151,7 +161,7 @@ export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'con
     }
   }
   const addressed = { description, subnet: subnetOf(draft), dnsServers: dnsOf(draft) }
-  if (draft.type === 'overlay') return { name, config: { type: 'overlay', ...addressed } }
+  if (draft.type === 'overlay') return { name, config: { type: 'overlay', ...addressed, ...mtuIn(draft) } }
   const range = draft.dhcp ? derived(draft) : undefined
   return {
     name,

@@ -1,4 +1,4 @@
-import { GUEST_MTU } from '../../overlay/overlay.rules.ts'
+import { gatewayMtu } from '../../overlay/mtu.rules.ts'
 import type { Row } from '../../overlay/ovsdb.plan.ts'
 import {
   inboundAcl,
@@ -76,7 +76,7 @@ export function gatewayRows(router: PlannedRouter, balancers: readonly Row[], { 
     const options = { ...switchOptions, 'requested-chassis': uplink.hostId }
     return { onTransit: [switchPort(`${name}-remote`, 'remote', `${mac} ${address}`, options)], others: [] }
   }
-  const routerOptions = { gateway_mtu: String(GUEST_MTU) }
+  const routerOptions = { gateway_mtu: String(gatewayMtu(router.networks)) }
   const onTransit = link({ name, mac, cidr: `${address}/24`, switchOptions, routerOptions })
   const rows = [
     ...uplinkRows(router, uplink),
