@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { RuleName } from '../../cluster/affinity/affinity.schema.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
@@ -39,7 +38,9 @@ export const planSystem = (report: Report, present: Present): PlannedSetting[] =
     const config = setting && tryParseStored(setting.schema, saved.config)
     if (setting === undefined || config === undefined) return blocked('system', saved, UNREADABLE)
     const named = { id: saved.id, name: setting.title }
-    if (isDeepStrictEqual(value, config)) return existing('system', named)
+    // Parsing puts the fields into the same order.
+    if (JSON.stringify(tryParseStored(setting.schema, value)) === JSON.stringify(config))
+      return existing('system', named)
     if (value !== undefined) return blocked('system', named, 'It has other values here, which are kept.')
     if (setting.scope === 'cluster' && present.hosts.length < 2)
       return blocked('system', named, 'It requires a cluster. Add a host first.')
