@@ -7,10 +7,8 @@ import { hostPath } from './changes.ts'
 import type { StageContext } from './context.ts'
 import { machineDirectory } from './machine.ts'
 import { ModelledVm } from './modelled-vm.ts'
-import { resumeHost } from './saved-host.ts'
-import { SlowClock } from './slow-clock.ts'
 import { backupPoolsStage } from './stages/backup-pools.ts'
-import { onAppliance } from './suite.ts'
+import { onSlowedHost } from './suite.ts'
 
 const SLOW_MS = 900_000
 
@@ -52,8 +50,5 @@ function cephBackupsStage(context: StageContext): void {
 }
 
 describe.runIf(process.env.FULL === '1')('with a pool of an existing Ceph cluster', () => {
-  const name = 'backups-ceph'
-  // On a slow processor, the commands of Ceph would time out.
-  const start = async () => await ((await SlowClock.ifEmulated(3))?.newHost(name) ?? resumeHost(name))
-  onAppliance({ title: 'a host with backups', name, start, stages: [cephBackupsStage] })
+  onSlowedHost({ title: 'a host with backups', name: 'backups-ceph', stages: [cephBackupsStage] })
 })

@@ -1,4 +1,4 @@
 import { backupUsbStage } from './stages/backup-usb.ts'
-import { onSavedHost } from './suite.ts'
+import { onSlowedHost } from './suite.ts'
 
-onSavedHost({ title: 'a host with backups', name: 'backups-usb', stages: [backupUsbStage] })
+onSlowedHost({ title: 'a host with backups', name: 'backups-usb', stages: [backupUsbStage] })

@@ -1,8 +1,8 @@
 import { describe } from 'vitest'
 import { imagesStage } from './stages/images.ts'
 import { poolTypesStage } from './stages/pool-types.ts'
-import { onSavedHost } from './suite.ts'
+import { onSlowedHost } from './suite.ts'
 
 describe.runIf(process.env.FULL === '1')('every type of pool', () => {
-  onSavedHost({ title: 'a host', name: 'pool-types', stages: [imagesStage, poolTypesStage] })
+  onSlowedHost({ title: 'a host', name: 'pool-types', stages: [imagesStage, poolTypesStage] })
 })

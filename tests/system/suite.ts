@@ -5,6 +5,7 @@ import { openBrowser, Visitor } from '../lib/browser.ts'
 import { PASSWORD, StageContext, TASK_MS } from './context.ts'
 import { EmulatedMachine } from './emulated-machine.ts'
 import { resumeHost } from './saved-host.ts'
+import { SlowClock } from './slow-clock.ts'
 
 /**
  * For work on these tests: the appliance keeps running, and the next run continues with it (`-t` selects the stages).
@@ -56,6 +57,14 @@ export function onAppliance({ title, name, start, stages }: Suite): void {
   })
 }
 
-/** The same on a host that is set up and empty. */
+/** For work that would time out on an emulated processor. It has to boot, which takes minutes. */
+export const onSlowedHost = ({ name, ...suite }: Omit<Suite, 'start'>): void =>
+  onAppliance({
+    ...suite,
+    name,
+    start: async () => await ((await SlowClock.ifEmulated(3))?.newHost(name) ?? resumeHost(name)),
+  })
+
+/** On a host that is set up and empty. */
 export const onSavedHost = ({ name, ...suite }: Omit<Suite, 'start'>): void =>
   onAppliance({ ...suite, name, start: async () => await resumeHost(name) })
