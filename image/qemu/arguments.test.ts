@@ -122,7 +122,7 @@ it('connects two machines by a segment: the second has no other network', () => 
     'virtio-net-pci,netdev=segment,romfile=,mac=52:54:00:00:00:19',
   ])
   expect(wires({ shared: 7000, mac: '52:54:00:00:00:21' })).toEqual([
-    'socket,id=uplink,mcast=230.0.0.1:7000,localaddr=127.0.0.1',
+    'socket,id=uplink,udp=127.0.1.33:7000,localaddr=127.0.2.33:7000',
     'virtio-net-pci,netdev=uplink,romfile=,mac=52:54:00:00:00:21',
   ])
   expect(wires({ connect: 7000, mac: '52:54:00:00:00:20', bootsFirst: true })).toEqual([

@@ -18,11 +18,25 @@ export type Segment = { mac: string } & (
   | { shared: number }
 )
 
+/** The loopback addresses of both ends of a cable in a shared segment, from the last byte of the machine's MAC address. */
+function cableOf(mac: string, port: number) {
+  const number = Number.parseInt(mac.slice(-2), 16)
+  return { hub: `127.0.1.${number}:${port}`, machine: `127.0.2.${number}:${port}` }
+}
+
 /**
- * One end of a shared segment, identified by its port: frames are sent to a multicast group of the loopback interface.
+ * The hub of a shared segment, with a cable to each of `macs`. A multicast group would return frames to their sender,
+ * whose switch would then learn its own guests and routers on the wrong port.
  */
-export const sharedSegment = (id: string, port: number): string[] => [
-  ...['-netdev', `socket,id=${id},mcast=230.0.0.1:${port},localaddr=127.0.0.1`],
+export const sharedSegment = (id: string, port: number, macs: readonly string[]): string[] => [
+  ...['-netdev', `hubport,id=${id},hubid=1`],
+  ...macs.flatMap((mac, at) => {
+    const { hub, machine } = cableOf(mac, port)
+    return [
+      ...['-netdev', `socket,id=cable${at},udp=${machine},localaddr=${hub}`],
+      ...['-netdev', `hubport,id=hub${at},hubid=1,netdev=cable${at}`],
+    ]
+  }),
 ]
 
 /** Models of disk controller and network adapter, as in real machines and VMware's; virtio by default. */
@@ -149,7 +163,13 @@ function networkArguments({ segment, network, hardware }: MachineOptions, own: s
     return ['-netdev', `socket,id=uplink,connect=127.0.0.1:${connect}`, '-device', device]
   }
   if (segment !== undefined && 'shared' in segment) {
-    return [...sharedSegment('uplink', segment.shared), '-device', `${networkAdapter},mac=${segment.mac}`]
+    const { hub, machine } = cableOf(segment.mac, segment.shared)
+    return [
+      '-netdev',
+      `socket,id=uplink,udp=${hub},localaddr=${machine}`,
+      '-device',
+      `${networkAdapter},mac=${segment.mac}`,
+    ]
   }
   const second =
     segment === undefined

@@ -15,39 +15,17 @@ import { BRAVO, BUSY_MS, CHARLIE, DATA_SERIAL, type NfsExport, type Other, soon,
 
 const MEMORY_MIB = 3072
 const DATA_MIB = 4096
-/** What QEMU's own network sends, and the first host's switch passes on. */
-const OWN_NETWORK = ['52:55:00:00:00:00/ff:ff:00:00:00:00', '52:56:00:00:00:00/ff:ff:00:00:00:00']
 
 /** On the console at the beginning of each boot. */
 const FIRMWARE = 'BdsDxe: starting'
 
-/**
- * Frames that a machine sends to the segment also return to it. Without this, its switch would learn that their sender is
- * on the segment. Nobody may be able to reach it before that, so its own console tells when it has started.
- */
-async function ignoreOwnFrames(
-  name: string,
-  mac: string,
-  {
-    forwardedBy = [],
-    afterConsole = 0,
-    deadlineMs = BOOT_MS,
-  }: { forwardedBy?: readonly string[]; afterConsole?: number; deadlineMs?: number } = {},
-): Promise<void> {
-  const senders = ['$(cat /sys/class/net/br-uplink/address)', ...forwardedBy].join(' ')
-  const card = `ovs-vsctl --timeout=30 list-ports br-uplink | while read -r port; do grep -q ${mac} "/sys/class/net/$port/address" && echo "$port"; done`
-  const rule = 'priority=200,in_port=$card,dl_src=$sender,actions=drop'
-  const rules = `for sender in ${senders}; do ovs-ofctl add-flow br-uplink "${rule}" || exit 1; done`
-  const isDone = async () => {
-    const machine = await EmulatedMachine.attach(name)
-    // Before that, the boot loader would take the command for keys.
-    const shown = (await machine?.console())?.slice(afterConsole) ?? ''
-    const isUp = shown.includes('Press Enter for the menu', Math.max(0, shown.lastIndexOf(FIRMWARE)))
-    if (machine === undefined || !isUp || (afterConsole > 0 && !shown.includes(FIRMWARE))) return false
-    const end = await machine.sh(`card=$(${card}); [ -n "$card" ] && (${rules})`, 20_000).catch(() => undefined)
-    return end?.code === 0
+/** `before` is the length of its console's text before the restart. */
+async function untilRestarted(machine: EmulatedMachine, before: number, deadlineMs: number): Promise<void> {
+  const hasRestarted = async () => {
+    const shown = (await machine.console()).slice(before)
+    return shown.includes(FIRMWARE) && shown.includes('Press Enter for the menu', shown.lastIndexOf(FIRMWARE))
   }
-  await until(`${name} ignores its own frames`, isDone, { deadlineMs, everyMs: 2_000 })
+  await until('the host has restarted', hasRestarted, { deadlineMs, everyMs: 2_000 })
 }
 
 /** In place of `resumeHost`, whose host runs the image under test. */
@@ -91,7 +69,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     this.disks = await machineDirectory('three-disks')
     await writeFile(join(this.disks, 'segment.json'), JSON.stringify({ port: shared, since: this.clock?.since }))
     const forwards = [BRAVO, CHARLIE].map(({ name, address }) => ({ port: this.ports[name], to: 443, address }))
-    const options = { forwards, extraArgs: sharedSegment('segment', shared) }
+    const options = { forwards, extraArgs: sharedSegment('segment', shared, [BRAVO.mac, CHARLIE.mac]) }
     if (image !== undefined) this.machine = await hostFrom(image, 'three-alpha', options, this.clock)
     else this.machine = await (this.clock?.newHost('three-alpha', options) ?? resumeHost('three-alpha', options))
     const ask = this.first.appliance.monitor.bind(this.first.appliance)
@@ -107,7 +85,6 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     })
     await plugAdapter(this.first, 'segment', '52:54:00:00:00:31')
     await this.connectSegment()
-    // Until it ignored its own frames, its switch may have learned that the gateway is on the segment.
     await until('the first host responds', () => this.logIn().then(() => true), soon)
   }
 
@@ -122,16 +99,13 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
       `${card} && ip link set "$card" up && ovs-vsctl --timeout=30 --may-exist add-port br-uplink "$card"`,
     )
     if (code !== 0) throw new Error(output)
-    await ignoreOwnFrames('three-alpha', '52:54:00:00:00:31', { forwardedBy: OWN_NETWORK })
   }
 
-  /** Connects the hosts to the segment again when they restart by themselves, the first one last. */
+  /** Waits while the hosts restart by themselves, the first one last, and connects that to the segment again. */
   async followRestarts(): Promise<void> {
-    const booted = [BRAVO, CHARLIE].filter(({ name }) => this.others.has(name))
-    const followed = booted.map(async ({ name, mac }) => {
-      const afterConsole = (await this.machineOf({ name } as Other).console()).length
-      await ignoreOwnFrames(`three-${name}`, mac, { afterConsole, deadlineMs: 4 * BUSY_MS })
-    })
+    const followed = [...this.others.values()].map(
+      async machine => await untilRestarted(machine, (await machine.console()).length, 4 * BUSY_MS),
+    )
     const before = (await this.first.console()).length
     await Promise.all(followed)
     await this.followFirst(before)
@@ -144,13 +118,8 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     await this.followFirst(before)
   }
 
-  /** `before` is the length of its console's text before the restart. */
   private async followFirst(before: number): Promise<void> {
-    const hasRestarted = async () => {
-      const shown = (await this.first.console()).slice(before)
-      return shown.includes('Press Enter for the menu', shown.indexOf(FIRMWARE)) && shown.includes(FIRMWARE)
-    }
-    await until('the first host has restarted', hasRestarted, { deadlineMs: 3 * BUSY_MS, everyMs: 2_000 })
+    await untilRestarted(this.first, before, 3 * BUSY_MS)
     await until('it is connected to the others', () => this.connectSegment().then(() => true), soon)
     await until('it responds', () => this.logIn().then(() => true), soon)
   }
@@ -185,7 +154,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
   async boot({ name, mac }: Other): Promise<EmulatedMachine> {
     const before = this.others.get(name)
     const file = before === undefined ? await this.dataDisk(name) : `${this.disks}/${name}.raw`
-    const starting = (this.clock ?? EmulatedMachine).boot(`three-${name}`, {
+    const machine = await (this.clock ?? EmulatedMachine).boot(`three-${name}`, {
       httpsPort: this.ports[name],
       segment: { shared: this.segment, mac },
       memoryMiB: MEMORY_MIB,
@@ -199,7 +168,6 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
       ...(this.image !== undefined && { image: this.image }),
       ...(before && { disk: before.disk }),
     })
-    const [machine] = await Promise.all([starting, ignoreOwnFrames(`three-${name}`, mac)])
     this.others.set(name, machine)
     return machine
   }
@@ -211,10 +179,9 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
   }
 
   async reboot(other: Other): Promise<void> {
-    const { name, mac } = other
     const afterConsole = (await this.machineOf(other).console()).length
     await this.requestReboot(other)
-    await ignoreOwnFrames(`three-${name}`, mac, { afterConsole })
+    await untilRestarted(this.machineOf(other), afterConsole, BOOT_MS)
     await this.allOnline()
   }
 
