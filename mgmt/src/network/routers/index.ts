@@ -8,9 +8,10 @@ import type { RoutingPort } from './router.port.ts'
 import { Router } from './router.schema.ts'
 import { createRouterService } from './router.service.ts'
 import { createRoutingService } from './routing.service.ts'
+import { VpnCreate, VpnUpdate } from './vpn/request.schema.ts'
 import { createSimVpns } from './vpn/vpn.driver.sim.ts'
 import { createWireguardVpns } from './vpn/vpn.driver.wireguard.ts'
-import { Vpn, VpnCreate, VpnUpdate } from './vpn/vpn.schema.ts'
+import { Vpn } from './vpn/vpn.schema.ts'
 import { createVpnService } from './vpn/vpn.service.ts'
 
 /** Routers with their load balancers and VPNs. `networks` writes them to OVN, together with the overlay networks. */

@@ -5,8 +5,9 @@ import { isInCidr } from '../../security/address.rules.ts'
 import type { RouterConfig } from '../router.schema.ts'
 import { externalAddressOf } from '../routing.plan.ts'
 import { type Connected, inUse, invalid, isHostIn, refuseOverlap } from '../validation.rules.ts'
+import type { VpnCreate } from './request.schema.ts'
 import type { StoredVpn } from './vpn.kind.ts'
-import type { VpnCreate, VpnPeer } from './vpn.schema.ts'
+import type { VpnPeer } from './vpn.schema.ts'
 
 /** Addresses of peers, and what a VPN must not be. Pure. */
 

@@ -2,7 +2,6 @@ import { z } from 'zod'
 import { Description, Id, Name, Timestamp } from '../../../core/api/common.schema.ts'
 import { isAddress } from '../../../core/lib/ipv4.ts'
 import { isUnicast } from '../../security/address.rules.ts'
-import { entries } from '../request.schema.ts'
 import { FloatingIp, PortForward, Router, StaticRoute } from '../router.schema.ts'
 import { DEFAULT_PORT, withPort } from './profile.rules.ts'
 
@@ -70,24 +69,3 @@ export const Vpn = z.strictObject({
   updatedAt: Timestamp,
 })
 export type Vpn = z.infer<typeof Vpn>
-
-const Input = VpnConfig.extend({
-  name: Name,
-  peers: entries(
-    VpnPeer.extend({
-      id: Id.optional(),
-      address: VpnPeer.shape.address.optional(),
-      subnets: VpnPeer.shape.subnets.default([]),
-      endpoint: VpnPeer.shape.endpoint.default(null),
-    }),
-  ),
-})
-
-export const VpnUpdate = Input.omit({ routerId: true }).partial()
-export const VpnCreate = Input.extend({
-  description: Description.default(''),
-  port: Input.shape.port.default(DEFAULT_PORT),
-  publicAddress: Input.shape.publicAddress.default(null),
-  peers: Input.shape.peers.default([]),
-})
-export type VpnCreate = z.infer<typeof VpnCreate>

@@ -6,11 +6,12 @@ import { overlayNetworkKind } from '../../network.kind.ts'
 import { routerKind } from '../router.kind.ts'
 import type { RoutingPort } from '../router.port.ts'
 import { inUse, invalid } from '../validation.rules.ts'
+import type { VpnCreate } from './request.schema.ts'
 import { viewOf } from './state.rules.ts'
 import type { VpnDriver } from './vpn.driver.ts'
 import { type StoredVpn, vpnKind, vpnReportRecord } from './vpn.kind.ts'
 import { checkVpn, checkVpnOnRouter, withAddresses } from './vpn.rules.ts'
-import type { Vpn, VpnCreate } from './vpn.schema.ts'
+import type { Vpn } from './vpn.schema.ts'
 
 /** The records of VPNs. The active host of each router applies them. */
 export function createVpnService(
