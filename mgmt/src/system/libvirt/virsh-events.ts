@@ -36,13 +36,15 @@ async function* oneStream(uri: string, signal: AbortSignal): AsyncGenerator<Virs
   const closed = once(child, 'close').catch(() => {})
   child.on('error', () => {})
   child.stderr.resume()
+  // Read from the start: an iterator that is created after virsh has ended would wait for ever.
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   // virsh does not report when it is registered, so `connected` follows the start after a moment. Changes in between
   // are seen by the reader's refresh or reported as events.
   const registered = Promise.race([closed.then(() => false), delay(300, true, { signal }).catch(() => false)])
   try {
     if (!(await registered)) return
     yield 'connected'
-    for await (const line of createInterface({ input: child.stdout })) {
+    for await (const line of lines) {
       const event = parseEventLine(line)
       if (event !== undefined) yield event
     }
