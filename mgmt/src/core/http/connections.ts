@@ -49,3 +49,20 @@ export function recordConnectionTimes(app: FastifyInstance): void {
     reply.raw.once('close', () => session?.close())
   })
 }
+
+/** For requests that are in progress when the server closes. */
+const DRAIN_MS = 3_000
+
+/** An HTTP/2 server ignores `forceCloseConnections`, and would wait for every stalled request and unreachable client. */
+export function endConnectionsOnClose(app: FastifyInstance): void {
+  const sockets = new Set<Socket>()
+  app.server.on('connection', (socket: Socket) => {
+    sockets.add(socket)
+    socket.once('close', () => sockets.delete(socket))
+  })
+  app.addHook('preClose', async () => {
+    setTimeout(() => {
+      for (const socket of sockets) socket.destroy()
+    }, DRAIN_MS).unref()
+  })
+}

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import Fastify, { type FastifyInstance, type FastifyServerOptions, LogController } from 'fastify'
 import type { Logger } from 'pino'
 import { ApiError } from '../api/errors.ts'
+import { endConnectionsOnClose } from './connections.ts'
 import { errorBody, sendError } from './errors.ts'
 import { forwardedBy } from './forwarded.ts'
 import { BODY_LIMIT, limitConnections, limitRequests, MAX_HEADER_SIZE } from './limits.ts'
@@ -85,5 +86,6 @@ export function createServer(log: Logger, tls: TlsKeyPair | undefined): FastifyI
   // Node reports a failed or timed-out handshake but keeps the connection open.
   app.server.on('tlsClientError', (_error: Error, socket: Socket) => socket.destroy())
   limitRequests(app)
+  endConnectionsOnClose(app)
   return app
 }

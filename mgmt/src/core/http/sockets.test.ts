@@ -295,3 +295,14 @@ describe('plain HTTP', () => {
     server.close()
   })
 })
+
+it('stops although a client never completes its request', async () => {
+  const t = await testApp({ tls: true })
+  const client = connectHttp2(await t.app.listen({ host: '127.0.0.1', port: 0 }), insecure).on('error', () => {})
+  const headers = { ':method': 'POST', ':path': '/api/v1/session', 'content-type': 'application/json' }
+  const stream = client.request(headers).on('error', () => {})
+  stream.resume().write('{')
+  await once(t.app.server, 'request')
+  await t.close()
+  await expect.poll(() => stream.closed).toBe(true)
+})
