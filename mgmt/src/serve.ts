@@ -9,6 +9,7 @@ import type { Config } from './config.ts'
 import { createRedirectServer } from './core/http/redirect.ts'
 import { checkStore } from './core/kinds/raw-records.ts'
 import { createLog } from './core/lib/log.ts'
+import { stopInOrder } from './core/lib/stop-in-order.ts'
 import { createDeps, type Deps } from './deps.ts'
 import { createSupervisor } from './host/health/index.ts'
 import {
@@ -18,7 +19,7 @@ import {
   listenForConsole,
   startConsoleWriter,
 } from './host/menu/index.ts'
-import { runUnit } from './system/systemd/systemctl.ts'
+import { runUnit, stopWaitingForJobs } from './system/systemd/systemctl.ts'
 import { notify, readSupervision } from './system/systemd/systemd-notify.ts'
 
 /** Milliseconds after which the service accepts requests although a feature is still starting. */
@@ -169,13 +170,12 @@ export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?:
 
   const signal = await ended
   log.info({ signal }, 'stopping')
+  stopWaitingForJobs()
   proving.abort()
   state = 'stopping'
   setTimeout(() => process.exit(1), STOP_PATIENCE_MS).unref()
   await Promise.all([supervisor.stopping(), consoleWriter.refresh()])
   redirect?.close()
-  await closeConsole()
-  await app.close()
-  await consoleWriter.close()
+  await stopInOrder({ console: closeConsole, https: () => app.close(), banner: () => consoleWriter.close() }, log)
   await deps.close()
 }

@@ -51,6 +51,21 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
     context.api = hosts.api
   })
 
+  it('do not hold up a service that stops while it repairs one', async () => {
+    const { id, config } = await context.network('nat')
+    const dhcp = `limiquantix-dhcp@${id}.service`
+    await withFrozen(context, 'ovsdb-server', async () => {
+      const body = { config: { ...config, dnsServers: [NAS] } }
+      void hosts.api.change('PATCH', `/api/v1/networks/${id}`, body).catch(() => {})
+      await until('the change waits for the switch', () => context.run('pidof ovs-vsctl'))
+      await context.run(`systemctl stop ${dhcp}; systemctl --no-block stop limiquantixd`)
+    })
+    await context.run('systemctl stop limiquantixd', soon.deadlineMs)
+    expect(await context.run('systemctl show --value --property=Result limiquantixd')).toBe('success')
+    await context.run(`systemctl start limiquantixd && systemctl is-active ${dhcp}`, soon.deadlineMs)
+    expect(await context.network('nat')).toMatchObject({ config, state: { status: 'active' } })
+  })
+
   describe('an overlay network', () => {
     const status = async () => (await context.network('shop')).state.status
     const alert = async () =>

@@ -19,7 +19,7 @@ import type { NetworkPort } from './network.port.ts'
 import { bridgeOf, checkChange, checkConfig, freeNatConfig, uplinkTrouble } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
-import { createNetworkWatch } from './network.watch.ts'
+import { createNetworkWatch, wasTerminated } from './network.watch.ts'
 import type { OverlayDriver } from './overlay/overlay.driver.ts'
 import { createOverlayService, type OverlayService } from './overlay/overlay.service.ts'
 import { rateLimited } from './rate-limited.ts'
@@ -39,12 +39,6 @@ export interface NetworkService extends Service, NetworkPort {
   create(input: NetworkCreate): Promise<StoredNetwork>
   update(id: string, change: NetworkUpdate, revision: number): Promise<StoredNetwork>
   remove(id: string, revision: number): Promise<void>
-}
-
-/** When systemd stops the service, it also terminates the tools that a check is running. */
-const wasTerminated = (error: unknown): boolean => {
-  const { signalName, timedOut } = (error ?? {}) as { signalName?: string; timedOut?: boolean }
-  return signalName === 'SIGTERM' && !timedOut
 }
 
 /** A check starts several processes per NAT network, so it runs rarely; changed leases are noticed at once. */
@@ -202,10 +196,11 @@ export function createNetworkService(
 
   /** One step of the start. Failures are logged and retried later, because VMs and the management work without it. */
   const attempt = async (what: string, step: () => Promise<void>) => {
+    if (ended.signal.aborted) return
     try {
       await step()
     } catch (error) {
-      core.log[wasTerminated(error) ? 'warn' : 'error']({ err: error }, what)
+      core.log[ended.signal.aborted || wasTerminated(error) ? 'warn' : 'error']({ err: error }, what)
     }
   }
   const check = () =>
@@ -345,7 +340,7 @@ export function createNetworkService(
         } catch (error) {
           // Restores the old config, which worked; the next check repairs the rest.
           await records.update(id, { name: before.name, config: before.config })
-          await watch.converge(await readySpecs()).catch(cause => core.log.error({ err: cause }, 'rollback failed'))
+          await attempt('rollback failed', async () => watch.converge(await readySpecs()))
           throw failed(after.name, error)
         }
         changed(id, 'updated')

@@ -3,6 +3,12 @@ import type { NetworkDriver, NetworkSpec, ObservedNetwork } from './network.driv
 import { overlapProblem, sharedSubnetProblem } from './network.rules.ts'
 import type { Lease } from './network.schema.ts'
 
+/** When systemd stops the service, it also terminates the tools that a check is running. */
+export const wasTerminated = (error: unknown): boolean => {
+  const { signalName, timedOut } = (error ?? {}) as { signalName?: string; timedOut?: boolean }
+  return signalName === 'SIGTERM' && !timedOut
+}
+
 /** The last known state of the networks, in memory, so that lists and other features can read it at any time. */
 export interface NetworkWatch {
   observed(id: string): ObservedNetwork
@@ -84,6 +90,7 @@ export function createNetworkWatch(core: Core, driver: NetworkDriver): NetworkWa
         try {
           await apply(spec)
         } catch (error) {
+          if (wasTerminated(error)) throw error
           core.log.error({ err: error, network: spec.id }, 'network cannot be set up')
           note(spec.id, {
             ...state,

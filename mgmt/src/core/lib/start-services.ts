@@ -1,5 +1,6 @@
 import type { Logger } from 'pino'
 import type { Service } from '../api/ports.ts'
+import { stopInOrder } from './stop-in-order.ts'
 
 const RETRY_MS = 10_000
 
@@ -9,7 +10,7 @@ const RETRY_MS = 10_000
  */
 export function startServices(services: Readonly<Record<string, Service>>, log: Logger) {
   const failed = new Map<string, unknown>()
-  const started: Service[] = []
+  const started: [name: string, stop: () => unknown][] = []
   const missing = new Set(Object.keys(services))
   let timer: NodeJS.Timeout | undefined
   let closed = false
@@ -19,7 +20,7 @@ export function startServices(services: Readonly<Record<string, Service>>, log: 
       if (closed || !only(name)) continue
       try {
         await service.start()
-        started.push(service)
+        started.push([name, () => service.close()])
         missing.delete(name)
         if (failed.delete(name)) log.info({ service: name }, 'service started after a retry')
       } catch (error) {
@@ -39,7 +40,7 @@ export function startServices(services: Readonly<Record<string, Service>>, log: 
     async close(): Promise<void> {
       closed = true
       clearTimeout(timer)
-      for (const service of started.reverse()) await service.close()
+      await stopInOrder(Object.fromEntries(started.reverse()), log)
     },
   }
 }

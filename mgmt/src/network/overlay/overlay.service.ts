@@ -2,6 +2,7 @@ import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
+import { wasTerminated } from '../network.watch.ts'
 import type { RoutingPort } from '../routers/router.port.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
@@ -225,7 +226,8 @@ export function createOverlayService(
 
   const syncSoon = () => {
     sync().catch(error => {
-      if (!ended.signal.aborted) core.log.error({ err: error }, 'overlay networks cannot be set up; trying again')
+      if (ended.signal.aborted || wasTerminated(error)) return
+      core.log.error({ err: error }, 'overlay networks cannot be set up; trying again')
     })
   }
 

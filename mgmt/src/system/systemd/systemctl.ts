@@ -10,27 +10,42 @@ export async function reboot(): Promise<void> {
   await exec('systemctl', ['--no-block', '--no-wall', 'reboot'])
 }
 
+/** Enough for systemd to accept a job, and to complete an ordinary one. */
+const LAST_JOB_MS = 2_000
+const stopping = new AbortController()
+
+/**
+ * Call this when the service begins to stop. Until it has exited, systemd holds back the jobs of all units that are
+ * ordered before it, so waiting for one would be a deadlock. The callers get an error, and the jobs stay queued.
+ */
+export const stopWaitingForJobs = (): void => stopping.abort()
+
+async function runJob(verb: 'start' | 'stop' | 'restart' | 'reload', unit: string, timeoutMs?: number): Promise<void> {
+  const signal = stopping.signal.aborted ? AbortSignal.timeout(LAST_JOB_MS) : stopping.signal
+  await exec('systemctl', [verb, unit], { signal, ...(timeoutMs !== undefined && { timeoutMs }) })
+}
+
 /** Starts a unit and waits until it runs; does nothing when it is already running. */
 export async function startUnit(unit: string, timeoutMs?: number): Promise<void> {
-  await exec('systemctl', ['start', unit], timeoutMs === undefined ? {} : { timeoutMs })
+  await runJob('start', unit, timeoutMs)
 }
 
 /** Runs a oneshot unit and waits for its end. Rejects when it fails. */
 export async function runUnit(unit: string, timeoutMs: number): Promise<void> {
-  await exec('systemctl', ['start', unit], { timeoutMs })
+  await runJob('start', unit, timeoutMs)
 }
 
 export async function restartUnit(unit: string, timeoutMs?: number): Promise<void> {
-  await exec('systemctl', ['restart', unit], timeoutMs === undefined ? {} : { timeoutMs })
+  await runJob('restart', unit, timeoutMs)
 }
 
 export async function reloadUnit(unit: string): Promise<void> {
-  await exec('systemctl', ['reload', unit])
+  await runJob('reload', unit)
 }
 
 /** Stops a unit and resets its failed state; does nothing when it is not running. */
 export async function stopUnit(unit: string, timeoutMs?: number): Promise<void> {
-  await exec('systemctl', ['stop', unit], timeoutMs === undefined ? {} : { timeoutMs })
+  await runJob('stop', unit, timeoutMs)
   await exec('systemctl', ['reset-failed', unit]).catch(() => {})
 }
 
