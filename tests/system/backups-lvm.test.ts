@@ -82,6 +82,18 @@ function lvmBackupsStage(context: StageContext): void {
       await vm.grow()
       await expectRead('all, all')
     })
+
+    it('is restored in place, into the same pools', async () => {
+      const pools = async () => [(await vm.volume(0)).config.poolId, (await vm.volume(1)).config.poolId]
+      const [before, backup] = [await pools(), await vm.backUp()]
+      await start()
+      await vm.writeElsewhere()
+      await vm.power(false)
+      await backups.restore(backup, { replaceVmId: vm.id })
+      expect(await pools()).toEqual(before)
+      vm.disks = backup.content
+      await expectRead('all, all')
+    })
   })
 }
 
