@@ -18,6 +18,7 @@ vi.mock('../../../system/ceph/rbd.ts', () => ({
   devicePath: (name: string, image: string) => `/dev/rbd/${name}/${image}`,
   listImages: async () => pool.names.map(name => ({ name, sizeBytes: 8192, allocatedBytes: 10, snapshots: [] })),
   connectImage: async (_at: unknown, name: string) => void pool.connected.push(name),
+  createImage: async (_at: unknown, name: string) => void pool.names.push(name),
   disconnectImage: async () => {},
   async removeImage(_at: unknown, name: string) {
     if (pool.freeAfter-- > 0) throw new Error('busy')
@@ -52,4 +53,14 @@ it('an image is deleted as soon as the host that had the volume before is discon
   pool.freeAfter = 3
   await driver().deleteVolume({ id: ID })
   expect(pool.names).toEqual([])
+})
+
+it('an image that is newer than the cached headers is not reported as damaged', async () => {
+  const images = imagesIn({ configFile: '', user: 'u', pool: 'vms' }, vi.fn())
+  await images.reader?.()
+  const file = { path: `/dev/rbd/vms/${ID}.3.qcow2`, format: 'qcow2' } as const
+  await images.make(file, 8192)
+  expect(await createDevicePool(images).volumeInfo({ id: ID, config: { file } })).toMatchObject({
+    virtualSizeBytes: 4096,
+  })
 })

@@ -113,7 +113,14 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
     if (latestHeads === undefined || Date.now() - latestHeads.at >= maxAgeMs)
       latestHeads = { heads: heads(), at: Date.now() }
     const known = await latestHeads.heads
-    return async (path, position, length) => known.get(path)?.subarray(position, position + length) ?? Buffer.alloc(0)
+    let fresh: Promise<ReadAt> | undefined
+    return async (path, position, length) => {
+      const head = known.get(path) ?? Buffer.alloc(0)
+      if (head.length > 0 || maxAgeMs === 0) return head.subarray(position, position + length)
+      // The image may have been created or formatted since.
+      fresh ??= reader()
+      return await (await fresh)(path, position, length)
+    }
   }
 
   const virtualSizeIn = async ({ path, format, sizeBytes }: Found, given?: ReadAt) => {
