@@ -34,6 +34,7 @@ import type { NetworkPort } from './network/network.port.ts'
 import type { RoutingPort } from './network/routers/router.port.ts'
 import type { ConnectionPort } from './network/security/security.port.ts'
 import type { Simulation } from './sim.ts'
+import type { PoolFencePort, RegistrationPort } from './storage/fencing/fence.port.ts'
 import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './storage/storage.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
@@ -74,7 +75,7 @@ export interface Ports {
   readonly hosts: HostPort & HostNamePort & HostPowerPort & HostStatePort & PlatformPort
   readonly neighbours: NeighbourPort
   readonly changes: ChangePort
-  readonly storage: StoragePort & NeededPort & CopiesPort & PoolDirectoryPort
+  readonly storage: StoragePort & NeededPort & CopiesPort & PoolDirectoryPort & PoolFencePort
   readonly networks: NetworkPort
   readonly routing: RoutingPort
   readonly connections: ConnectionPort
@@ -85,7 +86,7 @@ export interface Ports {
   readonly vmBackups: VmBackupPort
   readonly vmMoves: VmMovePort
   readonly failover: FailoverPort & TakeOverPreviewPort
-  readonly protection: ProtectionPort
+  readonly protection: ProtectionPort & RegistrationPort
   readonly guestShutdown: GuestShutdownPort
   readonly extensions: ExtensionPort
   readonly maintenance: MaintenancePort & MaintenanceModePort

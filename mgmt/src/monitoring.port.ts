@@ -4,6 +4,7 @@ import type { Problem } from './alerts/problems.rules.ts'
 import type { Certificate } from './auth/auth.schema.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
 import type { Bmc } from './cluster/failover/bmc/bmc.schema.ts'
+import type { PoolFencing } from './cluster/failover/storage/storage-fencing.schema.ts'
 import type { FailoverCapacity } from './cluster/placement/failover-capacity.schema.ts'
 import type { Metrics } from './core/api/common.schema.ts'
 import type { VM_SERIES } from './core/metrics/series.rules.ts'
@@ -85,6 +86,7 @@ export interface MonitoringPort {
   fencingProblem(): string | undefined
   /** The management controllers of all hosts; none while high availability is disabled. */
   bmcs(): Promise<Bmc[]>
+  storageFencing(): Promise<PoolFencing[]>
   certificate(): Certificate
   cluster(): Promise<Cluster>
   /** A sentence while the system disk of this host delays the commits of the cluster. */

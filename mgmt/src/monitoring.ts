@@ -70,6 +70,7 @@ export const monitoringPort = (
     const { service } = features().failover
     return service.activeGeneration() === undefined ? [] : await service.bmcs.list()
   },
+  storageFencing: () => features().failover.service.storageFencing.list(),
   fencingProblem: () => features().failover.service.fencingProblem(),
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),

@@ -3,6 +3,7 @@ import type { FailoverCapacity } from '../../mgmt/src/cluster/placement/failover
 import type { VmRecoveryPreview } from '../../mgmt/src/vms/failover/recovery.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { SimService } from '../lib/service.ts'
+import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
 
@@ -90,6 +91,23 @@ it('a BMC is added once its certificate is trusted, tested, and removed', async 
   await card.getByRole('button', { name: 'Remove the BMC of bravo' }).click()
   await page.getByRole('alertdialog').getByRole('button', { name: 'Remove' }).click()
   await card.getByRole('row', { name: /^bravo – – Not configured/ }).waitFor()
+})
+
+it('storage fencing is enabled for a pool, and disabled', async () => {
+  const { page } = at.visitor
+  const source = { type: 'ceph', monitors: ['192.0.2.5'], user: 'vms', pool: 'vms' }
+  await taskDone(at.api, await at.api.post('/api/v1/pools', { name: 'fast', source, key: `AQ${'A'.repeat(36)}==` }))
+  await page.goto('/cluster?tab=availability')
+  const card = page.getByRole('region', { name: 'Storage fencing' })
+  for (const [action, status] of [
+    ['Enable', 'Ready'],
+    ['Disable', 'Disabled'],
+  ] as const) {
+    await card.getByRole('button', { name: `${action} storage fencing for fast` }).click()
+    await page.getByRole('alertdialog').getByRole('button', { name: action }).click()
+    await card.getByRole('row', { name: `fast Ceph blocklist ${status}` }).waitFor()
+    await at.visitor.screenshot(`storage fencing ${status}`)
+  }
 })
 
 it('a VM is left out in its settings', async () => {

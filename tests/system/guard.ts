@@ -4,6 +4,17 @@ import type { Machine } from './machine.ts'
 export const GUARD = 'limiquantix-guard.service'
 /** Stops the guard, and keeps systemd from replacing it. */
 export const HANG_GUARD = `systemctl service-watchdogs no && systemctl kill --signal=STOP ${GUARD}`
+/** Drops the traffic with the first host, which also has an IPv6 address, but not that with the storage behind it. */
+export const ISOLATE = [
+  'nft add table inet isolated',
+  "nft 'add chain inet isolated incoming { type filter hook input priority 0; }'",
+  'nft add rule inet isolated incoming ip saddr 10.0.2.15 drop',
+  'nft add rule inet isolated incoming ip6 saddr != ::1 drop',
+  "nft 'add chain inet isolated outgoing { type filter hook postrouting priority 0; }'",
+  'nft add rule inet isolated outgoing ip daddr 10.0.2.15 drop',
+  'nft add rule inet isolated outgoing ip6 daddr != ::1 drop',
+].join(' && ')
+export const RECONNECT = 'nft delete table inet isolated'
 
 /** Throws while the unit has no process. */
 export async function mainPidOf(machine: Machine, unit: string): Promise<number> {

@@ -1,4 +1,5 @@
 import type { Bmc } from '../cluster/failover/bmc/bmc.schema.ts'
+import type { PoolFencing } from '../cluster/failover/storage/storage-fencing.schema.ts'
 import type { FailoverCapacity } from '../cluster/placement/failover-capacity.schema.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { VmAtRisk } from '../vms/failover/failover.port.ts'
@@ -57,6 +58,26 @@ export function bmcProblems({ hostId, hostName, problem }: Bmc): Problem[] {
       title: `${hostName} cannot be fenced through its BMC`,
       message: `${problem} Until this is resolved, a failover waits for the watchdog of the host.`,
       // Longer than a BMC takes to restart.
+      raiseAfter: 180,
+    },
+  ]
+}
+
+export function storageFencingProblems({ poolId, poolName, hosts }: PoolFencing): Problem[] {
+  // A fenced host has an alert of its own.
+  const problems = hosts.flatMap(({ name, fenced, problem }) =>
+    problem === null || fenced ? [] : [`${name}: ${problem}`],
+  )
+  if (problems.length === 0) return []
+  return [
+    {
+      resource: { kind: 'pools', id: poolId, name: poolName },
+      page: '/cluster?tab=availability',
+      kind: 'service',
+      severity: 'warning',
+      subject: `${poolId} fencing`,
+      title: `Storage fencing is not ready for ${poolName}`,
+      message: `${problems.slice(0, 3).join(' ')} Until this is resolved, a failover waits for the watchdog of the host.`,
       raiseAfter: 180,
     },
   ]

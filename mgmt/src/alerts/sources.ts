@@ -7,7 +7,13 @@ import type { AlertKind } from './alert.schema.ts'
 import { commitProblems, pathProblems } from './cluster-health.rules.ts'
 import { EVENT_SECONDS } from './conditions.rules.ts'
 import { hostRules, poolRules, vmRules } from './custom/rule-sources.ts'
-import { bmcProblems, capacityProblems, restartProblems, riskProblem } from './high-availability.rules.ts'
+import {
+  bmcProblems,
+  capacityProblems,
+  restartProblems,
+  riskProblem,
+  storageFencingProblems,
+} from './high-availability.rules.ts'
 import { keyProblems } from './keys.rules.ts'
 import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
@@ -185,6 +191,11 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       look: async () => (await port.routers()).flatMap(routerProblems),
     },
     bmcs: { kinds: ['service'], every: MINUTE / 4, look: async () => (await port.bmcs()).flatMap(bmcProblems) },
+    storageFencing: {
+      kinds: ['service'],
+      every: MINUTE / 2,
+      look: async () => (await port.storageFencing()).flatMap(storageFencingProblems),
+    },
     backups: { kinds: ['backup'], every: MINUTE / 2, look: () => port.backupProblems() },
     capacity: {
       kinds: ['memory'],

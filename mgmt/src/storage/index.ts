@@ -37,6 +37,7 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
       addresses,
       peers,
       encryption,
+      register: poolId => ports.protection.register(poolId),
       generation: () => local.current?.membership.generation,
     })
   const service = createStorageService(

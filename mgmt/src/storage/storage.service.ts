@@ -9,6 +9,8 @@ import type { DownloadClient } from './download/download.client.ts'
 import { createDownloadService, type DownloadService } from './download/download.service.ts'
 import { createEncryptionService, type EncryptionService } from './encryption/encryption.service.ts'
 import { createExportService, type ExportService } from './export/export.service.ts'
+import type { PoolFencePort } from './fencing/fence.port.ts'
+import { poolFences } from './fencing/fences.ts'
 import { createImageCopies, type ImageCopies } from './images/image.copies.ts'
 import { noteBootFirmware } from './images/image.firmware.ts'
 import type { ImagePeers } from './images/image.peers.ts'
@@ -37,7 +39,7 @@ import { createVolumeImports, type VolumeImports } from './volumes/volume.import
 import { refuseIncomplete } from './volumes/volume.incomplete.ts'
 import { createVolumeService, type VolumeService } from './volumes/volume.service.ts'
 
-export interface StorageService extends Service, StoragePort, NeededPort, CopiesPort, PoolDirectoryPort {
+export interface StorageService extends Service, StoragePort, NeededPort, CopiesPort, PoolDirectoryPort, PoolFencePort {
   readonly pools: PoolService
   readonly poolChanges: PoolChanges
   readonly poolClusters: PoolClusters
@@ -160,6 +162,7 @@ export function createStorageService(
       await pools.usable(poolId)
       return driver.rootPath()
     },
+    ...poolFences(core.store, drivers.poolTypes),
     poolsOnDisks: pools.onDisks,
     whyNeeded: poolClusters.whyNeeded,
     copies: poolClusters.copies,

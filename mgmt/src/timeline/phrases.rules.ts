@@ -69,6 +69,7 @@ const PHRASES: Readonly<Record<string, string>> = {
   'host.virtual-functions': 'change the virtual functions of {}',
   'image.fetch': 'download the image {}',
   'installation.plan': 'preview an installation',
+  'pool.fencing': 'change the storage fencing of {}',
   'pool.add-disks': 'add disks to {}',
   'pool.remove-disk': 'remove a disk from {}',
   'pool.remove-host': 'remove a host from {}',

@@ -126,6 +126,7 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
     values: { ...alpha, protocol: 'ipmi', address: 'bmc-alpha.example', user: 'root', password: SECRET },
     change: { power_on: false },
   },
+  pool_fencing: { values: { pool_id: 'rbd', enabled: true }, change: { enabled: false } },
   high_availability: { values: { enabled: false } },
   failover_capacity: { values: { host_failures: 2 }, change: { host_failures: 1 } },
   load_balancing: { values: { threshold: 'small' }, change: { threshold: 'full' } },

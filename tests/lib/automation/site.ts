@@ -14,7 +14,7 @@ export const SITE_HOSTS = ['alpha', 'bravo', 'charlie'].map((host, index) => ({
   seed: 0,
 }))
 
-/** What the examples need: a cluster of two hosts, a third that is new, and the backup of a VM that is gone. */
+/** What the examples need: two hosts with a Ceph pool, a third that is new, and the backup of a VM that is gone. */
 export async function prepareSite([alpha, bravo, charlie]: SimService[]) {
   if (!alpha || !bravo || !charlie) throw new Error('a site has three hosts')
   const api = await alpha.setUp()
@@ -25,6 +25,8 @@ export async function prepareSite([alpha, bravo, charlie]: SimService[]) {
   }
   const secondHostId = await run('/cluster/members', { address: new URL(bravo.url).host, code: bravo.setupCode })
   await until('bravo responds', () => api.get(`/api/v1/hosts/${secondHostId}/time`))
+  const source = { type: 'ceph', monitors: ['192.0.2.5'], user: 'vms', pool: 'vms' }
+  await run('/pools', { name: 'rbd', source, key: `AQ${'A'.repeat(36)}==` })
   const location = { type: 'nfs', server: 'nas.example', path: '/earlier' }
   const backupTargetId = await run('/backup-targets', { name: 'earlier', location, passphrase: 'that of another site' })
   const sourceVmId = await run('/vms', { name: 'gone', disks: [{ sizeGiB: 1 }] })

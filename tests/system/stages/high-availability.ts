@@ -4,7 +4,7 @@ import type { ClusterMap, FailurePreview } from '../../../mgmt/src/cluster/map/m
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import { HOST_NAME } from '../context.ts'
-import { GUARD, guardStateOf, HANG_GUARD, leaseAgeOf, mainPidOf } from '../guard.ts'
+import { GUARD, guardStateOf, HANG_GUARD, ISOLATE, leaseAgeOf, mainPidOf, RECONNECT } from '../guard.ts'
 import type { Machine } from '../machine.ts'
 import { ProtectedVms, processOf } from '../protected-vms.ts'
 import { BRAVO, BUSY_MS, type Other, soon, type ThreeHosts } from '../three-hosts.ts'
@@ -15,16 +15,6 @@ const LONG_MS = 42_000
 /** On the console at the beginning of each boot. */
 const FIRMWARE = 'BdsDxe: starting'
 const TEST_MS = 3_600_000
-/** Drops the traffic with the first host, which also has an IPv6 address, but not that with the NFS server behind it. */
-const ISOLATE = [
-  'nft add table inet isolated',
-  "nft 'add chain inet isolated incoming { type filter hook input priority 0; }'",
-  'nft add rule inet isolated incoming ip saddr 10.0.2.15 drop',
-  'nft add rule inet isolated incoming ip6 saddr != ::1 drop',
-  "nft 'add chain inet isolated outgoing { type filter hook postrouting priority 0; }'",
-  'nft add rule inet isolated outgoing ip daddr 10.0.2.15 drop',
-  'nft add rule inet isolated outgoing ip6 daddr != ::1 drop',
-].join(' && ')
 
 const GUARD_FILES = '/run/limiquantix/guard'
 /** After an outage, the member of etcd on a host may need half a minute to catch up, and its copy of the store with it. */
@@ -55,7 +45,7 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
   /** In containers, storage keeps working without the link. */
   const setIsolated = async (isIsolated: boolean) => {
     if (machine().accelerator === 'container') await machine().setLink(!isIsolated)
-    else await run(isIsolated ? ISOLATE : 'nft delete table inet isolated')
+    else await run(isIsolated ? ISOLATE : RECONNECT)
   }
   const untilRunsElsewhere = () =>
     until('it runs on another host', async () => (await runsElsewhere()).length > 0, soon)

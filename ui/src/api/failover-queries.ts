@@ -28,3 +28,6 @@ export const vmRecoveryPreview = (hostId: string, where: { targetId?: string }, 
 
 /** The regular check changes their status without an event. */
 export const bmcs = () => queryOptions({ ...read(['members', 'list', 'bmcs'], '/cluster/bmcs'), refetchInterval: 5000 })
+
+export const storageFencing = () =>
+  queryOptions({ ...read(['members', 'list', 'storage-fencing'], '/cluster/storage-fencing'), refetchInterval: 5000 })

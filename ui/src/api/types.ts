@@ -1490,8 +1490,8 @@ export type FailoverState = {
     awaitingRestart: number
     /** What resets it when it cannot fence itself. A software watchdog depends on a working kernel */
     watchdog: 'hardware' | 'software' | null
-    /** What ends its VMs before they fail over. The watchdog also applies when the BMC does not respond */
-    fencing: 'bmc' | 'watchdog' | null
+    /** What ends its VMs before they fail over. The watchdog also applies when the BMC or the storage does not respond */
+    fencing: 'bmc' | 'storage' | 'watchdog' | null
     /** How long other hosts wait before they restart its VMs; null when they do not */
     failoverSeconds: number | null
     /** Why its VMs are not protected, or were not restarted on other hosts */
@@ -1511,6 +1511,8 @@ export type FailurePreview = {
   /** Those that restart are in start order */
   vms: AffectedVm[]
 }
+
+export type FenceMethod = 'scsi-reservation' | 'ceph-blocklist'
 
 export type FieldChange = {
   /** dotted path, for example memoryMiB */
@@ -3976,6 +3978,34 @@ export type PoolDisks = {
   disks: string[]
   /** passphrase of an encrypted pool; never stored */
   passphrase?: string | undefined
+}
+
+export type PoolFencing = {
+  /** Revoke the access of a failed host to the pool, to restart its VMs sooner */
+  enabled: boolean
+  /** Resource identifier (UUID) */
+  poolId: string
+  poolName: string
+  method: FenceMethod
+  /** Empty while it is disabled */
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** It has failed, and regains its access when it is back */
+    fenced: boolean
+    /** Why it cannot be fenced through this pool */
+    problem: string | null
+  }>
+}
+
+export type PoolFencingList = {
+  items: PoolFencing[]
+}
+
+export type PoolFencingSettings = {
+  /** Revoke the access of a failed host to the pool, to restart its VMs sooner */
+  enabled: boolean
 }
 
 export type PoolForecast = {
@@ -7118,6 +7148,10 @@ export interface Operations {
       }
       response: RollingCheck
     }
+    '/cluster/storage-fencing': {
+      request: unknown
+      response: PoolFencingList
+    }
     '/cluster/timeline/records': {
       request: {
         query: {
@@ -7829,6 +7863,14 @@ export interface Operations {
         }
       }
       response: CephCluster
+    }
+    '/pools/{id}/fencing': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: PoolFencing
     }
     '/pools/{id}/metrics': {
       request: {
@@ -10037,6 +10079,15 @@ export interface Operations {
         ifMatch: string
       }
       response: HostTime
+    }
+    '/pools/{id}/fencing': {
+      request: {
+        params: {
+          id: string
+        }
+        body: PoolFencingSettings
+      }
+      response: PoolFencing
     }
     '/pools/{id}/volumes/{volumeId}': {
       request: {

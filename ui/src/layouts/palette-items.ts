@@ -73,7 +73,7 @@ export const FIXED: readonly PaletteItem[] = [
       label: 'High availability',
       icon: ShieldCheck,
       href: paths.cluster('availability'),
-      words: 'ha failover fencing bmc ipmi admission control',
+      words: 'ha failover fencing bmc ipmi reservations blocklist admission control',
     },
     {
       label: 'Load balancing',

@@ -21,6 +21,13 @@ export interface Times {
   marginMs: number
   /** Without its service for this time, the guard gives up a lease whose VMs are all off. */
   abandonMs: number
+  /** For a host that can be fenced through its storage, since its last renewal. */
+  storage: {
+    /** The guard pauses the protected VMs, which would otherwise still use the network. */
+    pauseMs: number
+    /** Another host revokes its access. */
+    revokeMs: number
+  }
   /** Hosts of earlier versions, which renew the lease in the service and do not mark the leases of others. */
   earlier: {
     /** They have forced their VMs off after this time. */
@@ -39,6 +46,7 @@ export const TIMES: Times = {
   settleMs: 8_000,
   marginMs: 5_000,
   abandonMs: 60_000,
+  storage: { pauseMs: 7_000, revokeMs: 8_000 },
   earlier: { endMs: 40_000, takeOverMs: 130_000 },
 }
 /** Simulated hosts share a computer with tests, so they may be slow, but have no watchdog to wait for. */

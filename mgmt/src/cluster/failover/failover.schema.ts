@@ -18,8 +18,9 @@ export const FailoverState = FailoverSettings.extend({
       watchdog: z.enum(['hardware', 'software']).nullable().meta({
         description: 'What resets it when it cannot fence itself. A software watchdog depends on a working kernel',
       }),
-      fencing: z.enum(['bmc', 'watchdog']).nullable().meta({
-        description: 'What ends its VMs before they fail over. The watchdog also applies when the BMC does not respond',
+      fencing: z.enum(['bmc', 'storage', 'watchdog']).nullable().meta({
+        description:
+          'What ends its VMs before they fail over. The watchdog also applies when the BMC or the storage does not respond',
       }),
       failoverSeconds: z
         .number()
@@ -55,6 +56,8 @@ export const Lease = z.strictObject({
   shuttingDown: z.boolean().optional(),
   /** Other hosts may power it off through the BMC with this id: it runs on the server that the BMC was saved for. */
   bmcId: Id.optional(),
+  /** Other hosts may fence it through its storage: its guard pauses the VMs before that. */
+  pausesEarly: z.boolean().optional(),
   /** Added by the guard. Absent when the service renews the lease, as in earlier versions. */
   guard: z
     .strictObject({
@@ -71,6 +74,8 @@ export const Lease = z.strictObject({
     .optional(),
   /** The host that is about to power it off. Its VMs may still run, and a renewal removes the mark. */
   poweringOffBy: Id.optional(),
+  /** The host that revokes its access to storage. Its VMs may still write, but have to be killed before it renews. */
+  revokedBy: Id.optional(),
   /** Set by another host before it takes over a VM. The host of the lease then kills its paused VMs. */
   fenced: z.boolean().optional(),
 })

@@ -4,6 +4,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Revised } from '../../core/kinds/record-store.ts'
+import type { RegistrationPort } from '../../storage/fencing/fence.port.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { type Member, memberStore } from '../membership/member.store.ts'
@@ -19,6 +20,10 @@ import type { ProtectionPort } from './protection.port.ts'
 import { createProtections } from './protection.ts'
 import { hostReports } from './report.rules.ts'
 import { createSelfFencing } from './self-fencing.ts'
+import { coverageOf } from './storage/coverage.ts'
+import { createRegistrations } from './storage/registration.ts'
+import { createRevocation } from './storage/revocation.ts'
+import type { FencedStorage, StorageFencingContext } from './storage/storage-fencing.context.ts'
 
 /** Time for the last renewal of a service that stops. */
 const LAST_MS = 3_000
@@ -28,7 +33,7 @@ const SHUTDOWN_MS = 15_000
 const SOON_MS = 500
 const POLL_MS = 100
 
-export interface FailoverService extends Service, ProtectionPort {
+export interface FailoverService extends Service, ProtectionPort, RegistrationPort {
   get(): Promise<FailoverState>
   /** Why this host cannot fence itself, while high availability is enabled. */
   fencingProblem(): string | undefined
@@ -42,6 +47,7 @@ export function createFailoverService(
   options: DowntimePorts & {
     guard: GuardDriver
     bmc: BmcDriver
+    storage: FencedStorage
     /** Whether the service of another host responds before `signal` is aborted. */
     responds(hostId: string, signal: AbortSignal): Promise<boolean>
     times: Times
@@ -77,6 +83,7 @@ export function createFailoverService(
     whySuspended: downtime.whySuspended,
     isShuttingDown: () => isShuttingDown,
     bmcId: () => powerFencing.ownBmcId(),
+    hasStorageFence: async vmIds => (await coverageOf(context, core.hostId, vmIds)) !== undefined,
   })
   const nameOf = (hostId: string) => members.find(({ id }) => id === hostId)?.name
   const distribution = createDistribution({ ...parts, nameOf, signal })
@@ -91,11 +98,12 @@ export function createFailoverService(
   let working: Promise<unknown> = Promise.resolve()
 
   const observe = () => ({ hostId: core.hostId, now: guard.now() })
-  const powerFencing = createPowerFencing({
+  const context: StorageFencingContext = {
     core,
     times,
     signal,
-    driver: options.bmc,
+    storage: options.storage,
+    watch: () => powerFencing.watch(),
     observer: observe,
     leaseOf: hostId => leases.get(hostId),
     members: () => members,
@@ -107,7 +115,10 @@ export function createFailoverService(
     },
     isPlannedDown: downtime.includes,
     responds: options.responds,
-  })
+  }
+  const powerFencing = createPowerFencing({ ...context, driver: options.bmc })
+  const revocation = createRevocation(context)
+  const registrations = createRegistrations(context)
 
   const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
     if (found === undefined) leases.delete(hostId)
@@ -131,6 +142,7 @@ export function createFailoverService(
     // The members are known after the first review.
     if (members.length > 0) distribution.look(failedHosts(watch, observer, times).flatMap(id => leases.get(id) ?? []))
     powerFencing.look(seen)
+    revocation.look()
     const holdsLease = fencing.holdsLease()
     // Autostart waits for this.
     if (holdsLease && !heldLease) core.events.resource('hosts', core.hostId, 'updated')
@@ -139,6 +151,8 @@ export function createFailoverService(
 
   /** False when it has to be repeated soon. */
   const turn = async (): Promise<boolean> => {
+    // A reservation also applies while high availability is disabled.
+    await registrations.look()
     if (!isOn()) {
       protections.forget()
       return await fencing.withdraw()
@@ -187,6 +201,7 @@ export function createFailoverService(
 
   return {
     get,
+    register: registrations.register,
     fencingProblem: () => (isOn() && !core.roles.isWitness(core.hostId) ? fencing.guardProblem() : undefined),
     async set(settings) {
       if (!isMember()) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')

@@ -19,6 +19,10 @@ import { createGuardUnit } from './guard/guard.driver.linux.ts'
 import { createSimGuard } from './guard/guard.driver.sim.ts'
 import type { GuardDriver } from './guard/guard.driver.ts'
 import { storeLink } from './guard/link.store.ts'
+import type { FencedStorage } from './storage/storage-fencing.context.ts'
+import { storageFencingRoutes } from './storage/storage-fencing.routes.ts'
+import { createStorageFencingService, type StorageFencingService } from './storage/storage-fencing.service.ts'
+import { disksOf } from './storage/storage-fencing.store.ts'
 
 const guardUnit = ({ core, config, local }: FeatureContext, clusterPaths: (hostId: string) => PeerPaths): GuardDriver =>
   createGuardUnit(config.runDir, async () => {
@@ -42,16 +46,19 @@ const simGuard = ({ core }: FeatureContext, ports: Ports): GuardDriver =>
 export function failoverFeature(
   context: FeatureContext,
   ports: Ports,
-): Feature<FailoverService & { bmcs: BmcService }> {
+): Feature<FailoverService & { bmcs: BmcService; storageFencing: StorageFencingService }> {
   const { core, sim, local } = context
   const [peers, cluster] = [() => ports.peers, () => ports.cluster.get()]
   const driver = sim ? createSimBmcDriver(core.hostId, peers) : createBmcDriver(process.env.SYS_CLASS_DMI)
   const bmcs = createBmcService(core, { driver, peers, cluster })
+  const storage: FencedStorage = { fenceOf: id => ports.storage.fenceOf(id), disksOf: id => disksOf(core.store, id) }
+  const storageFencing = createStorageFencingService(core, storage)
   // Simulated hosts do not have their addresses in host networks.
   const clusterPaths = (hostId: string) => (sim ? [] : ports.hostNetworks.pathsTo(hostId, 'cluster'))
   const service = createFailoverService(core, {
     guard: sim ? simGuard(context, ports) : guardUnit(context, clusterPaths),
     bmc: driver,
+    storage,
     responds: (hostId, signal) => respondsBefore(ports.peers, hostId, clusterPaths(hostId), signal),
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
@@ -66,8 +73,8 @@ export function failoverFeature(
     },
   })
   return {
-    service: { ...service, bmcs },
-    routes: [failoverRoutes(service), bmcRoutes(bmcs)],
+    service: { ...service, bmcs, storageFencing },
+    routes: [failoverRoutes(service), bmcRoutes(bmcs), storageFencingRoutes(storageFencing)],
     background: { 'high availability': service },
     systemSettings: [
       systemSetting({
@@ -80,6 +87,12 @@ export function failoverFeature(
         write: saved => service.set(saved),
       }),
     ],
-    supportData: { 'high-availability': async () => ({ ...(await service.get()), bmcs: await bmcs.list() }) },
+    supportData: {
+      'high-availability': async () => ({
+        ...(await service.get()),
+        bmcs: await bmcs.list(),
+        storageFencing: await storageFencing.list(),
+      }),
+    },
   }
 }

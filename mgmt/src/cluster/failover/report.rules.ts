@@ -25,13 +25,14 @@ function ofFailedHost(listed: number, remaining: number, canRestart: boolean): s
 }
 
 function fencingOf(
-  lease: Pick<Lease, 'yields' | 'guard' | 'bmcId'> | undefined,
+  lease: Pick<Lease, 'yields' | 'guard' | 'bmcId' | 'pausesEarly'> | undefined,
   bmc: Bmc | undefined,
   times: Times,
 ): Pick<HostReport, 'watchdog' | 'fencing' | 'failoverSeconds'> {
   const watchdog = lease?.guard === undefined ? null : lease.guard.hasHardwareWatchdog ? 'hardware' : 'software'
   if (!lease?.yields) return { watchdog, fencing: null, failoverSeconds: null }
   if (isUsable(bmc, lease)) return { watchdog, fencing: 'bmc', failoverSeconds: Math.ceil(BMC_DELAY_MS / 1000) }
+  if (lease.pausesEarly) return { watchdog, fencing: 'storage', failoverSeconds: times.storage.revokeMs / 1000 }
   return { watchdog, fencing: 'watchdog', failoverSeconds: Math.ceil(takeOverDelayOf(lease, times) / 1000) }
 }
 
@@ -41,7 +42,7 @@ function fencingOf(
  */
 export function hostReports(
   members: readonly Member[],
-  leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem' | 'guard' | 'bmcId'>[],
+  leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem' | 'guard' | 'bmcId' | 'pausesEarly'>[],
   countOn: (hostId: string, vmIds: readonly string[]) => number,
   times: Times,
   bmcOf: (hostId: string) => Bmc | undefined = () => undefined,

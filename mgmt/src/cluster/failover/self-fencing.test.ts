@@ -56,6 +56,7 @@ function start(): SelfFencing {
     etcdCluster: () => '7',
     whySuspended: async () => host.suspension,
     isShuttingDown: () => false,
+    hasStorageFence: async () => false,
     bmcId: async () => undefined,
     guard: {
       now: () => now,

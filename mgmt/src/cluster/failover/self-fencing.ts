@@ -7,7 +7,7 @@ import { hasQuorumWithout, type Times } from './failover.rules.ts'
 import type { Lease } from './failover.schema.ts'
 import type { FailoverStore } from './failover.store.ts'
 import type { GuardDriver } from './guard/guard.driver.ts'
-import { type Draft, type Instruction, onlyNarrows, union } from './guard/guard.rules.ts'
+import { type Draft, type Instruction, isMarked, onlyNarrows, union } from './guard/guard.rules.ts'
 import type { Protections } from './protection.ts'
 
 /**
@@ -49,6 +49,8 @@ export function createSelfFencing(options: {
   isShuttingDown(): boolean
   /** The BMC through which other hosts may power this one off. */
   bmcId(): Promise<string | undefined>
+  /** Whether other hosts can revoke the access of this one to all disks of these VMs. */
+  hasStorageFence(vmIds: readonly string[]): Promise<boolean>
 }): SelfFencing {
   const { core, store, guard, times, protections, vms } = options
   const { hostId, log } = core
@@ -153,15 +155,18 @@ export function createSelfFencing(options: {
     const canBeReplaced = hasQuorumWithout(hostId, await options.members())
     const suspension = canBeReplaced ? await options.whySuspended() : undefined
     const bmcId = await options.bmcId()
+    const vmIds = isEnabled ? union(wanted, await vms().arriving()) : []
+    const pausesEarly = await options.hasStorageFence(vmIds)
     return {
       format: 1,
       hostId,
       generation: options.generation(),
       yields: canBeReplaced && suspension === undefined,
-      vmIds: isEnabled ? union(wanted, await vms().arriving()) : [],
+      vmIds,
       problem: suspension ?? null,
       shuttingDown: options.isShuttingDown(),
       ...(bmcId !== undefined && { bmcId }),
+      ...(pausesEarly && { pausesEarly }),
     }
   }
 
@@ -223,7 +228,7 @@ export function createSelfFencing(options: {
     },
 
     noteLease(lease) {
-      if (lease === undefined || lease.fenced) held = undefined
+      if (lease === undefined || isMarked(lease)) held = undefined
       // The time in the lease of another order may be that of another boot.
       else if (lease.guard !== undefined && lease.guard.orderId === guard.order()?.id) {
         held = { yields: lease.yields, at: lease.guard.sentAt }

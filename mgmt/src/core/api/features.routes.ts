@@ -37,6 +37,7 @@ const FEATURES: Readonly<Record<string, number>> = {
   'nvme-tcp': 2,
   'resource-pools': 2,
   'security-groups': 2,
+  'storage-fencing': 2,
   quotas: 2,
   usage: 1,
   'task-wait': 2,

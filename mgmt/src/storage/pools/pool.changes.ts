@@ -6,6 +6,7 @@ import { refusedOnWitness } from '../../core/api/roles.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
 import { formerPoolOf } from '../encryption/source.rules.ts'
+import { refuseWithFencing } from '../fencing/fences.ts'
 import { createPoolRecovery } from '../recovery/pool.recovery.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
@@ -265,6 +266,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       refuseLocked(context, refOf('pools', existing))
       const { forget } = options
       await (forget ? assertCanForget(existing, options) : refuseInUse(existing))
+      await refuseWithFencing(core.store, existing)
       if (existing.revision !== revision) throw changedMeanwhile()
       const title = `Remove pool ${existing.name}`
       const spec = { kind: 'pool.remove', title, targets: [refOf('pools', existing)], requestor: requestor.name }

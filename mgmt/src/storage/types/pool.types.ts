@@ -5,6 +5,7 @@ import type { ExtensionPort } from '../../host/extensions/extension.port.ts'
 import { createDirPool } from '../driver/pool.driver.dir.ts'
 import type { Encryption, PoolKeys } from '../encryption/encrypted-disks.ts'
 import { withEncryption } from '../encryption/pool.type.encrypted.ts'
+import type { PoolFence, RegistrationPort } from '../fencing/fence.port.ts'
 import type { PoolPeers } from '../pools/pool.peers.ts'
 import type { OpenPool, PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
 import type { StoredPool } from '../storage.store.ts'
@@ -73,6 +74,8 @@ export interface PoolType<Source> {
   keys?(pool: PoolRef, source: Source): PoolKeys | undefined
   /** Adds more disks of its host to a pool, by their ids; returns its new source. Idempotent. */
   addDisks?(pool: PoolRef, source: Source, disks: readonly string[], task: PoolTask): Promise<Source>
+  /** Keeps failed hosts from writing to it. */
+  fence?(pool: PoolRef, source: Source): PoolFence
   /** Unmanaged volumes in its storage. */
   others?(pool: PoolRef, source: Source): OtherVolumes
   /** The state of the cluster that was created for it. */
@@ -108,7 +111,7 @@ export interface PoolType<Source> {
 export type PoolTypes = { [Type in PoolSource['type']]?: PoolType<Extract<PoolSource, { type: Type }>> }
 
 /** The parts of the host that types of pools use. */
-export interface PoolTypeOptions {
+export interface PoolTypeOptions extends Partial<RegistrationPort> {
   hostId: string
   store: Store
   extensions(): Pick<ExtensionPort, 'status' | 'activate' | 'deactivate'>

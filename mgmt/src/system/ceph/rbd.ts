@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ExecError, type ExecOptions, exec } from '../exec.ts'
-import { linkTarget, listNames } from '../files/files.ts'
+import { linkTarget, listNames, readText } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 
 /** rbd(8): disk images in a Ceph pool, and the kernel's block devices for them. Sizes are in bytes. */
@@ -98,7 +98,8 @@ const KERNEL = { capabilities: ['CAP_SYS_ADMIN', 'CAP_SYS_MODULE'], network: tru
 /** Creates the device of an image; an existing one is kept. The key is stored in the kernel's keyring. */
 export async function connectImage(at: RbdPool, image: string): Promise<void> {
   if (await isConnected(at.pool, image)) return
-  const how = ['--options', 'ms_mode=prefer-crc']
+  // With a client of its own, so that blocklisting it does not affect the other images of this host.
+  const how = ['--options', 'ms_mode=prefer-crc,noshare']
   await runOutside('rbd', ['device', 'map', '--image', image, '--pool', at.pool, ...access(at), ...how], KERNEL)
 }
 
@@ -113,6 +114,19 @@ export async function disconnectImage(at: RbdPool, image: string): Promise<void>
 
 /** The images of a pool that this host is connected to. */
 export const connectedImages = (pool: string): Promise<string[]> => listNames(`${DEVICES}/${pool}`)
+
+const MAPPINGS = '/sys/bus/rbd/devices'
+
+/** The addresses by which Ceph knows the devices of a pool. One that is being created or removed may be missing. */
+export async function clientsOf(pool: string): Promise<{ image: string; address: string }[]> {
+  const clients = []
+  for (const id of (await listNames(MAPPINGS)).sort()) {
+    const read = async (name: string) => (await readText(`${MAPPINGS}/${id}/${name}`))?.trim()
+    const [itsPool, image, address] = await Promise.all(['pool', 'name', 'client_addr'].map(read))
+    if (itsPool === pool && image && address) clients.push({ image, address })
+  }
+  return clients
+}
 
 /** Whether this host is connected to any image. */
 export async function hasDevices(): Promise<boolean> {

@@ -24,6 +24,11 @@ export async function resizeMultipath(device: string): Promise<void> {
   await runOutside('multipathd', ['resize', 'map', device], { network: true })
 }
 
+/** Has such a device take over the current properties of its paths. */
+export async function reloadMultipath(device: string): Promise<void> {
+  await runOutside('multipathd', ['reload', 'map', device], { network: true })
+}
+
 /** The paths in the output of `dmsetup status`: `8:16 A` for one in use, `8:16 F` for a failed one. Pure. */
 export const parsePaths = (status: string): { path: string; isActive: boolean }[] =>
   [...status.matchAll(/ (\d+:\d+) ([AF])(?= )/g)].map(([, path = '', state]) => ({ path, isActive: state === 'A' }))

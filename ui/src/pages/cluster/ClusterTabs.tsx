@@ -13,6 +13,7 @@ import { MigrationCard } from './MigrationCard.tsx'
 import { BalancingCard } from './placement/BalancingCard.tsx'
 import { RulesCard } from './placement/RulesCard.tsx'
 import { RollingCard } from './RollingCard.tsx'
+import { StorageFencingCard } from './StorageFencingCard.tsx'
 import { WitnessNotice } from './WitnessNotice.tsx'
 
 const Cards = ({ children }: { children: ReactNode }) => <div className="flex flex-col gap-4 px-5 py-4">{children}</div>
@@ -26,6 +27,8 @@ export function ClusterTabs({ cluster }: { cluster: Cluster }) {
       <WitnessNotice cluster={cluster} />
       <MembersCard cluster={cluster} />
       <JoinCodeCard isAlone={cluster.id === null} />
+      {/* A reservation outlasts the other hosts. */}
+      {cluster.members.length <= 1 && <StorageFencingCard cluster={cluster} />}
     </Cards>
   )
   if (cluster.id === null) return summary
@@ -38,6 +41,7 @@ export function ClusterTabs({ cluster }: { cluster: Cluster }) {
           <HighAvailabilityCard cluster={cluster} />
           <FailoverCapacityCard cluster={cluster} />
           <BmcCard cluster={cluster} />
+          <StorageFencingCard cluster={cluster} />
         </Cards>
       ),
     },

@@ -17,6 +17,7 @@ const onlyVoter = ({ members }: Cluster): string | undefined => {
   return more.length === 0 ? first?.name : undefined
 }
 
+const FENCING = { bmc: ' (BMC)', storage: ' (storage)', watchdog: '' }
 const WATCHDOGS = { hardware: 'Hardware', software: 'Software only' }
 
 function Hosts({ hosts }: Pick<FailoverState, 'hosts'>) {
@@ -33,7 +34,7 @@ function Hosts({ hosts }: Pick<FailoverState, 'hosts'>) {
           </span>,
           vms,
           watchdog === null ? '–' : WATCHDOGS[watchdog],
-          failoverSeconds === null ? '–' : `${failoverSeconds} s${fencing === 'bmc' ? ' (BMC)' : ''}`,
+          failoverSeconds === null ? '–' : `${failoverSeconds} s${FENCING[fencing ?? 'watchdog']}`,
           <span key="problem" className="block max-w-100 whitespace-normal">
             {problem ?? '–'}
           </span>,

@@ -63,6 +63,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'witness',
       'high-availability',
       'bmc-fencing',
+      'storage-fencing',
       'failover-capacity',
       'vm-recovery',
       'live-migration',

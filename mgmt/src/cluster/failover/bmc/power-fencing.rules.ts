@@ -35,7 +35,7 @@ export function isRenewing(watch: Watch, hostId: string, now: number): boolean {
   return seen !== undefined && !seen.lease.fenced && now - seen.since < BMC_TIMES.silentMs
 }
 
-/** Whether the observer operates the BMC of a host: it is the first other one with a live lease and a working service. */
+/** Whether the observer fences a host: it is the first other one with a live lease and a working service. */
 export function isInChargeOf(hostId: string, watch: Watch, observer: Observer): boolean {
   const able = [...watch].filter(
     ([id, { lease }]) => id !== hostId && isRenewing(watch, id, observer.now) && !lease.guard?.isUnattended,
@@ -44,10 +44,10 @@ export function isInChargeOf(hostId: string, watch: Watch, observer: Observer): 
 }
 
 /**
- * The host that the observer may power off. When several fall silent together, the network or an election is the likely
+ * The host that may be fenced early. When several fall silent together, the network or an election is the likely
  * cause, so none is. Nor is one that the quorum may depend on.
  */
-export function hostToPowerOff(
+export function hostToFence(
   watch: Watch,
   observer: Observer,
   members: readonly { id: string; voter: boolean }[],
@@ -57,7 +57,7 @@ export function hostToPowerOff(
   const [silent, ...more] = [...watch].flatMap(([id, { lease, since }]) =>
     !lease.fenced && !isRenewing(watch, id, now) && now - since < takeOverDelayOf(lease, times) ? [id] : [],
   )
-  if (silent === undefined || more.length > 0 || !isInChargeOf(silent, watch, observer)) return undefined
+  if (silent === undefined || more.length > 0) return undefined
   const down = members.flatMap(({ id }) => (isRenewing(watch, id, now) ? [] : [id]))
   return losesQuorum(members, down) ? undefined : silent
 }

@@ -15,6 +15,8 @@ export interface PowerFencing {
   start(changed: () => void): Promise<void>
   /** To be called at each tick, without leases while high availability is disabled. */
   look(leases: readonly SeenLease[]): void
+  /** The leases as of the last look. It starts anew after shorter outages than the watch of failover. */
+  watch(): Watch
   bmcOf(hostId: string): StoredBmc | undefined
   /** For the lease of this host: the id of its BMC, unless that was saved for another server. */
   ownBmcId(): Promise<string | undefined>
@@ -30,6 +32,7 @@ export function createPowerFencing(parts: Omit<BmcContext, 'watch' | 'bmcOf'>): 
   const powerOn = createPowerOn(context, powerOff.isBusyWith)
 
   return {
+    watch: context.watch,
     bmcOf: hostId => bmcs.get(hostId)?.value,
     async ownBmcId() {
       const bmc = bmcs.get(core.hostId)?.value

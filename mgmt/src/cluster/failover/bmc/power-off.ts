@@ -9,7 +9,7 @@ import { type BmcContext, messageOf, openSaved } from './bmc.context.ts'
 import type { BmcSession } from './bmc.driver.ts'
 import type { StoredBmc } from './bmc.schema.ts'
 import { bmcStore } from './bmc.store.ts'
-import { BMC_TIMES, hostToPowerOff, isUsable } from './power-fencing.rules.ts'
+import { BMC_TIMES, hostToFence, isInChargeOf, isUsable } from './power-fencing.rules.ts'
 
 interface Target extends StoredLease {
   readonly name: string
@@ -28,8 +28,8 @@ export function createPowerOff(context: BmcContext) {
   let failedTurn: string | undefined
 
   const findTarget = (): Target | undefined => {
-    const hostId = hostToPowerOff(context.watch(), context.observer(), context.members(), times)
-    if (hostId === undefined) return undefined
+    const hostId = hostToFence(context.watch(), context.observer(), context.members(), times)
+    if (hostId === undefined || !isInChargeOf(hostId, context.watch(), context.observer())) return undefined
     const [stored, bmc] = [context.leaseOf(hostId), context.bmcOf(hostId)]
     const name = context.members().find(({ id }) => id === hostId)?.name
     if (stored === undefined || bmc === undefined || name === undefined) return undefined

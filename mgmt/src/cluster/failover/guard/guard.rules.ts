@@ -3,7 +3,7 @@ import type { Times } from '../failover.rules.ts'
 import type { Lease } from '../failover.schema.ts'
 
 /** The part of a lease that the service decides. */
-export type Draft = Omit<Lease, 'turn' | 'guard' | 'fenced'>
+export type Draft = Omit<Lease, 'turn' | 'guard' | 'fenced' | 'revokedBy'>
 
 export type Instruction =
   | {
@@ -27,6 +27,8 @@ export interface Term {
   readonly cluster: string
   /** Of the lease, at a time when none of the VMs had been taken over; 0 when there was none. */
   readonly revision: number
+  /** Other hosts may fence this one through its storage, and take over before the term has expired. */
+  readonly pausesEarly?: boolean | undefined
 }
 
 /** Outlasts the guard and the service, but not a reboot. Only the guard writes it. */
@@ -52,6 +54,13 @@ export const union = (...lists: Iterable<string>[]): string[] => [...new Set(lis
 
 /** Whether other hosts may take over VMs because of this lease. */
 export const binds = ({ yields, vmIds }: Draft): boolean => yields && vmIds.length > 0
+
+/** Whether the host of the lease has lost its protected VMs. */
+export const isMarked = ({ fenced, revokedBy }: Pick<Lease, 'fenced' | 'revokedBy'>): boolean =>
+  fenced === true || revokedBy !== undefined
+
+export const isOverdue = ({ since, pausesEarly }: Term, now: number, { storage }: Times): boolean =>
+  pausesEarly === true && now >= since + storage.pauseMs
 
 export const isExpired = ({ since }: Term, now: number, { pauseMs }: Times): boolean => now >= since + pauseMs
 

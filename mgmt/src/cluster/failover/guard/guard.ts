@@ -9,6 +9,7 @@ import {
   type GuardState,
   isExpired,
   isForfeited,
+  isOverdue,
   mayBeTakenUnmarked,
   type Order,
   type Term,
@@ -107,6 +108,12 @@ export function createGuard(parts: {
     }
   }
 
+  /** For a term that binds the host further. Throws unless the next guard would know it too. */
+  const commit = (term: Term) => {
+    mailbox.save({ ...state, term })
+    state = { ...state, term }
+  }
+
   const fence = ({ vmIds }: Term, reason: string) => {
     log('error', `${reason}: killing the protected VMs`)
     update({ fencing: { id: randomUUID(), vmIds } })
@@ -115,7 +122,8 @@ export function createGuard(parts: {
   /** True when no VM can write that other hosts may have taken over by the time the watchdog fires. */
   const secure = (): boolean => {
     const { term, fencing, paused } = state
-    if (term === undefined || (fencing === undefined && !isExpired(term, host.now(), times))) {
+    const mustRest = term !== undefined && (fencing !== undefined || isExpired(term, host.now(), times))
+    if (term === undefined || !(mustRest || isOverdue(term, host.now(), times))) {
       if (paused === undefined) return true
       host.resume(paused)
       update({ paused: undefined })
@@ -123,9 +131,10 @@ export function createGuard(parts: {
       return true
     }
     if (paused === undefined && fencing === undefined)
-      log('error', 'the lease of this host has expired: pausing its protected VMs')
+      log('error', `the lease of this host ${mustRest ? 'has expired' : 'is overdue'}: pausing its protected VMs`)
     if (term.vmIds.some(id => !paused?.includes(id))) update({ paused: union(paused ?? [], term.vmIds) })
-    if (!host.pause(term.vmIds)) return false
+    // Until the term expires, a takeover needs storage that rejects the pending writes.
+    if (!host.pause(term.vmIds)) return !mustRest
     if (fencing !== undefined) host.kill(term.vmIds)
     return true
   }
@@ -164,9 +173,7 @@ export function createGuard(parts: {
     if (term !== undefined && (state.fencing !== undefined || isExpired(term, host.now(), times)))
       return { ...lease, vmIds: lease.vmIds.filter(isKnown) }
     const vmIds = union(term?.vmIds ?? [], lease.vmIds)
-    const next = { ...state, term: { since: host.now(), cluster, revision, ...term, vmIds } }
-    mailbox.save(next)
-    state = next
+    commit({ since: host.now(), cluster, revision, ...term, vmIds })
     return lease
   }
 
@@ -185,6 +192,10 @@ export function createGuard(parts: {
     const { cluster } = order
     const { term, fencing } = state
     if (fencing !== undefined && (order.afterFencing !== fencing.id || host.hasAny(fencing.vmIds))) return
+    const { timeoutMs, isHardware } = host.watchdog
+    const takeOverMs = takeOverDelay(timeoutMs, times)
+    // A renewal gives the host its storage back, and libvirt may still be starting a VM that has failed over.
+    if (fencing !== undefined && term?.pausesEarly && host.now() < term.since + takeOverMs) return
     /** The VMs of this term may still be here. */
     const current = fencing === undefined ? term : undefined
     // Renewals would keep other hosts from restarting VMs that this one cannot start. After a failed one, the
@@ -202,12 +213,13 @@ export function createGuard(parts: {
       revision = found.revision
     }
     const draft = commitTo(order, revision)
-    const { timeoutMs, isHardware } = host.watchdog
+    const { pausesEarly } = draft
+    if (pausesEarly && state.term !== undefined && !state.term.pausesEarly) commit({ ...state.term, pausesEarly })
     const sentAt = host.now()
     const guard = {
       orderId: order.id,
       sentAt,
-      takeOverMs: takeOverDelay(timeoutMs, times),
+      takeOverMs,
       hasHardwareWatchdog: isHardware,
       isUnattended: silenceOfService() >= times.startMs,
     }
@@ -217,7 +229,7 @@ export function createGuard(parts: {
       return fence(current, 'another host has taken over a VM')
     stored = { cluster, revision: next }
     update({
-      term: binds(draft) ? { since: sentAt, vmIds: draft.vmIds, cluster, revision: next } : undefined,
+      term: binds(draft) ? { since: sentAt, vmIds: draft.vmIds, cluster, revision: next, pausesEarly } : undefined,
       fencing: undefined,
       fulfilled: order.id,
     })

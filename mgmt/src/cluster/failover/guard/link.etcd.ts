@@ -2,6 +2,7 @@ import { RangeResponse, TxnResponse } from '../../../core/store/replicated/messa
 import { type Endpoint, type EtcdClient, toBase64 } from '../../../system/etcd/client.ts'
 import type { Lease } from '../failover.schema.ts'
 import type { EtcdAccess } from './guard.files.ts'
+import { isMarked } from './guard.rules.ts'
 import type { LeaseLink } from './guard.ts'
 
 /** Long enough for a busy disk, and short enough for several attempts before the VMs are paused. */
@@ -33,8 +34,8 @@ export function etcdLink(client: Pick<EtcdClient, 'call'>, access: () => EtcdAcc
         throw new Error('no voting host with quorum responds', { cause })
       })
       chosen = { endpoint, access: known }
-      const lease: Pick<Lease, 'fenced'> = JSON.parse(found?.value ?? '{}')
-      return { revision: found?.mod_revision ?? 0, isFenced: lease.fenced === true }
+      const lease: Pick<Lease, 'fenced' | 'revokedBy'> = JSON.parse(found?.value ?? '{}')
+      return { revision: found?.mod_revision ?? 0, isFenced: isMarked(lease) }
     },
 
     async replace(cluster, lease, revision) {

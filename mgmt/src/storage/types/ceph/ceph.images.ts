@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../../core/api/errors.ts'
 import { readHeads } from '../../../system/ceph/heads.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
+import { failsToRead } from '../../../system/disks/dd.ts'
 import { sync } from '../../../system/files/files.ts'
 import { isCheckpoint } from '../../../vms/backup/driver/tracking.rules.ts'
 import { inspectFile } from '../../content/content.rules.ts'
@@ -57,9 +58,9 @@ export function explainChange(error: unknown): unknown {
 
 /**
  * RBD images in a Ceph pool, as block devices: each is mapped when this host first needs it. QEMU and its tools use
- * them like logical volumes.
+ * them like logical volumes. `register` is called before a device is used.
  */
-export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes {
+export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register = async () => {}): Volumes {
   let latest: { images: Promise<rbd.RbdImage[]>; at: number } | undefined
   const pathOf = (name: string) => rbd.devicePath(at.pool, name)
   const nameIn = (path: string) => {
@@ -130,9 +131,16 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
     if ('format' in seen && seen.format === 'qcow2') return seen.virtualSizeBytes
     throw new ApiError('verification_failed', `${path} is damaged: it has no qcow2 header.`)
   }
+  /** A device whose client was blocklisted never works again: by fencing, or by a host that has broken its lock. */
+  const map = async (name: string) => {
+    if ((await rbd.isConnected(at.pool, name)) && (await failsToRead(pathOf(name))))
+      await changing(rbd.disconnectImage(at, name))
+    await changing(rbd.connectImage(at, name))
+    await register()
+  }
   const connect = async (file: DiskFile) => {
     for (let next: DiskFile | undefined = file; next !== undefined; ) {
-      await changing(rbd.connectImage(at, nameIn(next.path)))
+      await map(nameIn(next.path))
       next = next.format === 'qcow2' ? await baseOf(next.path) : undefined
     }
   }
@@ -211,7 +219,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>): Volumes 
           if (!rbd.isThere(error)) throw error
         }),
       )
-      await changing(rbd.connectImage(at, name))
+      await map(name)
     },
 
     async grow({ path }, sizeBytes) {

@@ -19,6 +19,7 @@ import { cephClients, writeClient } from './ceph.clients.ts'
 import { createCluster, newAccess, removeCluster } from './ceph.cluster.ts'
 import { createReleases } from './ceph.devices.ts'
 import { localDisks, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
+import { cephFence } from './ceph.fence.ts'
 import { completeJoin, joinHost, leaveHost, monitorAddresses } from './ceph.hosts.ts'
 import { explainAccess, imagesIn } from './ceph.images.ts'
 import { continueAlone, removeLostHost, requireLost } from './ceph.lost.ts'
@@ -61,7 +62,8 @@ async function idOfDisk(pool: PoolRef, osd: number, ids: readonly string[]): Pro
 }
 
 /** Ceph storage, which every host of a cluster uses. Its software is a system extension. */
-export function cephType({ hostId, store, extensions, addresses, peers }: PoolTypeOptions): PoolType<CephSource> {
+export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
+  const { hostId, store, extensions, addresses, peers, register } = options
   const keys = cephStore(store)
   const volumes = readKind(store, volumeKind)
   const isKnownVolume = volumes.has
@@ -375,9 +377,14 @@ export function cephType({ hostId, store, extensions, addresses, peers }: PoolTy
     },
 
     space,
+    fence: (pool, source) => cephFence(placeOf(pool, source)),
     open: (pool, source) =>
       createDevicePool(
-        imagesIn(placeOf(pool, source), () => space(pool, source)),
+        imagesIn(
+          placeOf(pool, source),
+          () => space(pool, source),
+          async () => await register?.(pool.id),
+        ),
         writePastCache,
       ),
   }

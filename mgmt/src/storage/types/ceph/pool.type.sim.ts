@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../../core/api/errors.ts'
 import { diskWithId, requireBlank } from '../../../host/disks/disk.rules.ts'
+import { simFence } from '../../fencing/fence.sim.ts'
 import { hasFiles } from '../../storage.driver.ts'
 import type { SimulatedDisks } from '../disk/pool.type.sim.ts'
 import { withoutFiles } from '../lvm-thin/pool.type.sim.ts'
@@ -68,6 +69,7 @@ export function createSimCephType(
 
   return {
     ...type,
+    fence: simFence('ceph-blocklist'),
     sourceAfterCreation: source =>
       source.disks === undefined ? source : { ...sourceAfterCreation(source), disks: idsOf(source) },
     async check(source, use) {

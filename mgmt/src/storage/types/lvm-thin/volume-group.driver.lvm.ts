@@ -1,5 +1,6 @@
 import { inspectDisks } from '../../../../../installer/execute/serving.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
+import { releaseLeftovers } from '../shared-disk/shared-disk.fence.ts'
 import { groupClaims } from './lvm-thin.claim.ts'
 import { tagsOfOtherHosts } from './lvm-thin.rules.ts'
 import type { VolumeGroupDriver } from './volume-group.driver.ts'
@@ -15,7 +16,9 @@ export function createLvmGroups(hostId: string): VolumeGroupDriver {
 
     async release(name, tags) {
       const former = tagsOfOtherHosts(tags, hostId)
-      if (former.length > 0) await lvm.removeTag(name, ...former)
+      if (former.length === 0) return
+      await releaseLeftovers((await lvm.readAllGroups()).find(group => group.name === name)?.disks ?? [], hostId)
+      await lvm.removeTag(name, ...former)
     },
   }
 }

@@ -13,6 +13,7 @@ import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
+import { releaseLeftovers, reservationFence } from './shared-disk.fence.ts'
 import { followDiskSizes, type SharedGroup, sharedGroup } from './shared-disk.group.ts'
 import { firstTags, refuseLocal, requireFormer, whyCannotLeave } from './shared-disk.rules.ts'
 import { type SharedVolumes, sharedVolumes } from './shared-disk.volumes.ts'
@@ -36,7 +37,7 @@ interface Opened {
 
 /** A volume group on a disk that all hosts see, with logical volumes that one host at a time uses. */
 export function sharedDiskType(
-  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation'>,
+  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation' | 'register'>,
 ): PoolType<SharedDiskSource> {
   const { hostId, store, peers, generation = () => undefined } = options
   const replies = lvmSpaceCache()
@@ -45,7 +46,8 @@ export function sharedDiskType(
     const existing = opened.get(id)
     if (existing !== undefined) return existing
     const name = source.group ?? placeOf({ id }, { type: 'lvm-thin' }).group
-    const group = sharedGroup(name, id, { hostId, store, hostName: peers.hostName, generation })
+    const register = async () => await options.register?.(id)
+    const group = sharedGroup(name, id, { hostId, store, hostName: peers.hostName, generation, register })
     const made: Opened = { group, volumes: sharedVolumes(group, hostId), disks: [] }
     opened.set(id, made)
     return made
@@ -83,6 +85,7 @@ export function sharedDiskType(
   const adopt = async (name: string, pool: PoolRef) => {
     const { disks, tags } = await findFormer(name, pool.id)
     for (const { path } of disks) await lvm.useDisk(path)
+    await releaseLeftovers(disks, hostId)
     const remove = tags.filter(tag => tag.startsWith('limiquantix.'))
     const add = firstTags(pool.id, hostId, hostname())
     await lvm.changeTags(name, { add, remove: remove.filter(tag => !add.includes(tag)) })
@@ -137,6 +140,7 @@ export function sharedDiskType(
       if (found === undefined) return
       for (const { path } of found.disks) await lvm.useDisk(path)
       await group.change(async ({ name, volumes, disks }) => {
+        await releaseLeftovers(disks, hostId)
         if (volumes.length > 0) return task.log(`The volume group "${name}" was kept: it contains volumes.`)
         await lvm.removeGroup(
           name,
@@ -167,6 +171,12 @@ export function sharedDiskType(
     async disks({ group }) {
       const found = group && (await lvm.readGroups({ maxAgeMs: SPACE_MS })).find(({ name }) => name === group)
       return found ? found.disks.map(({ path }) => path.slice(path.lastIndexOf('/') + 1)) : []
+    },
+
+    fence(pool, source) {
+      const at = open(pool, source)
+      const requireNamed = async () => await at.group.requireNamed(await at.group.read({ maxAgeMs: SPACE_MS }))
+      return reservationFence(hostId, () => at.disks, requireNamed)
     },
 
     open: (pool, source) => createDevicePool(open(pool, source).volumes),

@@ -1,5 +1,6 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { diskWithId, requireBlank } from '../../../host/disks/disk.rules.ts'
+import { simFence } from '../../fencing/fence.sim.ts'
 import { hasFiles } from '../../storage.driver.ts'
 import type { SimulatedDisks } from '../disk/pool.type.sim.ts'
 import { withoutFiles } from '../lvm-thin/pool.type.sim.ts'
@@ -29,6 +30,7 @@ export function createSimSharedDiskType(
   })
   return {
     ...type,
+    fence: simFence('scsi-reservation'),
     open(pool, source) {
       const driver = type.open(pool, source)
       return hasFiles(driver) ? withoutFiles(driver) : driver

@@ -74,6 +74,7 @@ export function sharedDevices(group: SharedGroup, hostId: string): SharedDevices
 
   const connect = async (file: DiskFile) => {
     const volumeId = volumeIdOf(nameOf(file.path)) ?? ''
+    await group.register()
     const needsTag = await inTurn(async () => {
       const found = await prepare()
       const own = found.volumes.filter(({ name }) => volumeIdOf(name) === volumeId)

@@ -18,6 +18,8 @@ export interface Membership {
   hostName(hostId: string): string
   /** Undefined on a host that is in no cluster. */
   generation(): number | undefined
+  /** Gives this host write access to a reserved disk. */
+  register?(): Promise<void>
 }
 
 type Age = { maxAgeMs: number }
@@ -31,6 +33,8 @@ export interface SharedGroup {
   change<T>(work: (group: lvm.VolumeGroup) => Promise<T>): Promise<T>
   /** Whether `change` would wait for another host. Needs quorum; afterwards, `ownerOf` is up to date. */
   isLockedElsewhere(): Promise<boolean>
+  /** To be called before a volume is written to. */
+  register(): Promise<void>
   /** Like `change`, before the group exists. */
   create(work: () => Promise<void>): Promise<void>
   /** Throws `unavailable` on a host that is not listed in the group's tags: its volumes may belong to others by now. */
@@ -52,7 +56,7 @@ export async function followDiskSizes({ disks }: lvm.VolumeGroup): Promise<void>
 }
 
 export function sharedGroup(name: string, poolId: string, membership: Membership): SharedGroup {
-  const { hostId, store, hostName, generation } = membership
+  const { hostId, store, hostName, generation, register = async () => {} } = membership
   const known = async (): Promise<KnownHosts> => {
     const ids = await openRecords(store, memberRecord).ids()
     return { hostId, members: new Map(ids.map(id => [id, hostName(id)])), generation: generation() ?? 0 }
@@ -81,6 +85,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
   const hold = <T>(work: () => Promise<T>) => lock.hold(deadline => lvm.changingUntil(deadline, work))
   const change: SharedGroup['change'] = work =>
     hold(async () => {
+      await register()
       // Re-read: other hosts may have changed the metadata.
       const group = await read({ maxAgeMs: 0 })
       const found = await review(group)
@@ -95,6 +100,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
     read,
     change,
     create: hold,
+    register,
     isLockedElsewhere: lock.isHeldElsewhere,
     async requireNamed(group) {
       const found = isNamed(group.tags, hostId) ? undefined : await review(group)

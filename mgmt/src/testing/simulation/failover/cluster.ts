@@ -4,6 +4,8 @@ import { memberKey } from '../../../cluster/membership/member.store.ts'
 import { CLUSTER_PORTS } from '../../../cluster/tcp-ports.ts'
 import { ALL_RECORDS, keyOf } from '../../../core/kinds/keys.ts'
 import { ORIGIN } from '../../../core/store/replicated/messages.ts'
+import { poolFencingRecord } from '../../../storage/fencing/fence.kind.ts'
+import type { FenceMethod } from '../../../storage/fencing/fence.schema.ts'
 import { toBase64 } from '../../../system/etcd/client.ts'
 import { vmKind } from '../../../vms/vm.kind.ts'
 import { advance, elapsed, forgetTimers, type Life, later, within } from '../clock.ts'
@@ -13,6 +15,7 @@ import { wake, world } from '../machines.ts'
 import { randomFrom } from '../random.ts'
 import { type SimulatedBmc, storedBmcOf } from './bmcs.ts'
 import { Computer, createStorage, type Qemu } from './computer.ts'
+import { POOL_ID, type SimulatedPool } from './fences.ts'
 import { runEarlierService, runService, type Setting, startGuard } from './programs.ts'
 import type { VmRecord } from './vms.ts'
 
@@ -25,11 +28,12 @@ export interface ClusterOptions {
   /** The first host runs an earlier version. */
   isMixed?: boolean
   hasBmcs?: boolean
+  fence?: FenceMethod | undefined
   trace(text: string): void
 }
 
 /** Hosts with high availability and a protected VM each, and the faults that can happen to them. */
-export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, trace }: ClusterOptions) {
+export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, fence, trace }: ClusterOptions) {
   // The programs of the previous run would keep waking up.
   for (const each of world.machines) if (each instanceof Computer) each.powerOff()
   forgetTimers()
@@ -59,6 +63,15 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, t
     put(keyOf(vmKind, vmIds[index]), { hostId, isArriving: true } satisfies VmRecord)
   for (const each of hasBmcs ? computers : []) put(keyOf(bmcRecord, each.id), storedBmcOf(each))
 
+  const pool: SimulatedPool | undefined = fence && { method: fence, storage, behaviour: 'quick', uncovered: new Set() }
+  const setPoolFencing = (enabled: boolean) => {
+    const key = keyOf(poolFencingRecord, POOL_ID)
+    say(`storage fencing is ${enabled ? 'enabled' : 'disabled'}`)
+    if (enabled) put(key, {})
+    else group.transact({ success: [{ request_delete_range: { key: toBase64(key) } }] })
+  }
+  if (pool !== undefined) setPoolFencing(true)
+
   const bmcs = new Map<string, SimulatedBmc>()
   const copies = new Map(computers.map(each => [each, { entries: new Map(), revision: 1 }]))
   const settingOf = (computer: Computer): Setting => ({
@@ -66,6 +79,7 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, t
     group,
     vmIds,
     bmcs,
+    pool,
     copy: copies.get(computer) ?? { entries: new Map(), revision: 1 },
     say: text => say(`${computer.name}: ${text}`),
   })
@@ -129,6 +143,8 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, t
     computers,
     vmIds,
     bmcOf: ({ name }: Computer) => bmcs.get(name) ?? assert.fail(`${name} has no BMC`),
+    pool,
+    setPoolFencing,
     put,
     stored: (key: string): unknown => JSON.parse(group.committed(key) ?? 'null'),
     say,

@@ -10,24 +10,41 @@ const FIRMWARE_MS = 1_000
 export interface Qemu {
   readonly vmId: string
   readonly computer: Computer
+  /** What its storage knows it by. */
+  readonly key: string
   state: 'running' | 'paused' | 'ended'
   hasLeftFirmware: boolean
   /** Its storage receives them when it is back, also when the process has ended by then. */
   hasPendingWrites: boolean
 }
 
-/** The shared storage of all VMs, which notices when one of them runs twice. */
+/**
+ * The shared storage of all VMs, which notices when one of them runs twice. A second process is tolerated in one case:
+ * the storage rejects it, and the guard that should have paused it has failed too.
+ */
 export function createStorage(fail: (problem: string) => void) {
   /** In the order of their first write. */
   const writers = new Map<string, Qemu[]>()
+  const revoked = new Set<string>()
+  const rejected = new Set<Qemu>()
+  const isActive = ({ key, state, computer, hasPendingWrites }: Qemu) =>
+    revoked.has(key) ? state === 'running' && computer.hasWorkingGuard() : state === 'running' || hasPendingWrites
+  const write = (qemu: Qemu): void => {
+    if (!isActive(qemu)) return void rejected.add(qemu)
+    const { vmId, computer } = qemu
+    const all = writers.get(vmId) ?? []
+    if (!all.includes(qemu)) writers.set(vmId, [...all, qemu])
+    else if (all.at(-1) !== qemu) fail(`${computer.name} resumes ${vmId}, which has run elsewhere since`)
+    const other = all.find(each => each !== qemu && isActive(each))
+    if (other !== undefined) fail(`${vmId} writes from ${other.computer.name} and from ${computer.name}`)
+  }
   return {
-    write(qemu: Qemu): void {
-      const { vmId, computer } = qemu
-      const all = writers.get(vmId) ?? []
-      if (!all.includes(qemu)) writers.set(vmId, [...all, qemu])
-      else if (all.at(-1) !== qemu) fail(`${computer.name} resumes ${vmId}, which has run elsewhere since`)
-      const other = all.find(each => each !== qemu && (each.state === 'running' || each.hasPendingWrites))
-      if (other !== undefined) fail(`${vmId} writes from ${other.computer.name} and from ${computer.name}`)
+    write,
+    revoked,
+    /** Accepts these keys again, and with them whatever their processes write. */
+    admit(keys: readonly string[]): void {
+      for (const key of keys) revoked.delete(key)
+      for (const qemu of [...[...writers.values()].flat(), ...rejected]) if (keys.includes(qemu.key)) write(qemu)
     },
   }
 }
@@ -74,7 +91,9 @@ export class Computer implements Machine {
   onReset: () => void = () => {}
   /** libvirt's events. */
   onVmChange: () => void = () => {}
-  private isStorageCut = false
+  isStorageCut = false
+  /** Its Ceph clients, by VM. */
+  readonly clients = new Map<string, string>()
   private bootedAt = 0
   private watchdogFiresAt: number | undefined
   private readonly storage: Storage
@@ -91,6 +110,8 @@ export class Computer implements Machine {
   private processesOf = (vmIds: readonly string[]) =>
     this.processes.filter(({ vmId, state }) => state !== 'ended' && vmIds.includes(vmId))
 
+  hasWorkingGuard = (): boolean => this.guard?.isOver === false && (this.guard.hangsUntil ?? 0) < elapsed()
+
   powerOn(): void {
     this.isOn = true
     this.hasPower = true
@@ -105,6 +126,7 @@ export class Computer implements Machine {
     for (const qemu of this.processes) Object.assign(qemu, { state: 'ended', hasPendingWrites: false })
     Object.assign(this, { isOn: false, life: undefined, service: undefined, guard: undefined })
     Object.assign(this, { hasPower: false, run: {}, isRunFull: false, processes: [] })
+    this.clients.clear()
     this.watchdogFiresAt = undefined
     wake()
   }
@@ -132,9 +154,9 @@ export class Computer implements Machine {
     qemu.hasPendingWrites = this.isStorageCut
   }
 
-  startVm(vmId: string): void {
+  startVm(vmId: string, key = this.id): void {
     if (this.processOf(vmId) !== undefined) return
-    const qemu: Qemu = { vmId, computer: this, state: 'running', hasLeftFirmware: false, hasPendingWrites: false }
+    const qemu: Qemu = { vmId, key, computer: this, state: 'running', hasLeftFirmware: false, hasPendingWrites: false }
     this.processes.push(qemu)
     this.after(FIRMWARE_MS, () => {
       qemu.hasLeftFirmware = true

@@ -18,6 +18,7 @@ import type { EtcdGroup } from '../etcd.group.ts'
 import { areConnected, world } from '../machines.ts'
 import { type SimulatedBmc, simulatedBmcDriver } from './bmcs.ts'
 import type { Computer } from './computer.ts'
+import { mapImage, POOL_ID, type SimulatedPool, simulatedFences } from './fences.ts'
 import { type Copy, openStore } from './store.ts'
 import { reassign, simulatedVms } from './vms.ts'
 
@@ -29,6 +30,7 @@ export interface Setting {
   readonly vmIds: readonly string[]
   /** By address. */
   readonly bmcs: ReadonlyMap<string, SimulatedBmc>
+  readonly pool: SimulatedPool | undefined
   say(text: string): void
 }
 
@@ -110,6 +112,7 @@ export async function runService(setting: Setting): Promise<void> {
     hostId,
     log: { info() {}, warn: write, error: write } as unknown as Logger,
     owns: (record: { hostId: string }) => record.hostId === hostId,
+    roles: { isWitness: () => false },
     tasks: simulatedTasks(say),
     events: {
       resource() {},
@@ -119,10 +122,15 @@ export async function runService(setting: Setting): Promise<void> {
     },
   } as unknown as Core
   const isLeased = async (vmId: string) => (await failoverStore(store).lease(hostId))?.vmIds.includes(vmId) === true
-  const vms = simulatedVms({ computer, store, copy, vmIds, isLeased, protection: () => service })
+  const connect = async (vmId: string) => {
+    if (setting.pool !== undefined) mapImage(computer, setting.pool, vmId)
+    await service.register(POOL_ID)
+  }
+  const vms = simulatedVms({ computer, store, copy, vmIds, isLeased, connect, protection: () => service })
   const service: ReturnType<typeof createFailoverService> = createFailoverService(core, {
     guard: guardDriver(setting),
     bmc: simulatedBmcDriver(computer, setting.bmcs),
+    storage: simulatedFences(computer, setting.pool),
     async responds(id, signal) {
       const other = world.machines.find(each => each.id === id)
       const isUp = () => other?.service !== undefined && (other.life?.hangsUntil ?? 0) <= elapsed()

@@ -1,3 +1,4 @@
+import { FenceMethod } from '../../../storage/fencing/fence.schema.ts'
 import { jumpDate } from '../clock.ts'
 import { world } from '../machines.ts'
 import { LATE_MS } from './bmcs.ts'
@@ -10,16 +11,18 @@ const RECOVERY_MS = 300_000
 const DAY_MS = 86_400_000
 
 /**
- * Hosts with protected VMs, whose network, storage, disks, clocks, services, guards and BMCs fail. Everything follows from
- * the seed. Rejects when a VM runs twice, resumes after it has run elsewhere, or is still off when all faults are gone.
+ * Hosts with protected VMs, whose network, storage, disks, clocks, services, guards, BMCs and storage fences
+ * fail. Everything follows from the seed.
+ * Rejects when a VM runs twice, resumes after it has run elsewhere, or is still off when all faults are gone.
  */
 export async function randomRun(seed: number, trace: (text: string) => void): Promise<void> {
   const hosts = [2, 3, 3, 3, 4][seed % 5] ?? 3
   const isMixed = hosts > 2 && seed % 4 === 0
   // BMCs require a feature level that earlier versions do not have.
   const hasBmcs = !isMixed && seed % 7 < 4
-  const cluster = createCluster({ seed, hosts, isMixed, hasBmcs, trace })
-  const { computers, say } = cluster
+  const fence = isMixed ? undefined : FenceMethod.options[Math.floor((seed % 11) / 3)]
+  const cluster = createCluster({ seed, hosts, isMixed, hasBmcs, fence, trace })
+  const { computers, pool, say } = cluster
   const { random } = world
   for (const each of computers) {
     each.rate = 0.98 + random.below(41) / 1000
@@ -57,6 +60,12 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
     bmc.controls = (random.oneIn(5) && random.pick(computers)) || computer
     say(`the BMC of ${computer.name} is ${bmc.behaviour}, and controls ${bmc.controls.name}`)
   }
+  const upsetPool = () => {
+    if (pool === undefined) return
+    pool.behaviour = random.pick(['quick', 'quick', 'quick', 'slow', 'failing'] as const) ?? 'quick'
+    say(`the storage is ${pool.behaviour}`)
+    if (random.oneIn(4)) cluster.setPoolFencing(random.oneIn(2))
+  }
   const repair = (computer: Computer) => {
     computer.isRunFull = false
     cluster.setDiskFull(computer, false)
@@ -67,16 +76,17 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
   await cluster.start()
   // Faults that meet on one host are the dangerous ones.
   let computer = random.pick(computers)
-  if (hasBmcs && computer !== undefined) {
-    // Only a host in an otherwise healthy cluster is powered off, so the next faults would rarely meet a fencing.
-    upsetBmc(computer)
-    faults['is cut off']?.(computer)
+  if ((hasBmcs || pool !== undefined) && computer !== undefined) {
+    // Only a host in an otherwise healthy cluster is fenced early, so the next faults would rarely meet a fencing.
+    if (hasBmcs) upsetBmc(computer)
+    faults[pool !== undefined && random.oneIn(2) ? 'is cut off, also from its storage' : 'is cut off']?.(computer)
     await cluster.pass(5_000 + random.below(12_000))
   }
   for (let step = 0; step < STEPS; step++) {
     if (random.oneIn(3)) computer = random.pick(computers)
     const [name, cause] = random.pick(Object.entries(faults)) ?? []
     if (hasBmcs && computer !== undefined && random.oneIn(2)) upsetBmc(computer)
+    upsetPool()
     if (random.oneIn(5)) reconnect()
     else if (random.oneIn(6)) computers.forEach(repair)
     else if (computer?.isOn) {
@@ -88,6 +98,7 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
   }
   reconnect()
   computers.forEach(repair)
+  if (pool !== undefined) pool.behaviour = 'quick'
   if (hasBmcs) {
     for (const each of computers) Object.assign(cluster.bmcOf(each), { behaviour: 'quick', controls: each })
     // A host stays off if its BMC fails to power it on for minutes, and late commands are still under way.

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { BMC_SCENARIOS } from './bmc-scenarios.ts'
 import { type Cluster, type ClusterOptions, createCluster } from './cluster.ts'
 import type { Computer, Qemu } from './computer.ts'
+import { STORAGE_SCENARIOS } from './storage-scenarios.ts'
 
 /** The last host and its VM, in a cluster that has run for a while. */
 export interface Scene extends Cluster {
@@ -11,7 +12,7 @@ export interface Scene extends Cluster {
   runsElsewhere(): boolean
 }
 
-export interface Scenario extends Pick<ClusterOptions, 'isMixed' | 'hasBmcs'> {
+export interface Scenario extends Pick<ClusterOptions, 'isMixed' | 'hasBmcs' | 'fence'> {
   hosts?: number
   run(scene: Scene): Promise<void>
 }
@@ -135,20 +136,22 @@ const SCENARIOS: Record<string, Scenario> = {
   },
 }
 
-export const scenarios = Object.entries({ ...SCENARIOS, ...BMC_SCENARIOS }).map(([name, { run, ...options }]) => ({
-  name,
-  async run(trace: (text: string) => void): Promise<void> {
-    const cluster = createCluster({ seed: 1, hosts: 3, ...options, trace })
-    await cluster.start()
-    const [vm] = cluster.processesOf(cluster.vmIds.at(-1) ?? '')
-    assert.ok(vm)
-    const host = vm.computer
-    await run({
-      ...cluster,
-      host,
-      vm,
-      cutOff: () => cluster.connect(each => (each === host ? 1 : 0)),
-      runsElsewhere: () => cluster.processesOf(vm.vmId).some(each => each.computer !== host && each.hasLeftFirmware),
-    })
-  },
-}))
+export const scenarios = Object.entries({ ...SCENARIOS, ...BMC_SCENARIOS, ...STORAGE_SCENARIOS }).map(
+  ([name, { run, ...options }]) => ({
+    name,
+    async run(trace: (text: string) => void): Promise<void> {
+      const cluster = createCluster({ seed: 1, hosts: 3, ...options, trace })
+      await cluster.start()
+      const [vm] = cluster.processesOf(cluster.vmIds.at(-1) ?? '')
+      assert.ok(vm)
+      const host = vm.computer
+      await run({
+        ...cluster,
+        host,
+        vm,
+        cutOff: () => cluster.connect(each => (each === host ? 1 : 0)),
+        runsElsewhere: () => cluster.processesOf(vm.vmId).some(each => each.computer !== host && each.hasLeftFirmware),
+      })
+    },
+  }),
+)

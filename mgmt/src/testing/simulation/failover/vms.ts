@@ -45,6 +45,8 @@ export function simulatedVms(parts: {
   copy: Copy
   vmIds: readonly string[]
   protection(): Pick<ProtectionPort, 'whyNotHere'>
+  /** Makes the disk of a VM usable. */
+  connect(vmId: string): Promise<void>
   /** Whether the lease of the host, in its copy, covers a VM. */
   isLeased(vmId: string): Promise<boolean>
 }): FailoverPort {
@@ -54,13 +56,19 @@ export function simulatedVms(parts: {
   const on = (hostId: string) => vmIds.filter(id => recordOf(id)?.hostId === hostId)
   const arriving = () => on(computer.id).filter(id => recordOf(id)?.isArriving)
 
-  const start = async (vmId: string) => {
-    if (computer.processOf(vmId) !== undefined) return
+  const refuseElsewhere = async (vmId: string) => {
     const reason = await parts.protection().whyNotHere(vmId)
     if (reason !== undefined) throw new ApiError('unavailable', reason)
+  }
+  const start = async (vmId: string) => {
+    if (computer.processOf(vmId) !== undefined) return
+    await refuseElsewhere(vmId)
+    await parts.connect(vmId)
+    const key = computer.clients.get(vmId)
+    await refuseElsewhere(vmId)
     const { random } = world
     // libvirt completes a start also when the service ends.
-    computer.after(500 + random.below(random.oneIn(10) ? 12_000 : 2_000), () => computer.startVm(vmId))
+    computer.after(500 + random.below(random.oneIn(10) ? 12_000 : 2_000), () => computer.startVm(vmId, key))
     const end = performance.now() + 15_000
     while (computer.processOf(vmId) === undefined) {
       if (performance.now() > end) throw new ApiError('unavailable', 'It was killed while it started.')
