@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { z } from 'zod'
 import { ExecError, type ExecOptions, exec } from '../exec.ts'
 import { linkTarget, listNames, readText } from '../files/files.ts'
@@ -105,6 +106,29 @@ export async function connectImage(at: RbdPool, image: string): Promise<void> {
 
 export const isConnected = async (pool: string, image: string): Promise<boolean> =>
   (await linkTarget(devicePath(pool, image))) !== undefined
+
+const REFRESH_MS = 10_000
+
+/**
+ * Whether Ceph rejects the device of an image; false when it does not respond. The kernel is made to fetch the image's
+ * header, because it serves reads of unwritten blocks by itself.
+ */
+export async function isBlocklisted(pool: string, image: string): Promise<boolean> {
+  const device = await linkTarget(devicePath(pool, image))
+  if (device === undefined) return false
+  try {
+    await runOutside('tee', [`/sys/block/${basename(device)}/device/refresh`], {
+      ...KERNEL,
+      capabilities: ['CAP_SYS_ADMIN'],
+      input: '1',
+      timeoutMs: REFRESH_MS,
+    })
+    return false
+  } catch (error) {
+    // Ceph uses ESHUTDOWN for it.
+    return says(error, /transport endpoint shutdown/)
+  }
+}
 
 /** Removes the device of an image; a missing one is not an error. Rejects while a program has it open (`isBusy`). */
 export async function disconnectImage(at: RbdPool, image: string): Promise<void> {

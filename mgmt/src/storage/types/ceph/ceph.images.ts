@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../../core/api/errors.ts'
 import { readHeads } from '../../../system/ceph/heads.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
-import { failsToRead } from '../../../system/disks/dd.ts'
 import { sync } from '../../../system/files/files.ts'
 import { isCheckpoint } from '../../../vms/backup/driver/tracking.rules.ts'
 import { inspectFile } from '../../content/content.rules.ts'
@@ -133,8 +132,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register 
   }
   /** A device whose client was blocklisted never works again: by fencing, or by a host that has broken its lock. */
   const map = async (name: string) => {
-    if ((await rbd.isConnected(at.pool, name)) && (await failsToRead(pathOf(name))))
-      await changing(rbd.disconnectImage(at, name))
+    if (await rbd.isBlocklisted(at.pool, name)) await changing(rbd.disconnectImage(at, name))
     await changing(rbd.connectImage(at, name))
     await register()
   }
