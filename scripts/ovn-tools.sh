@@ -4,7 +4,7 @@
 set -eu
 . "$(dirname -- "$0")/lib.sh"
 
-unpacked=$(cache_dir)/ovn-tools
+unpacked=$(cache_dir)/ovn-tools-$(sha256sum <"$0" | cut -c 1-8)
 libraries=usr/lib/x86_64-linux-gnu
 
 fetch() {
@@ -14,7 +14,7 @@ fetch() {
     libxdp1 libzstd1 zlib1g
   ln -s usr/share "$1/share"
   # With their own libraries, whatever Debian this machine has.
-  for program in bin/ovn-controller bin/ovn-northd bin/ovs-vsctl bin/ovsdb-client bin/ovsdb-tool sbin/ovsdb-server \
+  for program in bin/ovn-controller bin/ovn-northd bin/ovs-ofctl bin/ovs-vsctl bin/ovsdb-client bin/ovsdb-tool sbin/ovsdb-server \
     lib/openvswitch-switch/ovs-vswitchd; do
     name=${program##*/}
     printf '#!/bin/sh\nexec "%s" --library-path "%s" "%s" "$@"\n' "$unpacked/$libraries/ld-linux-x86-64.so.2" \

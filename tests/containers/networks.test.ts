@@ -9,6 +9,7 @@ import { until } from '../lib/wait.ts'
 import { StageContext } from '../system/context.ts'
 import { withFrozen } from '../system/frozen.ts'
 import { guestConsole } from '../system/guest-console.ts'
+import { dhcp6Stage } from '../system/stages/dhcp6.ts'
 import { overlayMtuStage } from '../system/stages/overlay-mtu.ts'
 import { threeTiersStage } from '../system/stages/three-tiers.ts'
 import { tolerate } from './lab/health.ts'
@@ -284,5 +285,7 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
   if (process.env.FULL === '1') threeTiersStage(context)
 })
 
-if (process.env.FULL === '1')
+if (process.env.FULL === '1') {
   onContainer({ title: 'the MTU of an overlay', name: 'mtu', browser: true, stages: [overlayMtuStage] })
+  onContainer({ title: 'the IPv6 prefix of an overlay', name: 'dhcp6', browser: true, stages: [dhcp6Stage] })
+}

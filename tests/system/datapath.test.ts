@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { HOST_NAME } from './context.ts'
 import { onHosts } from './on-hosts.ts'
 import { APP, eventually, LONG, OUTSIDE, routedSite, UPLINK } from './routed-site.ts'
+import { ipv6Stage } from './stages/ipv6.ts'
 import { filteredBalancerStage } from './stages/load-balancers.ts'
 import { vpnStage } from './stages/vpn.ts'
 
@@ -28,6 +29,7 @@ onHosts(
     })
 
     filteredBalancerStage(hosts, site)
+    ipv6Stage(hosts, site)
     vpnStage(hosts, site)
   },
   { slowdown: 3 },

@@ -3,6 +3,7 @@ import { MESH } from '../../mgmt/src/network/overlay/overlay.rules.ts'
 import { HOST_NAME } from './context.ts'
 import { onHosts } from './on-hosts.ts'
 import { APP, eventually, LONG, OUTSIDE, routedSite, UPLINK } from './routed-site.ts'
+import { ipv6Stage } from './stages/ipv6.ts'
 import { filteredBalancerStage } from './stages/load-balancers.ts'
 import { vpnStage } from './stages/vpn.ts'
 import { BRAVO } from './three-hosts.ts'
@@ -57,6 +58,9 @@ onHosts(
       expect(await unreachables()).toBe(before)
     })
 
+    it('limit broadcasts', LONG, site.expectBroadcastsMetered)
+
+    ipv6Stage(hosts, site)
     vpnStage(hosts, site)
     filteredBalancerStage(hosts, site)
   },

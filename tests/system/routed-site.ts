@@ -99,6 +99,16 @@ export function routedSite(hosts: ThreeHosts, { isStandalone = false, mtu = GUES
       // In containers, it takes seconds and many retransmissions (stand-ins.ts).
       await eventually(() => outside(httpGet(address, 8080, '/long'), 60)).toBe('50000')
     },
+    /** Gives `front` an adapter on the second host for a while, and waits until a broadcast of `web` has passed a meter. */
+    async expectBroadcastsMetered() {
+      const nics = [{ networkId: 'front', model: 'virtio' as const }]
+      const { id } = await context.createVm({ name: 'remote', hostId: hostIds.get(BRAVO.name) ?? '', disks: [], nics })
+      await eventually(async () => {
+        const reply = await inGuest('web', 'ip neigh flush dev eth0; ping -c 1 -W 2 10.90.1.1')
+        return reply + (await context.run('ovs-ofctl -O OpenFlow15 meter-stats br-int'))
+      }).toMatch(/1 packets received.*packet_in_count:[1-9]/s)
+      await context.deleteVm(id)
+    },
     isReachable: async () => (await hosts.first.sh(`ping -c 1 -W 0.3 ${OUTSIDE.floating}`)).code === 0,
 
     /** Who responds to a series of requests to the external load balancer; nobody unless the series ends in time. */

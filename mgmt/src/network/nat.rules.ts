@@ -22,6 +22,9 @@ export type OverlayConfig = Extract<NetworkConfig, { type: 'overlay' }>
 export const natOf = (config: NetworkConfig): NatConfig | undefined =>
   config.type === 'overlay' ? { ...config, type: 'nat', dhcp: null } : config.type === 'nat' ? config : undefined
 
+export const subnet6Of = (config: NetworkConfig): string | undefined =>
+  config.type === 'overlay' ? config.subnet6 : undefined
+
 const MIN_PREFIX = 8
 /** Addresses are also the numbers of ports, of which OVN has 2^15. */
 const MIN_OVERLAY_PREFIX = 17
@@ -38,7 +41,7 @@ export const servesDns = (config: NatConfig): boolean =>
 
 /** A problem with one field of a config. */
 export interface ConfigProblem {
-  field: 'subnet' | 'dhcp.rangeStart' | 'dhcp.rangeEnd' | 'dnsServers'
+  field: 'subnet' | 'subnet6' | 'dhcp.rangeStart' | 'dhcp.rangeEnd' | 'dnsServers'
   message: string
 }
 
@@ -46,6 +49,7 @@ export interface ConfigProblem {
 export interface UsedSubnet {
   /** Another network's subnet, or an address of the host with its prefix length. */
   subnet: string
+  subnet6?: string | undefined
   by: string
   isHost?: boolean
   /** A router connects it with the network in question. */
@@ -99,6 +103,8 @@ export function configProblem(config: NetworkConfig, used: readonly UsedSubnet[]
   if (nat === undefined) return undefined
   const subnet = subnetProblem(nat.subnet, used, config.type === 'overlay' ? MIN_OVERLAY_PREFIX : MIN_PREFIX)
   if (subnet !== undefined) return { field: 'subnet', message: subnet }
+  const twin = used.find(({ subnet6 }) => subnet6 !== undefined && subnet6 === subnet6Of(config))
+  if (twin !== undefined) return { field: 'subnet6', message: `${twin.subnet6} is already the subnet of ${twin.by}.` }
   const dns = dnsProblem(nat, used)
   return rangeProblem(nat) ?? (dns === undefined ? undefined : { field: 'dnsServers', message: dns })
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject } from '../core/api/common.schema.ts'
+import { normalSubnet6 } from './overlay/ipv6/ipv6.rules.ts'
 import { GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
 
@@ -57,6 +58,16 @@ export const OverlayConfig = z.strictObject({
   type: z.literal('overlay'),
   description: Description,
   subnet: Cidr4.meta({ description: 'between /17 and /29; the first address is the gateway, on each host' }),
+  subnet6: z
+    .string()
+    .max(64)
+    .overwrite(text => normalSubnet6(text) ?? text)
+    .refine(
+      text => normalSubnet6(text) !== undefined,
+      'enter a global or unique local /64 prefix, such as fd12:3456:789a:1::/64',
+    )
+    .optional()
+    .meta({ description: 'a /64 prefix, from which DHCPv6 assigns an address to each adapter' }),
   dnsServers: z.array(NameServer4).max(4).meta({ description: 'sent by DHCP; the host of the VM when empty' }),
   mtu: z
     .number()

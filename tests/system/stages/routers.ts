@@ -5,6 +5,7 @@ import { HOST_NAME } from '../context.ts'
 import type { Machine } from '../machine.ts'
 import { APP, eventually, IS_FULL, LONG, OUTSIDE, ROUTER_PATH, routedSite, UPLINK, WEB } from '../routed-site.ts'
 import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
+import { ipv6Stage } from './ipv6.ts'
 import { filteredBalancerStage, loadBalancersStage } from './load-balancers.ts'
 import { vpnStage } from './vpn.ts'
 
@@ -45,6 +46,10 @@ export function routersStage(hosts: ThreeHosts): void {
       await eventually(() => inGuest('web', `ping -c 1 -W 5 -s ${MTU - 28} ${APP}`)).toContain('1 packets received')
       const config = { type: 'overlay', subnet: '10.90.1.0/24', mtu: 1500 }
       await expect(hosts.api.change('PATCH', '/api/v1/networks/front', { config })).rejects.toThrow(`must stay ${MTU}`)
+    })
+
+    it('limits the broadcasts of a guest whose network has an adapter on another host', LONG, async () => {
+      await site.expectBroadcastsMetered()
     })
 
     it('resolves names and addresses across its networks, and leaves the rest to the host', LONG, async () => {
@@ -116,6 +121,8 @@ export function routersStage(hosts: ThreeHosts): void {
       await eventually(() => pings('web', '172.31.0.1')).toBe(true)
       await context.run('ip address delete 172.31.0.1/32 dev lo')
     })
+
+    ipv6Stage(hosts, site)
 
     it('fails over from a host whose service hangs, after the switch there has closed the uplink', LONG, async () => {
       const signal = (name: string) => bravo().sh(`systemctl kill --kill-whom=main --signal=${name} limiquantixd`)

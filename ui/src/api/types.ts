@@ -3365,6 +3365,8 @@ export type NetworkCreate = {
     description?: string | undefined
     /** between /17 and /29; the first address is the gateway, on each host */
     subnet: string
+    /** a /64 prefix, from which DHCPv6 assigns an address to each adapter */
+    subnet6?: string | undefined
     /** sent by DHCP; the host of the VM when empty */
     dnsServers?: string[] | undefined
     /** 1342 when absent; cannot be changed */
@@ -3419,6 +3421,8 @@ export type NetworkUpdate = {
     description?: string | undefined
     /** between /17 and /29; the first address is the gateway, on each host */
     subnet: string
+    /** a /64 prefix, from which DHCPv6 assigns an address to each adapter */
+    subnet6?: string | undefined
     /** sent by DHCP; the host of the VM when empty */
     dnsServers?: string[] | undefined
     /** 1342 when absent; cannot be changed */
@@ -3697,6 +3701,8 @@ export type OverlayConfig = {
   description: string
   /** between /17 and /29; the first address is the gateway, on each host */
   subnet: string
+  /** a /64 prefix, from which DHCPv6 assigns an address to each adapter */
+  subnet6?: string | undefined
   /** sent by DHCP; the host of the VM when empty */
   dnsServers: string[]
   /** 1342 when absent; cannot be changed */
@@ -4653,6 +4659,13 @@ export type RouterUplink = {
   address: string
   /** the default gateway in that network */
   gateway: string
+  /** routed in both directions, without NAT */
+  ipv6?: {
+    /** with its prefix length; your router has to route the IPv6 subnets of the networks to it */
+    address: string
+    /** in the same subnet, or link-local */
+    gateway: string
+  } | undefined
 }
 
 export type S3BackupAccess = {

@@ -97,7 +97,10 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
     checkReference(context, call, projectId, field, item)
   }
 
-  const { subnet } = (body.config ?? {}) as Fields
+  const { subnet, subnet6 } = (body.config ?? {}) as Fields
+  // Projects have no range of prefixes, and a router would send the traffic for any that they chose to their VMs.
+  if (isMember && typeof subnet6 === 'string' && subnet6 !== (subject?.config as Fields | undefined)?.subnet6)
+    throw invalid('subnet6', 'Ask an administrator to give this network an IPv6 subnet.')
   if (isMember && typeof subnet === 'string' && subnet !== (subject?.config as Fields | undefined)?.subnet) {
     const problem = whyNotInRange(subnet, context.policy.projects.get(projectId ?? '')?.config.addressRange)
     if (problem !== undefined) throw invalid('subnet', problem)

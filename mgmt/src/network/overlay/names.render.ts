@@ -11,9 +11,9 @@ export const nameFilesOf = (dhcpDir: string, networkId: string) => ({
  * can. The rest of the domain is still forwarded, because the site may use it too.
  */
 export function renderNames(all: readonly Named[]): { hosts: string; servers: string } {
-  const names = [...new Map(resolvable(all).map(({ name, address }) => [name, address]))]
+  const names = [...new Map(resolvable(all).map(({ name, addresses }) => [name, addresses]))]
   return {
-    hosts: names.map(([name, address]) => `${address} ${name}.${DOMAIN} ${name}\n`).join(''),
+    hosts: names.flatMap(([name, addresses]) => addresses.map(each => `${each} ${name}.${DOMAIN} ${name}\n`)).join(''),
     // The first line also matches subdomains, which the second returns to the usual servers.
     servers: names.map(([name]) => `server=/${name}.${DOMAIN}/\nserver=/*.${name}.${DOMAIN}/#\n`).join(''),
   }

@@ -14,6 +14,7 @@ import { bridgeMac, bridgeOf, isOurBridge } from '../network.rules.ts'
 import { gatesOf, planGates } from '../routers/gateway/gates.plan.ts'
 import { namesBehind, ROUTER_TABLES, renderRouter } from '../routers/router.render.ts'
 import { POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
+import { createDhcp6Servers } from './ipv6/dhcp6.driver.dnsmasq.ts'
 import { meshMtu, mtuOf } from './mtu.rules.ts'
 import { createNamePublisher } from './names.driver.dnsmasq.ts'
 import type { OverlayDriver, OverlayState } from './overlay.driver.ts'
@@ -125,6 +126,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   const meshDir = join(runDir, 'overlay')
   const meshFile = join(meshDir, 'wireguard.conf')
   const publishNames = createNamePublisher(dhcpDir)
+  const serveDhcp6 = createDhcp6Servers(runDir)
   /** Undefined until it is known: an earlier process of this service may have started it. */
   let isPresent: boolean | undefined
   /** The last `apply` has succeeded. */
@@ -197,6 +199,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
 
   const stop = async () => {
     isComplete = false
+    await serveDhcp6([])
     for (const unit of UNITS.toReversed()) await systemctl.stopUnit(unit)
     for (const { bridge, name } of await readPorts())
       if (name.endsWith(`-to-${INTEGRATION_BRIDGE}`)) await ovs.deletePort(bridge, name)
@@ -267,6 +270,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
       await connect(state, isFull)
       await forgetNeighbours(state)
       await publishNames(namesByNetwork(state))
+      await serveDhcp6(state.networks)
       isComplete = true
     },
 

@@ -261,6 +261,38 @@ describe.runIf(possible)('packets of overlay networks', () => {
   })
 
   it(
+    'limits the broadcasts of a guest by the number of adapters on other hosts, but not its other packets',
+    async () => {
+      const client = databasesAt(join(one.dir, 'ovn.sock'))
+      const stopped = Array.from({ length: 130 }, (_, index) => ({
+        ...port(index + 20, `off-${index}`, two),
+        mac: `52:54:00:00:01:${(index + 20).toString(16)}`,
+      }))
+      await writeDatabases(client, { ...stateOf(one), networks: [{ ...network, ports: [web, db, ...stopped] }] })
+      await expect.poll(() => settles(client, 20_000), patient).toBe(true)
+      const dropped = async () => {
+        const { stdout } = await exec(tool('ovs-ofctl'), [
+          '-O',
+          'OpenFlow15',
+          'meter-stats',
+          `unix:${one.dir}/br-int.mgmt`,
+        ])
+        return Math.max(...[...stdout.matchAll(/0: packet_count:(\d+)/g)].map(([, count]) => Number(count)))
+      }
+      const flood = (address: string) =>
+        succeeds(
+          inside(guests.web, 'busybox', 'ping', '-q', '-c', '500', '-i', '0.001', '-s', '1200', '-W', '1', address),
+        )
+      await expect.poll(() => flood('10.201.8.3'), patient).toBe(true)
+      expect(await dropped()).toBe(0)
+      await expect.poll(() => flood('10.201.8.255').then(dropped), patient).toBeGreaterThan(0)
+      written.delete(one)
+      await write()
+    },
+    TEST_MS,
+  )
+
+  it(
     'a guest that moves to another host keeps its address',
     async () => {
       await vsctl(one, 'del-port', 'br-int', 'tap-web')

@@ -1,26 +1,19 @@
 import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
-import type { OverlayConfig } from '../nat.rules.ts'
+import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { wasTerminated } from '../network.watch.ts'
 import type { RoutingPort } from '../routers/router.port.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
 import { type Policy, planPolicy, type Surroundings, type VmAdapter } from '../security/policy.rules.ts'
 import { policyStore } from '../security/policy.store.ts'
+import { dhcpServer6Of, gateway6Of } from './ipv6/ipv6.rules.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
 import { createOverlayHealth, type OverlayTrouble } from './overlay.health.ts'
-import {
-  type Adapter,
-  addressAt,
-  GATEWAY_NUMBER,
-  numberAt,
-  planAssignments,
-  tunnelKeyOf,
-  withPorts,
-} from './overlay.rules.ts'
+import { type Adapter, planAssignments, tunnelKeyOf, withPorts } from './overlay.rules.ts'
 import { overlayStore } from './overlay.store.ts'
-import type { OverlayNetwork } from './ovn.render.ts'
+import { assignedTo, type OverlayNetwork } from './ovn.render.ts'
 
 /** The record of an overlay network. */
 export interface OverlayRecord {
@@ -168,8 +161,8 @@ export function createOverlayService(
     shown = current
     addresses = new Map()
     for (const { config, ports } of current) {
-      for (const { mac, number } of ports)
-        addresses.set(mac, [...(addresses.get(mac) ?? []), addressAt(config.subnet, number)])
+      for (const port of ports)
+        addresses.set(port.mac, [...(addresses.get(port.mac) ?? []), ...assignedTo(config, port)])
     }
     policy = await readPolicy(adapters)
     routers = (await routing()?.plan(current)) ?? []
@@ -290,12 +283,14 @@ export function createOverlayService(
     checkAddresses({ networkId, mac, addresses: declared = [] }) {
       const network = shown.find(({ id }) => id === networkId)
       if (network === undefined) return
+      const { config, ports } = network
+      const { subnet6 } = config
+      const ofGateway = [gatewayOf(config), ...(subnet6 ? [gateway6Of(subnet6), dhcpServer6Of(subnet6)] : [])]
       for (const address of declared) {
-        const number = numberAt(network.config.subnet, address)
-        const other = network.ports.find(port => port.number === number && port.mac !== mac)
+        const other = ports.find(port => port.mac !== mac && assignedTo(config, port).includes(address))
         const balancer = reserved.find(each => each.address === address)
         const user = balancer ? 'a load balancer' : other && `"${other.vmName}"`
-        const owner = number === GATEWAY_NUMBER ? 'the gateway' : user
+        const owner = ofGateway.includes(address) ? 'the gateway' : user
         if (owner !== undefined)
           throw new ApiError('in_use', `The address ${address} belongs to ${owner}. Choose another.`)
       }

@@ -1,6 +1,9 @@
 import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
+import { reverseNameOf } from '../security/address.rules.ts'
 import type { Candidate } from '../security/membership.rules.ts'
+import { dhcp6Rows } from './ipv6/dhcp6.render.ts'
+import { addresses6Of, LINK_LOCAL } from './ipv6/ipv6.rules.ts'
 import { mtuOf } from './mtu.rules.ts'
 import { type Adapter, addressAt, GATEWAY_NUMBER, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
 import type { CurrentRows, Row } from './ovsdb.plan.ts'
@@ -24,7 +27,7 @@ const LEASE_SECONDS = '43200'
 const HOST_NAME = /^[a-z0-9-]+(\.[a-z0-9-]+)*$/
 
 /** Tables that have rows of ours. */
-export const NORTHBOUND_TABLES = ['Logical_Switch', 'Logical_Switch_Port', 'DHCP_Options', 'DNS'] as const
+export const NORTHBOUND_TABLES = ['Logical_Switch', 'Logical_Switch_Port', 'DHCP_Options', 'DNS', 'QoS'] as const
 
 const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
   const gateway = gatewayOf(config)
@@ -43,33 +46,67 @@ const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
 
 export interface Named {
   readonly name: string
-  readonly address: string
+  readonly addresses: readonly string[]
 }
 
+/** Those that DHCP gives an adapter, IPv4 first. */
+export const assignedTo = (config: OverlayConfig, port: OverlayPort): string[] => [
+  addressAt(config.subnet, port.number),
+  ...addresses6Of(config, port),
+]
+
 export const namesOf = ({ config, ports }: OverlayNetwork): Named[] =>
-  ports.map(({ vmName, number }) => ({ name: vmName, address: addressAt(config.subnet, number) }))
+  ports.map(port => ({ name: port.vmName, addresses: assignedTo(config, port) }))
 
 /** Those that are valid in DNS, in lower case. */
 export const resolvable = (names: readonly Named[]): Named[] =>
-  names.map(({ name, address }) => ({ name: name.toLowerCase(), address })).filter(({ name }) => HOST_NAME.test(name))
+  names
+    .map(({ name, addresses }) => ({ name: name.toLowerCase(), addresses }))
+    .filter(({ name }) => HOST_NAME.test(name))
 
 /** Of equal names, the last one counts. */
 function dnsRow({ id: networkId, config }: OverlayNetwork, names: readonly Named[]): Row {
-  const records = resolvable(names).flatMap(({ name, address }) => {
-    const reverse = `${address.split('.').reverse().join('.')}.in-addr.arpa`
-    return Object.entries({ [name]: address, [`${name}.${DOMAIN}`]: address, [reverse]: `${name}.${DOMAIN}` })
-  })
-  // OVN refuses AAAA queries for names that it owns. That only serves to keep them from outside servers: the host has a
+  const records = resolvable(names).flatMap(({ name, addresses }) => [
+    ...[name, `${name}.${DOMAIN}`].map(each => [each, addresses.join(' ')]),
+    ...addresses.map(address => [reverseNameOf(address), `${name}.${DOMAIN}`]),
+  ])
+  // OVN refuses AAAA queries for IPv4 names that it owns. That only serves to keep them from outside servers: the host has a
   // better response (names.render.ts).
   const asksOutside = config.dnsServers.some(server => server !== gatewayOf(config))
   const options = { map: { 'ovn-owned': String(asksOutside) } }
   return { table: 'DNS', key: `dns ${networkId}`, columns: { records: { map: Object.fromEntries(records) }, options } }
 }
 
+/** What the copies of one adapter's broadcasts may take of the tunnels. */
+const BROADCAST_KBPS = 256_000
+/** Leaves room for ARP and DHCP. */
+const MIN_BROADCAST_KBPS = 100
+
+/** OVN tunnels a broadcast once for each remote port, so one guest could fill the links between the hosts. */
+function broadcastLimits(ports: readonly OverlayPort[], isHere: (hostId: string) => boolean): Row[] {
+  const local = ports.filter(({ hostId }) => isHere(hostId))
+  if (local.length === ports.length) return []
+  // In steps, so that a new adapter rarely changes the limits of all others.
+  const copies = 2 ** Math.ceil(Math.log2(ports.length - local.length))
+  const rate = Math.max(MIN_BROADCAST_KBPS, Math.floor(BROADCAST_KBPS / copies))
+  return local.map(({ id }) => ({
+    table: 'QoS',
+    key: `broadcasts ${id}`,
+    columns: {
+      direction: 'from-lport',
+      priority: 1,
+      match: `inport == "${id}" && eth.mcast`,
+      bandwidth: { map: { rate, burst: rate } },
+    },
+  }))
+}
+
 /** Port names are ids of adapters, which the interfaces of VMs have too. Those on other hosts are remote ports. */
 export function adapterRows({ id, config, ports }: OverlayNetwork, isHere: (hostId: string) => boolean): Row[] {
-  return ports.map((port): Row => {
-    const place = `${port.mac} ${addressAt(config.subnet, port.number)}`
+  // Windows and NetworkManager choose link-local addresses that cannot be predicted.
+  const linkLocal = config.subnet6 === undefined ? [] : [LINK_LOCAL]
+  const rows = ports.map((port): Row => {
+    const place = [port.mac, ...assignedTo(config, port)].join(' ')
     const key = { 'requested-tnl-key': String(port.number) }
     const isLocal = isHere(port.hostId)
     return {
@@ -80,12 +117,13 @@ export function adapterRows({ id, config, ports }: OverlayNetwork, isHere: (host
         type: isLocal ? '' : 'remote',
         addresses: [place],
         // A guest cannot use the address of another one.
-        port_security: [[place, ...(port.addresses ?? [])].join(' ')],
+        port_security: [[place, ...linkLocal, ...(port.addresses ?? [])].join(' ')],
         dhcpv4_options: isLocal ? [{ ref: `dhcp ${id}` }] : [],
         options: { map: isLocal ? key : { ...key, 'requested-chassis': port.hostId } },
       },
     }
   })
+  return [...rows, ...broadcastLimits(ports, isHere)]
 }
 
 /** The switch of a network with `attached`, and its DHCP and DNS. `foreign` are the names beyond it that VMs can resolve. */
@@ -95,7 +133,8 @@ export function networkRows(network: OverlayNetwork, attached: readonly Row[], f
     dns_records: [{ ref: dns.key }],
     other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(network.id)) } },
   }
-  return [switchWith(network.id, attached, columns), dhcpRow(network), dns]
+  const dhcp6 = dhcp6Rows(network)
+  return [switchWith(network.id, [...attached, ...dhcp6], columns), dhcpRow(network), dns, ...dhcp6]
 }
 
 /** Networks without a router, as this host has them in OVN. */

@@ -6,7 +6,7 @@ interface Reference {
 }
 type Atom = string | number | boolean | Reference
 /** In OVSDB's notation, an array is a set, and an object is a map. */
-export type Column = Atom | readonly Atom[] | { readonly map: Readonly<Record<string, string>> }
+export type Column = Atom | readonly Atom[] | { readonly map: Readonly<Record<string, string | number>> }
 
 export interface Row {
   readonly table: string

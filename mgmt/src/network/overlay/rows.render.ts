@@ -16,10 +16,10 @@ export const switchPort = (name: string, type: string, address: string, options:
   columns: { name, type, addresses: [address], options: { map: options } },
 })
 
-export const route = (owner: string, destination: string, nextHop: string): Row => ({
+export const route = (owner: string, destination: string, nextHop: string, onLink?: string): Row => ({
   table: 'Logical_Router_Static_Route',
   key: `route ${owner} ${destination}`,
-  columns: { ip_prefix: destination, nexthop: nextHop },
+  columns: { ip_prefix: destination, nexthop: nextHop, ...(onLink && { output_port: `${onLink}-router` }) },
 })
 
 export const inboundAcl = (owner: string, priority: number, match: string, action: string): Row => ({
@@ -35,6 +35,10 @@ interface Link {
   readonly name: string
   readonly mac: string
   readonly cidr: string
+  /** Without it, IPv6 does not enter the router here. */
+  readonly cidr6?: string | undefined
+  /** The settings of router advertisements. */
+  readonly advertisement?: Options
   readonly routerOptions?: Options
   readonly switchOptions: Options
   /** Further matches of packets that must not enter the router here. */
@@ -45,14 +49,29 @@ interface Link {
  * Both ends of the link between a switch and a router. OVN 25.03.0 trusts the length field of a packet that it quotes in an
  * ICMP error, and so leaks its memory: packets that would cause such an error are dropped before the router.
  */
-export const link = ({ name, mac, cidr, routerOptions = {}, switchOptions, refused = [] }: Link): Row[] => [
+export const link = ({
+  name,
+  mac,
+  cidr,
+  cidr6,
+  advertisement = {},
+  routerOptions = {},
+  switchOptions,
+  refused = [],
+}: Link): Row[] => [
   {
     table: 'Logical_Router_Port',
     key: `router port ${name}`,
-    columns: { name: `${name}-router`, mac, networks: [cidr], options: { map: routerOptions } },
+    columns: {
+      name: `${name}-router`,
+      mac,
+      networks: cidr6 ? [cidr, cidr6] : [cidr],
+      ipv6_ra_configs: { map: advertisement },
+      options: { map: routerOptions },
+    },
   },
   switchPort(name, 'router', 'router', { 'router-port': `${name}-router`, ...switchOptions }),
-  ...['ip6', 'ip4 && ip.ttl == {0, 1}', ...refused].map(match =>
+  ...[cidr6 ? 'ip6 && ip.ttl == {0, 1}' : 'ip6', 'ip4 && ip.ttl == {0, 1}', ...refused].map(match =>
     inboundAcl(name, PRIORITY.refused, `outport == "${name}" && ${match}`, 'drop'),
   ),
 ]
@@ -65,6 +84,7 @@ export const switchWith = (name: string, rows: readonly Row[], columns: Row['col
     name,
     ports: refsTo(rows, 'Logical_Switch_Port'),
     acls: refsTo(rows, 'ACL'),
+    qos_rules: refsTo(rows, 'QoS'),
     load_balancer: refsTo(rows, 'Load_Balancer'),
     ...columns,
   },

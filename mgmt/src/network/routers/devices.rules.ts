@@ -3,8 +3,15 @@ import { addressAt } from '../overlay/overlay.rules.ts'
 
 /** Names and addresses of the parts of a router, which every host derives from its id. Pure. */
 
-/** The switch between the parts of a router, and their numbers in it. No network can have link-local addresses. */
-export const TRANSIT = { subnet: '169.254.100.0/24', router: 1, gateway: 2, vpn: 3, firstHostPort: 10 } as const
+/** The switch between the parts of a router, and their numbers in it. No network can have these addresses. */
+export const TRANSIT = {
+  subnet: '169.254.100.0/24',
+  subnet6: 'fd6c:7179::/64',
+  router: 1,
+  gateway: 2,
+  vpn: 3,
+  firstHostPort: 10,
+} as const
 export const transitAddress = (number: number): string => addressAt(TRANSIT.subnet, number)
 
 /** Locally administered, and apart from those of networks. */

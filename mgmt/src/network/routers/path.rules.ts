@@ -1,3 +1,4 @@
+import { subnets6Of } from '../overlay/ipv6/ipv6.rules.ts'
 import { isInCidr, versionOf } from '../security/address.rules.ts'
 import type { NetworkTraceStep } from '../security/trace.schema.ts'
 import type { Packet } from '../security/verdict.rules.ts'
@@ -56,14 +57,30 @@ function vpnHop(router: PlannedRouter, { networkId, address }: Side): Hop | unde
   return { title, verdict: 'passes', text: `${peer.name} is connected. Its own routes and firewall are not checked.` }
 }
 
+/** Undefined unless one of the ends is behind a router. With two routers, the first that blocks it. */
+function ipv6Hop(routers: readonly PlannedRouter[], from: Side, to: Side): Hop | undefined {
+  const hops = routers.flatMap(router => {
+    const subnets = subnets6Of(router.networks)
+    const isRouted = ({ address = '' }: Side) => subnets.some(subnet => isInCidr(address, subnet))
+    const inside = [from, to].filter(side => isRouted(side) || isBehind(router, side))
+    if (inside.length === 0) return []
+    if (!inside.every(isRouted)) return hop(router, 'blocked', 'It only routes the IPv6 subnets of its networks.')
+    if (inside.length === 2) return hop(router, 'passes', 'It connects the networks of both ends.')
+    if (!router.uplink?.ipv6) return hop(router, 'blocked', 'It has no uplink with an IPv6 address.')
+    if (!router.uplink.isUp) return uplinkDown(router)
+    return hop(router, 'passes', 'It is routed through the uplink. Your routers and firewalls are not checked.')
+  })
+  return hops.find(({ verdict }) => verdict === 'blocked') ?? hops[0]
+}
+
 /** Undefined when no router decides: the source has none, or leaves through its host. */
 export function departureOf(routers: readonly PlannedRouter[], from: Side, to: Side): Hop | undefined {
+  if (versionOf(to.address ?? from.address ?? '') === 6) return ipv6Hop(routers, from, to)
   const router = routers.find(each => isBehind(each, from))
   if (router === undefined) return routers.flatMap(each => (isBehind(each, to) && vpnHop(each, from)) || [])[0]
   const tunnel = vpnHop(router, to)
   if (tunnel) return tunnel
   const { address = '' } = to
-  if (versionOf(address) === 6) return hop(router, 'blocked', 'It does not route IPv6.')
   const matches = ({ destination }: { destination: string }) => address !== '' && isInCidr(address, destination)
   const route = router.routes.find(matches)
   if (route?.target)

@@ -8,6 +8,7 @@ import { isInCidr } from '../security/address.rules.ts'
 import { balancerRows, checkAcls } from './balancers/balancer.render.ts'
 import { macOf, TRANSIT, transitAddress } from './devices.rules.ts'
 import { gatewayRows, type Place } from './gateway/gateway.render.ts'
+import { networkLink6, onlyPingsAt, routeRows6, transitCidr6 } from './ipv6.render.ts'
 import { endpointsOf, ownerOf, type PlannedRouter, subnetsOf } from './routing.plan.ts'
 import { vpnRows } from './vpn/vpn.render.ts'
 
@@ -72,18 +73,22 @@ function routeRows({ id, networks, routes }: PlannedRouter): Row[] {
  * The router takes over the MAC address of the gateway, so that running guests notice nothing. OVN requires it to have an
  * IP address of its own there, which is that of the subnet: no guest can have it.
  */
-function networkLink({ id, networks, loadBalancers }: PlannedRouter, { id: networkId, config }: OverlayNetwork): Row[] {
+function networkLink(router: PlannedRouter, network: OverlayNetwork): Row[] {
+  const [{ id, networks, loadBalancers }, { config }] = [router, network]
+  const name = `${id}-${network.id}`
   const balancers = loadBalancers.map(({ address }) => address).filter(each => isInCidr(each, config.subnet))
-  return link({
-    name: `${id}-${networkId}`,
-    mac: bridgeMac(networkId),
+  const rows = link({
+    name,
+    mac: bridgeMac(network.id),
     cidr: config.subnet,
+    ...networkLink6(network),
     switchOptions: {
       'requested-tnl-key': String(GATEWAY_NUMBER),
       arp_proxy: [gatewayOf(config), ...new Set(balancers)].join(' '),
     },
     refused: [`ip4.dst == ${setOf(['169.254.0.0/16', ...networks.map(each => addressAt(each.config.subnet, 0))])}`],
   })
+  return [...rows, ...onlyPingsAt(name, router)]
 }
 
 /** The next hop of a route may use the addresses that it forwards for. */
@@ -97,7 +102,7 @@ const withForwarded = ({ routes }: PlannedRouter, network: OverlayNetwork): Over
 
 /** What the VMs behind a router can resolve. */
 export const namesBehind = ({ loadBalancers, networks }: PlannedRouter) => [
-  ...loadBalancers,
+  ...loadBalancers.map(({ name, address }) => ({ name, addresses: [address] })),
   ...networks.flatMap(namesOf),
 ]
 
@@ -119,6 +124,7 @@ export function renderRouter(router: PlannedRouter, place: Place): Row[] {
       name: `${id}-transit`,
       mac: macOf(id, 'router'),
       cidr: `${transitAddress(TRANSIT.router)}/24`,
+      cidr6: transitCidr6(router, TRANSIT.router),
       // The host takes its guests for neighbours.
       switchOptions: {
         'requested-tnl-key': String(TRANSIT.router),
@@ -128,7 +134,13 @@ export function renderRouter(router: PlannedRouter, place: Place): Row[] {
     ...hostRows(router),
     ...vpnRows(router, place.isHere),
   ]
-  const own = [...inside, ...transit, ...routeRows(router), ...(uplink ? [] : hostExitRows(router))]
+  const own = [
+    ...inside,
+    ...transit,
+    ...routeRows(router),
+    ...routeRows6(router),
+    ...(uplink ? [] : hostExitRows(router)),
+  ]
   const gateway = gatewayRows(router, external, place)
   const key = { other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(id)) } } }
   return [

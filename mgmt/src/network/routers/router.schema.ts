@@ -2,7 +2,8 @@ import { z } from 'zod'
 import { Description, Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { formatSubnet, isAddress, isSubnet, parseSubnet, withPrefixLength } from '../../core/lib/ipv4.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
-import { isUnicast } from '../security/address.rules.ts'
+import { isRoutable6, withoutLength } from '../overlay/ipv6/ipv6.rules.ts'
+import { isUnicast, normalAddress, normalCidr, versionOf } from '../security/address.rules.ts'
 import { MAX_PORT } from '../security/ports.rules.ts'
 
 const MAX_NETWORKS = 64
@@ -22,6 +23,22 @@ const Target = Id.meta({
   description: "traffic goes to its adapter in the first of the router's networks that it is in",
 })
 
+const shortened = (text: string) => normalAddress(text) ?? text
+const UplinkIpv6 = z.strictObject({
+  address: Text.overwrite(text => (text.includes('/') ? text : `${text}/64`).trim().replace(/^[^/]*/, shortened))
+    .refine(
+      text => normalCidr(text)?.includes('/') && isRoutable6(withoutLength(text)),
+      'enter an IPv6 address with its prefix length, such as 2001:db8::10/64',
+    )
+    .meta({ description: 'with its prefix length; your router has to route the IPv6 subnets of the networks to it' }),
+  gateway: Text.overwrite(text => shortened(text.replace(/[/%].*/, '')))
+    .refine(
+      text => normalAddress(text) !== undefined && versionOf(text) === 6,
+      'enter an IPv6 address, such as fe80::1',
+    )
+    .meta({ description: 'in the same subnet, or link-local' }),
+})
+
 /** The connection of a router to a physical network. */
 export const RouterUplink = z.strictObject({
   networkId: Id.meta({ description: 'a bridged network' }),
@@ -32,6 +49,7 @@ export const RouterUplink = z.strictObject({
     )
     .meta({ description: 'the external address, which VMs share, with its prefix length' }),
   gateway: Address.meta({ description: 'the default gateway in that network' }),
+  ipv6: UplinkIpv6.optional().meta({ description: 'routed in both directions, without NAT' }),
 })
 export type RouterUplink = z.infer<typeof RouterUplink>
 

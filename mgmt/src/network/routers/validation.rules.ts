@@ -2,9 +2,11 @@ import { ApiError } from '../../core/api/errors.ts'
 import { formatSubnet, overlap, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 import { gatewayOf } from '../nat.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
+import { LINK_LOCAL, subnets6Of, withoutLength } from '../overlay/ipv6/ipv6.rules.ts'
 import { mtuOf } from '../overlay/mtu.rules.ts'
 import type { Adapter } from '../overlay/overlay.rules.ts'
 import type { OverlayNetwork } from '../overlay/ovn.render.ts'
+import { isInCidr, normalCidr } from '../security/address.rules.ts'
 import { TRANSIT } from './devices.rules.ts'
 import type { RouterConfig } from './router.schema.ts'
 import { endpointsOf, externalAddressOf, ownerOf, type RouterRecord } from './routing.plan.ts'
@@ -76,6 +78,7 @@ function checkNetworks({ networkIds, uplink }: RouterConfig, { networks, routers
 
 const addressesOf = ({ uplink, floatingIps, loadBalancers }: RouterConfig) => [
   ...(uplink ? [externalAddressOf(uplink)] : []),
+  ...(uplink?.ipv6 ? [withoutLength(uplink.ipv6.address)] : []),
   ...[...floatingIps, ...loadBalancers].map(({ address }) => address),
 ]
 
@@ -119,6 +122,23 @@ function checkAddresses(config: RouterConfig, inventory: Inventory, inside: read
       throw inUse(path, `A floating IP and the load balancer "${balancer.name}" cannot share the address ${address}.`)
     owners.set(address, 'another floating IP')
   }
+}
+
+function refuseOverlap6(path: string, { uplink }: RouterConfig, subnet6: string | undefined): void {
+  const outside = uplink?.ipv6 && normalCidr(uplink.ipv6.address)
+  if (outside && subnet6 && (isInCidr(withoutLength(outside), subnet6) || isInCidr(withoutLength(subnet6), outside)))
+    throw invalid(path, `The network's subnet ${subnet6} overlaps with ${outside} of the router's uplink.`)
+}
+
+function checkUplink6(config: RouterConfig, inventory: Inventory, inside: readonly OverlayNetwork[]): void {
+  if (!config.uplink?.ipv6) return
+  const { address: cidr, gateway } = config.uplink.ipv6
+  const [path, address, subnet] = ['uplink.ipv6.address', withoutLength(cidr), normalCidr(cidr) ?? cidr]
+  for (const each of subnets6Of(inside)) refuseOverlap6(path, config, each)
+  const owner = address === gateway ? 'the gateway' : ownersOf(config, inventory).get(address)
+  if (owner) throw inUse(path, `The address ${address} belongs to ${owner}. Choose another.`)
+  if (![subnet, LINK_LOCAL].some(each => isInCidr(gateway, each)))
+    throw invalid('uplink.ipv6.gateway', `Enter a gateway in ${subnet}, or a link-local one.`)
 }
 
 function checkServices({ uplink, portForwards, loadBalancers }: RouterConfig): void {
@@ -186,6 +206,7 @@ export function checkRouter(config: RouterConfig, before: RouterConfig | undefin
   const inside = inventory.overlays.filter(({ id }) => config.networkIds.includes(id))
   checkRoutes(config, before, inside, connected)
   checkAddresses(config, inventory, inside)
+  checkUplink6(config, inventory, inside)
   checkServices(config)
   checkTargets(config, before, inside)
   const { preferredHostId: hostId } = config
@@ -204,6 +225,7 @@ export function checkRoutedChange(
   if (router === undefined) return
   if (after.type === 'bridged' && after.trunk !== undefined)
     throw new ApiError('in_use', `"${name}" is the uplink of the router "${router.name}", so it cannot be a trunk.`)
+  if (after.type === 'overlay') refuseOverlap6('config.subnet6', router.config, after.subnet6)
   if (before?.type === 'overlay' && after.type === 'overlay' && before.subnet !== after.subnet)
     throw new ApiError('in_use', `Disconnect "${name}" from the router "${router.name}" to change its subnet.`)
 }

@@ -25,11 +25,24 @@ export function numberOf(address: string): bigint {
   return BigInt(`0x${groups.map(group => group.padStart(4, '0')).join('')}`)
 }
 
+export function addressOf(value: bigint, version: IpVersion): string {
+  if (version === 4) return formatAddress(Number(value))
+  const full = value
+    .toString(16)
+    .padStart(32, '0')
+    .replace(/.{4}(?!$)/g, '$&:')
+  return shortIpv6(full) ?? full
+}
+
+/** The name of its PTR record. */
+export const reverseNameOf = (address: string): string =>
+  versionOf(address) === 4
+    ? `${address.split('.').reverse().join('.')}.in-addr.arpa`
+    : `${[...numberOf(address).toString(16).padStart(32, '0')].reverse().join('.')}.ip6.arpa`
+
 function firstOf(address: string, prefix: number): string {
   const hostBits = BigInt(BITS[versionOf(address)] - prefix)
-  const first = (numberOf(address) >> hostBits) << hostBits
-  if (versionOf(address) === 4) return formatAddress(Number(first))
-  return shortIpv6(first.toString(16).padStart(32, '0').match(/.{4}/g)?.join(':') ?? '') ?? address
+  return addressOf((numberOf(address) >> hostBits) << hostBits, versionOf(address))
 }
 
 /** A subnet or a single address in its stored form: `10.0.0.5/24` becomes `10.0.0.0/24`. Undefined for anything else. */

@@ -104,7 +104,12 @@ function pathOf(scene: Scene, from: End, to: End, port: number | undefined): [Ne
   }
   const closed = (name?: string) =>
     step(title, 'blocked', `${name} is private: it takes no connections from other networks.`)
-  const routed = departureOf(scene.routers, sideOf(from), sideOf(to))
+  const isUnrouted = (end: End) =>
+    subnetOf(end) !== undefined &&
+    !scene.routers.some(({ networks }) => networks.some(({ id }) => id === end.network?.id))
+  // Hosts do not forward IPv6, whatever the router of the other end does.
+  const isStranded = versionOf(to.address ?? from.address ?? '') === 6 && [from, to].some(isUnrouted)
+  const routed = isStranded ? undefined : departureOf(scene.routers, sideOf(from), sideOf(to))
   if (routed !== undefined && routed.source === undefined) {
     const isDoubtful = unwell !== undefined && routed.verdict === 'passes'
     return [isDoubtful ? doubt(unwell) : hopStep(routed)]

@@ -46,6 +46,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'routers',
       'load-balancers',
       'vpn',
+      'ipv6',
       'security-groups',
       'three-tier-application',
       'host-network',

@@ -25,10 +25,11 @@ function vlanHint(draft: NetworkDraft): string {
 
 /** Fields of a network; empty ones are derived from the subnet. */
 export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
-  // Members of projects can only create overlay networks.
-  const hasChoice = useMayEverywhere('networks:write') && !fixedType
+  // Members of projects can only create overlay networks, and choose no IPv6 subnet.
+  const isAdministrator = useMayEverywhere('networks:write')
+  const hasChoice = isAdministrator && !fixedType
   const filled = derived(draft)
-  const text = (field: 'name' | 'vlan' | 'trunk' | 'subnet' | 'rangeStart' | 'rangeEnd' | 'dnsServers' | 'mtu') => ({
+  const text = (field: Exclude<keyof NetworkDraft, 'isTrunk' | 'dhcp'>) => ({
     value: draft[field],
     onChange: (event: React.ChangeEvent<HTMLInputElement>) => onChange({ [field]: event.target.value }),
   })
@@ -98,6 +99,15 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
           >
             <Input mono {...text('subnet')} />
           </Field>
+          {draft.type === 'overlay' && isAdministrator && (
+            <Field
+              label="IPv6 prefix"
+              error={errors.subnet6}
+              hint="A /64, such as fd12:3456:789a:1::/64. VMs get their addresses by DHCPv6. If its router has an IPv6 uplink, they can be reached from outside."
+            >
+              <Input mono placeholder="None" {...text('subnet6')} />
+            </Field>
+          )}
           {draft.type === 'nat' && (
             <Switch
               label="DHCP"

@@ -104,6 +104,7 @@ function NetworkView({ network }: { network: Tagged<Network> }) {
               config.type === 'bridged'
                 ? { label: 'VLAN', value: config.trunk ? segmentOf(network) : (config.vlan ?? 'None (untagged only)') }
                 : { label: 'Subnet', value: config.subnet },
+              config.type === 'overlay' ? { label: 'IPv6 prefix', value: config.subnet6 ?? 'None' } : null,
               config.type === 'bridged' ? { label: 'Uplink', value: config.uplink ?? 'Management uplink' } : null,
               { label: 'Bridge', value: <span className="font-mono text-xs">{state.bridge}</span> },
               { label: 'Gateway', value: state.gateway },

@@ -28,6 +28,7 @@ const FIELD_OF: Record<string, keyof NetworkDraft> = {
   'config.vlan': 'vlan',
   'config.trunk': 'trunk',
   'config.subnet': 'subnet',
+  'config.subnet6': 'subnet6',
   'config.dhcp.rangeStart': 'rangeStart',
   'config.dhcp.rangeEnd': 'rangeEnd',
   'config.description': 'description',

@@ -7,7 +7,8 @@ import {
   parseSubnet,
   withPrefixLength,
 } from '../../../../mgmt/src/core/lib/ipv4.ts'
-import { configProblem, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
+import { configProblem, subnet6Of, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
+import { normalSubnet6 } from '../../../../mgmt/src/network/overlay/ipv6/ipv6.rules.ts'
 import { MTU_RANGE } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.rules.ts'
 import type { Network, NetworkConfig } from '../../api/types.ts'
@@ -26,6 +27,8 @@ export type NetworkDraft = {
   /** Empty for all VLANs. */
   trunk: string
   subnet: string
+  /** Empty without IPv6. */
+  subnet6: string
   dhcp: boolean
   /** Empty values are derived from the subnet. */
   rangeStart: string
@@ -41,7 +44,14 @@ export type NetworkIssues = Partial<Record<keyof NetworkDraft, string>>
 const subnetsOf = (networks: readonly Network[]): UsedSubnet[] =>
   networks.flatMap(({ name, config }) =>
     config.type !== 'bridged'
-      ? [{ subnet: config.subnet, by: `the network "${name}"`, isRouted: config.type === 'overlay' }]
+      ? [
+          {
+            subnet: config.subnet,
+            subnet6: subnet6Of(config),
+            by: `the network "${name}"`,
+            isRouted: config.type === 'overlay',
+          },
+        ]
       : [],
   )
 
@@ -56,6 +66,7 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     isTrunk: false,
     trunk: '',
     subnet: freeSubnet(subnetsOf(all).map(({ subnet }) => parseSubnet(subnet))) ?? '',
+    subnet6: '',
     dhcp: true,
     rangeStart: '',
     rangeEnd: '',
@@ -72,7 +83,7 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
   }
   const { subnet } = config
   const addressed = { ...common, subnet, dnsServers: config.dnsServers.join(' ') }
-  if (config.type === 'overlay') return { ...addressed, mtu: String(config.mtu ?? '') }
+  if (config.type === 'overlay') return { ...addressed, subnet6: config.subnet6 ?? '', mtu: String(config.mtu ?? '') }
   return {
     ...addressed,
     dhcp: config.dhcp !== null,
@@ -113,6 +124,7 @@ const dnsOf = (draft: NetworkDraft): string[] =>
 
 const FIELD_OF = {
   subnet: 'subnet',
+  subnet6: 'subnet6',
   'dhcp.rangeStart': 'rangeStart',
   'dhcp.rangeEnd': 'rangeEnd',
   dnsServers: 'dnsServers',
@@ -143,6 +155,8 @@ export function networkIssues(draft: NetworkDraft, others: readonly Network[]): 
   const { mtu = min } = mtuIn(draft)
   if (draft.type === 'overlay' && !(Number.isInteger(mtu) && mtu >= min && mtu <= max))
     issues.mtu = `Enter a number from ${min} to ${max}.`
+  if (draft.type === 'overlay' && draft.subnet6.trim() !== '' && normalSubnet6(draft.subnet6) === undefined)
+    issues.subnet6 = 'Enter a global or unique local /64 prefix, such as fd12:3456:789a:1::/64.'
   if (draft.type !== 'bridged') return { ...issues, ...subnetIssues(draft, others) }
   const vlans = vlansOf(draft)
   if ('problem' in vlans) issues[draft.isTrunk ? 'trunk' : 'vlan'] = vlans.problem
@@ -161,7 +175,9 @@ export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'con
     }
   }
   const addressed = { description, subnet: subnetOf(draft), dnsServers: dnsOf(draft) }
-  if (draft.type === 'overlay') return { name, config: { type: 'overlay', ...addressed, ...mtuIn(draft) } }
+  const subnet6 = normalSubnet6(draft.subnet6)
+  if (draft.type === 'overlay')
+    return { name, config: { type: 'overlay', ...addressed, ...(subnet6 && { subnet6 }), ...mtuIn(draft) } }
   const range = draft.dhcp ? derived(draft) : undefined
   return {
     name,

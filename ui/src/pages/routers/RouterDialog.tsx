@@ -16,6 +16,7 @@ import { paths } from '../../util/paths.ts'
 import { byName } from '../../util/sort.ts'
 import { segmentOf } from '../networks/network-view.ts'
 import { routerApi } from './router-api.ts'
+import { UplinkAddresses } from './UplinkAddresses.tsx'
 
 const NONE = 'none'
 
@@ -98,29 +99,7 @@ export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>;
           onChange={networkId => setUplink({ ...uplink, networkId })}
         />
       </Field>
-      {hasUplink && (
-        <div className="grid gap-4 sm:grid-cols-2">
-          <Field
-            label="External address"
-            required
-            hint="A free one, such as 192.0.2.10/24."
-            error={errors['uplink.address']}
-          >
-            <Input
-              mono
-              value={uplink.address}
-              onChange={event => setUplink({ ...uplink, address: event.target.value })}
-            />
-          </Field>
-          <Field label="Gateway" required hint="Your router in that network." error={errors['uplink.gateway']}>
-            <Input
-              mono
-              value={uplink.gateway}
-              onChange={event => setUplink({ ...uplink, gateway: event.target.value })}
-            />
-          </Field>
-        </div>
-      )}
+      {hasUplink && <UplinkAddresses uplink={uplink} errors={errors} onChange={setUplink} />}
       {hasUplink && hosts.length > 1 && (
         <Field label="Preferred host" hint="Carries the uplink whenever it can." error={errors.preferredHostId}>
           <Select

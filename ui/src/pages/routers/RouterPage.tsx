@@ -93,6 +93,8 @@ function Properties({ router: { config, state } }: Props) {
           { label: 'Uplink network', value: uplink ? linksTo([uplink.networkId]) : 'None' },
           uplink && { label: 'External address', value: uplink.address },
           uplink && { label: 'Gateway', value: uplink.gateway },
+          uplink?.ipv6 ? { label: 'IPv6 address', value: uplink.ipv6.address } : null,
+          uplink?.ipv6 ? { label: 'IPv6 gateway', value: uplink.ipv6.gateway } : null,
           uplink && { label: 'Active host', value: hostName(state.activeHostId) ?? 'None' },
           uplink && { label: 'Preferred host', value: hostName(preferredHostId) ?? 'Automatic' },
           description === '' ? null : { label: 'Description', value: description },

@@ -1,3 +1,4 @@
+import { withoutLength } from '../../overlay/ipv6/ipv6.rules.ts'
 import { gatewayMtu } from '../../overlay/mtu.rules.ts'
 import type { Row } from '../../overlay/ovsdb.plan.ts'
 import {
@@ -12,6 +13,7 @@ import {
 } from '../../overlay/rows.render.ts'
 import { balancerRow } from '../balancers/balancer.render.ts'
 import { gateOf, macOf, TRANSIT, transitAddress } from '../devices.rules.ts'
+import { transitCidr6, uplinkRows6 } from '../ipv6.render.ts'
 import { externalAddressOf, networkWith, type PlannedRouter, type PlannedUplink, subnetsOf } from '../routing.plan.ts'
 import { tunnelledBy } from '../vpn/vpn.plan.ts'
 
@@ -36,12 +38,14 @@ function uplinkRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
       name,
       mac: macOf(id, 'uplink'),
       cidr: uplink.address,
+      cidr6: uplink.ipv6?.address,
       // Announces all its addresses, by which the switches learn of a failover.
       switchOptions: { 'nat-addresses': 'router' },
       refused: [`ip4.src == ${setOf([TRANSIT.subnet, ...subnetsOf(router), ...tunnelledBy(router.vpn)])}`],
     }),
     inboundAcl(name, PRIORITY.open, `outport == "${name}" && ip4.dst == ${own}`, 'allow'),
     inboundAcl(name, PRIORITY.closed, `outport == "${name}" && ip4`, 'drop'),
+    ...uplinkRows6(router, name),
   ]
   return [switchWith(name, rows), ...rows]
 }
@@ -72,12 +76,14 @@ export function gatewayRows(router: PlannedRouter, balancers: readonly Row[], { 
   if (uplink?.hostId === undefined) return { onTransit: [], others: [] }
   const [name, mac, address] = [`${id}-gateway`, macOf(id, 'gateway'), transitAddress(TRANSIT.gateway)]
   const switchOptions = { 'requested-tnl-key': String(TRANSIT.gateway) }
+  const cidr6 = transitCidr6(router, TRANSIT.gateway)
   if (!isHere(uplink.hostId)) {
+    const place = [mac, address, ...(cidr6 ? [withoutLength(cidr6)] : [])].join(' ')
     const options = { ...switchOptions, 'requested-chassis': uplink.hostId }
-    return { onTransit: [switchPort(`${name}-remote`, 'remote', `${mac} ${address}`, options)], others: [] }
+    return { onTransit: [switchPort(`${name}-remote`, 'remote', place, options)], others: [] }
   }
   const routerOptions = { gateway_mtu: String(gatewayMtu(router.networks)) }
-  const onTransit = link({ name, mac, cidr: `${address}/24`, switchOptions, routerOptions })
+  const onTransit = link({ name, mac, cidr: `${address}/24`, cidr6, switchOptions, routerOptions })
   const rows = [
     ...uplinkRows(router, uplink),
     ...natRows(router, uplink),
