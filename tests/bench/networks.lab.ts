@@ -6,10 +6,11 @@ import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
 import type { ContainerHosts } from '../containers/lab/container-hosts.ts'
 import { onContainers } from '../containers/lab/suite.ts'
 import { taskDone } from '../lib/tasks.ts'
+import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'
 import type { Machine } from '../system/machine.ts'
 import { probesOf } from '../system/probes.ts'
-import { eventually, OUTSIDE, type RoutedSite, routedSite, UPLINK } from '../system/routed-site.ts'
+import { APP, eventually, OUTSIDE, type RoutedSite, routedSite, UPLINK } from '../system/routed-site.ts'
 import { BRAVO, BUSY_MS, CHARLIE } from '../system/three-hosts.ts'
 import { type NetworkResults, RESULT } from './networks.ts'
 
@@ -19,7 +20,7 @@ const UNITS = ['limiquantixd', 'limiquantix-ovn-northd', 'limiquantix-ovn-contro
 const RULES_OF_GUESTS = [
   { direction: 'outbound' },
   { direction: 'inbound', protocol: 'icmp' },
-  { direction: 'inbound', protocol: 'tcp', ports: 8080 },
+  { direction: 'inbound', protocol: 'tcp', ports: '7000,8080' },
 ]
 
 const range = (length: number) => Array.from({ length }, (_, index) => index)
@@ -83,6 +84,7 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     failovers: [],
     pauses: { routed: [], plain: [] },
     overlaps: 0,
+    ended: 0,
     lost: {},
     load: 0,
   }
@@ -207,10 +209,19 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
       start: true,
     })
     const address = await probesOf(site.context).leasedAddress({ vm })
+    const server = 'read line || exit; echo early; until [ -e /tmp/$line ]; do sleep 1; done; echo late'
+    await site.inGuest('app', `nc -ll -p 7000 -e sh -c '${server}' & true`)
     for (const round of range(ROUNDS)) {
       const host = round % 2 ? HOST_NAME : BRAVO.name
       results.pauses.plain.push(await pauseOf('plain', address, host))
+      const heard = () => site.inGuest('web', `cat /tmp/heard${round}`)
+      await site.inGuest('web', `(echo go${round}; sleep 9999) | nc ${APP} 7000 >/tmp/heard${round} & true`)
+      await eventually(heard).toBe('early')
       results.pauses.routed.push(await pauseOf('web', OUTSIDE.floating, host))
+      await site.inGuest('app', `touch /tmp/go${round}`)
+      await until('the server is heard', async () => (await heard()).includes('late'), { deadlineMs: 30_000 }).catch(
+        () => results.ended++,
+      )
     }
     writeFileSync(RESULT, JSON.stringify({ ...results, load: loadavg()[1] }))
   })

@@ -13,6 +13,8 @@ export interface NetworkResults {
   failovers: number[]
   /** The longest gap between replies in each migration: of a filtered, routed guest, and of a plain bridged one. */
   pauses: { routed: number[]; plain: number[] }
+  /** Idle TCP connections that have not survived a migration. */
+  ended: number
   /** Samples with two open gates. */
   overlaps: number
   /** Pings, by what happened meanwhile. */
@@ -26,7 +28,7 @@ const atMost = (key: string, what: string, value: number, limit: number, unit: s
     atMost: limit,
   })
 
-function networkFigures({ idleMB, loadedMB, overlaps, lost, load, pauses, ...times }: NetworkResults): Figure[] {
+function networkFigures({ idleMB, loadedMB, overlaps, ended, lost, load, pauses, ...times }: NetworkResults): Figure[] {
   const slowest = (key: keyof typeof times, what: string, limit: number, method: string) => {
     const note = `slowest of ${times[key].length}, fastest ${Math.min(...times[key]).toFixed(1)} s; ${method}; load average ${load.toFixed(0)}`
     return atMost(key, what, Math.max(...times[key]), limit, 's', note)
@@ -52,6 +54,14 @@ function networkFigures({ idleMB, loadedMB, overlaps, lost, load, pauses, ...tim
       200,
       'ms',
       `gap in pings, median of ${pauses.routed.length}: ${routed} ms with a group behind a router, ${plain} ms bridged without one`,
+    ),
+    atMost(
+      'ended',
+      'TCP connections ended by a live migration',
+      ended,
+      0,
+      '',
+      `of ${pauses.routed.length} idle ones, in which the server speaks next`,
     ),
     slowest('failovers', 'Failover of a gateway', 15, 'from a pulled cable until a floating IP responds'),
     atMost(
