@@ -171,6 +171,23 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       await run(one, 'udhcpc -i eth0 -n -q -s /bin/true')
       await reaches(one, SECOND_GUEST)
     })
+
+    it('assigns a fixed address that is free', async () => {
+      const fix = async (vm: Vm, fixedAddress: string, adapter = 0) => {
+        const path = `/api/v1/vms/${vm.id}/nics/${vm.config.nics[adapter]?.id}`
+        return (await hosts.api.call('PATCH', path, { body: { fixedAddress } })).status
+      }
+      expect([await fix(one, SECOND_GUEST), await fix(one, '10.88.0.255'), await fix(one, '10.0.2.80', 1)]).toEqual([
+        409, 400, 400,
+      ])
+      const offer = async () => (await inGuest(two, 'udhcpc -i eth0 -n -q -s /bin/true')).output
+      for (const address of ['10.88.0.80', SECOND_GUEST]) {
+        expect(await fix(two, address)).toBe(200)
+        await expect.poll(offer, { timeout: soon.deadlineMs }).toContain(`lease of ${address} `)
+        await run(two, `ip -4 address flush dev eth0; ip address add ${address}/24 dev eth0`)
+        await reaches(one, address)
+      }
+    })
   })
 
   it('guests behind the host reach its neighbours, but not a storage server', async () => {

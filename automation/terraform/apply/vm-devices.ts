@@ -5,7 +5,7 @@ import { isGiven, type Job } from './operations.ts'
 import { pathOf, readExisting } from './read.ts'
 
 const GIB = 2 ** 30
-const RESETS: Values = { name: null, limits: {}, addresses: [], connected: true }
+const RESETS: Values = { name: null, limits: {}, addresses: [], fixedAddress: null, connected: true }
 /** A PATCH of the device does not take these. */
 const ELSEWHERE = ['id', 'mac', 'volumeId', 'sizeGiB', 'poolId', 'provisioning', 'sourceImageId']
 

@@ -18,8 +18,13 @@ export interface NetworkPort {
    * VM's security groups cannot be enforced there.
    */
   attachment(networkId: string, vm?: Candidate): Promise<Attachment>
-  /** Throws `in_use` when a declared address is assigned to something else. Adapters may share one that is not. */
-  checkAddresses(adapter: { networkId: string; mac: string; addresses?: readonly string[] | undefined }): void
+  /** Throws `in_use` when a fixed or declared address is assigned to something else. Adapters may share a declared one. */
+  checkAddresses(adapter: {
+    networkId: string
+    mac: string
+    addresses?: readonly string[] | undefined
+    fixedAddress?: string | undefined
+  }): void
   /** Whether a VM is in a security group. It is cheap, and may lag behind `attachment` until `onMembersChange` reports. */
   isFiltered(vm: Candidate): boolean
   isRouted(networkId: string): boolean

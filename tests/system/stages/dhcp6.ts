@@ -97,6 +97,19 @@ export function dhcp6Stage(context: StageContext): void {
     await eventually(async () => (await context.machine.sh(`ping -c 1 -W 2 ${address()}`)).code).toBe(0)
   })
 
+  it('stays when the guest gets a fixed IPv4 address in the browser', LONG, async () => {
+    const fixed = `${(await context.network('dual')).state.gateway}00`
+    await context.visitor.page.goto(`/vms/${vm.id}?tab=hardware`)
+    await click('Declare addresses of debian on dual')
+    await fill('Fixed address', fixed)
+    await context.visitor.screenshot('fixed address')
+    await click('Save')
+    await context.visitor.page.getByText(`${fixed}, ${address()}`).first().waitFor()
+    await inGuest('networkctl down eth0; networkctl up eth0')
+    await eventually(() => inGuest('ip -4 address show eth0')).toContain(fixed)
+    await untilLeased()
+  })
+
   it('has its lease extended by a server that does not know it, as after a migration', LONG, async () => {
     await context.run("systemctl stop 'limiquantix-dhcp6@*'")
     const secondsLeft = async () =>

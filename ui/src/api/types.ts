@@ -3464,6 +3464,8 @@ export type NewNic = {
   connected?: boolean | undefined
   /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
   addresses?: string[] | undefined
+  /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
+  fixedAddress?: string | undefined
 }
 
 export type NfsBackupLocation = {
@@ -6281,6 +6283,7 @@ export type VmNicEntry = {
   connected?: boolean | undefined
   /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
   addresses?: string[] | undefined
+  fixedAddress?: string | null | undefined
 }
 
 export type VmNicUpdate = {
@@ -6291,6 +6294,7 @@ export type VmNicUpdate = {
   connected?: boolean | undefined
   /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
   addresses?: string[] | undefined
+  fixedAddress?: string | null | undefined
   /** changed by the next start */
   model?: NicModel | undefined
 }
@@ -6385,6 +6389,8 @@ export type VmPreview = {
       connected?: boolean | undefined
       /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
       addresses?: string[] | undefined
+      /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
+      fixedAddress?: string | undefined
     }>
     tags: string[]
     /** cannot be started, only cloned */
@@ -6501,6 +6507,8 @@ export type VmShownNic = {
   connected?: boolean | undefined
   /** IP addresses by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
   addresses?: string[] | undefined
+  /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
+  fixedAddress?: string | undefined
 }
 
 export type VmState = {

@@ -4,6 +4,7 @@ import { newId } from '../../core/lib/id.ts'
 import {
   type Adapter,
   type Assignment,
+  addressAt,
   freeNumber,
   meshAddressOf,
   planAssignments,
@@ -31,6 +32,18 @@ describe('addresses', () => {
     expect(freeNumber(network.subnet, new Set())).toBe(2)
     expect(freeNumber(network.subnet, new Set([2, 3, 5]))).toBe(4)
     expect(freeNumber(network.subnet, new Set([2, 3, 4, 5, 6]))).toBeUndefined()
+  })
+
+  it('can be fixed: the former one is released afterwards, and no other adapter loses or takes it', () => {
+    const fixed = (number: number, hostId = 'here') => ({
+      ...adapter('a', hostId),
+      fixedAddress: addressAt(network.subnet, number),
+    })
+    expect(plan([fixed(5)], [has(2, 'a')])).toMatchObject({ assign: [{ number: 5 }], release: [] })
+    expect(plan([fixed(5)], [has(2, 'a'), has(5, 'a')])).toMatchObject({ assign: [], release: [{ number: 2 }] })
+    expect(plan([adapter('b'), fixed(2, 'elsewhere')], []).assign).toMatchObject([{ number: 3, mac: 'b' }])
+    expect(plan([adapter('b'), fixed(2)], [has(2, 'b')])).toMatchObject({ assign: [{ number: 3 }], release: [] })
+    expect(plan([fixed(7)], []).assign).toMatchObject([{ number: 2 }])
   })
 
   it('are assigned once, by the host of the VM', () => {

@@ -58,27 +58,57 @@ export interface Adapter {
   readonly hostId: string
   /** Those that a user has declared. */
   readonly addresses?: readonly string[] | undefined
+  /** The one that it is to be assigned. */
+  readonly fixedAddress?: string | undefined
 }
 
 export const placeOf = ({ networkId, mac }: Pick<Adapter, 'networkId' | 'mac'>): string => `${networkId} ${mac}`
 
-/** The number of each adapter. If one got two, all hosts use the lower. */
-export function numbersOf(assignments: readonly Assignment[]): Map<string, number> {
+/** Whether an adapter can have this address. */
+export function isAssignable(subnet: string, address: string): boolean {
+  const [{ first, last }, number] = [parseSubnet(subnet), numberAt(subnet, address)]
+  return number > GATEWAY_NUMBER && number < last - first
+}
+
+/** The addresses that a user has entered for an adapter. */
+export const claimsOf = ({ addresses = [], fixedAddress }: Pick<Adapter, 'addresses' | 'fixedAddress'>): string[] =>
+  addresses.concat(fixedAddress ?? [])
+
+type Subnets = readonly { id: string; subnet: string }[]
+
+/** By `placeOf`. A restored VM may have a fixed address of another subnet, which is ignored. */
+function fixedNumbersOf(networks: Subnets, adapters: readonly Adapter[]): Map<string, number> {
+  const fixed = new Map<string, number>()
+  for (const adapter of adapters) {
+    const { fixedAddress, networkId } = adapter
+    const subnet = fixedAddress && networks.find(({ id }) => id === networkId)?.subnet
+    if (subnet && isAssignable(subnet, fixedAddress)) fixed.set(placeOf(adapter), numberAt(subnet, fixedAddress))
+  }
+  return fixed
+}
+
+/** The number of each adapter. If one got two, all hosts use the fixed one, or else the lower. */
+export function numbersOf(
+  assignments: readonly Assignment[],
+  fixed?: ReadonlyMap<string, number>,
+): Map<string, number> {
   const numbers = new Map<string, number>()
   for (const each of assignments) {
     const known = numbers.get(placeOf(each))
     if (known === undefined || each.number < known) numbers.set(placeOf(each), each.number)
   }
+  for (const each of assignments) if (fixed?.get(placeOf(each)) === each.number) numbers.set(placeOf(each), each.number)
   return numbers
 }
 
 /** Networks with those of their adapters that have an address. */
-export function withPorts<C, A extends Adapter>(
+export function withPorts<C extends { subnet: string }, A extends Adapter>(
   networks: readonly { id: string; config: C }[],
   adapters: readonly A[],
   assignments: readonly Assignment[],
 ) {
-  const numbers = numbersOf(assignments)
+  const subnets = networks.map(({ id, config: { subnet } }) => ({ id, subnet }))
+  const numbers = numbersOf(assignments, fixedNumbersOf(subnets, adapters))
   return networks.map(({ id, config }) => {
     const own = adapters.filter(({ networkId }) => networkId === id)
     const ports = own.flatMap(adapter => {
@@ -90,28 +120,36 @@ export function withPorts<C, A extends Adapter>(
 }
 
 /**
- * Assigns addresses to the adapters of this host that have none, and releases those that no adapter has. Adapters in
- * other networks are ignored.
+ * Assigns addresses to the adapters of this host that have none, or whose fixed one is free, and releases those that no
+ * adapter has. Adapters in other networks are ignored.
  */
 export function planAssignments(
-  networks: readonly { id: string; subnet: string }[],
+  networks: Subnets,
   adapters: readonly Adapter[],
   assignments: readonly Assignment[],
   isOwn: (adapter: Adapter) => boolean,
   reserved: readonly { address: string }[] = [],
 ): { assign: Omit<Assignment, 'revision'>[]; release: Assignment[]; full: string[] } {
-  const numbers = numbersOf(assignments)
+  const fixed = fixedNumbersOf(networks, adapters)
+  const numbers = numbersOf(assignments, fixed)
   const used = new Set(adapters.map(placeOf))
   const isCurrent = (each: Assignment) => used.has(placeOf(each)) && numbers.get(placeOf(each)) === each.number
   const assign: Omit<Assignment, 'revision'>[] = []
   const full: string[] = []
   for (const { id, subnet } of networks) {
     const taken = new Set(assignments.filter(({ networkId }) => networkId === id).map(({ number }) => number))
-    for (const { networkId, addresses = [] } of adapters)
-      if (networkId === id) for (const address of addresses) taken.add(numberAt(subnet, address))
     for (const { address } of reserved) taken.add(numberAt(subnet, address))
-    for (const adapter of adapters) {
-      if (adapter.networkId !== id || !isOwn(adapter) || numbers.has(placeOf(adapter))) continue
+    const inNetwork = adapters.filter(({ networkId }) => networkId === id)
+    const waiting: Adapter[] = []
+    for (const adapter of inNetwork.filter(isOwn)) {
+      const number = fixed.get(placeOf(adapter))
+      if (number !== undefined && !taken.has(number)) {
+        taken.add(number)
+        assign.push({ networkId: id, number, mac: adapter.mac })
+      } else if (!numbers.has(placeOf(adapter))) waiting.push(adapter)
+    }
+    for (const address of inNetwork.flatMap(claimsOf)) taken.add(numberAt(subnet, address))
+    for (const adapter of waiting) {
       const number = freeNumber(subnet, taken)
       if (number === undefined) {
         full.push(id)

@@ -1,14 +1,14 @@
 import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
-import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
+import type { OverlayConfig } from '../nat.rules.ts'
 import { wasTerminated } from '../network.watch.ts'
 import type { RoutingPort } from '../routers/router.port.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
 import { type Policy, planPolicy, type Surroundings, type VmAdapter } from '../security/policy.rules.ts'
 import { policyStore } from '../security/policy.store.ts'
-import { dhcpServer6Of, gateway6Of } from './ipv6/ipv6.rules.ts'
+import { type Claimant, checkClaims } from './claims.rules.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
 import { createOverlayHealth, type OverlayTrouble } from './overlay.health.ts'
 import { type Adapter, planAssignments, tunnelKeyOf, withPorts } from './overlay.rules.ts'
@@ -58,7 +58,7 @@ export interface OverlayService extends Service {
   /** Waits a short time until those of these adapters that go through OVN are connected. Never rejects. */
   awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>
   /** Throws `in_use` for the address of the gateway or a load balancer, and for one that is assigned to another adapter. */
-  checkAddresses(adapter: Pick<Adapter, 'networkId' | 'mac' | 'addresses'>): void
+  checkAddresses(adapter: Claimant): void
   /** Throws when a new network would have the same tunnel key as another. */
   checkKey(networkId: string): Promise<void>
 }
@@ -280,21 +280,12 @@ export function createOverlayService(
       )
     },
 
-    checkAddresses({ networkId, mac, addresses: declared = [] }) {
-      const network = shown.find(({ id }) => id === networkId)
-      if (network === undefined) return
-      const { config, ports } = network
-      const { subnet6 } = config
-      const ofGateway = [gatewayOf(config), ...(subnet6 ? [gateway6Of(subnet6), dhcpServer6Of(subnet6)] : [])]
-      for (const address of declared) {
-        const other = ports.find(port => port.mac !== mac && assignedTo(config, port).includes(address))
-        const balancer = reserved.find(each => each.address === address)
-        const user = balancer ? 'a load balancer' : other && `"${other.vmName}"`
-        const owner = ofGateway.includes(address) ? 'the gateway' : user
-        if (owner !== undefined)
-          throw new ApiError('in_use', `The address ${address} belongs to ${owner}. Choose another.`)
-      }
-    },
+    checkAddresses: adapter =>
+      checkClaims(
+        adapter,
+        shown.find(({ id }) => id === adapter.networkId),
+        reserved,
+      ),
 
     async checkKey(networkId) {
       const key = tunnelKeyOf(networkId)

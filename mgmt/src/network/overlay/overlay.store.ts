@@ -66,11 +66,12 @@ export function overlayStore(store: Store) {
         areAll = false
       })
       const adapters = all.flatMap(({ id: vmId, name: vmName, projectId, hostId, config: { nics, tags } }) =>
-        nics.map(({ id, mac, networkId, addresses, connected = true }) => ({
+        nics.map(({ id, mac, networkId, addresses, fixedAddress, connected = true }) => ({
           id,
           mac,
           networkId,
           addresses,
+          fixedAddress,
           connected,
           vmId,
           vmName,

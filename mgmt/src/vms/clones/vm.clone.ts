@@ -11,6 +11,7 @@ import { withAccess } from '../cloud-init/cloud-init.ts'
 import { type AdapterNetwork, networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
 import { cloneNames, hostNameOfClone } from '../customisation/clone-names.rules.ts'
 import { type Customise, customisationOfClones } from '../customisation/of-clones.ts'
+import { withoutAddresses } from '../devices/device-config.ts'
 import { withOwnIdentity } from '../devices/identity.ts'
 import { newMac } from '../lifecycle/vm.checks.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
@@ -38,7 +39,7 @@ function configOf(
   // Pinned clones would compete for the same host CPUs.
   const { customisation: _former, pinnedCpus: _pinned, cloudInit, ...original } = others
   const hostName = hostNameOfClone(name)
-  const nics = original.nics.map(({ addresses: _, ...nic }) => ({ ...nic, id: newId(), mac: newMac() }))
+  const nics = original.nics.map(nic => ({ ...withoutAddresses(nic), id: newId(), mac: newMac() }))
   return {
     ...original,
     autostart: false,

@@ -97,6 +97,10 @@ const Addresses = z
       'in an overlay network, they are allowed beside the assigned one',
   })
 
+const FixedAddress = AdapterAddress.meta({
+  description: 'the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent',
+})
+
 /** A network adapter as it is stored. */
 export const VmNic = z.strictObject({
   id: Id,
@@ -108,6 +112,8 @@ export const VmNic = z.strictObject({
   connected: z.boolean().optional().meta({ description: 'false when its cable is unplugged' }),
   // Requires level 2.
   addresses: Addresses.optional(),
+  // Requires level 2.
+  fixedAddress: FixedAddress.optional(),
 })
 export type VmNic = z.infer<typeof VmNic>
 
@@ -121,6 +127,7 @@ export const NewNic = z.strictObject({
   model: NicModel.default('virtio'),
   connected: VmNic.shape.connected,
   addresses: VmNic.shape.addresses,
+  fixedAddress: VmNic.shape.fixedAddress,
 })
 export type NewNic = z.infer<typeof NewNic>
 
@@ -130,6 +137,7 @@ export const VmNicUpdate = z.strictObject({
   networkId: Id.optional(),
   connected: z.boolean().optional(),
   addresses: VmNic.shape.addresses,
+  fixedAddress: FixedAddress.nullish(),
   model: NicModel.optional().meta({ description: 'changed by the next start' }),
 })
 export type VmNicUpdate = z.infer<typeof VmNicUpdate>

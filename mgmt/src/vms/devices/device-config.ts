@@ -79,9 +79,9 @@ export async function checkNewDisk({ checks, tools }: VmContext, disk: NewDisk) 
 
 /** Validates a network adapter to add beside `others` of the same request, and returns its stored form. */
 export async function newNic({ checks }: VmContext, wanted: NewNic, others: readonly VmNic[] = []): Promise<VmNic> {
-  const { name, networkId, model, mac = newMac(), connected, addresses = [] } = wanted
+  const { name, networkId, model, mac = newMac(), connected, addresses = [], fixedAddress } = wanted
   await checks.network(networkId)
-  checks.addresses({ networkId, mac, addresses })
+  checks.addresses({ networkId, mac, addresses, fixedAddress })
   checks.mac(
     mac,
     others.map(nic => nic.mac),
@@ -94,6 +94,7 @@ export async function newNic({ checks }: VmContext, wanted: NewNic, others: read
     ...storedModel(model),
     ...(connected === false && { connected }),
     ...(addresses.length > 0 && { addresses }),
+    ...(fixedAddress && { fixedAddress }),
   }
 }
 
@@ -108,14 +109,19 @@ export function changedDisk(disk: VmDisk, { name, bus, limits }: VmDiskUpdate): 
   return { ...withBus(renamed(disk, name), bus ?? busOf(disk)), ...(limits && { limits }) }
 }
 
-export const withAddresses = ({ addresses: _, ...nic }: VmNic, addresses: string[] = []): VmNic =>
-  addresses.length === 0 ? nic : { ...nic, addresses }
+export const withoutAddresses = ({ addresses: _, fixedAddress: __, ...nic }: VmNic): VmNic => nic
 
-export const changedNic = (nic: VmNic, { name, networkId, connected, model, addresses }: VmNicUpdate): VmNic => ({
-  ...withAddresses(withModel(renamed(nic, name), model ?? modelOf(nic)), addresses ?? nic.addresses),
-  ...(networkId !== undefined && { networkId }),
-  ...(connected !== undefined && connected !== (nic.connected ?? true) && { connected }),
-})
+export function changedNic(nic: VmNic, change: VmNicUpdate): VmNic {
+  const { name, networkId = nic.networkId, connected, model = modelOf(nic), addresses = nic.addresses ?? [] } = change
+  const { fixedAddress = networkId === nic.networkId ? nic.fixedAddress : null } = change
+  return {
+    ...withoutAddresses(withModel(renamed(nic, name), model)),
+    networkId,
+    ...(addresses.length > 0 && { addresses }),
+    ...(fixedAddress && { fixedAddress }),
+    ...(connected !== undefined && connected !== (nic.connected ?? true) && { connected }),
+  }
+}
 
 /** Pairs each device with its entry in a request. A position alone never identifies one: lists shift. */
 function paired<Device extends Named & { id: string }, Entry extends Named & { id?: string | undefined }>(
@@ -172,7 +178,9 @@ export async function checkChangedDevices(context: VmContext, record: StoredVm, 
     ),
     nics: next.nics.flatMap((nic, index) => (nic.emulates === nics[index]?.emulates ? [] : { model: modelOf(nic) })),
   })
-  requireLevelFor(context.core.level, { nics: next.nics.map(({ addresses }) => ({ addresses })) })
+  requireLevelFor(context.core.level, {
+    nics: next.nics.map(({ addresses, fixedAddress }) => ({ addresses, fixedAddress })),
+  })
   if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) {
     context.assertCan('changeBus', record)
     context.checks.disks(next, next.disks.map(busOf))

@@ -9,7 +9,11 @@ import type { VmContext } from '../vm.context.ts'
 /** The settings that a request gives a VM. */
 export interface VmSettings extends Identity, HardwareOptions {
   disks?: readonly { bus?: DiskBus | undefined }[]
-  nics?: readonly { model?: NicModel | undefined; addresses?: readonly string[] | undefined }[]
+  nics?: readonly {
+    model?: NicModel | undefined
+    addresses?: readonly string[] | undefined
+    fixedAddress?: string | undefined
+  }[]
   cloudInit?: { sshKeys?: readonly string[] | undefined; userData?: string | undefined } | undefined
 }
 
@@ -37,6 +41,7 @@ function ofLevel2(settings: VmSettings): string | undefined {
   for (const { model } of nics)
     if (model && storedModel(model).emulates) return `The adapter model ${NIC_MODELS[model].label}`
   if (nics.some(({ addresses = [] }) => addresses.length > 0)) return 'Declaring the addresses of a network adapter'
+  if (nics.some(({ fixedAddress }) => fixedAddress)) return 'A fixed address in an overlay network'
   if (biosUuid !== undefined) return 'A custom BIOS UUID'
   if (serialNumber !== undefined) return 'A custom serial number'
   if (storedSshKeys(cloudInit.sshKeys ?? []).sshKeysWithOptions) return 'An SSH key with options'

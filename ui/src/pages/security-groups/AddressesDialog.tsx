@@ -13,10 +13,11 @@ type Props = { vm: Vm; nic: VmNic; isOverlay: boolean; onClose: () => void }
 /** Declares the addresses of a network adapter. What the guest reports is only a suggestion: it could claim any. */
 export function AddressesDialog({ vm, nic, isOverlay, onClose }: Props) {
   const [text, setText] = useState(nic.addresses?.join(', ') ?? '')
+  const [fixed, setFixed] = useState(nic.fixedAddress ?? '')
   const addresses = entriesOf(text)
   const save = useAction({
     title: 'Save the addresses',
-    run: () => vmApi.updateNic(vm.id, nic.id, { addresses }),
+    run: () => vmApi.updateNic(vm.id, nic.id, { addresses, fixedAddress: fixed.trim() || null }),
     refresh: [['vms'], ['security-groups']],
     onSuccess: onClose,
     quiet: true,
@@ -33,6 +34,14 @@ export function AddressesDialog({ vm, nic, isOverlay, onClose }: Props) {
       submit={save}
       onClose={onClose}
     >
+      {(isOverlay || nic.fixedAddress) && (
+        <Field
+          label="Fixed address"
+          hint="The IPv4 address that DHCP assigns. After a change, a running guest is offline until you restart it or its network interface."
+        >
+          <Input mono placeholder="Automatic" value={fixed} onChange={event => setFixed(event.target.value)} />
+        </Field>
+      )}
       <Field label="IPv4 and IPv6 addresses" hint={hint}>
         <Input mono value={text} onChange={event => setText(event.target.value)} />
       </Field>

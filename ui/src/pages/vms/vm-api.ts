@@ -1,6 +1,6 @@
 import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
-import type { TaskAccepted, Vm, VmClone, VmCreate, VmMigrate, VmUpdate } from '../../api/types.ts'
+import type { TaskAccepted, Vm, VmClone, VmCreate, VmMigrate, VmNicUpdate, VmUpdate } from '../../api/types.ts'
 
 /** A disk to add: an existing volume, or a new one. */
 export type DiskRequest =
@@ -47,10 +47,7 @@ export const vmApi = {
   undoVirtio: (id: string, snapshotId: string) =>
     api('POST', '/vms/{id}/actions/undo-virtio', { params: { id }, body: { snapshotId } }),
   addNic: (id: string, body: NicRequest) => api('POST', '/vms/{id}/nics', { params: { id }, body }),
-  updateNic: (
-    id: string,
-    nicId: string,
-    body: Partial<Pick<VmNic, 'networkId' | 'addresses' | 'connected' | 'model'>>,
-  ) => api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId }, body }),
+  updateNic: (id: string, nicId: string, body: VmNicUpdate) =>
+    api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId }, body }),
   removeNic: (id: string, nicId: string) => api('DELETE', '/vms/{id}/nics/{nicId}', { params: { id, nicId } }),
 }

@@ -4,7 +4,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID, projectIdOf } from '../../../core/api/project-id.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
-import { withAddresses } from '../../devices/device-config.ts'
+import { withoutAddresses } from '../../devices/device-config.ts'
 import { newGeneration } from '../../devices/identity.ts'
 import { newMac } from '../../lifecycle/vm.checks.ts'
 import { resourcePoolKind } from '../../resource-pools/resource-pool.kind.ts'
@@ -77,7 +77,7 @@ async function nicsFor(context: BackupContext, manifest: Manifest, wanted: VmRes
     const owner = others.find(({ config }) => config.nics.some(({ mac }) => mac === nic.mac))
     if (owner !== undefined) notes.push(`${owner.name} has the MAC address ${nic.mac}, so the adapter gets a new one`)
     nics.push({
-      ...(owner ? { ...withAddresses(nic, []), mac: newMac() } : nic),
+      ...(owner ? { ...withoutAddresses(nic), mac: newMac() } : nic),
       networkId,
       ...(disconnected && { connected: false }),
     })
