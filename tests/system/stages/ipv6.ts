@@ -66,10 +66,13 @@ export function ipv6Stage(hosts: ThreeHosts, site: RoutedSite): void {
       const large = async () => (await hosts.first.sh(`ping -c 1 -W 2 -s 1452 ${addressOf('web')}`)).code
       await eventually(large).toBe(0)
 
-      await inGuest('app', `ip address add ${DECLARED} dev eth0`)
+      await inGuest('app', `ip address add ${DECLARED} dev eth0; ip address add fe80::50/64 dev eth0`)
       const received = () => inGuest('web', 'grep Icmp6InEchos /proc/net/snmp6')
       const before = await received()
-      await pings('app', `-I ${DECLARED} ${addressOf('web')}`)
+      for (const source of [DECLARED, 'fe80::50%eth0'])
+        expect(await inGuest('app', `ping -c 1 -W 1 -I ${source} ${addressOf('web')}`)).toContain(
+          '1 packets transmitted',
+        )
       expect(await received()).toBe(before)
       await hosts.api.call('PATCH', `/api/v1/vms/app/nics/${nicOf('app').id}`, { body: { addresses: [DECLARED] } })
       await eventually(() => dialFromOutside(DECLARED, 22)).toBe('app')
@@ -91,7 +94,7 @@ export function ipv6Stage(hosts: ThreeHosts, site: RoutedSite): void {
 
     it('leaves nothing when it is turned off', async () => {
       await outside('delete')
-      await site.change({ uplink: UPLINK })
+      expect((await site.change({ uplink: UPLINK })).config.uplink).not.toHaveProperty('ipv6')
       for (const { network } of Object.values(PLACES)) await setSubnet(network, undefined)
       const left = 'ovs-vsctl list-ports br-int; ls /sys/class/net /run/limiquantix/dhcp6 /run/limiquantix-dhcp6'
       await eventually(async () => (await hosts.first.sh(left)).output).not.toContain('lqd')

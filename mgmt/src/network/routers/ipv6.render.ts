@@ -43,6 +43,8 @@ export function onlyPingsAt(link: string, { networks }: PlannedRouter): Row[] {
   return [
     inboundAcl(link, PRIORITY.open, `${match} && icmp6.type == 128 && icmp6.code == 0`, 'allow'),
     inboundAcl(link, PRIORITY.closed, match, 'drop'),
+    // OVN would forward these, and a guest can use any of them.
+    inboundAcl(link, PRIORITY.closed, `outport == "${link}" && ip6.src == ${LINK_LOCAL}`, 'drop'),
   ]
 }
 

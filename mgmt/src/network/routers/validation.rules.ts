@@ -130,7 +130,10 @@ function refuseOverlap6(path: string, { uplink }: RouterConfig, subnet6: string 
     throw invalid(path, `The network's subnet ${subnet6} overlaps with ${outside} of the router's uplink.`)
 }
 
-function checkUplink6(config: RouterConfig, inventory: Inventory, inside: readonly OverlayNetwork[]): void {
+function checkIpv6(config: RouterConfig, inventory: Inventory, inside: readonly OverlayNetwork[]): void {
+  // A host that has joined may have brought a network along.
+  const twice = subnets6Of(inside).find((each, index, all) => all.indexOf(each) < index)
+  if (twice) throw invalid('networkIds', `Two of the networks have the IPv6 prefix ${twice}.`)
   if (!config.uplink?.ipv6) return
   const { address: cidr, gateway } = config.uplink.ipv6
   const [path, address, subnet] = ['uplink.ipv6.address', withoutLength(cidr), normalCidr(cidr) ?? cidr]
@@ -206,7 +209,7 @@ export function checkRouter(config: RouterConfig, before: RouterConfig | undefin
   const inside = inventory.overlays.filter(({ id }) => config.networkIds.includes(id))
   checkRoutes(config, before, inside, connected)
   checkAddresses(config, inventory, inside)
-  checkUplink6(config, inventory, inside)
+  checkIpv6(config, inventory, inside)
   checkServices(config)
   checkTargets(config, before, inside)
   const { preferredHostId: hostId } = config
