@@ -31,5 +31,6 @@ it('every stored field that is named like a secret is declared as one', () => {
   const undeclared = declarations.flatMap(({ key, strings, secrets }) =>
     strings.filter(path => isSuspect(path) && !secrets.includes(path)).map(path => `${key} ${path}`),
   )
-  expect(undeclared).toEqual([])
+  // A SCSI reservation key or the address of a Ceph client, which the storage shows to all its clients.
+  expect(undeclared).toEqual(['pool-registrations/ keys.*.key'])
 })

@@ -17,6 +17,7 @@ vi.mock('../../../system/ceph/heads.ts', () => ({
 vi.mock('../../../system/ceph/rbd.ts', () => ({
   devicePath: (name: string, image: string) => `/dev/rbd/${name}/${image}`,
   listImages: async () => pool.names.map(name => ({ name, sizeBytes: 8192, allocatedBytes: 10, snapshots: [] })),
+  isBlocklisted: async () => false,
   connectImage: async (_at: unknown, name: string) => void pool.connected.push(name),
   createImage: async (_at: unknown, name: string) => void pool.names.push(name),
   disconnectImage: async () => {},
