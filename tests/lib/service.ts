@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import type { KeyObject } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { HeldOperation } from '../../mgmt/src/sim.ts'
@@ -139,6 +139,8 @@ export class SimService {
     }
     const inside = options.namespace === undefined ? [] : ['ip', 'netns', 'exec', options.namespace]
     const launch: Launch = async release => {
+      // As systemd does. The first release may open its socket there before it has created the directory.
+      mkdirSync(settings.runDir, { recursive: true })
       writeFileSync(config, JSON.stringify(settingsOf(release)))
       const script = await (release === undefined ? currentService() : releasedService(release))
       const [program = node, ...all] = [...inside, node, script, ...args]
