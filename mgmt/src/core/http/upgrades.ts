@@ -1,6 +1,10 @@
 import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 
+/** A client can have read a whole response before this process learns that it has been written. */
+const FINISH_POLLS = 20
+const POLL_MS = 10
+
 /** True while the response to an earlier request uses this socket. */
 function isBusy(request: IncomingMessage, socket: Socket): boolean {
   const probe = new ServerResponse(request)
@@ -21,8 +25,14 @@ export function webSocketUpgrades(server: Server): Server {
   const upgrades = createServer()
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     // Node removes its error listener before it emits `upgrade`.
-    if (isBusy(request, socket)) socket.on('error', () => undefined).destroy()
-    else upgrades.emit('upgrade', request, socket, head)
+    socket.on('error', () => undefined)
+    const pass = (pollsLeft: number) => {
+      if (socket.destroyed) return
+      if (!isBusy(request, socket)) upgrades.emit('upgrade', request, socket, head)
+      else if (pollsLeft > 0) setTimeout(pass, POLL_MS, pollsLeft - 1)
+      else socket.destroy()
+    }
+    pass(FINISH_POLLS)
   })
   return upgrades
 }
