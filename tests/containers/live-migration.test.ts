@@ -1,6 +1,7 @@
 import { it } from 'vitest'
 import { until } from '../lib/wait.ts'
 import { backupMigrationStage } from '../system/stages/backup-migration.ts'
+import { migratingClipboardStage } from '../system/stages/migrating-clipboard.ts'
 import { migratingSnapshotsStage } from '../system/stages/migrating-snapshots.ts'
 import { migrationLimitsStage } from '../system/stages/migration-limits.ts'
 import { migrationObstaclesStage } from '../system/stages/migration-obstacles.ts'
@@ -23,6 +24,7 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   migrationLimitsStage(hosts)
   migrationObstaclesStage(hosts)
   migratingSnapshotsStage(hosts)
+  migratingClipboardStage(hosts)
   if (process.env.FULL === '1') backupMigrationStage(hosts)
   movingRunningVmsStage(hosts)
 

@@ -158,8 +158,11 @@ it('a running VM moves to the other host, with its disk', async () => {
   await until('it runs on bravo', isThere)
   await dialog.getByRole('button', { name: 'Done' }).click()
 
-  await taskDone(at.api, await at.api.post('/api/v1/vms', { name: 'shares', ...vm, clipboard: true, start: true }))
-  await page.getByRole('button', { name: 'Actions for shares' }).click()
+  await taskDone(
+    at.api,
+    await at.api.post('/api/v1/vms', { name: 'tied', ...vm, disks: [{ sizeGiB: 1, bus: 'nvme' }], start: true }),
+  )
+  await page.getByRole('button', { name: 'Actions for tied' }).click()
   await page.getByRole('menuitem', { name: 'Migrate' }).click()
   await dialog.getByText('1 VM is shut down, migrated and started').waitFor()
   await dialog.getByRole('button', { name: 'Shut down and migrate' }).waitFor()

@@ -13,6 +13,7 @@ export const GUESTS = {
   anyHardware: inRepo('build/guests/any-hardware.qcow2'),
   /** These have folders of their own, and are only created for system tests. */
   cloud: inRepo('build/guests/cloud.qcow2'),
+  desktop: inRepo('build/guests/desktop.qcow2'),
   hardware: inRepo('build/guests/hardware.iso'),
   installer: inRepo('build/guests/installer.iso'),
   fileSystems: inRepo('build/guests/file-systems.qcow2'),

@@ -7,7 +7,9 @@ import type { StageContext } from './context.ts'
 const BUILD_MS = 1_800_000
 
 /** Builds a guest that only system tests need. That takes minutes, unless it exists already. */
-export const buildGuest = async (name: 'cloud' | 'file-systems' | 'hardware' | 'installer'): Promise<string> =>
+export const buildGuest = async (
+  name: 'cloud' | 'desktop' | 'file-systems' | 'hardware' | 'installer',
+): Promise<string> =>
   await program(inRepo(`tests/fixtures/guests/${name}/build.sh`), [inRepo('build/guests')], BUILD_MS)
 
 /** The image of a guest, uploaded unless an earlier stage did that. */

@@ -38,5 +38,6 @@ export async function setup(): Promise<() => void> {
   await unpacked('prometheus.sh')
   await buildGuest('cloud')
   await buildGuest('file-systems')
+  await buildGuest('desktop')
   return removeEndedGroups
 }

@@ -1,22 +1,13 @@
 import { z } from 'zod'
 import type { TrackedLayer } from '../disks/qemu-img.bitmaps.ts'
 import type { Virsh } from './virsh.ts'
-import { isNotRunning, VirshError } from './virsh-error.ts'
+import { isNotRunning } from './virsh-error.ts'
+import { monitor } from './virsh-monitor.ts'
 
 /** virsh commands for backups of a running domain. */
 
 /** QEMU under emulation is slow, and flushes the disks first. */
 const SLOW = { timeoutMs: 120_000 }
-
-const Reply = z.object({ return: z.unknown().optional(), error: z.object({ desc: z.string() }).optional() })
-
-async function monitor(virsh: Virsh, domain: string, execute: string, given: object): Promise<unknown> {
-  const args = [domain, JSON.stringify({ execute, arguments: given })]
-  const reply = Reply.parse(JSON.parse(await virsh.inSession({ name: 'qemu-monitor-command', args })))
-  if (reply.error !== undefined) throw new VirshError(execute, reply.error.desc)
-  return reply.return
-}
-
 const OpenBitmap = z.object({
   name: z.string().default(''),
   recording: z.boolean(),

@@ -3,7 +3,7 @@ import { OPTION_PRESETS, OPTIONS, type Options } from '../hardware/hardware.rule
 import { CpuPriority, Resolution, Watchdog } from '../hardware/hardware.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
-import { attribute, type El, el, elements, find, put, remove, text } from './el.ts'
+import { attribute, type El, el, elements, find, parseXml, put, remove, text } from './el.ts'
 import { ioThreadsIn, setIoThreads } from './io-threads.ts'
 import { setNetworkQueues } from './network-queues.ts'
 import { isOwnPci, pciElement, pciOf } from './pci.ts'
@@ -77,6 +77,10 @@ const isClipboard = (device: El) =>
   device.name === 'channel' &&
   attribute(device, 'type') === 'qemu-vdagent' &&
   attribute(find(device, 'source', 'clipboard'), 'copypaste') === 'yes'
+
+/** The alias of a running domain's clipboard channel, if it has one. */
+export const clipboardAliasOf = (xml: string): string | undefined =>
+  attribute(find(elements(find(parseXml(xml), 'devices')).find(isClipboard), 'alias'), 'name')
 
 const USB_ALIAS = 'ua-usb-'
 

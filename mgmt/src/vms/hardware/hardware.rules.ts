@@ -65,19 +65,20 @@ export const chosenOptions = (options: { [K in keyof Options]?: Options[K] | und
     ),
   )
 
-/** Why the memory of a running VM cannot be saved, or undefined when it can. */
-export function whyNoMemory({
-  options: { clipboard, pciDevices = [] },
-  disks,
-}: {
+interface Devices {
   options: Partial<Options>
   disks: readonly { bus: string }[]
-}) {
-  if (disks.some(({ bus }) => bus === 'nvme')) return 'the state of its NVMe disks cannot be saved'
-  if (pciDevices.length > 0) return 'its PCI devices keep a state of their own'
-  // QEMU can save that from version 10.1 on.
-  return clipboard ? 'it shares its clipboard' : undefined
 }
+
+/** Why the state of a running VM's devices can be neither saved nor migrated, or undefined when it can. */
+export function whyNoDeviceState({ options: { pciDevices = [] }, disks }: Devices): string | undefined {
+  if (disks.some(({ bus }) => bus === 'nvme')) return 'the state of its NVMe disks cannot be saved'
+  return pciDevices.length > 0 ? 'its PCI devices keep a state of their own' : undefined
+}
+
+/** Why a snapshot cannot include the memory of a running VM. QEMU can save a clipboard from version 10.1 on. */
+export const whyNoMemory = (devices: Devices): string | undefined =>
+  whyNoDeviceState(devices) ?? (devices.options.clipboard ? 'it shares its clipboard' : undefined)
 
 /** Why this much memory cannot consist of huge pages. */
 export const whyNoHugePages = (vm: { hugePages?: boolean | undefined; memoryMiB: number }): string | undefined =>

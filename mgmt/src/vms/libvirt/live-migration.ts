@@ -6,9 +6,11 @@ import { removeTree } from '../../system/files/files.ts'
 import { startedAt } from '../../system/libvirt/libvirt-files.ts'
 import { listenOn, makeForQemu } from '../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
+import { disconnectClipboard, reconnectClipboard } from '../../system/libvirt/virsh-clipboard.ts'
 import { abortMigration, migrate, migrationJob, setLiveMetadata } from '../../system/libvirt/virsh-migrate.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
+import { clipboardAliasOf } from '../domain-xml/options.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { withFiles, withMedia } from '../domain-xml/patch.ts'
 import { alias, files, uniqueName } from '../domain-xml/spec.ts'
@@ -103,6 +105,8 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         const domain = parseDomain(xml)
         const since = domain.startedAt === undefined ? await startedAt(domain.name) : null
         if (since !== null) await setLiveMetadata(virsh, id, startTimeMetadata(since))
+        const clipboard = clipboardAliasOf(xml)
+        if (clipboard !== undefined) await disconnectClipboard(virsh, id, clipboard)
         void follow(id, task, () => isOver)
         await migrate(virsh, id, sockets, { differences, name: name === domain.name ? undefined : name })
       } catch (error) {
@@ -132,6 +136,11 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         'unavailable',
         'An interrupted migration of this VM is still being cleaned up. Try again in a moment.',
       )
+    },
+
+    async reconnectClipboard(id) {
+      const clipboard = clipboardAliasOf((await virsh.findXml(id, 'live')) ?? '<domain/>')
+      if (clipboard !== undefined) await reconnectClipboard(virsh, id, clipboard)
     },
 
     async expectVm(spec) {

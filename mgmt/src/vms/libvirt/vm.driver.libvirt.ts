@@ -73,6 +73,7 @@ class LibvirtDriver implements VmDriver {
   readonly restoreFirmware: SnapshotVerbs['restoreFirmware']
   readonly sendVm: VmDriver['sendVm']
   readonly endSending: VmDriver['endSending']
+  readonly reconnectClipboard: VmDriver['reconnectClipboard']
   readonly expectVm: VmDriver['expectVm']
   readonly openChannel: VmDriver['openChannel']
   readonly endExpecting: VmDriver['endExpecting']
@@ -101,6 +102,7 @@ class LibvirtDriver implements VmDriver {
     const running = runningMoves(virsh)
     this.sendVm = running.sendVm
     this.endSending = running.endSending
+    this.reconnectClipboard = running.reconnectClipboard
     this.expectVm = running.expectVm
     this.openChannel = running.openChannel
     this.endExpecting = running.endExpecting

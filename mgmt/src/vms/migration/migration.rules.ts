@@ -2,7 +2,7 @@ import type { MovingVm, RunningCpu } from '../../cluster/placement/placement.por
 import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
-import { whyNoMemory, withPresets } from '../hardware/hardware.rules.ts'
+import { whyNoDeviceState, withPresets } from '../hardware/hardware.rules.ts'
 import type { SnapshotConfig } from '../snapshots/snapshot.kind.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -111,7 +111,7 @@ export const toMove = (vm: StoredVm, snapshots: readonly StoredSnapshot[]): Movi
 /** Why a VM with this hardware cannot be live migrated, or undefined when it can. */
 export function whyNotWhileRunning(hardware: Pick<Hardware, 'options' | 'disks'>): string | undefined {
   const { usbDevices = [] } = hardware.options
-  return usbDevices.length > 0 ? 'it uses USB devices of its host' : whyNoMemory(hardware)
+  return usbDevices.length > 0 ? 'it uses USB devices of its host' : whyNoDeviceState(hardware)
 }
 
 /** What the CPUs of a running guest require of another host. */

@@ -102,13 +102,13 @@ test('a running VM with a disk that only its host has keeps running: its disk is
 })
 
 test('a VM that cannot move while it runs is only shut down if that is allowed', async () => {
-  const id = await create('shares', { clipboard: true, start: true })
+  const id = await create('tied', { disks: [{ sizeGiB: 1, poolId, bus: 'nvme' }], start: true })
   expect((await send('GET', `/vms/${id}/move-options`)).json()).toMatchObject({
     problem: null,
-    liveProblem: 'It shares its clipboard.',
+    liveProblem: 'The state of its NVMe disks cannot be saved.',
     hosts: [{ name: 'bravo', problem: null, liveProblem: null }],
   })
-  const why = '"shares" cannot be live migrated: it shares its clipboard.'
+  const why = '"tied" cannot be live migrated: the state of its NVMe disks cannot be saved.'
   expect((await send('POST', `/vms/${id}/actions/migrate`, { live: true })).json().message).toBe(why)
   const { log } = await done(`/vms/${id}/actions/migrate`, { live: true, shutDown: true })
   expect(log).toEqual(expect.arrayContaining([why, 'Asking the guest to shut down']))

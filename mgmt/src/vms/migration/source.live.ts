@@ -102,6 +102,17 @@ export function createLiveSource(
     await resume()
   }
 
+  /** A failure must not keep the migration open, which locks the VM. */
+  const reconnectClipboard = async (vmId: string, { log }: Pick<Task, 'log'>) => {
+    try {
+      await driver.reconnectClipboard(vmId)
+      log('To use the shared clipboard again, log out of the guest and back in')
+    } catch (error) {
+      core.log.warn({ err: error, vm: vmId }, 'the clipboard cannot be reconnected')
+      log('The shared clipboard is unavailable until the VM is migrated, or shut down and started')
+    }
+  }
+
   const resolve: LiveSource['resolve'] = async (vmId, task) => {
     const migration = await migrations.get(vmId)
     if (migration?.phase !== 'sending' || !core.owns(migration)) {
@@ -114,7 +125,9 @@ export function createLiveSource(
     }
     // The copy on the target host may keep the disks locked.
     await tell(migration.targetId, vmId, 'drop').catch(() => {})
-    if ((await driver.get(vmId))?.power === 'paused') await driver.act(vmId, 'resume')
+    const domain = await driver.get(vmId)
+    if (domain?.power === 'paused') await driver.act(vmId, 'resume')
+    if (domain?.live?.options.clipboard) await reconnectClipboard(vmId, task)
     await migrations.adopted(vmId, migration)
     return 'stayed'
   }

@@ -145,6 +145,9 @@ export function simRunningMoves(machines: Machines): RunningMoves {
       await current?.over.catch(() => {})
       return machines.has(id)
     },
+
+    /** A simulated console has no clipboard. */
+    async reconnectClipboard() {},
     async expectVm(spec) {
       expected.set(spec.id, spec)
       return machines.freeName(spec)

@@ -94,12 +94,12 @@ test('an evacuation waits for a VM that is being migrated, and selects another h
 })
 
 test('VMs return after a maintenance, unless they were migrated or pinned since, or would be shut down', async () => {
-  const [back, moved, pinned, off, shares] = await Promise.all([
+  const [back, moved, pinned, off, tied] = await Promise.all([
     running('back'),
     t.vm('moved', { hostId: alpha }),
     t.vm('pinned', { hostId: alpha }),
     t.vm('off', { hostId: alpha }),
-    running('shares', alpha, { clipboard: true }),
+    running('tied', alpha, { disks: [{ sizeGiB: 1, poolId: t.poolId, bus: 'nvme' }] }),
   ])
   await t.done(enter(alpha))
   await untilIdle()
@@ -112,14 +112,14 @@ test('VMs return after a maintenance, unless they were migrated or pinned since,
   const { taskId } = (await t.send('POST', exit(alpha))).body
   await untilIdle()
   const { error, log }: Task = (await t.send('GET', `/tasks/${taskId}`)).body
-  expect(error?.message).toContain('has exited maintenance mode, but "shares" could not be migrated back')
+  expect(error?.message).toContain('has exited maintenance mode, but "tied" could not be migrated back')
   expect(log.map(({ message }) => message).sort()).toEqual([
     '"back" was migrated back',
     '"off" was migrated back',
     '"pinned" stays where it is: The rule "hosts" keeps it on other hosts.',
-    '"shares" was not migrated back: It shares its clipboard.',
+    '"tied" was not migrated back: The state of its NVMe disks cannot be saved.',
   ])
-  const isHome = (await hostsOf(back, off, moved, pinned, shares)).map(name => name === 'alpha')
+  const isHome = (await hostsOf(back, off, moved, pinned, tied)).map(name => name === 'alpha')
   expect(isHome).toEqual([true, true, false, false, false])
   expect([(await t.stateOf(back)).power, (await t.stateOf(off)).power]).toEqual(['running', 'off'])
   expect((await t.send('GET', `/hosts/${alpha}`)).body.state.maintenance).toBe('off')

@@ -76,7 +76,7 @@ it('shuts running VMs down only where they cannot move as they are, and says why
   const all = [
     candidate('off'),
     candidate('runs', {}, running),
-    candidate('shares', { liveProblem: 'It shares its clipboard.' }, running),
+    candidate('tied', { liveProblem: 'The state of its NVMe disks cannot be saved.' }, running),
     candidate('bound', older as Partial<VmMoveOptions>, running),
   ]
   const { live, shutDown } = planMove(all, automatic)
@@ -85,7 +85,7 @@ it('shuts running VMs down only where they cannot move as they are, and says why
   for (const poolId of ['nas', 'local'])
     expect(planMove(withDisk, { hostId: null, poolId })).toMatchObject({ poolId, live: withDisk, shutDown: [] })
   expect(shutDown.map(({ candidate, reason }) => ({ name: candidate.vm.name, reason }))).toEqual([
-    { name: 'shares', reason: 'It shares its clipboard.' },
+    { name: 'tied', reason: 'The state of its NVMe disks cannot be saved.' },
     { name: 'bound', reason: 'bravo has another processor.' },
   ])
 })
