@@ -27,6 +27,7 @@ describe('over real sockets', () => {
             await once(reply.raw, 'close')
             return reply.code(202).send()
           })
+          instance.get('/endless', { config: { permission: 'vms:console' } }, (_request, reply) => void reply.hijack())
           instance.get('/echo', { websocket: true, config: { permission: 'vms:console' } }, socket => {
             socket.on('message', (data, isBinary) => socket.send(data, { binary: isBinary }))
           })
@@ -219,9 +220,26 @@ describe('over real sockets', () => {
     const socket = connectTls({ host: '127.0.0.1', port, ...insecure, ALPNProtocols: ['http/1.1'] })
     await once(socket, 'secureConnect')
     const upgrade = 'Connection: Upgrade\r\nUpgrade: websocket\r\n'
-    socket.write(`GET /healthz HTTP/1.1\r\nHost: a\r\n\r\nGET /echo HTTP/1.1\r\nHost: a\r\n${upgrade}\r\n`)
+    socket.write(
+      `GET /endless HTTP/1.1\r\nHost: a\r\nCookie: ${headers.cookie}\r\n\r\nGET /echo HTTP/1.1\r\nHost: a\r\n${upgrade}\r\n`,
+    )
     await once(socket.resume(), 'close')
     expect(warned).not.toHaveBeenCalled()
+  })
+
+  it('accepts an upgrade that arrives just before an earlier response has finished', async () => {
+    const socket = connectTls({ host: '127.0.0.1', port, ...insecure, ALPNProtocols: ['http/1.1'] })
+    const upgrade = [
+      ...['GET /echo HTTP/1.1', 'Host: a', 'Origin: https://a', `Cookie: ${headers.cookie}`, 'Connection: Upgrade'],
+      ...['Upgrade: websocket', 'Sec-WebSocket-Version: 13', `Sec-WebSocket-Key: ${'A'.repeat(22)}==`],
+    ]
+    socket.write(['GET /healthz HTTP/1.1', 'Host: a', '', ...upgrade, '', ''].join('\r\n'))
+    let received = ''
+    for await (const chunk of socket) {
+      received += chunk
+      if (received.includes('HTTP/1.1 101')) break
+    }
+    expect(received).toMatch(/^HTTP\/1\.1 200 .*HTTP\/1\.1 101 /s)
   })
 
   it('responds to data that is not HTTP, and continues', async () => {
