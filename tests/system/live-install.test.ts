@@ -178,7 +178,7 @@ describe.runIf(FULL)('installation in the browser from a live system', () => {
     await until('the bytes are counted', isCounting, { deadlineMs: INSTALL_MS })
     // A second one cannot be started at the console.
     await run('echo "version: 1" > /run/second.yaml')
-    const second = await machine.sh('limiquantix install --answers /run/second.yaml --yes')
+    const second = await machine.sh('limiquantix install --answers /run/second.yaml --yes', INSTALL_MS)
     expect([second.code, second.output]).toEqual([1, expect.stringContaining('An installation is already running')])
     await page.getByRole('heading', { level: 2, name: /is installed on \/dev\/vdb/ }).waitFor({ timeout: INSTALL_MS })
     await page.getByRole('button', { name: 'Show the recovery key' }).click()
