@@ -94,7 +94,10 @@ export function followOthers(options: {
     // A client that has just seen a task end expects its result here, and placement must not act on an earlier state.
     const arriving = views.isReady() ? views.catchingUp(kind) : views.ready
     if (arriving !== undefined && responds()) {
-      await Promise.race([arriving, delay(firstMs, undefined, { ref: false })])
+      // A failover asks before the failed host is known to be lost, and must not wait for it any longer than that.
+      const lost = Promise.withResolvers<void>()
+      const unsubscribe = peers.contacts.onChange(() => responds() || lost.resolve())
+      await Promise.race([arriving, lost.promise, delay(firstMs, undefined, { ref: false })]).finally(unsubscribe)
       if (!views.isReady()) views.tellWhenReady()
     }
     if (!views.isReady() || !responds()) return await fromRecords(hostId, kind)

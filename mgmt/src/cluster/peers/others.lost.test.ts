@@ -1,0 +1,23 @@
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { createContacts } from './contacts.ts'
+import { followOthers } from './others.ts'
+
+it('stops waiting for the data of a host as soon as it is lost', { timeout: 20_000 }, async () => {
+  const ending = new AbortController()
+  onTestFinished(() => ending.abort())
+  const never = () => new Promise<never>(() => {})
+  const contacts = createContacts(never, ending.signal)
+  const others = followOthers({
+    core: { owns: () => false, log: { warn: vi.fn(), debug: vi.fn() } },
+    members: { all: () => [{ id: 'bravo' }], get: () => undefined },
+    peers: { contacts, request: never },
+    relay: vi.fn(),
+    withoutHost: { vms: async () => [{ id: 'from-its-record' }] },
+    isHeld: () => false,
+    signal: ending.signal,
+  } as unknown as Parameters<typeof followOthers>[0])
+
+  const listing = others.list('vms', 3_600_000)
+  contacts.lost('bravo')
+  expect(await listing).toEqual([{ id: 'from-its-record' }])
+})
