@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { vmKind } from '../../vms/vm.kind.ts'
 import { createContacts } from './contacts.ts'
 import { followOthers } from './others.ts'
 
@@ -17,7 +18,7 @@ it('stops waiting for the data of a host as soon as it is lost', { timeout: 20_0
     signal: ending.signal,
   } as unknown as Parameters<typeof followOthers>[0])
 
-  const listing = others.list('vms', 3_600_000)
+  const listing = others.list(vmKind.name, 3_600_000)
   contacts.lost('bravo')
   expect(await listing).toEqual([{ id: 'from-its-record' }])
 })
