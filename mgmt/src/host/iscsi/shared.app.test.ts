@@ -59,6 +59,32 @@ it('all hosts are disconnected with one request', async () => {
   }
 })
 
+/** Sends a request while another task works on a host, which ends once the request's task waits for it. */
+async function whileBusy(index: number, request: () => ReturnType<typeof send>) {
+  const { id, deps } = cluster.hosts[index] ?? expect.fail('no host')
+  const { promise, resolve } = Promise.withResolvers<void>()
+  const targets = [{ kind: 'hosts' as const, id, name: 'busy' }]
+  await deps.core.tasks.start({ kind: 'host.other', title: 'Other work', targets, requestor: 'admin' }, () => promise)
+  const response = await request()
+  const path = `/api/v1/tasks/${response.json().taskId}`
+  const task = async () => (await first().send('GET', path, await first().token('administrator'))).body
+  await expect.poll(task).toMatch(/Waiting for another task|"failed"/)
+  resolve()
+  return await ended(response)
+}
+
+it.each([
+  ['this host', 0],
+  ['another host', 1],
+])('connecting and disconnecting all hosts wait for a task on %s', async (_, index) => {
+  const connect = () => send('POST', '/targets', { target: BACKUP, portals: ['10.0.0.5'], chap })
+  expect((await whileBusy(0, connect)).error).toBeNull()
+  const [target] = (await get()).targets
+  expect(target?.hosts.map(({ state }) => state)).toEqual(['connected', 'connected'])
+  expect((await whileBusy(index, () => send('DELETE', `/targets/${target?.id}`))).error).toBeNull()
+  expect((await get()).targets).toEqual([])
+})
+
 it('a service with several simulated hosts connects each of them', async () => {
   const server = await testApp()
   try {

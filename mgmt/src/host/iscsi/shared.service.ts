@@ -6,6 +6,7 @@ import { newId } from '../../core/lib/id.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { whenUnlocked } from '../../core/tasks/when-unlocked.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { requireLevelFor } from './iscsi.level.ts'
 import { type ClusterIscsi, type ConnectTarget, DisconnectCheck, HostIscsi, type SharedTarget } from './iscsi.schema.ts'
@@ -170,6 +171,11 @@ export function createSharedTargets(
     if (reasons.flat().length > 0)
       throw new ApiError('in_use', `${reasons.flat().join(' ')} All hosts are still connected.`)
   }
+  const disconnectHost = async ({ hostId, targetId }: Connected, requestor: Requestor, context: TaskContext) => {
+    if (isHere(hostId)) return await succeeded(core, await own.disconnect(hostId, targetId, requestor))
+    const path = `/api/v1/hosts/${hostId}/iscsi/targets/${targetId}`
+    await runOnPeer(peers(), hostId, { method: 'DELETE', path }, context)
+  }
 
   return {
     get,
@@ -190,7 +196,10 @@ export function createSharedTargets(
       const id = before?.id ?? newId()
       const spec = { kind: 'cluster.connect-iscsi', title: `Connect all hosts to ${target}`, requestor: requestor.name }
       const task = await core.tasks.start({ ...spec, targets: [], cancellable: true }, async context => {
-        await succeeded(core, (await own.connect(core.hostId, wanted, requestor)).task)
+        const first = await whenUnlocked(nameOf(core.hostId), context, () =>
+          own.connect(core.hostId, wanted, requestor),
+        )
+        await succeeded(core, first.task)
         const config: SharedTarget = {
           target,
           portals: [...new Set([...(before?.config.portals ?? []), ...portals])],
@@ -209,16 +218,13 @@ export function createSharedTargets(
       if (found === undefined) throw notFound('iSCSI target', id)
       const { target } = found.config
       const spec = { kind: 'cluster.disconnect-iscsi', title: `Disconnect all hosts from ${target}` }
-      return await core.tasks.start({ ...spec, targets: [], requestor: requestor.name }, async ({ signal, log }) => {
-        const connected = await connectedHosts(target, log)
+      return await core.tasks.start({ ...spec, targets: [], requestor: requestor.name }, async context => {
+        const connected = await connectedHosts(target, context.log)
         await refuseUsed(connected)
-        for (const { hostId, targetId } of connected) {
-          if (isHere(hostId)) await succeeded(core, await own.disconnect(hostId, targetId, requestor))
-          else {
-            const path = `/api/v1/hosts/${hostId}/iscsi/targets/${targetId}`
-            await runOnPeer(peers(), hostId, { method: 'DELETE', path }, { signal, log })
-          }
-          log(`${nameOf(hostId)} is disconnected`)
+        for (const each of connected) {
+          const name = nameOf(each.hostId)
+          await whenUnlocked(name, context, () => disconnectHost(each, requestor, context))
+          context.log(`${name} is disconnected`)
         }
         await store.delete(id)
       })
