@@ -18,5 +18,5 @@ onHosts(
 
     clusterUpdateStage(hosts, () => bundle)
   },
-  { prepare, image: () => releasedImage(PREVIOUS) },
+  { prepare, image: () => releasedImage(PREVIOUS), slowdown: 3 },
 )
