@@ -164,8 +164,8 @@ export interface RunningMoves {
   ): Promise<void>
   /** Cleans up after an interrupted `sendVm`. Resolves with whether this hypervisor still has the VM. */
   endSending(id: string): Promise<boolean>
-  /** `sendVm` disconnects a shared clipboard. This undoes that for a VM that has stayed. */
-  reconnectClipboard(id: string): Promise<void>
+  /** `sendVm` disconnects a shared clipboard. This undoes that for a VM that has stayed; false if it was connected. */
+  reconnectClipboard(id: string): Promise<boolean>
   /**
    * Prepares this hypervisor for an incoming live migration. Resolves with a name that is free here: a renamed VM may
    * still be running under the name in `spec`.

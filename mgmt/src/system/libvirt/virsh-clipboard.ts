@@ -15,11 +15,12 @@ export async function disconnectClipboard(virsh: Virsh, domain: string, alias: s
   await monitor(virsh, domain, 'chardev-change', { id: chardevOf(alias), backend: { type: 'null', data: {} } })
 }
 
-/** Leaves a connected clipboard alone: a new backend would not know the agent. */
-export async function reconnectClipboard(virsh: Virsh, domain: string, alias: string): Promise<void> {
+/** Returns false for a connected clipboard, which is left alone: a new backend would not know the agent. */
+export async function reconnectClipboard(virsh: Virsh, domain: string, alias: string): Promise<boolean> {
   const id = chardevOf(alias)
   const chardevs = Chardevs.parse(await monitor(virsh, domain, 'query-chardev', {}))
-  if (!chardevs.some(({ label, filename }) => label === id && filename === 'null')) return
+  if (!chardevs.some(({ label, filename }) => label === id && filename === 'null')) return false
   const backend = { type: 'qemu-vdagent', data: { clipboard: true, mouse: false } }
   await monitor(virsh, domain, 'chardev-change', { id, backend })
+  return true
 }

@@ -140,7 +140,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
 
     async reconnectClipboard(id) {
       const clipboard = clipboardAliasOf((await virsh.findXml(id, 'live')) ?? '<domain/>')
-      if (clipboard !== undefined) await reconnectClipboard(virsh, id, clipboard)
+      return clipboard !== undefined && (await reconnectClipboard(virsh, id, clipboard))
     },
 
     async expectVm(spec) {

@@ -105,8 +105,8 @@ export function createLiveSource(
   /** A failure must not keep the migration open, which locks the VM. */
   const reconnectClipboard = async (vmId: string, { log }: Pick<Task, 'log'>) => {
     try {
-      await driver.reconnectClipboard(vmId)
-      log('To use the shared clipboard again, log out of the guest and back in')
+      if (await driver.reconnectClipboard(vmId))
+        log('To use the shared clipboard again, log out of the guest and back in')
     } catch (error) {
       core.log.warn({ err: error, vm: vmId }, 'the clipboard cannot be reconnected')
       log('The shared clipboard is unavailable until the VM is migrated, or shut down and started')

@@ -147,7 +147,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
     },
 
     /** A simulated console has no clipboard. */
-    async reconnectClipboard() {},
+    reconnectClipboard: async () => false,
     async expectVm(spec) {
       expected.set(spec.id, spec)
       return machines.freeName(spec)
