@@ -37,10 +37,10 @@ export function createGuestService(
   agentOf: (vmId: string) => Ask,
 ): GuestService {
   const freezer = createFreezer(context.core, agentOf)
-  const looks = new Map<string, { at: number; guest: Promise<Guest> }>()
+  const looks = new Map<string, { at: number; startedAt: string | null; guest: Promise<Guest> }>()
+  const stateOf = (vmId: string) => context.view(context.require(vmId)).state
   const agent = (vmId: string) => {
-    const { power } = context.view(context.require(vmId)).state
-    if (power !== 'running') throw new ApiError('illegal_state', 'Not possible: the VM is not running.')
+    if (stateOf(vmId).power !== 'running') throw new ApiError('illegal_state', 'Not possible: the VM is not running.')
     return agentOf(vmId)
   }
   const done = z.unknown()
@@ -48,8 +48,10 @@ export function createGuestService(
     look(vmId) {
       const ask = agent(vmId)
       const known = looks.get(vmId)
-      if (known !== undefined && Date.now() - known.at < FRESH_MS) return known.guest
-      const look = { at: Number.POSITIVE_INFINITY, guest: readGuest(ask) }
+      // A script that waits for the agent after a revert must not get the reply of the previous boot.
+      const { startedAt } = stateOf(vmId)
+      if (known?.startedAt === startedAt && Date.now() - known.at < FRESH_MS) return known.guest
+      const look = { at: Number.POSITIVE_INFINITY, startedAt, guest: readGuest(ask) }
       looks.set(vmId, look)
       const ended = () => {
         look.at = Date.now()

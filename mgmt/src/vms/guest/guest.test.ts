@@ -36,6 +36,17 @@ test('without an agent nothing is reported, and actions that need one say so', a
   expect(() => t.service.guests.look(id)).toThrow('is not running')
 })
 
+test('what the agent reported is not reused after the VM was started again', async () => {
+  await using t = await testVms()
+  const id = await t.make({ start: true })
+  const started = Date.now()
+  await expect.poll(Date.now).toBeGreaterThan(started)
+  const before = await t.service.guests.look(id)
+  expect(await t.service.guests.look(id)).toBe(before)
+  for (const action of ['stop', 'start'] as const) await t.ended(t.service.power(id, action, { name: 'admin' }))
+  expect(await t.service.guests.look(id)).not.toBe(before)
+})
+
 test('a frozen guest is thawed after its time, and by the next service when this one was killed', async () => {
   await using t = await testVms()
   const id = await t.make({ start: true })
