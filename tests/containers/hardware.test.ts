@@ -1,6 +1,7 @@
 import { automationStage } from '../system/stages/automation.ts'
 import { deviceChangesStage } from '../system/stages/device-changes.ts'
 import { largeVmStage } from '../system/stages/large-vms.ts'
+import { secureGuestStage } from '../system/stages/secure-guest.ts'
 import { slowVmsStage } from '../system/stages/slow-vms.ts'
 import { machineStage } from '../system/stages/virtual-machine.ts'
 import { onContainer } from './lab/suite.ts'
@@ -8,5 +9,12 @@ import { onContainer } from './lab/suite.ts'
 onContainer({
   title: 'virtual hardware',
   name: 'hardware',
-  stages: [slowVmsStage, largeVmStage, machineStage, deviceChangesStage, automationStage],
+  stages: [
+    slowVmsStage,
+    largeVmStage,
+    machineStage,
+    deviceChangesStage,
+    automationStage,
+    ...(process.env.FULL === '1' ? [secureGuestStage] : []),
+  ],
 })

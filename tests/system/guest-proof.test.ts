@@ -12,6 +12,13 @@ describe.runIf(process.env.FULL === '1')('what guests do with their hardware and
   onSavedHost({
     title: 'a host',
     name: 'guest-proof',
-    stages: [usbStage, tpmStage, watchdogStage, agentActionsStage, installerStage, secureGuestStage],
+    stages: [
+      usbStage,
+      tpmStage,
+      watchdogStage,
+      agentActionsStage,
+      installerStage,
+      context => secureGuestStage(context, { bootsLinux: false }),
+    ],
   })
 })

@@ -39,5 +39,6 @@ export async function setup(): Promise<() => void> {
   await buildGuest('cloud')
   await buildGuest('file-systems')
   await buildGuest('desktop')
+  if (process.env.FULL === '1') await buildGuest('hardware')
   return removeEndedGroups
 }

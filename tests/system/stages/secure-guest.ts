@@ -9,13 +9,15 @@ import { buildGuest, guestImage } from '../guest-images.ts'
 const SLOW_MS = 1_200_000
 const VARIABLE = '/sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c'
 
-/** Firmware of a guest that only boots what is signed. */
-export function secureGuestStage(context: StageContext): void {
+/**
+ * Firmware of a guest that only boots what is signed. On an emulated host, that guest is emulated twice, and Linux
+ * does not boot within ten minutes.
+ */
+export function secureGuestStage(context: StageContext, { bootsLinux = true } = {}): void {
   describe('Secure Boot of a guest', () => {
     let vm: Vm
 
     beforeAll(async () => {
-      await buildGuest('hardware')
       const image = await guestImage(context, { name: 'anywhere', kind: 'iso', path: GUESTS.anywhere })
       vm = await context.createVm({
         name: 'secure',
@@ -37,7 +39,9 @@ export function secureGuestStage(context: StageContext): void {
       await serial.expect(/Access Denied|Security Violation/i, SLOW_MS)
     }, 1_500_000)
 
+    if (!bootsLinux) return
     it('boots a signed one, and reports to the system that it is on', async () => {
+      await buildGuest('hardware')
       const image = await guestImage(context, { name: 'hardware', kind: 'iso', path: GUESTS.hardware })
       await context.act(vm.id, 'stop')
       await context.api.change('PATCH', `/api/v1/vms/${vm.id}`, { cdromImageId: image.id })
