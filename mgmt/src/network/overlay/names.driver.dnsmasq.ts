@@ -4,11 +4,11 @@ import { dnsmasqUnit } from '../dnsmasq.render.ts'
 import { nameFilesOf, renderNames } from './names.render.ts'
 import type { Named } from './ovn.render.ts'
 
-/** One that is not running reads the files when it starts. */
+/** One that is stopped or stopping reads the files when it starts. */
 async function reload(unit: string): Promise<void> {
   if (!systemctl.instanceRuns(unit)) return
   await systemctl.reloadUnit(unit).catch(error => {
-    if (systemctl.instanceRuns(unit)) throw error
+    if (!systemctl.wasCancelled(error) && systemctl.instanceRuns(unit)) throw error
   })
 }
 

@@ -43,6 +43,10 @@ export async function reloadUnit(unit: string): Promise<void> {
   await runJob('reload', unit)
 }
 
+/** Whether a job failed because another one replaced it, as a stop does with a reload. */
+export const wasCancelled = (error: unknown): boolean =>
+  error instanceof Error && /^Job for \S+ canceled\.$/m.test(error.message)
+
 /** Stops a unit and resets its failed state; does nothing when it is not running. */
 export async function stopUnit(unit: string, timeoutMs?: number): Promise<void> {
   await runJob('stop', unit, timeoutMs)
