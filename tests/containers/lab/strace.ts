@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inRepo } from '../../lib/paths.ts'
 import type { Container } from './container.ts'
@@ -10,8 +10,7 @@ export const fetchStrace = () =>
 
 /** The disks of containers are in memory, so the system call is delayed instead. */
 export function delaySyncsOfEtcd({ name }: Container): Disposable {
-  const where = [`/sys/fs/cgroup/${name}`, '-path', '*/limiquantix-etcd.service/cgroup.procs']
-  const groups = execFileSync('find', where, { encoding: 'utf8' }).trim().split('\n')
+  const groups = globSync(`/sys/fs/cgroup/${name}/**/limiquantix-etcd.service/cgroup.procs`)
   const pid = groups.map(file => readFileSync(file, 'utf8').trim()).join('')
   const root = fetchStrace()
   const delay = ['--trace=fdatasync', '--inject=fdatasync:delay_enter=300ms']
