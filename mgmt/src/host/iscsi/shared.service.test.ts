@@ -37,3 +37,20 @@ it('no host is disconnected while one of them uses a disk', async () => {
   expect([await connected(), (await shared.get()).targets]).toEqual([[0, 0], []])
   await core.close()
 })
+
+it('a request that has waited neither duplicates a target nor drops a portal', async () => {
+  const core = testCore()
+  const hosts = { hostIds: () => [core.hostId], hostName: () => 'alpha' }
+  const own = createIscsiService(core, createSimIscsiDriver(), hosts, () => ({ poolsOnDisks: async () => [] }))
+  const noPeers = { hostIds: () => [], hostName: String, request: () => Promise.reject(new Error('there are none')) }
+  const shared = createSharedTargets(core, own, hosts, () => noPeers)
+  const connect = async (portal: string) =>
+    (await core.tasks.wait((await shared.connect({ ...wanted, portals: [portal] }, BY)).task.id)).error?.code
+  const portals = async () => (await shared.get()).targets.map(each => each.portals.length)
+
+  expect(await Promise.all(['10.0.0.5:3260', '10.0.0.5:3260'].map(connect))).toEqual([undefined, 'name_taken'])
+  expect(await portals()).toEqual([1])
+  expect(await Promise.all(['10.0.1.5:3260', '10.0.2.5:3260'].map(connect))).toEqual([undefined, undefined])
+  expect(await portals()).toEqual([3])
+  await core.close()
+})

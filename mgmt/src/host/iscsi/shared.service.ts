@@ -192,14 +192,18 @@ export function createSharedTargets(
     async connect(wanted, requestor) {
       const { target, portals, chap } = wanted
       requireLevelFor(core.level, target, chap)
-      const before = (await store.list()).find(({ config }) => config.target === target)
-      const id = before?.id ?? newId()
+      const stored = async () => (await store.list()).find(({ config }) => config.target === target)
+      const id = (await stored())?.id ?? newId()
       const spec = { kind: 'cluster.connect-iscsi', title: `Connect all hosts to ${target}`, requestor: requestor.name }
       const task = await core.tasks.start({ ...spec, targets: [], cancellable: true }, async context => {
         const first = await whenUnlocked(nameOf(core.hostId), context, () =>
           own.connect(core.hostId, wanted, requestor),
         )
         await succeeded(core, first.task)
+        // Another request may have changed the target while this one was waiting.
+        const before = await stored()
+        if (before !== undefined && before.id !== id)
+          throw new ApiError('name_taken', `Another task has just added ${target}. Try again to add portals to it.`)
         const config: SharedTarget = {
           target,
           portals: [...new Set([...(before?.config.portals ?? []), ...portals])],
