@@ -32,11 +32,12 @@ async function put(path: string, text: string, mode = 0o644) {
   await writeFile(join(dir, path), text, { mode })
 }
 
-const isOwn = (...args: string[]): boolean => {
+const run = (...args: string[]) => {
   const places = { DEV_DIR: `${dir}/dev`, SYS_DIR: `${dir}/sys`, RUN_DIR: `${dir}/run`, CMDLINE: `${dir}/cmdline` }
   const env = { PATH: `${dir}/bin:${process.env.PATH}`, ...places }
-  return spawnSync('sh', [SCRIPT, ...args], { env }).status === 0
+  return spawnSync('sh', [SCRIPT, ...args], { env, encoding: 'utf8' })
 }
+const isOwn = (...args: string[]): boolean => run(...args).status === 0
 const eventsOf = async (disk: string) => await readFile(join(dir, `sys/class/block/${disk}2/uevent`), 'utf8')
 
 describe('the disks of the running system', () => {
@@ -73,6 +74,7 @@ describe('the disks of the running system', () => {
     await put('cmdline', 'quiet\n')
     await rm(join(dir, LOADER))
     expect([isOwn('disk', 'sdb'), isOwn('half', OTHER)]).toEqual([true, true])
+    expect(run('disk', 'sdb').stderr).toBe('')
   })
 })
 
