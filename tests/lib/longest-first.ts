@@ -17,6 +17,7 @@ const FIRST = [
   '02-vms.test.ts',
   'stored-data.test.ts',
   'vm.kills.test.ts',
+  'five-voters.test.ts',
   'recovery.test.ts',
   'rolling.app.test.ts',
   'partition.test.ts',
