@@ -14,7 +14,7 @@ import type { StoredVm } from '../vm.store.ts'
 export interface FailoverContext extends VmContext {
   placement(): PlacementPort
   protection(): ProtectionPort
-  readonly schedules: Pick<ScheduleService, 'get' | 'forget'>
+  readonly schedules: Pick<ScheduleService, 'handover' | 'forget'>
   snapshotsOf(vmId: string): StoredSnapshot[]
 }
 

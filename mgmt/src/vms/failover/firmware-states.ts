@@ -6,7 +6,7 @@ import { transact } from '../../core/kinds/transaction.ts'
 import { MAX_BYTES, pack } from '../migration/firmware.ts'
 import { type HostState, hostStateOf } from '../migration/migration.plan.ts'
 import { migrationStore } from '../migration/migration.store.ts'
-import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
+import { ScheduleHandover } from '../schedule/schedule.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, unchanged } from './failover.context.ts'
 
@@ -14,7 +14,7 @@ import { type FailoverContext, unchanged } from './failover.context.ts'
 const Kept = z.strictObject({
   variables: z.string().optional(),
   tpm: z.string().optional(),
-  schedule: SnapshotSchedule.optional(),
+  ...ScheduleHandover.shape,
 })
 const stateRecord = defineRecord({
   key: 'settings/failover-state-',
@@ -61,7 +61,7 @@ export function createFirmwareStates(
   return {
     async update(vm) {
       const { id } = vm
-      const { config: schedule } = (await schedules.get(id)).view
+      const schedule = await schedules.handover(id)
       // Before the files are read, so that a change in the meantime is noticed next time.
       const version = JSON.stringify([await driver.firmwareVersion(id), schedule])
       const last = stored.get(id)
@@ -69,7 +69,7 @@ export function createFirmwareStates(
       // The files of a VM that is arriving or leaving are incomplete.
       const isHere = observer.get(id) !== undefined && hostStateOf(await migrations.get(id)) === undefined
       if (!isHere || now() < (last?.notBefore ?? 0)) return false
-      const next = { ...(await read(id)), ...(schedule && { schedule }) }
+      const next = { ...(await read(id)), ...schedule }
       const bytes = (next.variables?.length ?? 0) + (next.tpm?.length ?? 0)
       const current = await states.get(id)
       if (bytes > MAX_BYTES) core.log.warn({ vm: vm.name }, 'its firmware state is too large to be replicated')

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { ErrorBody } from '../../core/api/error-body.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
-import { SnapshotSchedule } from '../schedule/schedule.schema.ts'
+import { ScheduleHandover } from '../schedule/schedule.schema.ts'
 import type { MoveChannel } from '../vm.driver.ts'
 import type { Migration } from './migration.plan.ts'
 
@@ -27,9 +27,7 @@ export const StoredMigration = z.strictObject({
   copies: z
     .record(Id, z.looseObject({ poolId: Id, file: DiskFile, layers: z.record(z.string(), DiskFile).optional() }))
     .optional(),
-  left: z
-    .strictObject({ ...firmware, schedule: SnapshotSchedule.optional(), snapshots: z.array(Id).optional() })
-    .optional(),
+  left: z.strictObject({ ...firmware, ...ScheduleHandover.shape, snapshots: z.array(Id).optional() }).optional(),
 })
 export type StoredMigration = z.infer<typeof StoredMigration>
 

@@ -1,12 +1,11 @@
 import type { SentVolume } from '../../storage/migration/move.port.ts'
-import type { SnapshotSchedule } from '../schedule/schedule.schema.ts'
+import type { ScheduleHandover } from '../schedule/schedule.schema.ts'
 
 /** What only the host of a VM has. It travels in the record until the next host has stored it. */
-export interface HostState {
+export interface HostState extends ScheduleHandover {
   /** UEFI variables and TPM state: compressed, in base64. In a live migration the hypervisor sends them. */
   variables?: string | undefined
   tpm?: string | undefined
-  schedule?: SnapshotSchedule | undefined
   /** Snapshots whose firmware state is attached. */
   snapshots?: string[] | undefined
 }

@@ -26,7 +26,7 @@ export interface SourceTools {
   disks: Pick<DiskMoves, 'moveWithin' | 'transfer' | 'abortTransfer' | 'release'>
   live: Pick<LiveSource, 'send' | 'sendImages' | 'tryRequest' | 'prepareTracking'>
   recovery: Pick<Recovery, 'settle'>
-  schedules: Pick<ScheduleService, 'get' | 'forget'>
+  schedules: Pick<ScheduleService, 'handover' | 'forget'>
   states: Pick<SnapshotStates, 'pack'>
   snapshotsOf(vmId: string): StoredSnapshot[]
   hostName(hostId: string): string
@@ -63,10 +63,10 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
     // From here on, the records name the files of its disks, and its definition is not needed.
     await tools.noteFiles(vm)
     await tools.layouts.save(id)
-    const schedule = (await parts.schedules.get(id)).view.config
+    const schedule = await parts.schedules.handover(id)
     const snapshots = parts.snapshotsOf(id).map(snapshot => snapshot.id)
     await parts.states.pack(id, snapshots)
-    return { ...(schedule && { schedule }), ...(snapshots.length > 0 && { snapshots }) }
+    return { ...schedule, ...(snapshots.length > 0 && { snapshots }) }
   }
 
   const prepareTracking = (isLive: boolean) =>

@@ -94,8 +94,8 @@ async function host(store: Store = core.store) {
       await core.tasks.start({ kind, title, targets: [], requestor: name }, run),
   } as unknown as VmContext
   const schedules = {
-    get: async () => ({ view: { config: null, state: { nextAt: null } }, revision: 0 }),
-    set: async () => {},
+    handover: async () => ({}),
+    adopt: async () => {},
     forget: async () => {},
   }
   const states = { pack: async () => {}, unpack: async () => {}, removeOthers: async () => {}, cleanUp: async () => {} }

@@ -22,7 +22,7 @@ export interface Target {
 export function createTarget(
   context: VmContext,
   parts: {
-    schedules: Pick<ScheduleService, 'get' | 'set'>
+    schedules: Pick<ScheduleService, 'adopt'>
     states: Pick<SnapshotStates, 'unpack'>
     live: Pick<LiveTarget, 'resume' | 'adopted'>
   },
@@ -52,8 +52,7 @@ export function createTarget(
         await driver.define(await tools.specOf(vm))
         await unpackFirmware({ driver, layers: tools.storage.layers }, id, hostState)
       } else await live.resume(id)
-      if (hostState.schedule !== undefined)
-        await schedules.set(id, hostState.schedule, (await schedules.get(id)).revision)
+      await schedules.adopt(id, hostState)
       await states.unpack(hostState.snapshots ?? [])
       const config = mediaHere(vm.config, tools.storage)
       if (!isDeepStrictEqual(config, vm.config)) await records.update(id, { config })

@@ -17,6 +17,13 @@ export const SnapshotSchedule = z.strictObject({
 })
 export type SnapshotSchedule = z.infer<typeof SnapshotSchedule>
 
+/** What the next host of a VM needs to continue its schedule. Release 6e324a39 only passes on the settings. */
+export const ScheduleHandover = z.strictObject({
+  schedule: SnapshotSchedule.optional(),
+  scheduleDoneAt: z.number().optional(),
+})
+export type ScheduleHandover = z.infer<typeof ScheduleHandover>
+
 export const SnapshotScheduleView = z.strictObject({
   config: SnapshotSchedule.nullable().meta({ description: 'null: the VM has no schedule' }),
   state: z.strictObject({ nextAt: Timestamp.nullable() }),

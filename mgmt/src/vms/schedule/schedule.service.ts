@@ -3,7 +3,7 @@ import { dueAround, isDue } from '../../core/lib/schedule.rules.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
 import { timesOf } from './schedule.rules.ts'
-import type { SnapshotSchedule, SnapshotScheduleView } from './schedule.schema.ts'
+import type { ScheduleHandover, SnapshotSchedule, SnapshotScheduleView } from './schedule.schema.ts'
 import { type StoredSchedule, scheduleStore } from './schedule.store.ts'
 
 export interface ScheduleService {
@@ -13,6 +13,10 @@ export interface ScheduleService {
   all(): Promise<Map<string, SnapshotSchedule>>
   /** null removes it; its snapshots stay. Throws `etag_mismatch`. */
   set(vmId: string, schedule: SnapshotSchedule | null, revision: number): Promise<void>
+  /** For the next host of the VM. */
+  handover(vmId: string): Promise<ScheduleHandover>
+  /** Continues the schedule of the previous host, beginning with a snapshot that it has missed. */
+  adopt(vmId: string, handover: ScheduleHandover): Promise<void>
   forget(vmId: string): Promise<void>
   /** Takes the snapshots that are due; resolves when the tasks have started. */
   tick(): Promise<void>
@@ -70,6 +74,14 @@ export function createScheduleService(
     }
   }
 
+  const save = async (vmId: string, stored: StoredSchedule | null, revision: number) => {
+    context.require(vmId)
+    if (stored === null) await store.delete(vmId)
+    else if (!(await store.put(vmId, stored, revision)))
+      throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
+    core.events.resource('vms', vmId, 'updated')
+  }
+
   return {
     tick,
     all: async () => new Map((await store.all()).map(({ vmId, stored }) => [vmId, stored.schedule])),
@@ -81,12 +93,13 @@ export function createScheduleService(
         schedule?.enabled === true ? new Date(dueAround(timesOf(schedule), now()).next).toISOString() : null
       return { view: { config: schedule ?? null, state: { nextAt } }, revision }
     },
-    async set(vmId, schedule, revision) {
-      context.require(vmId)
-      if (schedule === null) await store.delete(vmId)
-      else if (!(await store.put(vmId, { schedule, doneAt: now() }, revision)))
-        throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
-      core.events.resource('vms', vmId, 'updated')
+    set: (vmId, schedule, revision) => save(vmId, schedule && { schedule, doneAt: now() }, revision),
+    async handover(vmId) {
+      const { stored } = await store.get(vmId)
+      return stored === undefined ? {} : { schedule: stored.schedule, scheduleDoneAt: stored.doneAt }
+    },
+    async adopt(vmId, { schedule, scheduleDoneAt: doneAt = now() }) {
+      if (schedule !== undefined) await save(vmId, { schedule, doneAt }, (await store.get(vmId)).revision)
     },
     forget: store.delete,
     start() {
