@@ -1,5 +1,6 @@
 import { it } from 'vitest'
 import { until } from '../lib/wait.ts'
+import { affinityStage } from '../system/stages/affinity.ts'
 import { backupMigrationStage } from '../system/stages/backup-migration.ts'
 import { migratingClipboardStage } from '../system/stages/migrating-clipboard.ts'
 import { migratingSnapshotsStage } from '../system/stages/migrating-snapshots.ts'
@@ -8,6 +9,7 @@ import { migrationObstaclesStage } from '../system/stages/migration-obstacles.ts
 import { movingRunningVmsStage } from '../system/stages/moving-running-vms.ts'
 import { quotasStage } from '../system/stages/quotas.ts'
 import { RECOVERY_FAULTS, recoveryStage } from '../system/stages/recovery.ts'
+import { snapshotScheduleStage } from '../system/stages/snapshot-schedule.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
 import { KILLED_SERVICE, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
@@ -22,6 +24,8 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
 
   quotasStage(hosts)
   migrationLimitsStage(hosts)
+  affinityStage(hosts)
+  if (process.env.FULL === '1') snapshotScheduleStage(hosts)
   migrationObstaclesStage(hosts)
   migratingSnapshotsStage(hosts)
   migratingClipboardStage(hosts)
