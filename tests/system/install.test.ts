@@ -227,7 +227,7 @@ describe.runIf(FULL)('an installation with questions', () => {
         expect((await machine.sh('hostname')).output.trim()).toBe('by-hand')
         const drivers = await machine.sh('readlink /sys/class/net/*/device/driver')
         expect(drivers.output).toContain(`/${hardware.networkAdapter}`)
-        const layout = await machine.sh('cat /var/lib/limiquantix-etc/keyboard')
+        const layout = await machine.sh('cat /var/lib/limiquantix-etc/keyboard 2>/dev/null')
         expect(layout.output.trim()).toBe(terminalOf === screenTerminal ? 'de' : '')
       } finally {
         await machine.off()
