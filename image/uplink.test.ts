@@ -325,6 +325,12 @@ describe('the configuration', () => {
     expect(await networkFile()).toContain('192.0.2.10/24')
   })
 
+  it('gives a reason when the program that reads the file is ended', async () => {
+    await configured(...STATIC)
+    await writeFile(join(dir, 'bin/limiquantixd'), '#!/bin/sh\nexit 124\n')
+    expect((await uplink()).stderr).toContain('cannot be used: reading it timed out')
+  })
+
   it('returns to DHCP when the file is deleted', async () => {
     await configured(...STATIC)
     await uplink()

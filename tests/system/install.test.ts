@@ -285,6 +285,8 @@ describe.runIf(FULL)('an installation for a tagged network', () => {
       60_000,
     )
     expect(stdout).toContain('inet 10.0.2.15/24')
+    // DHCP on the untagged network would assign the same address.
+    expect(stdout).not.toContain('dynamic')
     const { stdout: bond } = await host.shell.run('ovs-appctl bond/show bond-uplink', 60_000)
     expect(bond.match(/^member .*: enabled/gm)).toHaveLength(2)
     const [, mac, uptime] = /^(\S+)\n(\d+\.\d+) \S+$/m.exec(stdout.replaceAll('\r', '')) ?? []
