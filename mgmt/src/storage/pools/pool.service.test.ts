@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { testStorage } from '../../testing/storage.ts'
 import { createSimPool, type SimPool } from '../driver/pool.driver.sim.ts'
@@ -89,4 +89,12 @@ it('files that another host wrote to a shared pool are neither imported nor dele
   expect([await s.shared.listImageIds(), await s.shared.listUploadIds()]).toEqual([[image], [upload]])
   expect((await records.volumes.list()).map(record => record.name)).toEqual(['theirs'])
   await storage.close()
+})
+
+it('announces its pools when it has started, because other hosts may have seen them offline', async () => {
+  await using s = await twoPools()
+  const { storage, core } = s.t
+  const announce = vi.spyOn(core.events, 'resource')
+  await storage.pools.start()
+  for (const id of [storage.pools.localId(), s.sharedId]) expect(announce).toHaveBeenCalledWith('pools', id, 'updated')
 })

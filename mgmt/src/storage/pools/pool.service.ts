@@ -182,6 +182,8 @@ export function createPoolService(
         ))
       opened.follow([...pools.filter(({ id }) => id !== own.id), own])
       local = own.id
+      // Until now they were listed as offline, and other hosts keep that list.
+      for (const { id } of pools) core.events.resource('pools', id, 'updated')
       await withDeadline(opened.look(), FIRST_LOOK_MS, 'some pools are not available yet').catch(error =>
         core.log.warn({ err: error }, 'starting although some pools are not available'),
       )
