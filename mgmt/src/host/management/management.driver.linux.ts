@@ -38,7 +38,7 @@ export function createUplinkDriver(options: UplinkOptions): ManagementDriver {
   const savedPlan = join(stateDir, 'uplink.plan')
   const activePlan = join(runDir, 'uplink.plan')
   const problem = join(runDir, 'uplink.problem')
-  const restart = options.restart ?? (() => restartUnit(UNIT, 100_000))
+  const restart = options.restart ?? (() => restartUnit(UNIT, 190_000))
   const remember = options.remember ?? (() => exec(SCRIPT, ['keep']))
   const safety = options.safety ?? {
     start: seconds => startTimer(SAFETY_TIMER, seconds, [SCRIPT, 'revert']),
