@@ -30,6 +30,8 @@ const PAGE = 1_000
 const TASKS = 200
 const RETRY_MS = 1_000
 const SOON_MS = 50
+/** The pause before a refused list is requested again doubles within these limits. */
+const REFUSED_MS = { first: 250, max: 8_000 }
 /** Members send data at least every three seconds. */
 const SILENCE_MS = 10_000
 /** The end of that time only counts while this process runs: the pause may have been its own. */
@@ -123,12 +125,6 @@ export function followHost(
     refreshAt.set(kind, now + Math.max(REFRESH_MS, 20 * (now - started)))
   }
 
-  /** A list that cannot be read must not affect the others. */
-  const skip = (kind: string, error: unknown) => {
-    if (error instanceof ApiError) throw error
-    log.warn({ err: error, host: hostId, kind }, 'a list of another host cannot be read')
-  }
-
   const keepTask = (task: Item) => {
     const tasks = of('tasks') as Map<string, Item>
     tasks.set(task.id, task)
@@ -157,16 +153,36 @@ export function followHost(
 
   /** Readers in the meantime have received old data, or that of the records. */
   let isLate = false
-  const tellAll = () => {
+  const tellList = (kind: string) => {
+    if (kind === taskCollection.name) return
     const at = new Date().toISOString()
-    for (const kind of followedLists()) {
-      if (kind === taskCollection.name) continue
-      for (const id of of(kind).keys()) tell({ type: 'resource', seq: 0, at, kind, id, change: 'updated' })
-    }
+    for (const id of of(kind).keys()) tell({ type: 'resource', seq: 0, at, kind, id, change: 'updated' })
+  }
+  const tellAll = () => followedLists().forEach(tellList)
+
+  /** A host refuses some lists while its service starts, and sends no event when that is over. */
+  const retryList = (kind: string, connection: AbortSignal, pauseMs = REFUSED_MS.first): void => {
+    setTimeout(() => {
+      if (connection.aborted) return
+      inTurn(() => readList(kind)).then(
+        () => tellList(kind),
+        () => retryList(kind, connection, Math.min(2 * pauseMs, REFUSED_MS.max)),
+      )
+    }, pauseMs).unref()
+  }
+  /** A list that cannot be read must not affect the others. */
+  const readLists = async (connection: AbortSignal) => {
+    for (const kind of followedLists())
+      await readList(kind).catch(error => {
+        if (error instanceof ApiError) throw error
+        log.warn({ err: error, host: hostId, kind }, 'a list of another host cannot be read')
+        retryList(kind, connection)
+      })
   }
 
   const follow = async () => {
     const silence = new AbortController()
+    const connection = new AbortController()
     const attempt = reconnecting
     const response = await peers.request(hostId, {
       path: '/api/v1/events',
@@ -189,7 +205,7 @@ export function followHost(
       heard()
       // Events wait until it is complete.
       const reading = inTurn(async () => {
-        for (const kind of followedLists()) await readList(kind).catch(error => skip(kind, error))
+        await readLists(connection.signal)
         if (isLate) tellAll()
         isReady = true
         becomeReady()
@@ -206,6 +222,7 @@ export function followHost(
       await reading
     } finally {
       isLate = true
+      connection.abort()
       cancel()
       response.destroy()
     }

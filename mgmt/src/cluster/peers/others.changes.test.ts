@@ -14,7 +14,8 @@ afterEach(() => end())
 
 /** Follows one host in maintenance mode, whose responses the test can hold back. */
 async function followed() {
-  const bravo = { maintenance: 'on', events: new PassThrough(), isDown: false }
+  const bravo = { maintenance: 'on', events: new PassThrough(), isDown: false, refusals: 0 }
+  const published: unknown[] = []
   let gate = { asked: () => {}, open: Promise.resolve() }
   const request = async (_: string, { path }: { path: string }) => {
     if (bravo.isDown) throw new Error('connection refused')
@@ -22,6 +23,8 @@ async function followed() {
       bravo.events = new PassThrough()
       return Object.assign(bravo.events, { statusCode: 200 })
     }
+    if (path.startsWith('/api/v1/hosts') && bravo.refusals-- > 0)
+      return Object.assign(Readable.from(['starting']), { statusCode: 503 })
     gate.asked()
     await gate.open
     const item = { id, maintenance: bravo.maintenance }
@@ -38,7 +41,7 @@ async function followed() {
     core: { owns: () => false, log: { warn: () => {} } as never },
     members: { all: () => [{ id }], get: () => ({ id }) } as unknown as Members,
     peers: { request, contacts } as unknown as PeerClient,
-    relay: () => {},
+    relay: event => published.push(event),
     withoutHost: {},
     isHeld: () => false,
     signal: ending.signal,
@@ -56,7 +59,7 @@ async function followed() {
   }
   const event = { type: 'resource', seq: 1, at: new Date().toISOString(), kind: 'hosts', id, change: 'updated' }
   const report = () => void bravo.events.write(`data: ${JSON.stringify(event)}\n\n`)
-  return { bravo, others, maintenance, exitMaintenance, report }
+  return { bravo, others, maintenance, exitMaintenance, report, published }
 }
 
 it.each(['reported', 'made while its events were interrupted'])(
@@ -76,6 +79,15 @@ it('waits only for a limited time, and not for changes in other lists', async ()
   await exitMaintenance(report)
   expect(await maintenance(1)).toBe('on')
   expect(await others.list('tasks', PATIENT_MS)).toEqual([])
+})
+
+it('reads and publishes a list that a starting host has refused, without being asked for it', async () => {
+  const { bravo, maintenance, published } = await followed()
+  Object.assign(bravo, { maintenance: 'off', refusals: 2 })
+  bravo.events.end()
+  // Once when it has reconnected, and once when the list has arrived.
+  await expect.poll(() => published, { timeout: 20_000 }).toMatchObject([{ id }, { id }])
+  expect(await maintenance()).toBe('off')
 })
 
 it('stops waiting when the host cannot be reconnected', async () => {
