@@ -62,3 +62,11 @@ onContainers('a host in a container', { name: 'lab' }, hosts => {
     await hosts.logIn()
   })
 })
+
+it('excuses only the failure of a voter that was removed', () => {
+  const entry = (MESSAGE: string) => ({ __CURSOR: '', SYSLOG_IDENTIFIER: 'systemd', MESSAGE })
+  const removed = entry('panic: failed to find local ID in cluster members')
+  const failed = entry("limiquantix-etcd.service: Failed with result 'exit-code'.")
+  expect(faultsIn([removed, failed])).toEqual([])
+  expect(faultsIn([failed, removed, failed, failed])).toHaveLength(2)
+})
