@@ -2,16 +2,15 @@ import { hash, randomBytes } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { fileServer } from '../../mgmt/src/testing/file-server.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
-import { reverseProxy } from '../../tests/lib/automation/reverse-proxy.ts'
+import { localCatalog } from '../../tests/lib/automation/local-catalog.ts'
 import { totpCode } from '../../tests/lib/identity/chroot.ts'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { PASSWORD, SimService } from '../../tests/lib/service.ts'
 import { sendBytes } from '../../tests/lib/upload.ts'
 import { until } from '../../tests/lib/wait.ts'
 import { lqxVariables, Workstation } from '../../tests/lib/workstation.ts'
-import type { CloudImage, Vm } from '../../ui/src/api/types.ts'
+import type { Vm } from '../../ui/src/api/types.ts'
 import { writeLqxPackage } from './package.ts'
 
 const user = new Workstation()
@@ -128,19 +127,9 @@ describe('commands', () => {
 
   it('have the host download a cloud image on its first use', async () => {
     const content = diskImage()
-    const sums = Buffer.from(`${hash('sha512', content)}  debian.raw\n`)
-    await using publisher = await fileServer({ '/debian.raw': { content }, '/sums': { content: sums } })
-    const local = { url: `${publisher.url}/debian.raw`, checksumUrl: `${publisher.url}/sums` }
-    const { items } = await api.get<{ items: CloudImage[] }>('/api/v1/cloud-images')
-    using proxy = await reverseProxy(api, ({ url }, _body, outgoing) => {
-      if (!url?.includes('/cloud-images')) return false
-      outgoing.setHeader('content-type', 'application/json')
-      outgoing.end(JSON.stringify({ items: items.map(each => ({ ...each, ...local })) }))
-      return true
-    })
-    await api.change('PUT', '/api/v1/settings/downloads', { allowPrivateAddresses: true })
+    await using catalog = await localCatalog(api, content)
     const create = (name: string) =>
-      user.run(`lqx vm create ${name} --image debian-13 --disk 20G 2>&1`, { ...variables, ...proxy.env })
+      user.run(`lqx vm create ${name} --image debian-13 --disk 20G 2>&1`, { ...variables, ...catalog.env })
     expect(await create('first')).toContain('The host downloads Debian 13')
     expect(await create('second')).not.toContain('downloads')
     const [disk] = (await vm('second')).config.disks

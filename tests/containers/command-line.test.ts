@@ -4,6 +4,7 @@ import { sshKeyOf } from '../../mgmt/src/testing/ssh-keys.ts'
 import { GUESTS, inRepo } from '../lib/paths.ts'
 import { Workstation } from '../lib/workstation.ts'
 import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext } from '../system/context.ts'
+import { rareCommands } from './command-line/rare-commands.ts'
 import { onContainer } from './lab/suite.ts'
 
 /** The commands below a heading of the manual. */
@@ -60,6 +61,8 @@ function commandLine(context: StageContext): void {
     expect(JSON.parse(await user.run(example('Scripts')))).toMatchObject({ name: 'web' })
     expect(await context.virsh('list --all')).toBe('')
   })
+
+  if (process.env.FULL === '1') rareCommands(context, user)
 }
 
 onContainer({ title: 'lqx', name: 'command-line', stages: [commandLine] })
