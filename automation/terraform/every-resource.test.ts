@@ -1,104 +1,14 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import document from '../../mgmt/openapi.json' with { type: 'json' }
-import { SECRET } from '../../tests/lib/automation/examples.ts'
-import { prepareSite, SITE_HOSTS, type Site } from '../../tests/lib/automation/site.ts'
-import { Tofu } from '../../tests/lib/automation/tofu.ts'
+import { afterAll, describe } from 'vitest'
+import { everyResource } from '../../tests/lib/automation/every-resource.ts'
+import { SITE_HOSTS, simulatedSite } from '../../tests/lib/automation/site.ts'
 import { SimService } from '../../tests/lib/service.ts'
-import { resourcesOf } from '../resources/derive.ts'
-import { type Field, isValues, itemsOf, snakeCase, type Values } from '../resources/model.ts'
-import { attributeName } from './attributes.ts'
 
-const resources = resourcesOf(document)
 let services: SimService[] = []
-let site: Site
-let tofu: Tofu
-
-beforeAll(async () => {
-  services = await Promise.all(SITE_HOSTS.map(each => SimService.start(each)))
-  site = await prepareSite(services)
-  tofu = await Tofu.open(site.env)
-}, 600_000)
-
-afterAll(async () => {
-  tofu?.[Symbol.dispose]()
-  await Promise.all(services.map(each => each.stop()))
-})
-
-function asArguments(fields: Field[], value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(item => asArguments(fields, item))
-  if (!isValues(value)) return value
-  const entries = Object.entries(value).map(([name, inner]) => {
-    const field = fields.find(each => each.name === name)
-    return [field ? attributeName(field) : name, asArguments(field?.fields ?? [], inner)]
-  })
-  return Object.fromEntries(entries)
-}
-
-function configure(isChanged: boolean, more: Values = {}): void {
-  const blocks = resources.map(({ name, settings }) => {
-    const { values, change, after = [] } = site.examples[name] ?? {}
-    const order = name === 'cluster_member' ? [] : ['cluster_member', ...after]
-    const block = { ...values, ...(isChanged && change), depends_on: order.map(each => `limiquantix_${each}.it`) }
-    return [`limiquantix_${name}`, { it: asArguments(settings, block) }]
-  })
-  tofu.write('main.tf.json', JSON.stringify({ resource: Object.fromEntries(blocks), ...more }, undefined, 1))
-}
-
-const attributes = (name: string) => tofu.instances(name)[0]?.attributes ?? {}
+afterAll(() => Promise.all(services.map(each => each.stop())))
 
 describe('every kind of resource', { timeout: 600_000 }, () => {
-  it('is created, and then has no difference', async () => {
-    configure(false)
-    expect(await tofu.apply()).toContain(`${resources.length} added`)
-    expect(await tofu.plan()).toContain('No changes.')
-    expect(await site.api.get('/api/v1/vms/web')).toMatchObject({
-      config: { cloudInit: { user: 'ops', hasPassword: true } },
-      state: { power: 'running' },
-    })
-    await site.api.as(String(attributes('token').secret)).get('/api/v1/vms')
-  })
-
-  it('keeps its secrets out of the state', () => {
-    const hidden = resources.flatMap(({ name }) => tofu.instances(name)).map(each => atob(each.private))
-    expect([tofu.stateText, ...hidden].join()).not.toMatch(new RegExp(`${SECRET}|PRIVATE`))
-  })
-
-  it('is changed in place', async () => {
-    configure(true)
-    const changes = Object.values(site.examples).filter(each => each.change).length
-    expect(await tofu.apply()).toContain(`0 added, ${changes} changed, 0 destroyed`)
-    expect(await tofu.plan()).toContain('No changes.')
-  })
-
-  it('is read by a data source, and imported without a difference', async () => {
-    const selectors = resources.map(({ name, parent, identity }) => {
-      const values = attributes(name)
-      const keys = [...(parent ? [snakeCase(parent)] : []), ...(identity ? ['name' in values ? 'name' : 'id'] : [])]
-      return [`limiquantix_${name}`, Object.fromEntries(keys.map(key => [key, values[key]]))] as const
-    })
-    configure(true, {
-      import: selectors.map(([type, keys]) => ({ to: `${type}.it`, id: Object.values(keys).join('/') || 'current' })),
-      data: { ...Object.fromEntries(selectors.map(([type, it]) => [type, { it }])), limiquantix_hosts: { all: {} } },
-      output: { read: { value: `\${[data.limiquantix_vm.it.cpus, length(data.limiquantix_hosts.all.items)]}` } },
-    })
-    tofu.forget()
-    const output = await tofu.apply()
-    expect(output.match(/\S+ (will be updated|must be replaced)/g)).toBeNull()
-    expect(output).toContain(`${resources.length} imported, 0 added, 0 changed, 0 destroyed`)
-    expect(tofu.output('read')).toEqual([3, 3])
-  })
-
-  it('is destroyed', async () => {
-    configure(true)
-    const listed = resources
-      .filter(each => each.createPath && !each.parent)
-      .map(each => ({ ...each, id: attributes(each.name).id }))
-    expect(await tofu.destroy()).toContain(`${resources.length} destroyed`)
-    for (const { list, idKey, id, name } of listed) {
-      const items = async () => itemsOf((await site.api.get<Values>(`/api/v1${list?.path}`))[list?.key ?? ''])
-      const ids = async () => (await items()).map(item => item[idKey])
-      // A list can lag behind the other hosts.
-      await expect.poll(ids, { message: name }).not.toContain(id)
-    }
+  everyResource(async () => {
+    services = await Promise.all(SITE_HOSTS.map(each => SimService.start(each)))
+    return await simulatedSite(services)
   })
 })

@@ -10,6 +10,7 @@ import { GUESTS } from '../lib/paths.ts'
 import { until } from '../lib/wait.ts'
 import { PASSWORD } from '../system/context.ts'
 import { BRAVO, CHARLIE, type NfsExport, soon } from '../system/three-hosts.ts'
+import { everyKind } from './declarative/every-kind.ts'
 import { Container, FIRST_ADDRESS } from './lab/container.ts'
 import { watchHealth } from './lab/health.ts'
 import { startNfs } from './lab/nfs.ts'
@@ -135,3 +136,5 @@ describe('Ansible and OpenTofu on three new hosts', () => {
     expect(left.filter(name => name !== 'template')).toEqual([])
   })
 })
+
+if (process.env.FULL === '1') everyKind()

@@ -9,7 +9,10 @@ export interface Example {
 }
 
 /** What only a running site knows. */
-export type Facts = Record<'file' | 'address' | 'code' | 'certificate' | 'key' | 'sourceVmId' | 'secondHostId', string>
+export type Facts = Record<
+  'file' | 'address' | 'code' | 'certificate' | 'key' | 'sourceVmId' | 'secondHostId' | 'clients',
+  string
+>
 
 /** Also what the simulated iSCSI target asks for. */
 export const SECRET = 'correct-password'
@@ -17,14 +20,18 @@ export const SECRET = 'correct-password'
 const CLOSED = '127.0.0.1:1'
 const alpha = { host_id: 'alpha' }
 
+const onNas = (path: string) => ({ type: 'nfs', server: 'nas.example', path })
+/** The exports of a simulated site. */
+export const NAS = { pool: onNas('/srv/vms'), vault: onNas('/vault'), earlier: onNas('/earlier') }
+
 /** One of each kind. Some values are deliberately not in the form in which the host stores them. */
-export const examples = (facts: Partial<Facts> = {}): Record<string, Example> => ({
+export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, Example> => ({
   cluster_member: { values: { address: facts.address, code: facts.code } },
   cluster: { values: { name: 'site' }, change: { name: 'north' } },
   folder: { values: { name: 'Web shop' } },
   network: { values: { name: 'inner', type: 'overlay', subnet: '10.8.0.0/24' }, change: { description: 'Grüße' } },
   pool: {
-    values: { name: 'nas', source: { type: 'nfs', server: 'nas.example', path: '/srv/vms' } },
+    values: { name: 'nas', source: nfs.pool },
     change: { description: 'NAS' },
   },
   image: { values: { name: 'tools', file: facts.file }, change: { description: 'drivers' } },
@@ -75,7 +82,7 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
     after: ['vm'],
   },
   backup_target: {
-    values: { name: 'vault', location: { type: 'nfs', server: 'nas.example', path: '/vault' }, passphrase: SECRET },
+    values: { name: 'vault', location: nfs.vault, passphrase: SECRET },
     change: { quota_gib: 500 },
   },
   backup_job: {
@@ -169,7 +176,7 @@ export const examples = (facts: Partial<Facts> = {}): Record<string, Example> =>
   host_guest_shutdown: { values: { ...alpha, timeout_seconds: 200 }, change: { timeout_seconds: 100 } },
   log_forwarding: { values: { ...alpha, enabled: false, server: '127.0.0.1' }, change: { port: 1 } },
   network_boot: { values: { ...alpha, enabled: false, unassigned: 'disk' }, change: { unassigned: 'wait' } },
-  host_firewall: { values: { ...alpha, sources: ['127.0.0.0/8'] } },
+  host_firewall: { values: { ...alpha, sources: [facts.clients] } },
   management_network: { values: { ...alpha, method: 'dhcp', vlan: 7 } },
   host_networks: {
     values: {

@@ -2,10 +2,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { localCertificate } from '../../../automation/terraform/plugin/certificate.ts'
 import { isoWith } from '../../../mgmt/src/testing/files.ts'
+import type { ApiClient } from '../api.ts'
 import type { SimService } from '../service.ts'
 import { taskDone } from '../tasks.ts'
 import { until } from '../wait.ts'
-import { examples } from './examples.ts'
+import { examples, NAS } from './examples.ts'
 import { accessTo } from './workspace.ts'
 
 export const SITE_HOSTS = ['alpha', 'bravo', 'charlie'].map((host, index) => ({
@@ -14,30 +15,60 @@ export const SITE_HOSTS = ['alpha', 'bravo', 'charlie'].map((host, index) => ({
   seed: 0,
 }))
 
-/** What the examples need: two hosts with a Ceph pool, a third that is new, and the backup of a VM that is gone. */
-export async function prepareSite([alpha, bravo, charlie]: SimService[]) {
-  if (!alpha || !bravo || !charlie) throw new Error('a site has three hosts')
-  const api = await alpha.setUp()
+interface NewHost {
+  url: string
+  setupCode: string
+}
+
+interface Surroundings {
+  bravo: NewHost
+  charlie: NewHost
+  /** For a file to upload. */
+  directory: string
+  nfs: typeof NAS
+  /** The network that the tools connect from. */
+  clients: string
+}
+
+const invitationOf = ({ url, setupCode }: NewHost) => ({ address: new URL(url).host, code: setupCode })
+
+/** What the examples need: two hosts, a third that is new, and the backup of a VM that is gone. */
+export async function prepareSite(api: ApiClient, { bravo, charlie, directory, nfs, clients }: Surroundings) {
   const run = async (path: string, body: object) => {
     const accepted = await api.post<{ taskId: string; resourceId: string }>(`/api/v1${path}`, body)
     await taskDone(api, accepted)
     return accepted.resourceId
   }
-  const secondHostId = await run('/cluster/members', { address: new URL(bravo.url).host, code: bravo.setupCode })
+  const secondHostId = await run('/cluster/members', invitationOf(bravo))
   await until('bravo responds', () => api.get(`/api/v1/hosts/${secondHostId}/time`))
-  const source = { type: 'ceph', monitors: ['192.0.2.5'], user: 'vms', pool: 'vms' }
-  await run('/pools', { name: 'rbd', source, key: `AQ${'A'.repeat(36)}==` })
-  const location = { type: 'nfs', server: 'nas.example', path: '/earlier' }
-  const backupTargetId = await run('/backup-targets', { name: 'earlier', location, passphrase: 'that of another site' })
+  const earlier = { name: 'earlier', location: nfs.earlier, passphrase: 'that of another site' }
+  const backupTargetId = await run('/backup-targets', earlier)
   const sourceVmId = await run('/vms', { name: 'gone', disks: [{ sizeGiB: 1 }] })
   await run('/vms/gone/actions/back-up', { backupTargetId })
   await taskDone(api, await api.change('DELETE', '/api/v1/vms/gone'))
-  const file = join(alpha.stateDir, 'tools.iso')
+  const file = join(directory, 'tools.iso')
   writeFileSync(file, isoWith({ label: 'TOOLS' }))
   const { certificate, key } = localCertificate()
-  const newcomer = { address: new URL(charlie.url).host, code: charlie.setupCode }
-  const facts = { ...newcomer, file, key, certificate: String(certificate), sourceVmId, secondHostId }
-  return { api, env: await accessTo(api), examples: examples(facts) }
+  const facts = {
+    ...invitationOf(charlie),
+    file,
+    key,
+    certificate: String(certificate),
+    sourceVmId,
+    secondHostId,
+    clients,
+  }
+  return { api, env: await accessTo(api), examples: examples(facts, nfs) }
 }
 
 export type Site = Awaited<ReturnType<typeof prepareSite>>
+
+/** Also has a Ceph pool. */
+export async function simulatedSite([alpha, bravo, charlie]: SimService[]): Promise<Site> {
+  if (!alpha || !bravo || !charlie) throw new Error('a site has three hosts')
+  const api = await alpha.setUp()
+  const site = await prepareSite(api, { bravo, charlie, directory: alpha.stateDir, nfs: NAS, clients: '127.0.0.0/8' })
+  const source = { type: 'ceph', monitors: ['192.0.2.5'], user: 'vms', pool: 'vms' }
+  await taskDone(api, await api.post('/api/v1/pools', { name: 'rbd', source, key: `AQ${'A'.repeat(36)}==` }))
+  return site
+}

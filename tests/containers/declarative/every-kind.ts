@@ -1,0 +1,37 @@
+import { afterAll } from 'vitest'
+import { everyModule } from '../../lib/automation/every-module.ts'
+import { everyResource } from '../../lib/automation/every-resource.ts'
+import { prepareSite } from '../../lib/automation/site.ts'
+import { HOST_NAME } from '../../system/context.ts'
+import { BRAVO, CHARLIE } from '../../system/three-hosts.ts'
+import { SHARED } from '../lab/container.ts'
+import { onContainers } from '../lab/suite.ts'
+
+/** Their examples need devices, the image's kernel, or a switch with a management VLAN. */
+const NOT_IN_A_LAB = [
+  'iscsi_target',
+  'host_iscsi_target',
+  'nvme_subsystem',
+  'pool_fencing',
+  'bmc',
+  'host_sriov_device',
+  'host_keyboard',
+  'management_network',
+]
+
+/** Each tool on three hosts of its own. */
+export function everyKind(): void {
+  for (const [tool, define] of Object.entries({ tofu: everyResource, ansible: everyModule }))
+    onContainers(`every kind of resource, with ${tool}`, { name: tool }, hosts => {
+      const cleanup = new AsyncDisposableStack()
+      afterAll(() => cleanup.disposeAsync())
+      const exported = async () => cleanup.adopt(await hosts.startNfs(), nfs => nfs.stop()).source
+
+      define(async () => {
+        const [bravo, charlie] = await Promise.all([hosts.boot(BRAVO), hosts.boot(CHARLIE)])
+        await hosts.confirm(await hosts.api.change('PATCH', `/api/v1/hosts/${HOST_NAME}`, { hostName: 'alpha' }))
+        const nfs = { pool: await exported(), vault: await exported(), earlier: await exported() }
+        return await prepareSite(hosts.api, { bravo, charlie, directory: SHARED, nfs, clients: '10.0.2.0/24' })
+      }, NOT_IN_A_LAB)
+    })
+}
