@@ -31,6 +31,21 @@ async function findOnBravo(page: Page): Promise<void> {
   await page.getByRole('heading', { name: 'Capacity' }).waitFor()
 }
 
+/** Adds a column of the other host's figures, and migrates the VM back by dragging it in the tree. */
+async function dragBack(page: Page): Promise<void> {
+  await page.goto('/vms?tree=host')
+  await page.getByRole('button', { name: 'Columns' }).click()
+  await page.getByRole('menuitemcheckbox', { name: 'Disk IOPS' }).click()
+  await page.keyboard.press('Escape')
+  await page.getByRole('row', { name: /tied .*[\d.]+\/s/ }).waitFor({ timeout: BUSY_MS })
+  const tree = page.getByRole('navigation', { name: 'Inventory' })
+  const branch = tree.getByRole('button', { name: `Virtual machines of ${BRAVO.name}` })
+  if ((await branch.getAttribute('aria-expanded')) !== 'true') await branch.click()
+  await tree.getByRole('link', { name: 'tied' }).dragTo(tree.getByRole('link', { name: HOST_NAME, exact: true }))
+  for (const name of ['Migrate', 'Done'])
+    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click({ timeout: BUSY_MS })
+}
+
 /** A user removes the obstacles of a migration in its dialog. Leaves only an image. */
 export function migrationObstaclesStage(hosts: ThreeHosts): void {
   it('migrates a VM after the remedies of its preview have deleted a snapshot and ejected an ISO', async () => {
@@ -71,6 +86,10 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     const { log } = await taskDone(hosts.api, { taskId: migration.id })
     expect(log.map(({ message }) => message).join('\n')).toContain('Live migrating')
     await findOnBravo(page)
+    if (process.env.FULL === '1') {
+      await dragBack(page)
+      await context.expectPower(vm, 'running')
+    }
     await context.act(vm.id, 'stop')
     await taskDone(hosts.api, await hosts.api.change('DELETE', `${path}?deleteVolumes=true`), BUSY_MS)
   })
