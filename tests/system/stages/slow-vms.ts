@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { VmDiagnosis } from '../../../mgmt/src/insights/diagnosis.schema.ts'
 import type { PoolForecast } from '../../../mgmt/src/insights/forecast.schema.ts'
 import type { HeatMap } from '../../../mgmt/src/insights/heat-map.schema.ts'
 import type { VmLoad } from '../../../mgmt/src/insights/load.schema.ts'
@@ -8,6 +7,7 @@ import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext } from '../context.ts'
+import { applyRemedy, diagnosisOf, expectDiagnosis } from '../diagnosis.ts'
 import { guestConsole } from '../guest-console.ts'
 import { guestImage } from '../guest-images.ts'
 
@@ -32,9 +32,8 @@ export function slowVmsStage(context: StageContext): void {
       const path = `/api/v1/vms/${slow.id}/disks/${slow.config.disks[0]?.id}`
       expect((await context.api.call('PATCH', path, { body: { limits } })).status).toBe(200)
     }
-    const diagnosis = () => context.api.get<VmDiagnosis>(`/api/v1/vms/${slow.id}/diagnosis`)
-    const expectSentence = (sentence: RegExp) =>
-      expect.poll(async () => (await diagnosis()).sentence, { timeout: GUEST_MS, interval: 1000 }).toMatch(sentence)
+    const diagnosis = () => diagnosisOf(context, slow)
+    const expectSentence = (sentence: RegExp) => expectDiagnosis(context, slow, sentence)
 
     beforeAll(async () => {
       const image = await guestImage(context, { name: 'any-hardware', kind: 'disk', path: GUESTS.anyHardware })
@@ -105,6 +104,35 @@ export function slowVmsStage(context: StageContext): void {
       expect((await heat('hosts?metric=cpuWaitPercent')).items[0]?.average).toBeGreaterThan(0)
       const { items } = await context.api.get<{ items: PoolForecast[] }>('/api/v1/monitoring/pools')
       expect(items).toMatchObject([{ name: 'local', status: 'unknown', fullAt: null }])
+    })
+
+    if (process.env.FULL !== '1') return
+
+    it('gets a higher priority from its remedy', async () => {
+      const shares = async () =>
+        Number(/<shares>(\d+)/.exec(await context.virsh(`dumpxml --inactive ${slow.id}`))?.[1] ?? 0)
+      const before = await shares()
+      await applyRemedy(context, slow, 'Raise CPU priority', 'slow now has high CPU priority')
+      await expect.poll(shares).toBeGreaterThan(before)
+    })
+
+    it('waits for a slow pool', async () => {
+      await load(noisy, 'true')
+      await load(slow, READ)
+      // A throttle that the service does not know of stands in for slow storage.
+      const throttle = (iops: number) => context.virsh(`blkdeviotune ${slow.id} vda --live --total-iops-sec ${iops}`)
+      await throttle(IOPS)
+      await expectSentence(/^slow waits for disk 1: a request to the pool local takes \d{2,3} ms/)
+      await throttle(0)
+    })
+
+    it('is short of memory when it swaps', async () => {
+      // The guest runs from its initramfs, so its disk can be overwritten.
+      const swap = 'mkswap /dev/vda; swapon /dev/vda; mkdir /big; mount -t tmpfs -o size=1g big /big'
+      const fill = `yes | head -c 1048576 >/tmp/mib; for i in $(seq ${slow.config.memoryMiB}); do cat /tmp/mib; done >/big/file`
+      await load(slow, `sh -c '${swap}; ${fill}; while cat /big/file; do :; done'`)
+      await expectSentence(/^slow is short of memory: the guest uses \d+ % of .*\/s back from swap\.$/)
+      expect(await diagnosis()).toMatchObject({ remedies: [{ action: 'edit-memory' }] })
     })
   })
 }
