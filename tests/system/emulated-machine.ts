@@ -210,8 +210,7 @@ export class EmulatedMachine implements Machine {
       })
       return new EmulatedMachine(name, appliance, { accelerator: accel === 'tcg' ? 'TCG' : 'KVM', bootMs, ...shown })
     } catch (error) {
-      saveArtifact(`${name}-serial.log`, await appliance.console())
-      await appliance.screendump(artifactPath(`${name}-screen.png`)).catch(() => {})
+      await saveFailedBoot(name, appliance)
       await appliance.off()
       throw error
     }
@@ -276,6 +275,17 @@ export function emulated(machine: Machine): EmulatedMachine {
 interface Shown {
   fingerprint: string
   setupCode: string
+}
+
+/** Under a name of its own, because the next test may boot the same machine. */
+async function saveFailedBoot(machine: string, appliance: Appliance): Promise<void> {
+  const name = `${machine}-failed-boot`
+  saveArtifact(`${name}-serial.log`, await appliance.console())
+  await appliance.screendump(artifactPath(`${name}-screen.png`)).catch(() => {})
+  const journal = appliance.shell.run('journalctl -b -n 1000 -o short-monotonic; systemctl list-jobs')
+  saveArtifact(`${name}-journal.log`, await journal.then(({ stdout }) => stdout, String))
+  const registers = appliance.monitor('human-monitor-command', { 'command-line': 'info registers' })
+  saveArtifact(`${name}-registers.txt`, await registers.then(String, String))
 }
 
 async function pageAnswers(url: string): Promise<boolean> {
