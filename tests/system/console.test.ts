@@ -19,6 +19,7 @@ import { UsbDrive } from './usb-drive.ts'
 
 /** Loading the program takes a while under emulation. */
 const MENU_MS = 120_000
+const WAITING = /Waiting for the management service to start/
 const FULL = process.env.FULL === '1'
 const OTHER_PASSWORD = 'another horse, another staple'
 /** A network without other machines, for the second adapter. */
@@ -61,6 +62,7 @@ describe('the menu on the serial console', () => {
     if (code !== 0) throw new Error(`in the appliance: ${command}: exit code ${code}\n${output}`)
     return output.trim()
   }
+  const screen = () => run('tr -cd "[:print:]" </dev/vcs1')
   const sessionStatus = async () => (await api.call('GET', '/api/v1/session')).status
 
   beforeAll(async () => {
@@ -115,13 +117,21 @@ describe('the menu on the serial console', () => {
     expect(items).toContainEqual(expect.objectContaining({ who: 'console', action: 'console.reset-password' }))
   }, 240_000)
 
+  it('says that it waits for a service that has never started, and offers the menu', async () => {
+    await run('systemctl stop limiquantixd.service && rm /run/limiquantix/console.txt')
+    await run('systemctl restart limiquantix-menu@tty1.service')
+    await expect.poll(screen).toMatch(WAITING)
+    await choose('Exit', WAITING)
+    await type('\r', MENU)
+  }, 480_000)
+
   it('reports that the service does not respond, and restarts it', async () => {
-    await run('systemctl stop limiquantixd.service')
     expect(await choose('Refresh', MENU)).toContain('THE MANAGEMENT SERVICE DOES NOT RESPOND')
     const shown = await choose('Restart the management service', MENU, 240_000)
     expect(shown).toContain('The service is running.')
     expect(shown).toContain(`Fingerprint: ${api.pinned.certificate.fingerprint256}`)
     expect(await run('systemctl is-active limiquantixd.service')).toBe('active')
+    await expect.poll(screen).toContain('Press Enter for the menu')
   }, 480_000)
 
   it('tries another address over a bond of both interfaces, and keeps it only after confirmation', async () => {
