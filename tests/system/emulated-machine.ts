@@ -210,7 +210,8 @@ export class EmulatedMachine implements Machine {
       })
       return new EmulatedMachine(name, appliance, { accelerator: accel === 'tcg' ? 'TCG' : 'KVM', bootMs, ...shown })
     } catch (error) {
-      await saveFailedBoot(name, appliance)
+      // Under a name of its own, because the next test may boot the same machine.
+      await saveEvidence(`${name}-failed-boot`, appliance)
       await appliance.off()
       throw error
     }
@@ -254,10 +255,7 @@ export class EmulatedMachine implements Machine {
 
   /** Saves everything that is needed to understand a failure. */
   async saveArtifacts(): Promise<void> {
-    saveArtifact(`${this.name}-serial.log`, await this.console())
-    await this.appliance.screendump(artifactPath(`${this.name}-screen.png`)).catch(() => {})
-    const journal = await this.sh('journalctl -b --no-pager -o short-monotonic | tail -n 4000', 120_000)
-    saveArtifact(`${this.name}-journal.log`, journal.output)
+    await saveEvidence(this.name, this.appliance)
   }
 
   /** Powers it off without a shutdown; its disk is kept. */
@@ -277,12 +275,11 @@ interface Shown {
   setupCode: string
 }
 
-/** Under a name of its own, because the next test may boot the same machine. */
-async function saveFailedBoot(machine: string, appliance: Appliance): Promise<void> {
-  const name = `${machine}-failed-boot`
+/** The registers show where a machine hangs whose shell does not respond. */
+async function saveEvidence(name: string, appliance: Appliance): Promise<void> {
   saveArtifact(`${name}-serial.log`, await appliance.console())
   await appliance.screendump(artifactPath(`${name}-screen.png`)).catch(() => {})
-  const journal = appliance.shell.run('journalctl -b -n 1000 -o short-monotonic; systemctl list-jobs')
+  const journal = appliance.shell.run('journalctl -b -n 4000 -o short-monotonic; systemctl list-jobs', 120_000)
   saveArtifact(`${name}-journal.log`, await journal.then(({ stdout }) => stdout, String))
   const registers = appliance.monitor('human-monitor-command', { 'command-line': 'info registers' })
   saveArtifact(`${name}-registers.txt`, await registers.then(String, String))
