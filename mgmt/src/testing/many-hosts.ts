@@ -6,7 +6,7 @@ import type { PeerClient } from '../cluster/peers/client.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Vm } from '../vms/vm.schema.ts'
 
-const vm = (index: number, hostId: string): Vm => {
+export const runningVm = (index: number, hostId: string): Vm => {
   const [id, at] = [newId(), '2026-12-21T10:00:00.000Z']
   const disks = [{ id: newId(), volumeId: newId(), bus: 'virtio' as const }]
   const nics = [{ id: newId(), networkId: newId(), mac: '52:54:00:12:34:56', model: 'virtio' as const }]
@@ -51,7 +51,7 @@ export function manyHosts(count: number, vms: number) {
   const hosts = Array.from({ length: count }, () => ({ id: newId(), vms: [] as Vm[] }))
   for (let index = 0; index < vms; index++) {
     const host = hosts[index % count]
-    host?.vms.push(vm(index, host.id))
+    host?.vms.push(runningVm(index, host.id))
   }
   let requests = 0
   const request = async (hostId: string, { path }: { path: string }) => {

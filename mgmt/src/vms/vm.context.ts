@@ -205,6 +205,7 @@ export function createContext(
       highAvailability: ports.protection.protectionOf(record.id),
       cpuPercent: rounded(point?.cpuPercent, 10),
       memoryUsedMiB: rounded(point?.memoryUsedMiB, 1),
+      residentMiB: sampler.residentMiB(record.id),
     })
   }
 

@@ -86,6 +86,8 @@ export interface VmSample {
   /** Time that its CPUs were ready to run but got no host CPU, added up. */
   cpuWaitNs: number | null
   memoryUsedMiB: number | null
+  /** Resident memory of its process. The kernel does not count reserved huge pages in it. */
+  residentMiB: number | null
   /** Time that it was stalled on the host's memory. */
   memoryWaitMs: number | null
   /** What the guest has read from its swap space. */

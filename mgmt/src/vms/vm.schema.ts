@@ -142,6 +142,9 @@ export const VmState = z.strictObject({
   startedAt: Timestamp.nullable(),
   cpuPercent: z.number().nullable().meta({ description: 'of all its CPUs, 0 to 100' }),
   memoryUsedMiB: z.number().nullable(),
+  memoryConsumedMiB: z.number().optional().meta({
+    description: "host memory that a running VM occupies, including the guest's file cache and QEMU's overhead",
+  }),
   addresses: z.array(z.string()).meta({ description: 'IP addresses learnt from DHCP leases or the guest agent' }),
   taskId: Id.nullable().meta({ description: 'task that holds the VM locked' }),
   problem: z.string().nullable().meta({ description: 'what is wrong and what to do, if anything' }),

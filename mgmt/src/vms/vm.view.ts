@@ -40,6 +40,7 @@ export interface ViewContext extends ConfigContext {
   highAvailability?: VmState['highAvailability']
   cpuPercent: number | null
   memoryUsedMiB: number | null
+  residentMiB?: number | undefined
 }
 
 /**
@@ -168,6 +169,7 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
       startedAt: power === 'unknown' ? null : startedAt,
       cpuPercent: isRunning ? around.cpuPercent : null,
       memoryUsedMiB: isRunning ? around.memoryUsedMiB : null,
+      ...(isRunning && consumedMemory(record.config, around.residentMiB)),
       addresses: around.addresses,
       taskId: around.taskId,
       problem: problemOf(record, around),
@@ -182,4 +184,9 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
   if (around.hasAgent) vm.state.guestAgent = true
   if (around.highAvailability) vm.state.highAvailability = around.highAvailability
   return vm
+}
+
+/** Reserved huge pages are not part of the resident memory. */
+function consumedMemory({ hugePages, memoryMiB }: VmConfig, residentMiB?: number): Pick<VmState, 'memoryConsumedMiB'> {
+  return residentMiB === undefined ? {} : { memoryConsumedMiB: residentMiB + (hugePages ? memoryMiB : 0) }
 }

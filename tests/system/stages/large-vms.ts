@@ -189,6 +189,9 @@ export function largeKvmStage(context: StageContext): void {
       const vm = await create({ name: 'nesting', cpuModel: 'x86-64-v2', nestedVirtualisation: 'on', ...memory })
       using serial = await guestConsole(context, vm)
       const [nesting, reserved] = [await nestingIn(serial), await hugePages()]
+      const consumed = async () => (await context.api.get<Vm>(`/api/v1/vms/${vm.id}`)).state.memoryConsumedMiB
+      await expect.poll(consumed, { timeout: GUEST_MS }).toBeGreaterThan(256)
+      expect(await consumed()).toBeLessThan(384)
       await update(vm.id, { memoryMiB: 384 })
       const devices = await ask<unknown[]>(vm.id, 'query-memory-devices')
       await context.act(vm.id, 'stop')

@@ -57,7 +57,7 @@ export function loadBalancingStage(hosts: ThreeHosts): void {
       await taskDone(hosts.api, await hosts.api.post('/api/v1/pools', { name: 'nas', source: nfs.source }), BUSY_MS)
       const isShared = async () => (await pool()).state.hosts?.filter(({ status }) => status === 'online').length === 2
       await until('both hosts use the pool', isShared, soon)
-      imageId = (await uploadImage(hosts.api, { name: 'guest', kind: 'disk', path: GUESTS.disk })).id
+      imageId = (await uploadImage(hosts.api, { name: 'guest', kind: 'disk', path: GUESTS.anyHardware })).id
     }, 2 * BUSY_MS)
     afterEach(async () => {
       await balance('off')
@@ -65,9 +65,10 @@ export function loadBalancingStage(hosts: ThreeHosts): void {
     })
     afterAll(async () => await nfs?.stop())
 
-    it('recommends one migration for a host that is short of memory', async () => {
+    it('recommends one migration for a host whose memory is filled by the file cache of guests', async () => {
       await startGuests(['cache-1', 'cache-2'], 896)
-      const fill = `mkdir /fill && mount -t ramfs none /fill && dd if=/dev/zero of=/fill/data bs=1M count=${FILL_MIB}`
+      // Linux keeps the cache of a disk while it is open.
+      const fill = `(sleep 3600 3</dev/vda &) && dd if=/dev/vda of=/dev/null bs=1M count=${FILL_MIB}`
       for (const vm of vms) await inGuest(vm, fill)
       await balance('recommend')
       const recommended = async () => {
@@ -78,14 +79,18 @@ export function loadBalancingStage(hosts: ThreeHosts): void {
         { reason: expect.stringMatching(/^bravo uses \d+ % of its memory/) },
       ])
       expect(await spread()).toEqual([0, 2])
+      const { state } = await hosts.named<Vm>('vms', 'cache-1')
+      console.log(`cache-1 reports ${state.memoryUsedMiB} MiB, and consumes ${state.memoryConsumedMiB} MiB`)
+      expect(state.memoryUsedMiB).toBeLessThan(FILL_MIB / 2)
+      expect(state.memoryConsumedMiB).toBeGreaterThan(FILL_MIB)
 
       await hosts.longTaskDone(await hosts.api.post(`${BALANCING}/actions/apply`, {}), BUSY_MS)
       expect(await spread()).toEqual([1, 1])
-      for (const vm of vms) await inGuest(vm, 'test -s /fill/data')
+      for (const vm of vms) await inGuest(vm, 'pidof sleep')
     })
 
     it('automatically migrates one of two guests that keep the processor busy', async () => {
-      await startGuests(['worker-1', 'worker-2'], 128)
+      await startGuests(['worker-1', 'worker-2'], 256)
       for (const vm of vms) {
         // Without a limit, one guest alone would saturate either host.
         await hosts.api.change('PATCH', `/api/v1/vms/${vm.id}`, { cpuLimitPercent: 30 })

@@ -6521,6 +6521,8 @@ export type VmState = {
   /** of all its CPUs, 0 to 100 */
   cpuPercent: number | null
   memoryUsedMiB: number | null
+  /** host memory that a running VM occupies, including the guest's file cache and QEMU's overhead */
+  memoryConsumedMiB?: number | undefined
   /** IP addresses learnt from DHCP leases or the guest agent */
   addresses: string[]
   /** task that holds the VM locked */

@@ -28,14 +28,16 @@ function disksOf(stats: DomainStats, aliases: DomainWaiting['aliases']): DiskSam
 export function sampleOf(id: string, stats: DomainStats, waiting = NOT_REPORTED): VmSample {
   const unused = numberOf(stats, 'balloon.usable') ?? numberOf(stats, 'balloon.unused')
   const current = numberOf(stats, 'balloon.current')
+  const resident = numberOf(stats, 'balloon.rss')
   // KiB. A guest with a balloon driver reports its usage; for others, the memory allocated by the host is known.
-  const used = unused !== undefined && current !== undefined ? current - unused : numberOf(stats, 'balloon.rss')
+  const used = unused !== undefined && current !== undefined ? current - unused : resident
   const swappedInKiB = numberOf(stats, 'balloon.swap_in')
   return {
     id,
     cpuTimeNs: numberOf(stats, 'cpu.time') ?? null,
     cpuWaitNs: waiting.cpuWaitNs,
     memoryUsedMiB: used === undefined ? null : Math.round(Math.min(used, current ?? used) / 1024),
+    residentMiB: resident === undefined ? null : Math.round(resident / 1024),
     memoryWaitMs: waiting.memoryWaitMs,
     swapInBytes: swappedInKiB === undefined ? null : swappedInKiB * 1024,
     diskReadBytes: sumOf(stats, 'block', 'rd.bytes'),

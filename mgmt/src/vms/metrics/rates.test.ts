@@ -7,6 +7,7 @@ const sample = (change: Partial<VmSample> = {}): VmSample => ({
   cpuTimeNs: 0,
   cpuWaitNs: 0,
   memoryUsedMiB: 100,
+  residentMiB: null,
   memoryWaitMs: null,
   swapInBytes: null,
   diskFlushWaitMs: 0,

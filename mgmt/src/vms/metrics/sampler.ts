@@ -13,6 +13,8 @@ import type { VmPoint } from './series.ts'
 export interface Sampler {
   /** The latest known values of a running VM. */
   latest(id: string): VmPoint | undefined
+  /** The last known resident memory of a running VM. */
+  residentMiB(id: string): number | undefined
   /** The last known counters of a running VM. */
   counters(id: string): VmCounters
   /** The averages of the last minute, or since its limits were changed. */
@@ -40,6 +42,7 @@ export function createSampler(
   let before = new Map<string, Readings>()
   let latest = new Map<string, VmPoint>()
   let trails = new Map<string, Trail>()
+  let resident = new Map<string, number | undefined>()
   let busy = false
   let timer: NodeJS.Timeout | undefined
 
@@ -49,6 +52,7 @@ export function createSampler(
       before.clear()
       latest.clear()
       trails.clear()
+      resident.clear()
       return
     }
     busy = true
@@ -69,6 +73,7 @@ export function createSampler(
       }
       before = readings
       trails = longer
+      resident = new Map(samples.map(({ id, residentMiB }) => [id, residentMiB ?? resident.get(id)]))
       latest = new Map([...points].map(([id, point]) => [id, filled(point, latest.get(id))]))
       if (points.size > 0) history.add(Math.round(at / 1000), points)
     } catch (error) {
@@ -80,6 +85,7 @@ export function createSampler(
 
   return {
     latest: id => latest.get(id),
+    residentMiB: id => resident.get(id),
     counters: id => countersOf(before.get(id) ?? {}),
     recent: id => recentLoad(trails.get(id), configOf(id)),
     read: (id, seconds, end) => history.read(id, seconds, end),

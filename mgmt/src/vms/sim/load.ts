@@ -78,7 +78,7 @@ export function simSample(
     const after = (name: 'ops' | 'bytes' | 'waitMs') => (last?.[name] ?? 0) + disk[name] * seconds
     return { ...disk, ops: after('ops'), bytes: after('bytes'), waitMs: after('waitMs') }
   })
-  return { id, ...counters, memoryUsedMiB: rates.memoryUsedMiB, disks }
+  return { id, ...counters, memoryUsedMiB: rates.memoryUsedMiB, residentMiB: rates.memoryUsedMiB, disks }
 }
 
 /** Returns a function that samples a running VM. */
