@@ -8,8 +8,8 @@ const ROOT = '/run/configfs/nvmet'
 const SUBSYSTEM = `${ROOT}/subsystems/${NQN}`
 const FILE = '/srv/local/namespace.raw'
 
-/** Linux's NVMe target is a part of the kernel, so it runs inside the emulated host, on loopback addresses. */
-export function nvmeTarget(context: StageContext) {
+/** Linux's NVMe target is a part of the kernel, so it runs inside the emulated host. */
+export function nvmeTarget(context: StageContext, portals: readonly string[] = PORTALS) {
   const run = (...commands: string[]) => context.run(commands.join(' && '), TASK_MS)
   const set = (directory: string, values: Record<string, string | number>) =>
     run(
@@ -21,7 +21,7 @@ export function nvmeTarget(context: StageContext) {
     async start() {
       await run('modprobe nvmet_tcp', 'mount --mkdir -t configfs none /run/configfs', `truncate -s '>1G' ${FILE}`)
       await set(`${SUBSYSTEM}/namespaces/1`, { device_path: FILE, device_uuid: NAMESPACE_UUID, enable: 1 })
-      for (const [index, address] of PORTALS.entries()) {
+      for (const [index, address] of portals.entries()) {
         const port = `${ROOT}/ports/${index + 1}`
         await set(port, { addr_trtype: 'tcp', addr_adrfam: 'ipv4', addr_traddr: address, addr_trsvcid: 4420 })
         await run(`ln -s ${SUBSYSTEM} ${port}/subsystems/`)
