@@ -7,6 +7,8 @@ import type { Inventory } from '../../mgmt/src/host/hardware/inventory.schema.ts
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { Pool, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import { ApiClient } from '../lib/api.ts'
+import { NtpServer } from '../lib/ntp.ts'
+import { REFRESHED, scraped } from '../lib/scrape.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
@@ -81,6 +83,19 @@ describe.runIf(process.env.FULL === '1')('a machine with hardware that reports i
     })
     const sensor = Number(await run('cat /sys/class/nvme/nvme0/hwmon*/temp1_input')) / 1000
     expect(hardware.sensors.find(({ chip }) => chip === 'nvme')?.celsius).toBeCloseTo(sensor, 0)
+
+    await expect.poll(() => scraped(api, 'disk_healthy', { serial: SERIAL }), REFRESHED).toBe(1)
+    expect(await scraped(api, 'disk_temperature_celsius', { serial: SERIAL })).toBe(told.temperature.current)
+    expect(await scraped(api, 'host_temperature_celsius', { chip: 'nvme' })).toBeCloseTo(sensor, 0)
+  })
+
+  it('exports the offset of its clock from the time server', async ({ onTestFinished }) => {
+    const server = (await NtpServer.listen()) ?? expect.fail('port 123 of this machine is taken')
+    onTestFinished(() => server.close())
+    await api.change('PUT', `/api/v1/hosts/${hostId}/time`, { timeZone: 'UTC', ntpServers: ['10.0.2.2'] })
+    await expect.poll(() => scraped(api, 'host_clock_synchronised'), REFRESHED).toBe(1)
+    const offset = async () => Math.abs((await scraped(api, 'host_clock_offset_seconds')) ?? Number.NaN)
+    await expect.poll(offset, REFRESHED).toBeLessThan(1)
   })
 
   it('creates a pool on that disk, which survives a restart of the service, and is blank again after the removal', async () => {

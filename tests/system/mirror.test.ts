@@ -8,6 +8,7 @@ import type { HostMirror } from '../../mgmt/src/host/mirror/mirror.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { HostSecurity } from '../../mgmt/src/host/security/security.schema.ts'
 import { ApiClient } from '../lib/api.ts'
+import { REFRESHED, scraped } from '../lib/scrape.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { EmulatedMachine } from './emulated-machine.ts'
@@ -203,6 +204,7 @@ describe('an encrypted host on a mirror', () => {
     expect((await run('cat /proc/mdstat')).match(/^md|\[UU\]/gm)).toEqual(['md', '[UU]'])
     expect(await partitionIds(first)).toBe(4)
     expect(await run('hostname')).toBe('twin')
+    await expect.poll(() => scraped(api, 'host_mirror_healthy'), REFRESHED).toBe(1)
     expect(await run('systemctl list-units --failed --plain --no-legend')).toBe('')
   }, 900_000)
 
@@ -311,6 +313,7 @@ describe('an encrypted host on a mirror', () => {
       missing: 1,
       members: ['/dev/vda'],
     })
+    await expect.poll(() => scraped(api, 'host_mirror_healthy'), REFRESHED).toBe(0)
     await expectOpenedByKey(await security(), run)
     expect(await run('cat /srv/local/kept /srv/local/later')).toBe('kept\nlater')
     const refused = await api.call('POST', `${host}/security/actions/bind-tpm`, { body: { secret: key } })

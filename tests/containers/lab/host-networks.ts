@@ -3,6 +3,7 @@ import { bondOf, portOf, uplinkBridgeOf } from '../../../mgmt/src/network/host-n
 import type { Network } from '../../../mgmt/src/network/network.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
+import { scraped } from '../../lib/scrape.ts'
 import { taskDone, taskEnd } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
@@ -124,6 +125,10 @@ export function hostNetworkStages(hosts: ContainerHosts) {
         setSwitchPorts(bravo(), ['eth1'], 'down')
         await api.untilStatuses(BRAVO.name, 'degraded', 'degraded', 'degraded', 'active')
         await untilAllPass()
+        const both = [hosts.api, await hosts.loggedIn(BRAVO)]
+        const metric = (name: string) => Promise.all(both.map(host => scraped(host, name, { uplink: 'fast' })))
+        await expect.poll(() => metric('uplink_degraded')).toEqual([0, 1])
+        await expect.poll(() => metric('uplink_up')).toEqual([1, 1])
       })
 
       it('share their uplink with a bridged network, whose guest has jumbo frames in its VLAN', async () => {
