@@ -55,6 +55,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   recordConnectionTimes(app)
   auditRequests(app, deps.audit, observeRequests(app, deps.features.timeline.service.nameOf))
   refuseForgedCallers(app)
+  peers.exchangeRevisions(app)
   guardRoutes(app, {
     identify: ({ raw, headers }) => {
       const member = forwardedBy(raw)

@@ -5,6 +5,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
 import type { Caller } from './caller.ts'
 import type { PeerClient, PeerRequest } from './client.ts'
+import { REVISION_HEADER, type Revisions } from './revisions.ts'
 
 /** Largest response that is held in memory. */
 const SMALL = 64 * 1024
@@ -17,6 +18,7 @@ export interface Exchange {
 /** Hop-by-hop headers, and the user's credentials. */
 const NOT_FORWARDED = new Set([
   ...['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'expect'],
+  REVISION_HEADER,
   ...['host', 'authorization', 'cookie', 'x-csrf-token', 'origin'],
 ])
 
@@ -70,10 +72,11 @@ export async function forwardRequest(
   peers: Pick<PeerClient, 'request'>,
   hostId: string,
   { request, reply }: Exchange,
-  options: Pick<PeerRequest, 'body' | 'freshConnection'> & { because?: string | undefined } = {},
+  options: Pick<PeerRequest, 'body' | 'freshConnection'> & { revisions: Revisions; because?: string | undefined },
 ): Promise<void> {
   const { method, url: path, raw } = request
   const hasBody = method !== 'GET' && method !== 'HEAD'
+  const revision = await options.revisions.header()
   const left = new AbortController()
   let isSent = false
   reply.raw.once('finish', () => {
@@ -87,7 +90,7 @@ export async function forwardRequest(
   const response: IncomingMessage = await peers.request(hostId, {
     method,
     path,
-    headers: headersToForward(request.headers),
+    headers: { ...headersToForward(request.headers), ...revision },
     signal: left.signal,
     ...(options.freshConnection && { freshConnection: true }),
     ...(body === undefined ? {} : { body }),
@@ -95,11 +98,12 @@ export async function forwardRequest(
   })
   const head = [response.statusCode ?? 502, headersToForward(response.headers)] as const
   if (Number(response.headers['content-length'] ?? Number.NaN) <= SMALL) {
-    const whole = await gather(response)
+    const [whole] = await Promise.all([gather(response), options.revisions.catchUp(response.headers)])
     reply.hijack()
     // Node sends text together with the headers, and a buffer after them.
     reply.raw.writeHead(...head).end(whole, 'latin1')
   } else {
+    await options.revisions.catchUp(response.headers)
     reply.hijack()
     reply.raw.writeHead(...head)
     await stream(response, { request, reply })

@@ -12,11 +12,13 @@ import { resourceElsewhere } from './elsewhere.ts'
 import { callerOf, forwardRequest } from './forward-request.ts'
 import type { Others } from './others.ts'
 import type { Owners } from './owners.ts'
+import type { Revisions } from './revisions.ts'
 import { tunnel } from './tunnel.ts'
 
 export interface Forwarding {
   core: Pick<Core, 'owns' | 'store' | 'roles'>
   owners: Owners
+  revisions: Revisions
   /** Undefined while this host has no cluster. */
   peers(): PeerClient | undefined
   others(): Others | undefined
@@ -36,7 +38,7 @@ const needsProof = (url: string) => /^\/api\/v1\/changes\/[^/]+\/actions\/confir
  * body is not read, and the owner stores the records for `Idempotency-Key` and the audit log.
  */
 export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): void {
-  const { core, owners, peers, others, own, standIn, lacksManagement } = forwarding
+  const { core, owners, revisions, peers, others, own, standIn, lacksManagement } = forwarding
   const routes = new Map<string, ServedBy>()
   const nameOf = (method: string, url: string) => `${method} ${url}`
   app.addHook('onRoute', ({ method, url, config }: RouteOptions) => {
@@ -109,7 +111,12 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
     if (request.ws) await tunnel(client, hostId, { request, reply }, tunnels)
     else {
       try {
-        await forwardRequest(client, hostId, { request, reply }, { freshConnection: needsProof(request.url) })
+        await forwardRequest(
+          client,
+          hostId,
+          { request, reply },
+          { revisions, freshConnection: needsProof(request.url) },
+        )
       } catch (error) {
         const item = client.contacts.of(hostId).responds ? undefined : await fromRecord(request, hostId)
         if (item === undefined) throw error
@@ -151,7 +158,7 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
       request.placedBecause = choice?.because
       // A host that is not a member is unknown to the route too, which returns the error.
       if (choice === undefined || core.owns(choice) || !client.knows(choice.hostId)) return done(null, replay(body))
-      await forwardRequest(client, choice.hostId, { request, reply }, { body, because: choice.because })
+      await forwardRequest(client, choice.hostId, { request, reply }, { revisions, body, because: choice.because })
     }
     choose().catch(done)
   })

@@ -32,6 +32,7 @@ import { chooseOtherHost, judgeOtherHosts, localResources, whyOnlyOnItsHost } fr
 import { followOthers, type Others } from './others.ts'
 import { createOwners, type Holdings } from './owners.ts'
 import { whoReaches } from './reached.ts'
+import { exchangeRevisions, revisionsOf } from './revisions.ts'
 import { streamServer } from './streams.ts'
 
 export type { PeerRequest } from './client.ts'
@@ -45,6 +46,8 @@ export interface Peers
     PeerPort,
     StreamPort,
     Omit<MemberPort, 'request'> {
+  /** Has forwarded requests see what their sender has seen. To be called before any hook that reads the store. */
+  exchangeRevisions(app: FastifyInstance): void
   /** Has each request served by the host that it concerns. To be called before the routes are registered. */
   forward(app: FastifyInstance, features: { holdings: Holdings; withoutHost: WithoutHost; own: OwnLists }): void
   /** The hosts, VMs and pools of the cluster. */
@@ -90,6 +93,7 @@ export function createPeers(options: {
   const { core, files, address, migrationPaths = () => [], lacksManagement = () => false } = options
   let application: Application | undefined
   const streams = streamServer()
+  const revisions = revisionsOf(core.store)
   let withoutHost: WithoutHost = {}
   let running: Running | undefined
   let holders = 0
@@ -131,6 +135,7 @@ export function createPeers(options: {
   }
 
   return {
+    exchangeRevisions: app => exchangeRevisions(app, revisions),
     forward(app, features) {
       withoutHost = features.withoutHost
       own = features.own
@@ -140,6 +145,7 @@ export function createPeers(options: {
       forwardRequests(app, {
         core,
         owners,
+        revisions,
         peers: () => running?.client,
         others: () => running?.others,
         own: features.own,

@@ -27,10 +27,13 @@ export async function readShared(store: Store): Promise<{ entries: Entry[]; revi
 
 /** All changes from now on. Calls `started` before the first. */
 export async function* watchAll(store: Store, signal: AbortSignal, started: () => void): AsyncIterable<Change> {
-  const { revision } = await store.list(ALL_RECORDS, { limit: 1 })
+  const revision = await storeRevision(store)
   started()
   yield* store.watch(ALL_RECORDS, revision, signal)
 }
+
+export const storeRevision = async (store: Store): Promise<number> =>
+  (await store.list(ALL_RECORDS, { limit: 1 })).revision
 
 /** Rejects when the store cannot be read. */
 export const checkStore = async (store: Store): Promise<void> => void (await store.get(ALL_RECORDS))
