@@ -124,6 +124,13 @@ it('replaces a token whose secret was in a lost response', async () => {
   })
 })
 
+it('creates a VM once when the response is lost and lists lag', async () => {
+  using proxy = await lossyProxy(api, ['vms', 'tasks'])
+  const access = { api_url: proxy.env.LQX_URL, api_fingerprint: proxy.env.LQX_FINGERPRINT }
+  expect(await run('vm', { ...access, name: 'unlisted' })).toBe(true)
+  expect(await run('vm', { name: 'unlisted', state: 'absent' })).toBe(true)
+})
+
 it('trusts only the pinned certificate or key, and says what a task lacks', async () => {
   const key = new X509Certificate(api.pinned.ca).publicKey.export({ type: 'spki', format: 'der' })
   expect(await run('host_info', { api_fingerprint: `sha256//${hash('sha256', key, 'base64')}` })).toBe(false)

@@ -25,7 +25,7 @@ export function nextAttempt(error: ApiFailure, { method, once, lost }: Attempt):
       return once ? undefined : 'same host'
     case 'illegal_state':
       // The first attempt is still in progress.
-      return lost && error.message.includes('Idempotency-Key') ? 'same host' : undefined
+      return error.message.includes('Idempotency-Key') ? 'same host' : undefined
     default:
       return undefined
   }

@@ -146,8 +146,8 @@ describe('the provider', { timeout: 300_000 }, () => {
     expect(await tofu.failure(PLAN)).toContain('The host refuses these settings')
   })
 
-  it('creates everything once when responses are lost', async () => {
-    using proxy = await lossyProxy(api)
+  it('creates everything once when responses are lost and lists lag', async () => {
+    using proxy = await lossyProxy(api, ['vms', 'tasks'])
     configure(
       block('vm', 'lost', 'disks = [{ size_gib = 1 }]'),
       block('folder', 'lost'),

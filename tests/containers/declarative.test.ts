@@ -107,8 +107,8 @@ describe('Ansible and OpenTofu on three new hosts', () => {
     expect(await domainsOn(alpha)).toEqual(['web'])
   })
 
-  it('it clones a template to the other hosts, although responses are lost', async () => {
-    using proxy = await lossyProxy(api)
+  it('it clones a template to the other hosts, although responses are lost and lists lag', async () => {
+    using proxy = await lossyProxy(api, ['vms', 'tasks'])
     tofu.write('application.tf', exampleOf('terraform', 'application.tf'))
     tofu.env.TF_VAR_password = PASSWORD
     expect(await tofu.apply(proxy.env)).toContain('4 added, 0 changed')

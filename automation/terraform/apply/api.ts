@@ -59,8 +59,8 @@ export class Api {
   }
 
   /** Is not repeated if it may have arrived. */
-  post(path: string, body: Values): Promise<Reply<unknown>> {
-    return this.client.request('POST', path, { body, once: true })
+  post(path: string, body: Values, idempotencyKey: string): Promise<Reply<unknown>> {
+    return this.client.request('POST', path, { body, once: true, headers: { 'idempotency-key': idempotencyKey } })
   }
 
   /** Waits for a task. One of our own is cancelled when the operation has to end. */

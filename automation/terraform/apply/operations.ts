@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { hasCode } from '../../client/errors.ts'
 import { isAbsent, itemsOf, type Values, valuesOf } from '../../resources/model.ts'
 import { carriesSecret, same, UNKNOWN } from '../plan/compare.ts'
@@ -45,16 +46,21 @@ export async function post(job: Job, path: string, body: Values): Promise<void> 
   const lookFor = async () => {
     address.id = (await idsNamed(api, address, name, body)).find(id => !before.includes(id)) ?? ''
   }
-  const response = await api.post(path, body).catch(async (error: Error) => {
+  const idempotencyKey = randomUUID()
+  const response = await api.post(path, body, idempotencyKey).catch(async (error: Error) => {
     if (hasCode(error, 'name_taken') && before.length > 0)
       throw new Error(`${error.message} To manage the existing one, import it with the id ${before[0]}.`)
     if (!mayHaveArrived(error)) throw error
     await awaitCreation(job, body.name)
     await lookFor()
-    if (address.id && issued.length === 0) return undefined
+    // Lists lag behind other hosts. If it was created after all, the key returns the lost response.
+    if (!address.id) return await api.post(path, body, idempotencyKey)
+    // Its task may not have been listed before.
+    await awaitCreation(job, body.name)
+    if (issued.length === 0) return undefined
     // Its secret was in the response.
-    if (address.id) await remove(job, {})
-    return await api.post(path, body)
+    await remove(job, {})
+    return await api.post(path, body, randomUUID())
   })
   if (response === undefined) return
   const created = valuesOf(response.body)
