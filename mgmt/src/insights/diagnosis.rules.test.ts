@@ -23,7 +23,7 @@ const loadOf = (change: Partial<RecentLoad>, disk: Partial<DiskRates> = {}) =>
   }) as RecentLoad
 const neighbour = (name: string, cpuPercent: number, config: object = {}) => {
   const vm = vmOf(name, config)
-  return { config: vm.config, load: vmLoadOf(vm, loadOf({ cpuPercent })) }
+  return { config: vm.config, state: vm.state, load: vmLoadOf(vm, loadOf({ cpuPercent })) }
 }
 const told = (config: object, load: RecentLoad | undefined, rest: Partial<Situation> = {}) => {
   const { sentence, remedies } = diagnose({ vm: vmOf('web', config), load, onHost: [], hasOtherHosts: true, ...rest })
@@ -74,6 +74,22 @@ describe('memory', () => {
 
   it('is not short of it while the guest reads back with free memory', () => {
     expect(told({}, loadOf({ ...swapping, memoryUsedMiB: 300 }))).toEqual(['No bottleneck found for web.'])
+  })
+
+  it('ranks neighbours by the memory that they take from the host', () => {
+    const using = (name: string, memoryUsedMiB: number, memoryConsumedMiB: number) => ({
+      ...vmOf(name),
+      state: { memoryConsumedMiB },
+      load: vmLoadOf(vmOf(name), loadOf({ memoryUsedMiB })),
+    })
+    const onHost = [using('app', 500, 550), using('files', 200, 900)]
+    const { neighbours } = diagnose({
+      vm: vmOf('web'),
+      load: loadOf({ memoryWaitPercent: 15 }),
+      onHost,
+      hasOtherHosts: true,
+    })
+    expect(neighbours.items.map(({ name, usage }) => `${name}: ${usage}`)).toEqual(['files: 900 MiB', 'app: 550 MiB'])
   })
 
   it('tells the host’s shortage from the guest’s', () => {

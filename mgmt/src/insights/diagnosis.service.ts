@@ -55,7 +55,7 @@ export function createDiagnosisService(
       const [vm, load] = [port.vm(vmId), port.vmRecentLoad(vmId)]
       const onHost = measured()
         .filter(other => other.vm.id !== vm.id && other.vm.state.hostId === vm.state.hostId)
-        .map(other => ({ config: other.vm.config, load: vmLoadOf(other.vm, other.load) }))
+        .map(other => ({ config: other.vm.config, state: other.vm.state, load: vmLoadOf(other.vm, other.load) }))
       const pool = await poolOf(load && slowPoolId(vm, load))
       return diagnose({ vm, load, onHost, pool, hasOtherHosts: otherHostIds().length > 0 })
     },

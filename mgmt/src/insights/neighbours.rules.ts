@@ -1,6 +1,6 @@
 import { formatSize } from '../core/lib/size.ts'
 import { parseCpuList } from '../vms/hardware/cpu-layout.rules.ts'
-import type { VmShownConfig } from '../vms/vm.schema.ts'
+import type { VmShownConfig, VmState } from '../vms/vm.schema.ts'
 import type { VmLoad } from './load.schema.ts'
 
 /* The VMs that compete with one for a resource, the heaviest user first. Pure. */
@@ -13,6 +13,7 @@ const BYTES_LIKE_AN_OPERATION = 128 * 1024
 
 export interface HostNeighbour {
   config: Pick<VmShownConfig, 'cpus' | 'pinnedCpus'>
+  state: Pick<VmState, 'memoryConsumedMiB'>
   load: VmLoad
 }
 
@@ -43,8 +44,9 @@ export function cpuNeighbours(own: HostNeighbour['config'], others: readonly Hos
 
 export const memoryNeighbours = (others: readonly HostNeighbour[]): Neighbour[] =>
   heaviestFirst(
-    others.map(({ load: { id, name, memoryUsedMiB } }) => {
-      const weight = (memoryUsedMiB ?? 0) * MIB
+    others.map(({ state, load: { id, name, memoryUsedMiB } }) => {
+      // Guests do not count their file cache as used, but it takes memory of the host.
+      const weight = (state.memoryConsumedMiB ?? memoryUsedMiB ?? 0) * MIB
       return { id, name, weight, usage: formatSize(weight) }
     }),
   )
