@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { bondOf, portOf } from '../../mgmt/src/network/host-networks/devices.rules.ts'
 import { ApiClient } from '../lib/api.ts'
-import { IscsiServer } from '../lib/storage-servers.ts'
+import { IscsiServer, NfsServer } from '../lib/storage-servers.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD, StageContext } from './context.ts'
@@ -10,6 +10,7 @@ import { EmulatedMachine } from './emulated-machine.ts'
 import { hostNetworksOf, often } from './host-network-changes.ts'
 import { rebooted, requestReboot } from './host-reboot.ts'
 import { freePorts, machineDirectory } from './machine.ts'
+import { eventually } from './routed-site.ts'
 import { setUp } from './saved-host.ts'
 import { BUSY_MS } from './three-hosts.ts'
 
@@ -21,24 +22,37 @@ const PEER = '10.40.0.200'
 /** As a switch port does. A lower MTU would not do: Linux and virtio still receive larger frames. */
 const DROP_JUMBO_FRAMES =
   'add table inet port; add chain inet port incoming { type filter hook input priority 0; }; add rule inet port incoming ip length > 1500 drop'
-const CARDS = [0, 1, 2]
+/** The hub of each further interface. The first hub has the second network; the others are cables for LACP. */
+const HUBS = [7, 7, 7, 8, 9, 8, 9]
+const LACP_PARTNER = '10.60.0.200'
 const macOf = (card: number) => `52:54:00:00:30:0${card}`
 
-/** One hub connects three further interfaces and that network. */
+const network = (name: string, second: number, settings: object) => ({
+  name,
+  purposes: ['storage'],
+  subnet: `10.${second}.0.0/24`,
+  hosts: [{ hostId: HOST_NAME, address: `10.${second}.0.11` }],
+  ...settings,
+})
+
 const extraArgs = [
   ...['-netdev', 'user,id=fabric,net=10.30.0.0/24,ipv6=off', '-netdev', 'hubport,id=out,hubid=7,netdev=fabric'],
-  ...CARDS.flatMap(card => [
-    ...['-netdev', `hubport,id=san${card},hubid=7`],
-    ...['-device', `virtio-net-pci,id=card${card},netdev=san${card},mac=${macOf(card)},romfile=`],
+  ...HUBS.flatMap((hub, card) => [
+    ...['-netdev', `hubport,id=san${card},hubid=${hub}`],
+    ...[
+      '-device',
+      `virtio-net-pci,id=card${card},netdev=san${card},mac=${macOf(card)},speed=1000,duplex=full,romfile=`,
+    ],
   ]),
 ]
 
-/** Bonds, VLANs and jumbo frames on the kernel's datapath, and iSCSI over a storage network. */
+/** Bonds, VLANs and jumbo frames on the kernel's datapath, and iSCSI and NFS over a storage network. */
 describe.runIf(process.env.FULL === '1')('host networks on the kernel of the image', () => {
   const context = new StageContext()
   const api = hostNetworksOf(() => context.api)
   let machine: EmulatedMachine
   let iscsi: IscsiServer | undefined
+  let nfs: NfsServer | undefined
   let names: string[] = []
   let hasFailed = false
 
@@ -55,6 +69,8 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
     )
   const untilAllPass = () =>
     expect.poll(() => api.findings(PEER), { timeout: often.deadlineMs, interval: 1_000 }).toEqual([])
+  const untilMounted = () =>
+    eventually(() => context.run('cat /proc/1/mounts')).toMatch(/ nfs4 .*clientaddr=10\.30\.0\.11/)
   const untilSession = () =>
     until(
       'the iSCSI session has the address of the storage network',
@@ -69,7 +85,7 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
     context.api = await ApiClient.connect(machine.url, machine.fingerprint)
     await context.api.login(PASSWORD)
     const { interfaces = [] } = (await api.get()).hosts[0]?.state ?? {}
-    names = CARDS.map(card => interfaces.find(({ mac }) => mac === macOf(card))?.name ?? '')
+    names = HUBS.map((_, card) => interfaces.find(({ mac }) => mac === macOf(card))?.name ?? '')
   }, 1_200_000)
   afterEach(({ task }) => {
     hasFailed ||= task.result?.state === 'fail'
@@ -78,16 +94,10 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
     if (hasFailed) await machine?.saveArtifacts()
     await machine?.off()
     await iscsi?.stop()
+    await nfs?.stop()
   }, 300_000)
 
   it('pass jumbo frames in a VLAN over a bond, and keep the management MTU', async () => {
-    const network = (name: string, second: number, settings: object) => ({
-      name,
-      purposes: ['storage'],
-      subnet: `10.${second}.0.0/24`,
-      hosts: [{ hostId: HOST_NAME, address: `10.${second}.0.11` }],
-      ...settings,
-    })
     await addPeer()
     await api.apply({
       uplinks: [{ name: 'fast', hosts: [{ hostId: HOST_NAME, interfaces: names.slice(0, 2) }] }],
@@ -113,19 +123,57 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
     await machine.appliance.monitor('set_link', { name: 'card0', up: true })
   }, 900_000)
 
-  it('carry iSCSI, also after a reboot', async () => {
+  it('carry iSCSI and NFS, also after a reboot', async () => {
     const directory = await machineDirectory('host-networks-target')
-    const [port] = await freePorts()
+    const [port, nfsPort] = await freePorts()
     iscsi = await IscsiServer.start(directory, port, await blankDisk(directory, 64), TARGET)
     const chap = { user: TARGET.user, password: TARGET.password }
     const target = { target: TARGET.name, portals: [`${PORTAL}:${port}`], chap }
     await taskDone(context.api, await context.api.post('/api/v1/cluster/iscsi/targets', target), BUSY_MS)
     await untilSession()
+    nfs = await NfsServer.start(await machineDirectory('host-networks-nfs'), nfsPort)
+    const source = { type: 'nfs', server: `${PORTAL}:${nfsPort}`, path: '/vms' }
+    await taskDone(context.api, await context.api.post('/api/v1/pools', { name: 'nas', source }), BUSY_MS)
+    await untilMounted()
     await rebooted(context, await requestReboot(context))
     await context.api.login(PASSWORD)
     await api.untilStatuses(HOST_NAME, 'active', 'active', 'active', 'active')
     await untilSession()
+    await untilMounted()
     await addPeer()
     await untilAllPass()
+  }, 1_800_000)
+
+  it("negotiate LACP with Linux's bonding driver, use both links, and drop one that leaves the group", async () => {
+    const ports = names.slice(5)
+    const inSwitch = (...lines: string[]) => context.run(lines.map(line => `ip -n switch ${line}`).join(' && '))
+    await context.run(`ip netns add switch${ports.map(port => ` && ip link set ${port} netns switch`).join('')}`)
+    await inSwitch(
+      'link add lag type bond mode 802.3ad miimon 100',
+      ...ports.map(port => `link set ${port} master lag`),
+      `address add ${LACP_PARTNER}/24 dev lag`,
+      'link set lag up',
+    )
+    const { uplinks, networks } = (await api.get()).config
+    const lag = { name: 'lag', bondMode: '802.3ad', hosts: [{ hostId: HOST_NAME, interfaces: names.slice(3, 5) }] }
+    await api.apply({ uplinks: [...uplinks, lag], networks: [...networks, network('wide', 60, { uplink: 'lag' })] })
+    const state = async () => (await api.get()).hosts[0]?.state?.uplinks.at(-1)
+    const counters = ports.map(port => `/sys/class/net/${port}/statistics/rx_packets`).join(' ')
+    const received = async () => (await context.run(`ip netns exec switch cat ${counters}`)).split(/\s+/).map(Number)
+    /** Whether each port gets a share of 200 connections. */
+    const usedPorts = async () => {
+      const before = await received()
+      await context.run(`bash -c 'for port in $(seq 5001 5200); do echo >/dev/udp/${LACP_PARTNER}/$port; done'`)
+      return (await received()).map((count, index) => count - (before[index] ?? 0) > 40)
+    }
+    await eventually(state).toMatchObject({ status: 'active' })
+    await eventually(usedPorts).toEqual([true, true])
+
+    // The host's interface keeps its link, so only LACP tells.
+    await inSwitch(`link set ${ports[0]} nomaster`, `link set ${ports[0]} up`)
+    const problem = `The switch does not respond to LACP on ${names[3]}.`
+    await eventually(state).toMatchObject({ status: 'degraded', problem })
+    await eventually(usedPorts).toEqual([false, true])
+    await eventually(() => api.findings(LACP_PARTNER)).toEqual([])
   }, 1_800_000)
 })

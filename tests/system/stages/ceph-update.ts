@@ -3,6 +3,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { ensureExtension } from '../../../image/extensions.ts'
 import type { HostExtensions } from '../../../mgmt/src/host/extensions/extension.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
+import { REFRESHED, scraped } from '../../lib/scrape.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { hostPath } from '../changes.ts'
@@ -49,6 +50,12 @@ export function cephUpdateStage(context: StageContext): void {
       await context.run(`rbd import /run/test ${image()} ${access()}`, TASK_MS)
       written = await context.run('sha256sum </run/test')
     }, 2_400_000)
+
+    it('has metrics of its health and replication', async () => {
+      const metric = (name: string) => expect.poll(() => scraped(context.api, `ceph_${name}`), REFRESHED)
+      await metric('replicated_ratio').toBe(1)
+      await metric('health').toBe(0)
+    }, 600_000)
 
     it('keeps its host from an update without the programs of Ceph', async () => {
       const path = `${await hostPath(context)}/update`
