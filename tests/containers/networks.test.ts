@@ -13,6 +13,7 @@ import { dhcp6Stage } from '../system/stages/dhcp6.ts'
 import { overlayMtuStage } from '../system/stages/overlay-mtu.ts'
 import { threeTiersStage } from '../system/stages/three-tiers.ts'
 import { tolerate } from './lab/health.ts'
+import { siteToSiteStage } from './lab/site-to-site.ts'
 import { onContainer, onContainers } from './lab/suite.ts'
 
 const OVERLAY = { type: 'overlay', description: '', subnet: '10.88.0.0/24', dnsServers: [] }
@@ -305,4 +306,5 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
 if (process.env.FULL === '1') {
   onContainer({ title: 'the MTU of an overlay', name: 'mtu', browser: true, stages: [overlayMtuStage] })
   onContainer({ title: 'the IPv6 prefix of an overlay', name: 'dhcp6', browser: true, stages: [dhcp6Stage] })
+  onContainers('two sites with a VPN', { name: 'sites' }, siteToSiteStage)
 }
