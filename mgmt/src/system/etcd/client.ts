@@ -65,13 +65,15 @@ const MAX_MESSAGE = 64 * 1024 * 1024
 
 /** gRPC codes of requests that may have been carried out: cancelled, deadline exceeded, unavailable. */
 const UNDECIDED = [1, 4, 14]
+/** A member that is stopping, or hands over its leadership, reports these with the code for unknown errors. */
+const OF_RAFT = /^raft(: stopped| proposal dropped)/
 const NOT_SENT = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'ENOTFOUND', 'EAI_AGAIN']
 const Failure = z.object({ code: z.number().optional(), grpc_code: z.number().optional(), message: z.string() })
 /** In a stream, an error is a message of its own. */
 const Message = z.object({ result: z.unknown(), error: Failure.optional() })
 
 const errorOf = ({ code, grpc_code, message }: z.infer<typeof Failure>): EtcdError =>
-  new EtcdError(message, UNDECIDED.includes(code ?? grpc_code ?? 0) ? 'undecided' : 'refused')
+  new EtcdError(message, UNDECIDED.includes(code ?? grpc_code ?? 0) || OF_RAFT.test(message) ? 'undecided' : 'refused')
 
 export const toBase64 = (text: string): string => Buffer.from(text).toString('base64')
 export const fromBase64 = (encoded: string): string => Buffer.from(encoded, 'base64').toString()
