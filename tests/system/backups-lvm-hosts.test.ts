@@ -1,17 +1,15 @@
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, it } from 'vitest'
 import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
-import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
-import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import { IscsiServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
-import { BackupRequests } from './backup-requests.ts'
-import { HOST_NAME, StageContext } from './context.ts'
+import { HOST_NAME } from './context.ts'
 import { blankDisk } from './disks.ts'
 import { freePorts, machineDirectory } from './machine.ts'
+import { migratingBackups } from './migrating-backups.ts'
 import { ModelledVm } from './modelled-vm.ts'
 import { onHosts } from './on-hosts.ts'
 import { isJoinedIscsiDisk } from './pool-requests.ts'
-import { BRAVO, BUSY_MS, DATA_SERIAL, soon } from './three-hosts.ts'
+import { BRAVO, DATA_SERIAL, soon } from './three-hosts.ts'
 
 const CHAP = { user: 'cluster', password: 'secret-of-all' }
 const CHANGED = 'the changed, the changed'
@@ -19,14 +17,12 @@ const CHANGED = 'the changed, the changed'
 onHosts(
   'two appliances with backups',
   hosts => {
-    const context = new StageContext()
-    const backups = new BackupRequests(context)
+    const { backups, idOf, formCluster, untilShared, expectRead, migrate } = migratingBackups(hosts)
     const servers: { stop(): Promise<unknown> }[] = []
     const thinPools = new Map<string, string>()
     let vm: ModelledVm
     afterAll(() => Promise.all(servers.map(server => server.stop())))
 
-    const idOf = async (name: string) => (await hosts.named<Host>('hosts', name)).id
     const diskOn = async (name: string, is: (disk: HostDisk) => boolean) => {
       const find = async () => (await hosts.list<HostDisk>(`hosts/${await idOf(name)}/disks`)).find(is)
       return (await until('the disk is there', find, soon)).id
@@ -45,25 +41,10 @@ onHosts(
       const source = { type: 'lvm-thin', disks: [disk] }
       thinPools.set(host, await createPool({ name: `thin-${host}`, hostId: await idOf(host), source }))
     }
-    const expectRead = async (which: string) => {
-      await vm.writeElsewhere()
-      const { read, log } = await vm.backUp()
-      expect(read, log).toBe(which)
-      if (which === CHANGED) expect(Number(/^Read (\S+) MiB/m.exec(log)?.[1])).toBeLessThan(3)
-    }
-    const migrate = async (name: string) => {
-      await vm.writeElsewhere()
-      const to = { hostId: await idOf(name), live: vm.isOn, poolId: thinPools.get(name) }
-      const accepted = await until('it is accepted', () => backups.post(`/vms/${vm.id}/actions/migrate`, to), soon)
-      const { log } = await backups.done(accepted)
-      context.machine = name === HOST_NAME ? hosts.first : hosts.machineOf(BRAVO)
-      expect(log).not.toContain('whole disk')
-    }
 
     describe('a VM with one disk on a shared disk, and one in LVM-thin', { timeout: 2_400_000 }, () => {
       it('is read in full at first', async () => {
-        await hosts.bootAndJoin(BRAVO)
-        Object.assign(context, { machine: hosts.first, api: hosts.api, taskMs: BUSY_MS })
+        await formCluster()
         const nfs = await hosts.startNfs('backups-lvm')
         servers.push(nfs)
         const source = { type: 'shared-disk', disk: await connectDisk('shared', 4096) }
@@ -71,26 +52,24 @@ onHosts(
         // Its own blank disk is a USB device, on which LVM's discards crash QEMU.
         await createThinPool(HOST_NAME, await connectDisk('thin', 3072))
         await backups.addTarget(nfs.source)
-        const isShared = async () =>
-          (await hosts.named<Pool>('pools', 'san')).state.hosts?.filter(each => each.status === 'online').length === 2
-        await until('both hosts use the pool', isShared, soon)
+        await untilShared('san')
         const poolIds = [sharedId, ...thinPools.values()]
         vm = await ModelledVm.create(backups, poolIds, { name: 'on-lvm', hostId: await idOf(HOST_NAME) })
-        await expectRead('all, all')
+        await expectRead(vm, 'all, all')
       })
 
       it('is tracked across a start and a live migration that copies the thin volume', async () => {
         await createThinPool(BRAVO.name, await diskOn(BRAVO.name, ({ serial }) => serial === DATA_SERIAL))
         await vm.power(true)
-        await migrate(BRAVO.name)
-        await expectRead(CHANGED)
+        await migrate(vm, BRAVO.name, thinPools.get(BRAVO.name))
+        await expectRead(vm, CHANGED)
       })
 
       it('is tracked across a stop and the migration back', async () => {
         await vm.writeElsewhere()
         await vm.power(false)
-        await migrate(HOST_NAME)
-        await expectRead(CHANGED)
+        await migrate(vm, HOST_NAME, thinPools.get(HOST_NAME))
+        await expectRead(vm, CHANGED)
       })
     })
   },

@@ -1,0 +1,68 @@
+import { readFile } from 'node:fs/promises'
+import { afterAll, describe, expect, it } from 'vitest'
+import { ensureExtension } from '../../image/extensions.ts'
+import { CephServer } from '../lib/ceph-server.ts'
+import type { Accepted } from './backup-requests.ts'
+import { HOST_NAME } from './context.ts'
+import { machineDirectory } from './machine.ts'
+import { migratingBackups } from './migrating-backups.ts'
+import { ModelledVm } from './modelled-vm.ts'
+import { onHosts } from './on-hosts.ts'
+import { BRAVO, BUSY_MS } from './three-hosts.ts'
+
+let extension: string
+
+onHosts(
+  'two appliances with backups and an existing Ceph cluster',
+  hosts => {
+    const { backups, idOf, formCluster, untilShared, expectRead, migrate } = migratingBackups(hosts)
+    const cleanup = new AsyncDisposableStack()
+    let ceph: CephServer
+    let vm: ModelledVm
+    afterAll(() => cleanup.disposeAsync())
+
+    const post = async (path: string, body: object) => {
+      const response = await hosts.api.call<Accepted>('POST', `/api/v1/${path}`, { body, timeoutMs: BUSY_MS })
+      expect(response.status, response.bytes.toString()).toBeLessThan(300)
+      return response.body
+    }
+
+    describe('a VM in a Ceph pool', { timeout: 2_400_000 }, () => {
+      it('is read in full at first', async () => {
+        await formCluster()
+        const hostId = await idOf(HOST_NAME)
+        await post(`hosts/${hostId}/extensions`, await readFile(extension))
+        ceph = await CephServer.start(await machineDirectory('backups-ceph-server'), extension)
+        cleanup.defer(() => ceph.stop())
+        await hosts.allOnline()
+        const key = ceph.createPool('vms', 'limiquantix')
+        const source = { type: 'ceph', monitors: [ceph.address], user: 'limiquantix', pool: 'vms' }
+        const pool = await backups.done(post('pools', { name: 'ceph', key, source }))
+        await untilShared('ceph')
+        await backups.addTarget(cleanup.adopt(await hosts.startNfs('backups-ceph-nfs'), nfs => nfs.stop()).source)
+        vm = await ModelledVm.create(backups, [pool.id], { name: 'on-ceph', hostId })
+        await expectRead(vm, 'all')
+      })
+
+      it('is tracked across a start and a live migration', async () => {
+        await vm.power(true)
+        await migrate(vm, BRAVO.name)
+        await expectRead(vm, 'the changed')
+      })
+
+      it('is tracked across a stop and the migration back, with one hidden snapshot', async () => {
+        await vm.writeElsewhere()
+        await vm.power(false)
+        await migrate(vm, HOST_NAME)
+        await expectRead(vm, 'the changed')
+        expect(ceph.run('rbd', '--pool', 'vms', 'ls', '--long').match(/lqx-backup-/g)).toHaveLength(1)
+      })
+    })
+  },
+  {
+    slowdown: 3,
+    async prepare() {
+      extension = await ensureExtension()
+    },
+  },
+)
