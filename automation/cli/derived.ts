@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import type { Cluster } from '../../ui/src/api/types.ts'
 import { hasCode } from '../client/errors.ts'
 import { type CommandSpec, nameFieldOf } from '../commands/derive.ts'
 import { isValues, keepCurrent, UsageError, type Values, valueAt } from '../commands/values.ts'
@@ -51,6 +52,12 @@ async function merge({ client, options }: Session, { spec, path, query, body }: 
   return undefined
 }
 
+/** A host that leaves the cluster takes the task of its removal along. */
+async function hasLeft({ client }: Session, { spec }: Call, hostId: unknown): Promise<boolean> {
+  if (spec.id !== 'removeClusterMember') return false
+  return (await client.get<Cluster>('/cluster')).members.every(({ id }) => id !== hostId)
+}
+
 async function change(session: Session, call: Call, subject: string): Promise<void> {
   const { spec, path, query, body } = call
   const { client, options } = session
@@ -63,7 +70,13 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
   const content = spec.sends === 'file' ? await fileBody(String(options.file)) : { body }
   const request = { query, once: spec.once, ...(spec.needsEtag && { etag }), ...content }
   const { status, body: result } = await client.request<Values | undefined>(spec.method, path, request)
-  if (status === 202 && typeof result?.taskId === 'string') return session.finish({ ...result, taskId: result.taskId })
+  if (status === 202 && typeof result?.taskId === 'string') {
+    return session.finish({ ...result, taskId: result.taskId }).catch(async error => {
+      if (!hasCode(error, 'not_found') || !(await hasLeft(session, call, result.resourceId))) throw error
+      say(`${subject}: done`)
+      if (options.json) session.show(result)
+    })
+  }
   const isEcho = (spec.method !== 'POST' || result?.config !== undefined) && !query.dryRun
   if (options.json || !isEcho) session.show(result)
   if (status === 202 && result?.confirmWithinSeconds) {
