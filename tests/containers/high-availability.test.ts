@@ -3,6 +3,7 @@ import { FENCING_FAULTS } from '../system/guard.ts'
 import { highAvailabilityStage } from '../system/stages/high-availability.ts'
 import { BRAVO, CHARLIE } from '../system/three-hosts.ts'
 import { bmcFencingStage } from './lab/bmc-fencing.ts'
+import { fiveVotersStage } from './lab/five-voters.ts'
 import { killed } from './lab/health.ts'
 import { guardedRotationStage } from './lab/key-rotation.ts'
 import { slowDiskStage } from './lab/slow-disk.ts'
@@ -29,3 +30,5 @@ onContainers('three hosts', { name: 'high-availability', tolerated }, hosts => {
     bmcFencingStage(hosts, vms)
   })
 })
+
+if (process.env.FULL === '1') onContainers('five hosts', { name: 'five-voters', tolerated }, fiveVotersStage)

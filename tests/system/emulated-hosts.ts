@@ -46,7 +46,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
   /** QEMU's arguments for further devices of the hosts that boot from now on. */
   devices: readonly string[] = []
   private segment = 0
-  private ports = { bravo: 0, charlie: 0 }
+  private readonly ports = { bravo: 0, charlie: 0, delta: 0, echo: 0 }
   private disks = ''
   private image: string | undefined
   private readonly slowdown: number | undefined
@@ -65,7 +65,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     await this.startClock()
     const [[shared, bravo], [charlie]] = [await freePorts(), await freePorts()]
     this.segment = shared
-    this.ports = { bravo, charlie }
+    Object.assign(this.ports, { bravo, charlie })
     this.disks = await machineDirectory('three-disks')
     await writeFile(join(this.disks, 'segment.json'), JSON.stringify({ port: shared, since: this.clock?.since }))
     const forwards = [BRAVO, CHARLIE].map(({ name, address }) => ({ port: this.ports[name], to: 443, address }))

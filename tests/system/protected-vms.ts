@@ -10,7 +10,7 @@ import { HOST_NAME, StageContext } from './context.ts'
 import { guardStateOf } from './guard.ts'
 import { guestConsole } from './guest-console.ts'
 import type { Machine } from './machine.ts'
-import { BRAVO, BUSY_MS, CHARLIE, type NfsExport, soon, type ThreeHosts } from './three-hosts.ts'
+import { BUSY_MS, type NfsExport, OTHERS, soon, type ThreeHosts } from './three-hosts.ts'
 
 const PATH = '/api/v1/cluster/high-availability'
 
@@ -54,7 +54,7 @@ export class ProtectedVms {
 
   machineOf(hostName: string): Machine {
     if (hostName === HOST_NAME) return this.hosts.first
-    return this.hosts.machineOf(hostName === BRAVO.name ? BRAVO : CHARLIE)
+    return this.hosts.machineOf(OTHERS.find(({ name }) => name === hostName) ?? expect.fail(`${hostName} is unknown`))
   }
 
   async hostId(hostName: string): Promise<string> {

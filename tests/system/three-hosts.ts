@@ -17,11 +17,15 @@ export const soon = { deadlineMs: BUSY_MS, everyMs: 1_000 }
 /** Of the blank disk that each emulated host has. */
 export const DATA_SERIAL = 'DATA'
 /** The first host's network gives the others these addresses, in the order in which they start. */
-export const [BRAVO, CHARLIE] = [
+export const OTHERS = [
   { name: 'bravo', mac: '52:54:00:00:00:32', address: '10.0.2.16' },
   { name: 'charlie', mac: '52:54:00:00:00:33', address: '10.0.2.17' },
+  // Only as containers.
+  { name: 'delta', mac: '52:54:00:00:00:34', address: '10.0.2.18' },
+  { name: 'echo', mac: '52:54:00:00:00:35', address: '10.0.2.19' },
 ] as const
-export type Other = typeof BRAVO | typeof CHARLIE
+export const [BRAVO, CHARLIE, DELTA, ECHO] = OTHERS
+export type Other = (typeof OTHERS)[number]
 
 /** An export of an NFS server that all hosts reach. */
 export interface NfsExport {

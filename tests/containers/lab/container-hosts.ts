@@ -4,7 +4,7 @@ import { BUSY_MS, type Other, soon, ThreeHosts } from '../../system/three-hosts.
 import { Container, FIRST_ADDRESS } from './container.ts'
 import { startNfs } from './nfs.ts'
 
-/** Up to three hosts in containers. */
+/** Up to five hosts in containers. */
 export class ContainerHosts extends ThreeHosts<Container> {
   private readonly name: string
 

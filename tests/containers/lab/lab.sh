@@ -47,7 +47,8 @@ END
 dnsmasq --conf-file=/dev/null --pid-file= --leasefile-ro --no-resolv --no-hosts --no-ping --log-facility=/dev/null \
   --interface=lan --except-interface=lo --bind-interfaces --dhcp-authoritative --dhcp-range=10.0.2.20,10.0.2.99 \
   --dhcp-option=option:router,10.0.2.2 --dhcp-option=option:dns-server,10.0.2.3 \
-  --dhcp-host=52:54:00:00:02:15,10.0.2.15 --dhcp-host=52:54:00:00:02:16,10.0.2.16 --dhcp-host=52:54:00:00:02:17,10.0.2.17
+  --dhcp-host=52:54:00:00:02:15,10.0.2.15 --dhcp-host=52:54:00:00:02:16,10.0.2.16 --dhcp-host=52:54:00:00:02:17,10.0.2.17 \
+  --dhcp-host=52:54:00:00:02:18,10.0.2.18 --dhcp-host=52:54:00:00:02:19,10.0.2.19
 
 # This shell stays, because it has to reap the processes that others leave.
 "${LAB_NODE:?}" "$@"

@@ -61,7 +61,7 @@ export function onContainer({ title, name, stages, tolerated = [], ...options }:
   })
 }
 
-/** Up to three hosts in containers. The first is set up; tests boot the others. */
+/** Up to five hosts in containers. The first is set up; tests boot the others. */
 export function onContainers(
   title: string,
   { name, tolerated = [] }: Options,
