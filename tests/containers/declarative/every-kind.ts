@@ -5,6 +5,7 @@ import { prepareSite } from '../../lib/automation/site.ts'
 import { HOST_NAME } from '../../system/context.ts'
 import { BRAVO, CHARLIE } from '../../system/three-hosts.ts'
 import { SHARED } from '../lab/container.ts'
+import { FLOWS_AT_EXIT } from '../lab/health.ts'
 import { onContainers } from '../lab/suite.ts'
 
 /** Their examples need devices, the image's kernel, or a switch with a management VLAN. */
@@ -22,7 +23,7 @@ const NOT_IN_A_LAB = [
 /** Each tool on three hosts of its own. */
 export function everyKind(): void {
   for (const [tool, define] of Object.entries({ tofu: everyResource, ansible: everyModule }))
-    onContainers(`every kind of resource, with ${tool}`, { name: tool }, hosts => {
+    onContainers(`every kind of resource, with ${tool}`, { name: tool, tolerated: [FLOWS_AT_EXIT] }, hosts => {
       const cleanup = new AsyncDisposableStack()
       afterAll(() => cleanup.disposeAsync())
       const exported = async () => cleanup.adopt(await hosts.startNfs(), nfs => nfs.stop()).source
