@@ -138,6 +138,12 @@ it('uses the interface with a link, not the first one, a virtual or a wireless o
   expect(log).toContain('other-config:hwaddr="52:54:00:00:00:03"')
 })
 
+it('orders interfaces by the numbers in their names', async () => {
+  await addInterface('enp10s0', { address: '52:54:00:00:00:02', carrier: true })
+  await addInterface('enp2s0', { address: '52:54:00:00:00:03', carrier: true })
+  expect((await uplink()).log).toContain('add-port br-uplink enp2s0')
+})
+
 it('keeps the interface that was used before, also when it has no link now', async () => {
   await addInterface('enp1s0', { address: '52:54:00:00:00:02', carrier: true })
   await addInterface('enp2s0', { address: '52:54:00:00:00:03' })
