@@ -82,7 +82,9 @@ export async function hasKvm(): Promise<boolean> {
 /** Names of the physical interfaces, including paravirtual devices. */
 export function listHardwareInterfaces(directory = '/sys/class/net'): string[] {
   const names = readdirSync(directory)
-  return names.filter(name => existsSync(`${directory}/${name}/device`)).sort()
+  return names
+    .filter(name => existsSync(`${directory}/${name}/device`))
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
 }
 
 export interface Interface {
