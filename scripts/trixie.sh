@@ -15,14 +15,21 @@ apt_private() {
     -o Dir::Etc::sourcelist="$apt/debian.sources" -o Dir::Etc::sourceparts=/dev/null \
     -o Dir::Etc::preferencesparts=/dev/null -o Dir::Etc::preferences=/dev/null \
     -o Dir::State::lists="$apt/lists" -o Dir::State::status=/dev/null \
-    -o Dir::Cache="$apt/cache" -o APT::Update::Post-Invoke-Success::= \
+    -o Dir::Cache="$apt/cache" -o Dir::Cache::pkgcache=pkgcache.bin -o Dir::Cache::srcpkgcache= \
+    -o APT::Update::Post-Invoke-Success::= \
     -o APT::Sandbox::User=root -o APT::Architecture=amd64 \
     -o Debug::NoLocking=1 "$@"
 }
 
-apt_update() {
+# Reads the lists of packages. That takes seconds, and a build asks a dozen times, so they are kept for half an hour.
+apt_update() (
   mkdir -p "$apt/lists/partial" "$apt/cache/archives/partial" "$apt/download"
-  "$ROOT/scripts/apt-sources.sh" "$suite" >"$apt/debian.sources.$$"
-  mv "$apt/debian.sources.$$" "$apt/debian.sources"
-  apt_private update || die "the Debian mirror cannot be read; check the network, or set DEBIAN_MIRROR"
-}
+  exec 8>"$apt/update.lock"
+  flock 8
+  mirrors="${DEBIAN_MIRROR:-} ${DEBIAN_SECURITY_MIRROR:-}"
+  if [ -n "$(find "$apt/updated" -mmin -30 2>/dev/null)" ] && [ "$(cat "$apt/updated")" = "$mirrors" ]; then exit 0; fi
+  "$ROOT/scripts/apt-sources.sh" "$suite" >"$apt/debian.sources.new"
+  mv "$apt/debian.sources.new" "$apt/debian.sources"
+  apt_private update --error-on=any || die "the Debian mirror cannot be read; check the network, or set DEBIAN_MIRROR"
+  printf '%s\n' "$mirrors" >"$apt/updated"
+)
