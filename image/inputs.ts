@@ -19,11 +19,12 @@ const INPUTS = [
   'ui/{src,public}/**',
   'image/mkosi*',
   'image/mkosi.*/**',
+  'image/tools/*',
   'image/keymaps.ts',
   'kernel-config/*',
   'rootfs-overlay/**',
   'keys/{update.pub,secure-boot.crt}',
-  'scripts/{apt-sources,boot-loader,ckbcomp,image,lib,mkosi,trixie}.sh',
+  'scripts/{apt-sources,boot-loader,ckbcomp,image,lib,mkosi,tools-tree,trixie}.sh',
 ]
 
 /** Tests, and the state of the type checker, which `make test` writes while the image is built. */

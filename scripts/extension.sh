@@ -11,7 +11,7 @@ set -eu
 name=$1
 offset=$2
 image=$ROOT/build/image
-tools=$image/tools
+tools=$("$ROOT/scripts/tools-tree.sh")
 output=$ROOT/build/extensions
 base=$output/base
 log=$output/$name.log

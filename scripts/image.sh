@@ -29,6 +29,7 @@ done
 version=$(printf '%s' "${IMAGE_VERSION:-$(cat "$service/version")}" | tr '+A-Z' '.a-z')
 
 loader=$("$ROOT/scripts/boot-loader.sh")
+tools=$("$ROOT/scripts/tools-tree.sh")
 
 # What npm built, where it belongs in the image. Another image takes what the
 # first was made of, whatever npm builds by now.
@@ -54,7 +55,7 @@ fi
 say "building the image (progress in ${log#"$ROOT"/})"
 if ! "$ROOT/scripts/mkosi.sh" "$ROOT/image" "$output" --image-version "$version" --extra-tree "$tree" \
   --secure-boot-key "$ROOT/keys/secure-boot.key" --secure-boot-certificate "$ROOT/keys/secure-boot.crt" \
-  --force "$@" build \
+  --tools-tree "$tools" --force "$@" build \
   >"$log" 2>&1; then
   # Progress bars are lines that end in a carriage return.
   sed 's/.*\r//' "$log" | tail -n 8 >&2

@@ -5,8 +5,8 @@
 #
 # DIRECTORY holds the configuration, what is built goes to OUTPUT.
 #
-# mkosi is pure Python, so the package is only unpacked, never installed; its
-# own tools tree brings every other tool in the right version.
+# mkosi is pure Python, so the package is only unpacked, never installed;
+# tools-tree.sh brings every other tool in the right version.
 set -eu
 . "$(dirname -- "$0")/lib.sh"
 . "$ROOT/scripts/trixie.sh"
@@ -40,7 +40,7 @@ version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$ROOT/package.json")
 export PYTHONPATH="$unpacked/usr/lib/python3/dist-packages"
 exec /usr/bin/python3 -m mkosi --directory "$config" \
   --image-version "$version" \
-  --sandbox-tree "$sandbox" --tools-tree-sandbox-tree "$sandbox" \
+  --sandbox-tree "$sandbox" \
   --output-directory "$output" \
   --cache-directory "$cache/incremental" --package-cache-dir "$cache/packages" \
   "$@"

@@ -5,6 +5,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { Appliance } from '../../image/qemu/appliance.ts'
 import { createDisk } from '../../image/qemu/disk.ts'
+import { toolsTree } from '../lib/image-root.ts'
 import { inRepo } from '../lib/paths.ts'
 import { until } from '../lib/wait.ts'
 import { freePorts } from '../system/machine.ts'
@@ -18,7 +19,7 @@ function build(): string {
   try {
     execFileSync(
       inRepo('scripts/mkosi.sh'),
-      [inRepo('tests/bench/stock'), OUTPUT, '--tools-tree', inRepo('build/image/tools'), '--force', 'build'],
+      [inRepo('tests/bench/stock'), OUTPUT, '--tools-tree', toolsTree(), '--force', 'build'],
       { stdio: ['ignore', log, log] },
     )
   } finally {

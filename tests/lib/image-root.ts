@@ -4,9 +4,12 @@ import { partitionsOf, SECTOR } from '../../image/disk-image.ts'
 import { IMAGE } from '../../image/paths.ts'
 import { inRepo } from './paths.ts'
 
+/** The directory with the tools that built the image. */
+export const toolsTree = () => execFileSync(inRepo('scripts/tools-tree.sh'), { encoding: 'utf8' }).trim()
+
 /** Unpacks a file system with the tools that built the image: this computer's may not know its compression. */
 export function unpack(image: string, offset: number, root: string): void {
-  const tools = inRepo('build/image/tools')
+  const tools = toolsTree()
   const libraries = ['--library-path', join(tools, 'usr/lib/x86_64-linux-gnu')]
   const from = ['--overwrite', '--preserve', `--offset=${offset}`, image]
   const unpacking = [...libraries, join(tools, 'usr/bin/fsck.erofs'), `--extract=${root}`, ...from]

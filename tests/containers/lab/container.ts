@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { consoleFacts } from '../../../image/qemu/serial.ts'
 import { ApiClient } from '../../lib/api.ts'
 import { saveArtifact } from '../../lib/artifacts.ts'
+import { toolsTree } from '../../lib/image-root.ts'
 import { inRepo } from '../../lib/paths.ts'
 import { until } from '../../lib/wait.ts'
 import type { Machine, ShellAnswer } from '../../system/machine.ts'
@@ -127,7 +128,7 @@ export class Container implements Machine {
   }
 
   powerOn(): void {
-    const [script, tools] = [inRepo('tests/containers/lab/boot.sh'), inRepo('build/image/tools')]
+    const [script, tools] = [inRepo('tests/containers/lab/boot.sh'), toolsTree()]
     // Its time since the boot begins now, as a kernel's does.
     const monotonic = process.hrtime.bigint() / 1_000_000_000n
     const clocks = ['--time', `--boottime=-${Math.floor(uptime())}`, `--monotonic=-${monotonic}`]
