@@ -31,13 +31,13 @@ keys: ## Make the keys that updates, boot loader and kernel are signed with, onc
 update-bundle: ## Build build/limiquantix-VERSION.lqxupdate, which brings a host to this version
 	@scripts/node.sh image/update-bundle.ts
 
-test: ## Build the image, and run all tests but the emulated ones that test-due runs
+test: ## Build the image, and run all tests but the long ones that test-due runs
 	@scripts/test.sh all
 
-test-due: ## Run the emulated tests that are most overdue, for MINUTES=n, or those of FILES=a,b
+test-due: ## Run the long tests that are most overdue, for MINUTES=n, or those of FILES=a,b
 	@scripts/node.sh tests/due.ts --minutes="$(MINUTES)" --files="$(FILES)"
 
-test-full: ## Run all emulated tests; takes many hours without KVM
+test-full: ## Run all emulated tests and long container tests; takes many hours without KVM
 	@scripts/node.sh tests/due.ts --all
 
 check: ## Lint, type-check and unit-test; needs no image, no browser and no root

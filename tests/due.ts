@@ -1,5 +1,6 @@
 /**
- * Runs files of emulated tests, one at a time, and records each run in tests/system/runs.txt.
+ * Runs emulated tests and container tests with their long variants, one file at a time, and records each run in
+ * tests/system/runs.txt.
  *
  * usage: due.ts --minutes N    the most urgent files that fit into N minutes
  *        due.ts --files A,B    these files, in this order; with --minutes, those of them that fit
@@ -10,10 +11,10 @@ import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { ensureImage } from '../image/build.ts'
 import { inRepo } from './lib/paths.ts'
+import { due, EVERY_TIME, entriesOf, filesInRotation, nameOf } from './lib/runner/rotation.ts'
 import { runFile } from './lib/runner/run-file.ts'
 import { appendRun, dateOf, lineOf, RUN_LOG, type Run } from './lib/runner/run-log.ts'
 import { asManyAsFit, dueTable, type Entry, minutesOf } from './lib/runner/schedule.ts'
-import { due, EVERY_TIME, entriesOf, FILES, nameOf } from './lib/runner/system-files.ts'
 
 function chosen(list: string): Entry[] {
   const files = [
@@ -24,8 +25,9 @@ function chosen(list: string): Entry[] {
         .map(nameOf),
     ),
   ]
-  const unknown = files.filter(file => !FILES.includes(file))
-  if (unknown.length > 0) throw new Error(`tests/system/ has no ${unknown.join(', ')}; it has ${FILES.join(', ')}`)
+  const known = filesInRotation()
+  const unknown = files.filter(file => !known.includes(file))
+  if (unknown.length > 0) throw new Error(`unknown: ${unknown.join(', ')}; choose from ${known.join(', ')}`)
   return files.flatMap(file => entriesOf([file]))
 }
 

@@ -1,6 +1,6 @@
 /**
  * Ends `make check` and `make test`: what each stage and each slow file took, the first lines of every error, what was
- * skipped, and the verdict, which is also the exit code. With `--due`, also the emulated tests that are due.
+ * skipped, and the verdict, which is also the exit code. With `--due`, also the tests that are due.
  *
  * usage: tests/summary.ts [--due] DIRECTORY
  */
@@ -9,8 +9,8 @@ import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { countsOf, type Report, readReport } from './lib/report.ts'
+import { due } from './lib/runner/rotation.ts'
 import { dueLines } from './lib/runner/schedule.ts'
-import { due } from './lib/runner/system-files.ts'
 import { readUnhandled } from './lib/unhandled-errors.ts'
 import { verdictOf } from './lib/verdict.ts'
 
@@ -89,7 +89,7 @@ console.log(`\n${stageTable(times)}`)
 const print = (title: string, lines: readonly string[]) => {
   if (lines.length > 0) console.log([`\n${title}`, ...lines].join('\n'))
 }
-if (values.due) print('emulated tests that are due (make test-due MINUTES=n):', dueLines(due()))
+if (values.due) print('tests that are due (make test-due MINUTES=n):', dueLines(due()))
 // Errors come last, because a CI service may keep only the end of a log.
 for (const { name: stage, report } of stages) {
   for (const { name, message = '', assertionResults } of report?.testResults ?? []) {

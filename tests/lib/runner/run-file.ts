@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { existsSync, rmSync } from 'node:fs'
 import { inRepo } from '../paths.ts'
 import { type Counts, countsOf, readReport } from '../report.ts'
+import { sourceOf } from './rotation.ts'
 import type { Result, Run } from './run-log.ts'
 
 /** An error outside of any test, as in a hook, only shows in the exit code. */
@@ -14,15 +15,23 @@ export function resultOf(exitCode: number, { passed, failed, skipped }: Counts):
 /** vitest exits with 128 plus the number of the signal that interrupted it. */
 const INTERRUPTED = [130, 143]
 
-/** Runs a whole file of tests/system/, with all its variants. Returns undefined when it was interrupted. */
+/** Runs a whole file, with all its variants. Returns undefined when it was interrupted. */
 export async function runFile(file: string): Promise<Pick<Run, 'result' | 'tests' | 'seconds'> | undefined> {
   const reportPath = inRepo(`build/system-reports/${file}.json`)
   rmSync(reportPath, { force: true })
   const tree = inRepo('build/tree')
-  // With KEEP, a file would continue on the machine of an earlier run, and leave out its last stage.
-  const env = { ...process.env, FULL: '1', KEEP: undefined, PACKED: existsSync(tree) ? tree : undefined }
+  // With KEEP, a file would continue on the machine of an earlier run, and leave out its last stage. With QUICK, it
+  // would not run the image.
+  const env = {
+    ...process.env,
+    FULL: '1',
+    KEEP: undefined,
+    QUICK: undefined,
+    PACKED: existsSync(tree) ? tree : undefined,
+  }
   const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${reportPath}`]
-  const args = ['run', '--project', 'system', ...reporters, `tests/system/${file}.test.ts`]
+  const { project, path } = sourceOf(file)
+  const args = ['run', '--project', project, ...reporters, path]
   const began = performance.now()
   const vitest = spawn(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), env, stdio: 'inherit' })
   const [exitCode] = (await once(vitest, 'exit')) as [number | null]

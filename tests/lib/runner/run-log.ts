@@ -7,9 +7,9 @@ export const RUN_LOG = 'tests/system/runs.txt'
 /** `incomplete`: no test failed, but some were skipped. That is no pass. */
 export type Result = 'passed' | 'failed' | 'incomplete'
 
-/** One run of a whole file of tests/system/. */
+/** One run of a whole file. */
 export interface Run {
-  /** Without `.test.ts`. */
+  /** As `nameOf` in rotation.ts spells it. */
   file: string
   /** Ends with `+` when the work tree had uncommitted changes. */
   commit: string

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { filesInRotation, nameOf, sourceOf } from './rotation.ts'
 import { resultOf } from './run-file.ts'
 import { dateOf, lineOf, parseRuns, type Run, readRuns } from './run-log.ts'
 import { asManyAsFit, dueLines, dueTable, schedule } from './schedule.ts'
@@ -28,6 +29,19 @@ describe('the log', () => {
 
   it('of this repository is intact', () => {
     expect(readRuns()).not.toEqual([])
+  })
+})
+
+describe('the rotation', () => {
+  it('has the emulated tests, and the container tests with long variants, also in a stage', () => {
+    const files = filesInRotation()
+    expect(files).toEqual(expect.arrayContaining(['bios', 'overlay', 'containers/hardware', 'containers/overlay']))
+    expect(files).not.toContain('containers/contracts')
+  })
+
+  it.each(['system', 'containers'])('tells a file of the project %s from its namesake', project => {
+    const path = `tests/${project}/overlay.test.ts`
+    expect(sourceOf(nameOf(path))).toEqual({ project, path })
   })
 })
 

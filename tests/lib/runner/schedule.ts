@@ -1,6 +1,6 @@
 import type { Run } from './run-log.ts'
 
-/** A file of emulated tests, with what the log knows of it. */
+/** A file of tests, with what the log knows of it. */
 export interface Entry {
   file: string
   last: Run | undefined
@@ -52,7 +52,7 @@ export function dueTable(entries: readonly Entry[]): string {
     const state = last === undefined ? 'never run' : `${last.result} on ${last.date.slice(0, 10)} at ${last.commit}`
     return `| ${file} | ${state} | ${last === undefined ? '?' : minutesOf(seconds)} |`
   })
-  return ['| emulated tests, most urgent first | last run | minutes |', '|---|---|---|', ...rows].join('\n')
+  return ['| tests, most urgent first | last run | minutes |', '|---|---|---|', ...rows].join('\n')
 }
 
 /** The same in three lines at most. */
