@@ -46,17 +46,20 @@ export async function post(job: Job, path: string, body: Values): Promise<void> 
   const lookFor = async () => {
     address.id = (await idsNamed(api, address, name, body)).find(id => !before.includes(id)) ?? ''
   }
+  const lookForResult = async () => {
+    await awaitCreation(job, body.name)
+    await lookFor()
+  }
   const idempotencyKey = randomUUID()
   const response = await api.post(path, body, idempotencyKey).catch(async (error: Error) => {
     if (hasCode(error, 'name_taken') && before.length > 0)
       throw new Error(`${error.message} To manage the existing one, import it with the id ${before[0]}.`)
     if (!mayHaveArrived(error)) throw error
-    await awaitCreation(job, body.name)
-    await lookFor()
+    await lookForResult()
+    // Its task may not have been listed before, and can still fail.
+    if (address.id) await lookForResult()
     // Lists lag behind other hosts. If it was created after all, the key returns the lost response.
     if (!address.id) return await api.post(path, body, idempotencyKey)
-    // Its task may not have been listed before.
-    await awaitCreation(job, body.name)
     if (issued.length === 0) return undefined
     // Its secret was in the response.
     await remove(job, {})
