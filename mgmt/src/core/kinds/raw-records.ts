@@ -33,7 +33,7 @@ export async function* watchAll(store: Store, signal: AbortSignal, started: () =
 }
 
 export const storeRevision = async (store: Store): Promise<number> =>
-  (await store.list(ALL_RECORDS, { limit: 1 })).revision
+  (await store.list(ALL_RECORDS, { limit: 0 })).revision
 
 /** Rejects when the store cannot be read. */
 export const checkStore = async (store: Store): Promise<void> => void (await store.get(ALL_RECORDS))

@@ -63,6 +63,11 @@ export function readConformance(subject: Subject): void {
       expect((await subject.store.list('')).entries).toHaveLength(keys.length)
     })
 
+    it('returns only the revision for a limit of 0', async () => {
+      await subject.store.commit([put('/a')])
+      expect(await subject.store.list('/', { limit: 0 })).toEqual({ entries: [], revision: 1 })
+    })
+
     it('pages without repeating or skipping, also when keys come and go', async () => {
       await subject.store.commit(['/p/1', '/p/2', '/p/3', '/p/4', '/q'].map(key => put(key)))
       const page = async (after?: string) =>
