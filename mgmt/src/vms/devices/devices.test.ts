@@ -99,7 +99,7 @@ test('a VM with an NVMe disk neither saves its memory nor migrates live', async 
   const withMemory = SnapshotCreate.parse({ name: 'all', memory: true })
   await expect(t.service.snapshots.take(id, withMemory, BY)).rejects.toThrow(/NVMe/)
   const observed = await t.driver.get(id)
-  expect(observed && whyNotWhileRunning(observed.hardware)).toMatch(/NVMe/)
+  expect(observed && whyNotWhileRunning(observed)).toMatch(/NVMe/)
 })
 
 test('a VM is created with as many disks and adapters as it can have', async () => {

@@ -1,10 +1,12 @@
 import type { MovingVm, RunningCpu } from '../../cluster/placement/placement.port.ts'
+import { isOurBridge } from '../../network/network.rules.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import { whyNoDeviceState, withPresets } from '../hardware/hardware.rules.ts'
 import type { SnapshotConfig } from '../snapshots/snapshot.kind.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
+import type { ObservedVm } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
@@ -108,10 +110,15 @@ export const toMove = (vm: StoredVm, snapshots: readonly StoredSnapshot[]): Movi
   snapshots: snapshots.map(({ config }) => ({ config: config.vm, volumeIds: config.disks.map(disk => disk.volumeId) })),
 })
 
-/** Why a VM with this hardware cannot be live migrated, or undefined when it can. */
-export function whyNotWhileRunning(hardware: Pick<Hardware, 'options' | 'disks'>): string | undefined {
-  const { usbDevices = [] } = hardware.options
-  return usbDevices.length > 0 ? 'it uses USB devices of its host' : whyNoDeviceState(hardware)
+/** Why a VM cannot be live migrated, or undefined when it can. */
+export function whyNotWhileRunning({ live, hardware }: Pick<ObservedVm, 'live' | 'hardware'>): string | undefined {
+  if (live === null) return undefined
+  const { usbDevices = [] } = live.options
+  if (usbDevices.length > 0) return 'it uses USB devices of its host'
+  // Placement only knows the configured networks, and no other host has this bridge.
+  if (live.nics.some(({ bridge }) => isOurBridge(bridge) && hardware.nics.every(nic => nic.bridge !== bridge)))
+    return 'its guest has not released a network adapter, which is still connected to a NAT network'
+  return whyNoDeviceState(live)
 }
 
 /** What the CPUs of a running guest require of another host. */

@@ -22,15 +22,15 @@ export async function moveOptions(
   },
 ): Promise<VmMoveOptions> {
   const { snapshots, obstacles } = parts
-  const hardware = powerOf(vm) === 'running' ? observer.get(vm.id)?.live : undefined
-  const running = hardware ? runningCpuOf(hardware) : undefined
+  const observed = powerOf(vm) === 'running' ? observer.get(vm.id) : undefined
+  const running = observed?.live ? runningCpuOf(observed.live) : undefined
   const { bound, bestId, copied, ...choices } = await parts.placement.otherHosts(
     { ...toMove(vm, snapshots), running },
     parts.inFlight,
   )
   const own =
     whyNotMigratable(vm, snapshots, records.all()) ?? (await whySnapshotsStay(tools.storage, snapshots, copied))
-  const whyOnlyOff = hardware && whyNotWhileRunning(hardware)
+  const whyOnlyOff = observed && whyNotWhileRunning(observed)
   const copies = copied.map(async volumeId => {
     const { storage } = tools
     const [{ name, path }, layers] = [await storage.volumeForVm(volumeId), await storage.layers.list(volumeId)]

@@ -93,11 +93,11 @@ export function createSource(
     }
     if (!isRunning || !live) return { target: await choose(), mode: isRunning && shutDown ? 'restart' : 'offline' }
     try {
-      const hardware = observer.get(vm.id)?.live
-      const reason = hardware ? whyNotWhileRunning(hardware) : 'it is off'
-      if (!hardware || reason !== undefined)
+      const observed = observer.get(vm.id)
+      const reason = observed?.live ? whyNotWhileRunning(observed) : 'it is off'
+      if (!observed?.live || reason !== undefined)
         throw new ApiError('illegal_state', `"${vm.name}" cannot be live migrated: ${reason}.`)
-      const running = runningCpuOf(hardware)
+      const running = runningCpuOf(observed.live)
       return { target: await choose(running), mode: 'live', running }
     } catch (error) {
       if (!shutDown || !(error instanceof ApiError) || error.code !== 'illegal_state') throw error

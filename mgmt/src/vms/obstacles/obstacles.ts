@@ -33,8 +33,8 @@ export function createObstacles(
     const [power, snapshots] = [powerOf(vm), parts.snapshots.ofVm(vm.id)]
     const local = await parts.placement.localResources(toMove(vm, snapshots))
     const volumeIds = local.flatMap(({ kind, id }) => (kind === 'volumes' ? id : []))
-    const hardware = power === 'running' ? observer.get(vm.id)?.live : undefined
-    const why = hardware ? whyNotWhileRunning(hardware) : undefined
+    const observed = power === 'running' ? observer.get(vm.id) : undefined
+    const why = observed && whyNotWhileRunning(observed)
     return obstaclesOf({
       vm,
       power,
