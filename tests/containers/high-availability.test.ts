@@ -6,7 +6,7 @@ import { bmcFencingStage } from './lab/bmc-fencing.ts'
 import { fiveVotersStage } from './lab/five-voters.ts'
 import { killed } from './lab/health.ts'
 import { guardedRotationStage } from './lab/key-rotation.ts'
-import { reservedMemoryStage } from './lab/reserved-memory.ts'
+import { reservationsStage } from './lab/reservations.ts'
 import { slowDiskStage } from './lab/slow-disk.ts'
 import { onContainers } from './lab/suite.ts'
 import { addStorageSwitch } from './lab/switches.ts'
@@ -34,5 +34,5 @@ onContainers('three hosts', { name: 'high-availability', tolerated }, hosts => {
 
 if (process.env.FULL === '1') {
   onContainers('five hosts', { name: 'five-voters', tolerated }, fiveVotersStage)
-  onContainers('two hosts with reserved memory', { name: 'reserved', tolerated }, reservedMemoryStage)
+  onContainers('two hosts with reservations', { name: 'reserved', tolerated }, reservationsStage)
 }
