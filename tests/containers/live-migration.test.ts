@@ -12,6 +12,7 @@ import { RECOVERY_FAULTS, recoveryStage } from '../system/stages/recovery.ts'
 import { snapshotScheduleStage } from '../system/stages/snapshot-schedule.ts'
 import { BRAVO, soon } from '../system/three-hosts.ts'
 import { KILLED_SERVICE, tolerate } from './lab/health.ts'
+import { previewsStage } from './lab/previews.ts'
 import { onContainers } from './lab/suite.ts'
 
 /** What libvirt reports on either host depends on the moment at which a migration is cancelled or its service killed. */
@@ -42,3 +43,5 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
 
   recoveryStage(hosts, tolerate)
 })
+
+if (process.env.FULL === '1') onContainers('the preview', { name: 'previews' }, previewsStage)
