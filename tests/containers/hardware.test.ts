@@ -4,6 +4,7 @@ import { largeVmStage } from '../system/stages/large-vms.ts'
 import { secureGuestStage } from '../system/stages/secure-guest.ts'
 import { slowVmsStage } from '../system/stages/slow-vms.ts'
 import { machineStage } from '../system/stages/virtual-machine.ts'
+import { poolForecastStage } from './lab/pool-forecast.ts'
 import { onContainer } from './lab/suite.ts'
 
 onContainer({
@@ -18,3 +19,6 @@ onContainer({
     ...(process.env.FULL === '1' ? [secureGuestStage] : []),
   ],
 })
+
+if (process.env.FULL === '1')
+  onContainer({ title: 'a filling pool', name: 'forecast', browser: true, stages: [poolForecastStage] })

@@ -1,17 +1,14 @@
 import { join } from 'node:path'
-import { pino } from 'pino'
 import { beforeAll, expect, it } from 'vitest'
-import { openMetricsArchive } from '../../mgmt/src/core/metrics/archive.ts'
-import { poolSubject } from '../../mgmt/src/insights/forecast.service.ts'
 import type { VmLoad } from '../../mgmt/src/insights/load.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { writePoolHistory } from '../lib/pool-history.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
 
 const at = fixture({ setUp: true, seed: 0 })
-const DAY = 86_400
 /** The simulator derives from these settings what a VM waits for. */
 const VMS = {
   'db-1': { disks: [{ sizeGiB: 1, limits: { iops: 40 } }] },
@@ -26,15 +23,6 @@ const configOf = async (name: string) => (await at.api.get<Vm>(`/api/v1/vms/${id
 const card = (name: string) => at.visitor.page.getByRole('region', { name, exact: true })
 const button = (name: string) => at.visitor.page.getByRole('button', { name, exact: true })
 
-/** Writes four days of history, at whose pace the pool is full in twenty more. */
-function grow({ id, state }: Pool): void {
-  const archive = openMetricsArchive(join(at.service.stateDir, 'metrics.db'), pino({ level: 'silent' }))
-  const start = Math.round(Date.now() / 1000) - 4 * DAY
-  for (let passed = 0; passed < 4 * DAY; passed += 1800)
-    archive.add(poolSubject(id), start + passed, [(state.availableBytes * passed) / (20 * DAY)])
-  archive.close()
-}
-
 beforeAll(async () => {
   const create = async ([name, settings]: [string, object]) => {
     const body = { name, start: true, ...settings }
@@ -44,7 +32,7 @@ beforeAll(async () => {
   }
   await Promise.all(Object.entries(VMS).map(create))
   pool = await at.api.get<Pool>(`/api/v1/pools/${(await configOf('db-1')).disks[0]?.poolId}`)
-  grow(pool)
+  writePoolHistory(join(at.service.stateDir, 'metrics.db'), pool)
   const loads = async () => (await at.api.get<{ items: VmLoad[] }>('/api/v1/monitoring/vms')).items
   await until('all VMs are measured', async () => (await loads()).length === 4, { deadlineMs: 60_000 })
 })

@@ -1,3 +1,4 @@
+import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
 import type { VmDiagnosis } from '../../mgmt/src/insights/diagnosis.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
@@ -12,8 +13,8 @@ export const expectDiagnosis = (context: StageContext, vm: Vm, sentence: RegExp)
     .poll(async () => (await diagnosisOf(context, vm)).sentence, { timeout: GUEST_MS, interval: 1000 })
     .toMatch(sentence)
 
-/** Clicks a remedy of a VM that the Monitoring page lists as slow, and waits for the message `done`. */
-export async function applyRemedy(context: StageContext, { name }: Vm, label: string, done: string): Promise<void> {
+/** Opens a VM that the Monitoring page lists as slow. */
+async function onSlowVm(context: StageContext, { name }: Vm, act: (page: Page) => Promise<void>): Promise<void> {
   await using browser = await openBrowser()
   const visitor = await Visitor.open(browser, context.machine.url)
   visitor.context.setDefaultTimeout(GUEST_MS)
@@ -21,7 +22,21 @@ export async function applyRemedy(context: StageContext, { name }: Vm, label: st
   await visitor.login(PASSWORD)
   await page.getByRole('link', { name: 'Monitoring', exact: true }).click()
   await page.getByRole('region', { name: 'Slow VMs' }).getByRole('link', { name, exact: true }).click()
-  await page.getByRole('button', { name: label }).click()
-  await page.getByText(done).first().waitFor()
+  await act(page)
   expect(visitor.problems).toEqual([])
 }
+
+/** Clicks a remedy, and waits for the message `done`. */
+export const applyRemedy = (context: StageContext, vm: Vm, label: string, done: string) =>
+  onSlowVm(context, vm, async page => {
+    await page.getByRole('button', { name: label }).click()
+    await page.getByText(done).first().waitFor()
+  })
+
+/** Follows a remedy that leads to the hardware of `target`. */
+export const followRemedy = (context: StageContext, vm: Vm, label: string, target = vm) =>
+  onSlowVm(context, vm, async page => {
+    await page.getByRole('link', { name: label }).click()
+    await page.getByRole('button', { name: 'Edit CPU', exact: true }).waitFor()
+    expect(page.url()).toContain(target.id)
+  })

@@ -7,7 +7,7 @@ import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext } from '../context.ts'
-import { applyRemedy, diagnosisOf, expectDiagnosis } from '../diagnosis.ts'
+import { applyRemedy, diagnosisOf, expectDiagnosis, followRemedy } from '../diagnosis.ts'
 import { guestConsole } from '../guest-console.ts'
 import { guestImage } from '../guest-images.ts'
 
@@ -116,6 +116,8 @@ export function slowVmsStage(context: StageContext): void {
       await expect.poll(shares).toBeGreaterThan(before)
     })
 
+    it('then leads to the limits of its neighbour', () => followRemedy(context, slow, 'Limit noisy', noisy))
+
     it('waits for a slow pool', async () => {
       await load(noisy, 'true')
       await load(slow, READ)
@@ -132,7 +134,7 @@ export function slowVmsStage(context: StageContext): void {
       const fill = `yes | head -c 1048576 >/tmp/mib; for i in $(seq ${slow.config.memoryMiB}); do cat /tmp/mib; done >/big/file`
       await load(slow, `sh -c '${swap}; ${fill}; while cat /big/file; do :; done'`)
       await expectSentence(/^slow is short of memory: the guest uses \d+ % of .*\/s back from swap\.$/)
-      expect(await diagnosis()).toMatchObject({ remedies: [{ action: 'edit-memory' }] })
+      await followRemedy(context, slow, 'Add memory')
     })
   })
 }
