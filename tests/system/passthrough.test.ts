@@ -13,6 +13,7 @@ import { HOST_NAME, PASSWORD, StageContext } from './context.ts'
 import { chosenAccelerator, EmulatedMachine } from './emulated-machine.ts'
 import { guestConsole } from './guest-console.ts'
 import { machineDirectory } from './machine.ts'
+import { SRIOV_CONTROLLER } from './pci-devices.ts'
 
 const WORDS = 'on a disk that only the guest has'
 /** QEMU's NVMe controller. */
@@ -22,11 +23,9 @@ const NVME = '1b36:0010'
 const devices = (disk: string, accelerator: 'kvm' | 'tcg'): string[] => [
   ...(accelerator === 'kvm' ? ['-machine', 'kernel-irqchip=split'] : []),
   ...['-device', 'intel-iommu,intremap=on'],
-  ...['-device', 'pcie-root-port,id=whole,chassis=21', '-device', 'pcie-root-port,id=shared,chassis=22'],
+  ...['-device', 'pcie-root-port,id=whole,chassis=21'],
   ...['-drive', `if=none,id=own,format=raw,file=${disk}`, '-device', 'nvme,bus=whole,drive=own,serial=OWN'],
-  ...['-device', 'nvme-subsys,id=functions'],
-  '-device',
-  'nvme,bus=shared,subsys=functions,serial=SHARED,sriov_max_vfs=2,sriov_vq_flexible=4,sriov_vi_flexible=2',
+  ...SRIOV_CONTROLLER,
 ]
 
 describe.runIf(process.env.FULL === '1')('PCI devices of the host', () => {

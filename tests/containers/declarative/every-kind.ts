@@ -4,17 +4,17 @@ import { everyResource } from '../../lib/automation/every-resource.ts'
 import { prepareSite } from '../../lib/automation/site.ts'
 import { HOST_NAME } from '../../system/context.ts'
 import { BRAVO, CHARLIE } from '../../system/three-hosts.ts'
+import { startBmc } from '../lab/bmc.ts'
 import { SHARED } from '../lab/container.ts'
 import { FLOWS_AT_EXIT } from '../lab/health.ts'
 import { onContainers } from '../lab/suite.ts'
 
-/** Their examples need devices, the image's kernel, or a switch with a management VLAN. */
+/** The emulated test `declarative-devices` covers these, except for `pool_fencing`. */
 const NOT_IN_A_LAB = [
   'iscsi_target',
   'host_iscsi_target',
   'nvme_subsystem',
   'pool_fencing',
-  'bmc',
   'host_sriov_device',
   'host_keyboard',
   'management_network',
@@ -32,7 +32,10 @@ export function everyKind(): void {
         const [bravo, charlie] = await Promise.all([hosts.boot(BRAVO), hosts.boot(CHARLIE)])
         await hosts.confirm(await hosts.api.change('PATCH', `/api/v1/hosts/${HOST_NAME}`, { hostName: 'alpha' }))
         const nfs = { pool: await exported(), vault: await exported(), earlier: await exported() }
-        return await prepareSite(hosts.api, { bravo, charlie, directory: SHARED, nfs, clients: '10.0.2.0/24' })
+        const site = await prepareSite(hosts.api, { bravo, charlie, directory: SHARED, nfs, clients: '10.0.2.0/24' })
+        const { ipmi } = cleanup.use(await startBmc(hosts.first))
+        site.examples.bmc = { ...site.examples.bmc, values: { host_id: 'alpha', ...ipmi } }
+        return site
       }, NOT_IN_A_LAB)
     })
 }

@@ -7,7 +7,7 @@ import { SECRET } from './examples.ts'
 import type { Site } from './site.ts'
 import { Tofu } from './tofu.ts'
 
-function asArguments(fields: Field[], value: unknown): unknown {
+export function asArguments(fields: Field[], value: unknown): unknown {
   if (Array.isArray(value)) return value.map(item => asArguments(fields, item))
   if (!isValues(value)) return value
   const entries = Object.entries(value).map(([name, inner]) => {
