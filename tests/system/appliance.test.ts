@@ -9,6 +9,6 @@ import { onAppliance } from './suite.ts'
 onAppliance({
   title: 'the appliance',
   name: 'system',
-  start: () => EmulatedMachine.boot('system'),
+  start: () => EmulatedMachine.boot('system', { hasPriority: true }),
   stages: [bootStage, setupStage, firstVmStage, resourcePoolsStage],
 })

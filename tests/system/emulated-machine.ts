@@ -8,6 +8,7 @@ import { consoleFacts } from '../../image/qemu/serial.ts'
 import { ApiClient } from '../lib/api.ts'
 import { artifactPath, saveArtifact } from '../lib/artifacts.ts'
 import { inRepo } from '../lib/paths.ts'
+import { raisePriority } from '../lib/priority.ts'
 import { until } from '../lib/wait.ts'
 import { freePorts, type Machine, machineDirectory, type ShellAnswer } from './machine.ts'
 
@@ -31,6 +32,8 @@ export const CPUS = RUNS_BESIDE_ANOTHER ? CPUS_BESIDE : 2
 export const MEMORY_MIB = 4096
 
 export interface BootOptions {
+  /** It keeps a processor beside other tests. With half of one, a slow computer misses the deadlines of tasks. */
+  hasPriority?: boolean
   /** For a new disk, in place of the built image. */
   image?: string
   diskSize?: string
@@ -193,6 +196,7 @@ export class EmulatedMachine implements Machine {
       ...(extraArgs && { extraArgs }),
     })
     try {
+      if (options.hasPriority) raisePriority(appliance.pid)
       if (options.menuKeys !== undefined) {
         await appliance.waitForSerial(/Try without installing/, BOOT_MS)
         await appliance.type(options.menuKeys)
