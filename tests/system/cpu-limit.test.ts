@@ -30,11 +30,11 @@ function controlGroupsStage(context: StageContext): void {
     using serial = await guestConsole(context, vm)
     await serial.command('sh killall md5sum; echo ended=$?', /ended=0/, GUEST_MS)
     // The kernel stalls only this guest, where a real shortage would also stall the service.
-    const group = await context.run('ls -d /sys/fs/cgroup/machine.slice/*limited*')
-    await context.run(`cd '${group}' && awk '/^anon / { print $2 }' memory.stat >memory.high`)
+    const group = '/sys/fs/cgroup/machine.slice/*limited*'
+    await context.run(`cd ${group} && awk '/^anon / { print $2 }' memory.stat >memory.high`)
     await serial.command('sh head -c 200000000 /dev/zero >/tmp/fill & echo filling=$?', /filling=0/, GUEST_MS)
     await expectDiagnosis(context, vm, /^limited waits for memory \d+ % of the time: \S+ is short of free memory\.$/)
-    await context.run(`echo max >'${group}/memory.high'`)
+    await context.run(`cd ${group} && echo max >memory.high`)
     await expectDiagnosis(context, vm, /^No bottleneck found for limited\.$/)
     await context.act(vm.id, 'stop')
   })
