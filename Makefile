@@ -37,7 +37,7 @@ test: ## Build the image, and run all tests but the long ones that test-due runs
 test-due: ## Run the long tests that are most overdue, for MINUTES=n, or those of FILES=a,b
 	@scripts/node.sh tests/due.ts --minutes="$(MINUTES)" --files="$(FILES)"
 
-test-full: ## Run all emulated tests and long container tests; takes many hours without KVM
+test-full: ## Run all emulated tests and long variants; takes many hours without KVM
 	@scripts/node.sh tests/due.ts --all
 
 check: ## Lint, type-check and unit-test; needs no image, no browser and no root

@@ -1,5 +1,5 @@
 /**
- * Runs emulated tests and container tests with their long variants, one file at a time, and records each run in
+ * Runs emulated tests and the long variants of other tests, one file at a time, and records each run in
  * tests/system/runs.txt.
  *
  * usage: due.ts --minutes N    the most urgent files that fit into N minutes

@@ -33,14 +33,18 @@ describe('the log', () => {
 })
 
 describe('the rotation', () => {
-  it('has the emulated tests, and the container tests with long variants, also in a stage', () => {
+  it('has the emulated tests, and those with long variants, also in a stage', () => {
     const files = filesInRotation()
-    expect(files).toEqual(expect.arrayContaining(['bios', 'overlay', 'containers/hardware', 'containers/overlay']))
+    const expected = ['overlay', 'containers/hardware', 'containers/overlay', 'mgmt/src/vms/lifecycle/vm.kills']
+    expect(files).toEqual(expect.arrayContaining(expected))
     expect(files).not.toContain('containers/contracts')
   })
 
-  it.each(['system', 'containers'])('tells a file of the project %s from its namesake', project => {
-    const path = `tests/${project}/overlay.test.ts`
+  it.each([
+    ['system', 'tests/system/overlay.test.ts'],
+    ['containers', 'tests/containers/overlay.test.ts'],
+    ['integration', 'mgmt/src/overlay.test.ts'],
+  ])('finds a file of the project %s by its name', (project, path) => {
     expect(sourceOf(nameOf(path))).toEqual({ project, path })
   })
 })

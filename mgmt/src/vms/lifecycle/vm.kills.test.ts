@@ -4,7 +4,7 @@ import { exec } from '../../system/exec.ts'
 
 const RUNS = fileURLToPath(new URL('../../testing/kills/main.child.ts', import.meta.url))
 const SEED = process.env.SEED ?? '10'
-const KILLS = process.env.KILLS ?? '100'
+const KILLS = process.env.KILLS ?? (process.env.FULL === '1' ? '100' : '25')
 
 /** `SEED=7` chooses other moments, and `KILLS=5000` makes it longer. */
 test(`a service that is killed ${KILLS} times completes or undoes what it was doing`, async () => {
