@@ -3,7 +3,7 @@ import { until } from '../lib/wait.ts'
 import type { StageContext } from './context.ts'
 
 /** Debian needs two minutes for its first boot under emulation. */
-const FIRST_START_MS = 600_000
+const FIRST_START_MS = 1_200_000
 
 /** An SSH login takes an emulated guest longer than the default. */
 const COMMAND_SECONDS = 120

@@ -12,7 +12,7 @@ import { agentResponds, identityOf, runInGuest } from '../guest-agent.ts'
 import { buildGuest } from '../guest-images.ts'
 
 /** The agent responds long before cloud-init has ended. */
-const SETUP_MS = 600_000
+const SETUP_MS = 1_200_000
 const SECRET = 'open-sesame-7'
 const FORM_PASSWORD = 'correct horse'
 const FORM_KEY = `from="192.0.2.0/24",no-agent-forwarding ${sshKeyOf('ada')}`
@@ -78,7 +78,7 @@ export function cloudStage(context: StageContext, { withClone = false } = {}): v
       expect(await run('cat /root/own')).toBe('cloud-1')
       const [nic] = vm.config.nics
       expect(guest.interfaces).toMatchObject([{ name: 'eth0', mac: nic?.mac }])
-    }, 900_000)
+    }, 1_500_000)
 
     it('lets that user log in by SSH with the password, and with the key, of the user data', async () => {
       const ssh = (options: string) =>
