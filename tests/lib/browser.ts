@@ -21,7 +21,7 @@ interface Finding {
 /**
  * Debian's Chromium with software rendering, because test machines have no GPU. The headless shell is its engine
  * without the browser's own windows and services, and takes a third of the processor time to start.
- * Tests leave a page before V8's optimising compilers have paid off, so only measurements enable them.
+ * Tests leave a page before V8's optimising compilers have paid off, so only measurements and uploads enable them.
  */
 export async function openBrowser({ optimises = false } = {}): Promise<Browser> {
   const compilers = optimises ? [] : ['--js-flags=--no-maglev --no-turbofan']

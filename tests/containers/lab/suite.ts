@@ -42,7 +42,8 @@ export function onContainer({ title, name, stages, tolerated = [], ...options }:
         await context.api.login(PASSWORD)
       }
       if (!options.browser) return
-      browser = await openBrowser()
+      // A new host's stages upload ISOs, which the page hashes in JavaScript.
+      browser = await openBrowser({ optimises: options.isNew === true })
       context.visitor = await Visitor.open(browser, host.url)
       context.visitor.context.setDefaultTimeout(TASK_MS)
       if (options.isNew) return
