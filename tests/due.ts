@@ -11,7 +11,7 @@ import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { ensureImage } from '../image/build.ts'
 import { inRepo } from './lib/paths.ts'
-import { due, EVERY_TIME, entriesOf, filesInRotation, nameOf } from './lib/runner/rotation.ts'
+import { due, entriesOf, filesInRotation, nameOf } from './lib/runner/rotation.ts'
 import { runFile } from './lib/runner/run-file.ts'
 import { appendRun, dateOf, lineOf, RUN_LOG, type Run } from './lib/runner/run-log.ts'
 import { asManyAsFit, dueTable, type Entry, minutesOf } from './lib/runner/schedule.ts'
@@ -68,8 +68,7 @@ async function main(): Promise<boolean> {
     console.log(`${dueTable(due())}\n\nmake test-due MINUTES=n runs them from the top, make test-full runs all.`)
     return true
   }
-  // That file comes first, because it saves the host from which others continue.
-  if (all) return await run([...entriesOf([EVERY_TIME]), ...due()], Infinity)
+  if (all) return await run(due(), Infinity)
   if (minutes === '' && files === '') throw new Error('say how long or what to run: MINUTES=60, or FILES=bios,update')
   const limit = minutes === '' ? Infinity : Number(minutes)
   if (!(limit > 0)) throw new Error(`MINUTES must be a positive number, not "${minutes}"`)

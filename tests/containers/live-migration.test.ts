@@ -29,7 +29,7 @@ onContainers('two hosts', { name: 'live-migration', tolerated }, hosts => {
   if (process.env.FULL === '1') snapshotScheduleStage(hosts)
   migrationObstaclesStage(hosts)
   migratingSnapshotsStage(hosts)
-  migratingClipboardStage(hosts)
+  if (process.env.FULL === '1') migratingClipboardStage(hosts)
   if (process.env.FULL === '1') backupMigrationStage(hosts)
   movingRunningVmsStage(hosts)
 

@@ -5,10 +5,10 @@ import { resourcePoolsStage } from './stages/resource-pools.ts'
 import { setupStage } from './stages/setup.ts'
 import { onAppliance } from './suite.ts'
 
-/** The one emulated boot of `make test`: firmware, kernel and verified root, the setup, a first VM, and control groups. */
+/** The one emulated boot of `make test`: firmware, kernel and verified root, the setup, and a first VM. */
 onAppliance({
   title: 'the appliance',
   name: 'system',
   start: () => EmulatedMachine.boot('system', { hasPriority: true }),
-  stages: [bootStage, setupStage, firstVmStage, resourcePoolsStage],
+  stages: [bootStage, setupStage, firstVmStage, ...(process.env.FULL === '1' ? [resourcePoolsStage] : [])],
 })

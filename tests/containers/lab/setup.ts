@@ -38,7 +38,6 @@ export async function setup(): Promise<() => void> {
   await unpacked('prometheus.sh')
   await buildGuest('cloud')
   await buildGuest('file-systems')
-  await buildGuest('desktop')
-  if (process.env.FULL === '1') await buildGuest('hardware')
+  if (process.env.FULL === '1') for (const name of ['desktop', 'hardware'] as const) await buildGuest(name)
   return removeEndedGroups
 }

@@ -5,9 +5,6 @@ import { inRepo } from '../paths.ts'
 import { readRuns } from './run-log.ts'
 import { schedule } from './schedule.ts'
 
-/** Every `make test` runs this file, so it is never due. */
-export const EVERY_TIME = 'appliance'
-
 /** `x` for tests/system/x.test.ts, `containers/x` for tests/containers/x.test.ts, `mgmt/x` for mgmt/x.test.ts. */
 export const nameOf = (path: string) => path.replace(/^tests\/(system\/)?|\.test\.ts$/g, '')
 
@@ -29,4 +26,4 @@ export function filesInRotation(): string[] {
 }
 
 export const entriesOf = (files: readonly string[]) => schedule(files, readRuns())
-export const due = () => entriesOf(filesInRotation().filter(file => file !== EVERY_TIME))
+export const due = () => entriesOf(filesInRotation())
