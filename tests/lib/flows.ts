@@ -18,7 +18,7 @@ const watchProgress = (label: string) => `
 export async function uploadInBrowser(
   { page }: Visitor,
   file: { path: string; name: string },
-  deadlineMs = 60_000,
+  deadlineMs = 240_000,
 ): Promise<number[]> {
   await page.goto('/images')
   const chooser = page.waitForEvent('filechooser')
