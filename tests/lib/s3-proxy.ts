@@ -1,12 +1,24 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, connect } from 'node:net'
 import { pipeline } from 'node:stream'
+import { createServer as createTlsListener } from 'node:tls'
 import { testCa } from '../../mgmt/src/testing/authority.ts'
 
 /** No resolver knows it, so only the proxy leads there. restic would bypass a proxy for a loopback address. */
 export const HIDDEN_S3 = 's3.invalid'
+
+/** TLS on loopback in front of the S3 server at `port`, with a private CA's certificate for `address`. */
+export async function startS3Tls(port: number, address: string) {
+  const { root, issuing, server } = await testCa(address)
+  const listener = createTlsListener({ key: server.key, cert: server.certificate + issuing.certificate }, socket =>
+    pipeline(socket, connect(port, '127.0.0.1'), socket, () => {}),
+  )
+  await once(listener.listen(0, '127.0.0.1'), 'listening')
+  const endpoint = `https://${address}:${(listener.address() as AddressInfo).port}`
+  return { location: { endpoint, caCertificate: root.certificate }, stop: () => listener.close() }
+}
 
 /** An HTTP proxy on loopback that takes every request, plain or by TLS, to the S3 server at `port`. */
 export async function startS3Proxy(port: number, credentials: string) {

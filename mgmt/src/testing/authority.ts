@@ -1,4 +1,5 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { isIP } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exec } from '../system/exec.ts'
@@ -33,7 +34,12 @@ export async function testCa(name = 'host-1.example.org') {
     return {
       root: await read('root'),
       issuing: await issue('issuing', '/CN=Issuing', CA, 'root'),
-      server: await issue('server', `/CN=${name}`, `subjectAltName=DNS:${name},IP:127.0.0.1`, 'issuing'),
+      server: await issue(
+        'server',
+        `/CN=${name}`,
+        `subjectAltName=${isIP(name) ? 'IP' : 'DNS'}:${name},IP:127.0.0.1`,
+        'issuing',
+      ),
       /** As issued by step-ca, and by Let's Encrypt's short-lived profile. */
       withoutSubject: await issue('none', '/', `subjectAltName=critical,DNS:${name}`, 'issuing'),
     }

@@ -4,6 +4,7 @@ import type { BackupJob } from '../../../mgmt/src/backups/jobs/job.schema.ts'
 import type { BackedUpSettings } from '../../../mgmt/src/backups/settings/settings.schema.ts'
 import type { BackupTarget } from '../../../mgmt/src/backups/targets/target.schema.ts'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
+import { startS3Tls } from '../../lib/s3-proxy.ts'
 import { type S3Server, startS3Server } from '../../lib/s3-server.ts'
 import { taskEnd } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
@@ -40,11 +41,18 @@ export function backupJobsStage(requests: BackupRequests): void {
     beforeAll(async () => {
       server = await startS3Server()
       const created = await server.createBucket('off-site', { objectLock: true })
-      bucket = { ...created, endpoint: `http://10.0.2.2:${server.port}`, lockDays: 2 }
+      const tls = await startS3Tls(server.port, '10.0.2.2')
+      bucket = { ...created, ...tls.location, lockDays: 2 }
+      return tls.stop
     })
     afterAll(() => server.stop())
 
     backupProxyStage(requests, () => server)
+
+    it('refuses a bucket whose CA it does not know', async () => {
+      const location = { ...bucket, caCertificate: undefined }
+      await expect(done('/backup-targets', { name: 'far', passphrase, location })).rejects.toThrow('not issued by a CA')
+    })
 
     it('stores the VM and the settings on both targets', async () => {
       vmId = (await done('/vms', { name: 'scheduled', memoryMiB: 128, disks: [{ sizeGiB: 1 }], tags: ['nightly'] })).id
