@@ -31,6 +31,11 @@ async function findOnBravo(page: Page): Promise<void> {
   await page.getByRole('heading', { name: 'Capacity' }).waitFor()
 }
 
+async function confirmMigration(page: Page): Promise<void> {
+  for (const name of ['Migrate', 'Done'])
+    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click({ timeout: BUSY_MS })
+}
+
 /** Adds a column of the other host's figures, and migrates the VM back by dragging it in the tree. */
 async function dragBack(page: Page): Promise<void> {
   await page.goto('/vms?tree=host')
@@ -42,8 +47,22 @@ async function dragBack(page: Page): Promise<void> {
   const branch = tree.getByRole('button', { name: `Virtual machines of ${BRAVO.name}` })
   if ((await branch.getAttribute('aria-expanded')) !== 'true') await branch.click()
   await tree.getByRole('link', { name: 'tied' }).dragTo(tree.getByRole('link', { name: HOST_NAME, exact: true }))
-  for (const name of ['Migrate', 'Done'])
-    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click({ timeout: BUSY_MS })
+  await confirmMigration(page)
+}
+
+async function dragOnMap(page: Page): Promise<void> {
+  const host = (name: string) => page.getByRole('region', { name: `Host ${name}` })
+  await page.goto('/')
+  await tileOn(page, HOST_NAME).hover()
+  await page.getByRole('region', { name: 'Details of tied' }).waitFor()
+  await tileOn(page, HOST_NAME).hover()
+  await page.mouse.down()
+  await host(HOST_NAME).getByRole('heading').hover()
+  // The target only exists during the drag.
+  await host(BRAVO.name).locator('.border-accent').hover()
+  await host(BRAVO.name).getByText(`Migrate tied to ${BRAVO.name}`).waitFor()
+  await page.mouse.up()
+  await confirmMigration(page)
 }
 
 /** A user removes the obstacles of a migration in its dialog. Leaves only an image. */
@@ -89,6 +108,8 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     if (process.env.FULL === '1') {
       await dragBack(page)
       await context.expectPower(vm, 'running')
+      await dragOnMap(page)
+      expect((await bravo.sh(`virsh -q domstate ${vm.id}`)).output.trim()).toBe('running')
     }
     await context.act(vm.id, 'stop')
     await taskDone(hosts.api, await hosts.api.change('DELETE', `${path}?deleteVolumes=true`), BUSY_MS)
