@@ -9,7 +9,7 @@ import { SHARED } from '../lab/container.ts'
 import { FLOWS_AT_EXIT } from '../lab/health.ts'
 import { onContainers } from '../lab/suite.ts'
 
-/** The emulated test `declarative-devices` covers these, except for `pool_fencing`. */
+/** The emulated tests `declarative-devices` and `storage-fencing` cover these. */
 const NOT_IN_A_LAB = [
   'iscsi_target',
   'host_iscsi_target',

@@ -6,6 +6,8 @@ import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import { reservationKeyOf } from '../../../mgmt/src/storage/types/shared-disk/shared-disk.fence.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
+import { TOOLS } from '../../lib/automation/tools.ts'
+import { accessTo } from '../../lib/automation/workspace.ts'
 import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { CephServer } from '../../lib/ceph-server.ts'
 import { IscsiServer } from '../../lib/storage-servers.ts'
@@ -52,7 +54,7 @@ export function storageFencingStage(hosts: ThreeHosts, extension: () => string):
     let bystander: Vm
     const bravo = () => hosts.machineOf(BRAVO)
     const sh = async (machine: Machine, command: string) => (await machine.sh(command, BUSY_MS)).output.trim()
-    const send = async (method: 'POST' | 'PUT' | 'PATCH', path: string, body?: object) => {
+    const send = async (method: 'POST' | 'PATCH', path: string, body?: object) => {
       const response = await hosts.api.call<{ taskId: string }>(method, `/api/v1/${path}`, { body, timeoutMs: BUSY_MS })
       expect(response.status, response.bytes.toString()).toBeLessThan(300)
       return response.body
@@ -120,8 +122,12 @@ export function storageFencingStage(hosts: ThreeHosts, extension: () => string):
       await until('both hosts use both pools', areOnline, soon)
     })
 
-    it('reserves the disk for both hosts', async () => {
-      for (const name of POOLS) await send('PUT', `pools/${name}/fencing`, { enabled: true })
+    it('reserves the disk for both hosts, once OpenTofu and Ansible have enabled it', async () => {
+      const env = await accessTo(hosts.api)
+      for (const [pool, open] of Object.entries({ san: TOOLS.OpenTofu, ceph: TOOLS.Ansible })) {
+        using tool = await open(env, 'pool_fencing')
+        await tool.apply({ pool_id: pool, enabled: true })
+      }
       await untilReady()
       expect(await registered()).toEqual([BRAVO.name, HOST_NAME].sort())
       expect(await ask('--read-reservation')).toContain('Write Exclusive, registrants only')
