@@ -1,6 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import type { Change } from '../../mgmt/src/host/changes/change.schema.ts'
 import { bondOf, portOf } from '../../mgmt/src/network/host-networks/devices.rules.ts'
 import { ApiClient } from '../lib/api.ts'
+import { openBrowser, Visitor } from '../lib/browser.ts'
 import { IscsiServer, NfsServer } from '../lib/storage-servers.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
@@ -46,6 +48,18 @@ const extraArgs = [
   ]),
 ]
 
+async function showsProblem(url: string, problem: string): Promise<void> {
+  await using browser = await openBrowser()
+  const visitor = await Visitor.open(browser, url)
+  const { page } = visitor
+  page.setDefaultTimeout(BUSY_MS)
+  await visitor.login(PASSWORD)
+  await page.goto('/host-networks')
+  await page.getByRole('region', { name: 'Management uplink' }).getByText('Degraded').waitFor()
+  await page.getByText(problem).first().waitFor()
+  await visitor.screenshot('degraded management uplink')
+}
+
 /** Bonds, VLANs and jumbo frames on the kernel's datapath, and iSCSI and NFS over a storage network. */
 describe.runIf(process.env.FULL === '1')('host networks on the kernel of the image', () => {
   const context = new StageContext()
@@ -67,6 +81,7 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
         'ip -n peer link set vlan40 up',
       ].join(' && '),
     )
+  const inSwitch = (...lines: string[]) => context.run(lines.map(line => `ip -n switch ${line}`).join(' && '))
   const untilAllPass = () =>
     expect.poll(() => api.findings(PEER), { timeout: often.deadlineMs, interval: 1_000 }).toEqual([])
   const untilMounted = () =>
@@ -146,7 +161,6 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
 
   it("negotiate LACP with Linux's bonding driver, use both links, and drop one that leaves the group", async () => {
     const ports = names.slice(5)
-    const inSwitch = (...lines: string[]) => context.run(lines.map(line => `ip -n switch ${line}`).join(' && '))
     await context.run(`ip netns add switch${ports.map(port => ` && ip link set ${port} netns switch`).join('')}`)
     await inSwitch(
       'link add lag type bond mode 802.3ad miimon 100',
@@ -175,5 +189,39 @@ describe.runIf(process.env.FULL === '1')('host networks on the kernel of the ima
     await eventually(state).toMatchObject({ status: 'degraded', problem })
     await eventually(usedPorts).toEqual([false, true])
     await eventually(() => api.findings(LACP_PARTNER)).toEqual([])
+  }, 1_800_000)
+
+  it('negotiate LACP on the management uplink, and raise an alert while it is degraded', async () => {
+    const management = async () => (await api.get()).hosts[0]?.state?.management
+    const alerts = async () => JSON.stringify(await context.api.get('/api/v1/alerts?present=true'))
+    const [cable] = (await management())?.interfaces ?? []
+    const { uplinks, networks } = (await api.get()).config
+    await api.apply({ uplinks: uplinks.slice(0, 1), networks: networks.slice(0, 1) })
+    const rejoin = () => inSwitch(`link set ${names[5]} down`, `link set ${names[5]} master lag`)
+    await rejoin()
+    await inSwitch('link add name core up type bridge', 'link set lag master core')
+
+    const bond = { mode: '802.3ad', cards: names.slice(3, 5) }
+    const config = { method: 'static', addresses: ['10.0.2.15/24'], gateway: '10.0.2.2', dns: ['10.0.2.3'], bond }
+    const path = `/api/v1/hosts/${HOST_NAME}/management-network`
+    const { id } = await context.api.change<Change>('PUT', path, { config, confirmWithinSeconds: 600 })
+    await eventually(() => context.run('ovs-appctl bond/show bond-uplink')).toContain('lacp_status: negotiated')
+    // The interface that the host has released now connects the switch to this computer.
+    await context.run(`ip link set ${cable} netns switch`)
+    await inSwitch(`link set ${cable} master core up`)
+    // From this request, QEMU learns the new MAC address.
+    await until('the gateway responds', () => context.run('ping -c 1 10.0.2.2'), often)
+    expect(await api.confirm(id)).toMatchObject({ status: 'confirmed' })
+    await eventually(management).toMatchObject({ bondMode: '802.3ad', status: 'active' })
+
+    const title = `The management uplink is degraded on ${HOST_NAME}`
+    await inSwitch(`link set ${names[5]} nomaster`, `link set ${names[5]} up`)
+    // Until LACP has timed out, half of the connections are lost.
+    await eventually(() => context.run('ovs-appctl bond/show bond-uplink')).toContain(`${names[3]}: disabled`)
+    await eventually(management).toMatchObject({ problem: `The switch does not respond to LACP on ${names[3]}.` })
+    await eventually(alerts).toContain(title)
+    await showsProblem(machine.url, `The switch does not respond to LACP on ${names[3]}.`)
+    await rejoin()
+    await eventually(alerts).not.toContain(title)
   }, 1_800_000)
 })

@@ -135,8 +135,10 @@ export function networkProblems(host: Named, networks: readonly Network[]): Prob
 /** One for each host, about the worst of its uplinks and host networks. */
 export function hostNetworkProblems(host: Named, state: HostNetworkState | undefined): Problem[] {
   const links = [
-    ...(state?.uplinks ?? []).map(link => ({ ...link, noun: 'Uplink' })),
-    ...(state?.networks ?? []).map(link => ({ ...link, noun: 'Host network' })),
+    // If it is down, the other hosts report that they cannot reach this one.
+    ...(state?.management.status === 'degraded' ? [{ ...state.management, label: 'The management uplink' }] : []),
+    ...(state?.uplinks ?? []).map(link => ({ ...link, label: `Uplink ${link.name}` })),
+    ...(state?.networks ?? []).map(link => ({ ...link, label: `Host network ${link.name}` })),
   ]
   const down = links.find(({ status }) => status === 'down' || status === 'failed')
   const worst = down ?? links.find(({ status }) => status === 'degraded')
@@ -148,7 +150,7 @@ export function hostNetworkProblems(host: Named, state: HostNetworkState | undef
       subject: `${host.id} host networks`,
       page: '/host-networks',
       severity: down ? 'critical' : 'warning',
-      title: `${worst.noun} ${worst.name} is ${down ? 'down' : 'degraded'} on ${host.name}`,
+      title: `${worst.label} is ${down ? 'down' : 'degraded'} on ${host.name}`,
       message: worst.problem ?? 'See the logs of the host.',
       raiseAfter: 30,
     },

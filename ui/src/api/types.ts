@@ -3158,6 +3158,9 @@ export type ManagementUplink = {
   vlan: number | null
   /** IPv4, with prefix length */
   addresses: string[]
+  /** absent for a host with an earlier version */
+  status?: 'active' | 'degraded' | 'down' | 'failed' | 'unconfigured' | undefined
+  problem?: string | null | undefined
 }
 
 export type MapHost = {

@@ -127,6 +127,17 @@ describe('a host', () => {
     const { networks } = stateAt(A, configured('10.30.0.10', second, third))
     expect(networks).toMatchObject([{ status, problem: expect.stringContaining(problem) }])
   })
+
+  it.each([
+    [[card('eno2', 'br-uplink')], 'active', null],
+    [[card('eno2', 'br-uplink', { up: false })], 'degraded', expect.stringContaining('No link on eno2.')],
+    [[card('eno2', 'br-uplink', { hasLacpPartner: false })], 'degraded', expect.stringContaining('LACP on eno2.')],
+    [[], 'degraded', expect.stringContaining('No link on eno2.')],
+  ])('has a management bond that, with the second interface %j, is %s', (second, status, problem) => {
+    const management = { ...FRESH.management, interfaces: ['eno1', 'eno2'] }
+    const observed = { ...FRESH, management, interfaces: [card('eno1', 'br-uplink'), ...second] }
+    expect(stateAt(A, observed).management).toMatchObject({ status, problem })
+  })
 })
 
 describe('the switch', () => {

@@ -19,7 +19,7 @@ export interface Observed {
     /** Whether the switch responds to LACP; null outside such a bond. */
     hasLacpPartner: boolean | null
   })[]
-  management: ManagementUplink
+  management: Omit<ManagementUplink, 'status' | 'problem'>
   /** Its interfaces in host networks. */
   ports: { name: string; cidr: string | null; mtu: number }[]
 }

@@ -1,5 +1,6 @@
 import { pino } from 'pino'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
+import { hostNetworkProblems } from '../../alerts/problems.rules.ts'
 import { NO_WITNESSES } from '../../core/api/roles.ts'
 import { newId } from '../../core/lib/id.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
@@ -18,8 +19,7 @@ const settings = (address: string) => ({
 
 afterEach(() => void vi.useRealTimers())
 
-/** A host with a confirmed address, on which another one is pending. */
-async function hostWithTrial() {
+function newHost() {
   const database = openSqliteStore(':memory:')
   onTestFinished(() => database.close())
   const store = hostNetworkStore(database)
@@ -33,6 +33,12 @@ async function hostWithTrial() {
     onTestFinished(local.close)
     return local
   }
+  return { store, driver, start }
+}
+
+/** A host with a confirmed address, on which another one is pending. */
+async function hostWithTrial() {
+  const { store, driver, start } = newHost()
   const hasAddress = (cidr: string) =>
     vi.waitFor(async () => expect((await driver.observe(hostId)).ports).toMatchObject([{ cidr }]), 30_000)
   await store.change(() => ({ format: 1, ...settings('10.30.0.1') }))
@@ -48,6 +54,19 @@ it('a host ends a trial by its own clock, although the record still has it', asy
   vi.advanceTimersByTime(600_000)
   await hasAddress('10.30.0.1/24')
   expect(local.trial()).toBeUndefined()
+})
+
+it('a host without host networks raises an alert when its management bond loses an interface', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const { driver, start } = newHost()
+  const local = await start()
+  const problems = () => hostNetworkProblems({ id: hostId, name: 'alpha' }, local.lastState(hostId))
+  expect(problems()).toEqual([])
+  const observed = await driver.observe(hostId)
+  observed.management.interfaces.push('eno9')
+  driver.observe = async () => observed
+  vi.advanceTimersToNextTimer()
+  await expect.poll(problems).toMatchObject([{ title: 'The management uplink is degraded on alpha' }])
 })
 
 it('a restart of the service ends a trial', async () => {

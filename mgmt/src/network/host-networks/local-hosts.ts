@@ -19,7 +19,7 @@ export interface LocalHosts extends Service, Pick<PathMonitor, 'paths'> {
   endTrial(id: string): Promise<void>
   /** Reads the state of a host now. */
   look(hostId: string): Promise<HostNetworkState>
-  /** The state at the last check; undefined while nothing is configured. */
+  /** The state at the last check. */
   lastState(hostId: string): HostNetworkState | undefined
 }
 
@@ -71,10 +71,10 @@ export function localHosts(
   const converge = async (hostId: string, wanted: Settings, trial: string | null) => {
     const before = applied.get(hostId)
     const isClean = before !== undefined && isEmpty(before.config) && before.failure === undefined
+    if (isEmpty(wanted.config) && isClean) return void applied.set(hostId, { ...before, trial })
     let failure: string | undefined
     try {
-      if (isEmpty(wanted.config) && isClean) states.delete(hostId)
-      else if (isEmpty(wanted.config) || wanted.hostIds.includes(hostId))
+      if (isEmpty(wanted.config) || wanted.hostIds.includes(hostId))
         await driver.apply(hostId, layoutOf(wanted.config, hostId, await driver.observe(hostId)))
       // A host that has joined keeps what it has until its entries are stored, which starts the next round.
       else if (trial === null) await addJoined(hostId)
@@ -84,7 +84,6 @@ export function localHosts(
         log.warn({ err: error }, 'host networks cannot be configured, trying again')
     }
     applied.set(hostId, { config: wanted.config, trial, failure })
-    if (!isEmpty(wanted.config)) await look(hostId).catch(() => {})
   }
 
   const look = async (hostId: string) => {
@@ -102,7 +101,11 @@ export function localHosts(
     noteTrial(value.trial)
     const trial = current?.trial
     config = (trial ?? value).config
-    for (const hostId of hostIds()) await converge(hostId, trial ?? value, trial?.id ?? null)
+    for (const hostId of hostIds()) {
+      await converge(hostId, trial ?? value, trial?.id ?? null)
+      // Also without host networks: the management uplink may be a bond.
+      await look(hostId).catch(() => {})
+    }
     monitor.update(config, isEmpty(config) ? [] : await store.peersOf(ownId))
   }
   /** Calls that arrive during a round share the next one. */
@@ -137,6 +140,6 @@ export function localHosts(
     trial: () => current?.trial,
     endTrial,
     look: hostId => inTurn(() => look(hostId)),
-    lastState: hostId => (isEmpty(config) ? undefined : states.get(hostId)),
+    lastState: hostId => states.get(hostId),
   }
 }

@@ -14,6 +14,7 @@ import { layoutOf, managementAddressIn, type Observed } from './layout.plan.ts'
 
 type Health = Pick<HostLinkState, 'status' | 'problem'>
 
+const ANY_MTU = 0
 const ACTIVE: Health = { status: 'active', problem: null }
 const failed = (problem: string): Health => ({ status: 'failed', problem })
 const listed = (interfaces: readonly { name: string }[]) => interfaces.map(({ name }) => name).join(', ')
@@ -22,10 +23,10 @@ function linkHealth(names: readonly string[], mtu: number, observed: Observed): 
   const interfaces = observed.interfaces.filter(({ name }) => names.includes(name))
   const small = interfaces.filter(each => each.mtu < mtu)
   if (small.length > 0) return failed(`An MTU of ${mtu} is not supported by ${listed(small)}.`)
-  const down = interfaces.filter(({ up }) => !up)
+  const down = names.filter(name => !named(interfaces, name)?.up)
   if (down.length > 0) {
-    const problem = `No link on ${listed(down)}. Check the cable and the switch port.`
-    return { status: down.length === interfaces.length ? 'down' : 'degraded', problem }
+    const problem = `No link on ${down.join(', ')}. Check the cable and the switch port.`
+    return { status: down.length === names.length ? 'down' : 'degraded', problem }
   }
   const alone = interfaces.filter(({ hasLacpPartner }) => hasLacpPartner === false)
   if (alone.length === 0) return ACTIVE
@@ -79,7 +80,7 @@ export function stateOf(
     trial,
     paths,
     interfaces: observed.interfaces.map(({ name, mac, up, speedMbps, mtu }) => ({ name, mac, up, speedMbps, mtu })),
-    management: observed.management,
+    management: { ...observed.management, ...linkHealth(observed.management.interfaces, ANY_MTU, observed) },
     uplinks: config.uplinks.map(uplink => ({
       name: uplink.name,
       ...judged(uplinkHealth(uplink)),

@@ -20,7 +20,7 @@ import { Select } from '../../ui/Select.tsx'
 import { LastChange } from '../hosts/network/NetworkTab.tsx'
 import { proposeChange } from './ChangePanel.tsx'
 import { HostNetworkPanel } from './HostNetworkPanel.tsx'
-import type { HostEntry } from './host-network-view.ts'
+import { type HostEntry, MANAGEMENT_UPLINK } from './host-network-view.ts'
 import { HostNetworkTable, type Place, UplinkTable } from './LinkTables.tsx'
 import { PathTable } from './PathTable.tsx'
 import { TestCard } from './TestCard.tsx'
@@ -35,7 +35,8 @@ const DELETE_MESSAGES = {
 /** One notice for each fault of a host, with everything that it affects. */
 function Problems({ hosts }: { hosts: readonly HostEntry[] }) {
   return hosts.flatMap(({ hostId, hostName, state }) => {
-    const links = [...(state?.uplinks ?? []), ...(state?.networks ?? [])]
+    const management = state?.management.problem ? [{ ...state.management, name: MANAGEMENT_UPLINK }] : []
+    const links = [...management, ...(state?.uplinks ?? []), ...(state?.networks ?? [])]
     const unwell = links.filter(({ status }) => status !== 'active' && status !== 'unconfigured')
     return [...Map.groupBy(unwell, ({ problem }) => problem)].map(([problem, affected]) => (
       <Notice

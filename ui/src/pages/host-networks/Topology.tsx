@@ -83,6 +83,7 @@ export function Topology({ hostId, state, config, networks }: Props) {
     count > 1 ? `Bond, ${mode}` : count === 1 ? 'Single interface' : 'No interface'
 
   const { management } = state
+  const health = management.status && LINK_VIEWS[management.status]
   const own: Item = {
     name: 'Management network',
     detail: [...management.addresses.map(cidr => cidr.split('/')[0]), vlanText(management.vlan)].join(' · '),
@@ -96,7 +97,8 @@ export function Topology({ hostId, state, config, networks }: Props) {
         uplink={{
           name: MANAGEMENT_UPLINK,
           detail: linksText(management.interfaces.length, management.bondMode),
-          badge: null,
+          badge: health && <StateBadge {...health} />,
+          tone: health?.tone ?? 'ok',
         }}
         networks={[own, ...networksOn(null)]}
         interfaces={management.interfaces.map(interfaceItem)}

@@ -49,11 +49,9 @@ export function summaryOf(hosts: readonly HostEntry[], list: 'uplinks' | 'networ
   return LINK_VIEWS.active
 }
 
-/** The same for the management uplink, which is degraded where one of its interfaces has no link. */
+/** The same for the management uplink. */
 export function managementSummaryOf(hosts: readonly HostEntry[]) {
-  const affected = hosts.filter(({ state }) =>
-    state?.management.interfaces.some(name => !named(state.interfaces, name)?.up),
-  )
+  const affected = hosts.filter(({ state }) => state?.management.problem)
   return affected.length > 0 ? viewOn('degraded', affected, hosts) : LINK_VIEWS.active
 }
 
