@@ -130,12 +130,13 @@ describe('the provider', { timeout: 300_000 }, () => {
         `cloud_init = { ${network(2)} }`,
         'wait_for_address = true',
       ),
-      'output "addresses" { value = length(limiquantix_vm.copy.state.addresses) }',
+      // Not their number: the guest agent reports another one later.
+      'output "has_address" { value = length(limiquantix_vm.copy.state.addresses) > 0 }',
     )
     await tofu.apply()
     const cloudInit = { user: 'ops', hostName: 'copy', network: { addresses: ['192.0.2.2/24'] } }
     expect((await vm('copy')).config).toMatchObject({ cpus: 3, disks: [{ name: 'root', sizeGiB: 5 }], cloudInit })
-    expect(tofu.output('addresses')).toBeGreaterThan(0)
+    expect(tofu.output('has_address')).toBe(true)
     expect(await tofu.plan()).toContain('No changes.')
   })
 
