@@ -31,7 +31,9 @@ function controlGroupsStage(context: StageContext): void {
     await serial.command('sh killall md5sum; echo ended=$?', /ended=0/, GUEST_MS)
     // The kernel stalls only this guest, where a real shortage would also stall the service.
     const group = '/sys/fs/cgroup/machine.slice/*limited*'
-    await context.run(`cd ${group} && awk '/^anon / { print $2 }' memory.stat >memory.high`)
+    // With room for the shell to respond before the guest stalls.
+    const limit = `awk '/^(anon|kernel|shmem) / { sum += $2 } END { print int(sum / 1048576) + 64 "M" }' memory.stat`
+    await context.run(`cd ${group} && ${limit} >memory.high`)
     await serial.command('sh head -c 200000000 /dev/zero >/tmp/fill & echo filling=$?', /filling=0/, GUEST_MS)
     await expectDiagnosis(context, vm, /^limited waits for memory \d+ % of the time: \S+ is short of free memory\.$/)
     await context.run(`cd ${group} && echo max >memory.high`)
