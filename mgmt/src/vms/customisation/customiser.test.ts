@@ -57,12 +57,9 @@ test('the agent gives a clone its own identity and users before it is connected,
   const [before, after] = [s.id, copy].map(id => s.t.service.get(id).vm.config.nics[0]?.mac)
   expect(s.scripts[0]?.script).toContain(`s/${before}/${after}/gI`)
   expect(await stored(s.t)).not.toContain('$6$')
-  expect(s.t.service.get(copy).vm.state).toMatchObject({
-    power: 'running',
-    problem: null,
-    pending: [],
-    guestAgent: true,
-  })
+  await expect
+    .poll(() => s.t.service.get(copy).vm.state)
+    .toMatchObject({ power: 'running', problem: null, pending: [], guestAgent: true })
   await s.t.ended(s.t.service.power(copy, 'stop', BY))
   await s.t.ended(s.t.service.power(copy, 'start', BY))
   expect(s.scripts).toHaveLength(1)
