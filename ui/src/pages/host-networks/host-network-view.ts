@@ -49,9 +49,12 @@ export function summaryOf(hosts: readonly HostEntry[], list: 'uplinks' | 'networ
   return LINK_VIEWS.active
 }
 
-/** The same for the management uplink. */
+/** The same for the management uplink. Hosts of an earlier version report its links, but no `problem`. */
 export function managementSummaryOf(hosts: readonly HostEntry[]) {
-  const affected = hosts.filter(({ state }) => state?.management.problem)
+  const affected = hosts.filter(
+    ({ state }) =>
+      state?.management.problem ?? state?.management.interfaces.some(name => !named(state.interfaces, name)?.up),
+  )
   return affected.length > 0 ? viewOn('degraded', affected, hosts) : LINK_VIEWS.active
 }
 
