@@ -56,7 +56,7 @@ it('a host ends a trial by its own clock, although the record still has it', asy
   expect(local.trial()).toBeUndefined()
 })
 
-it('a host without host networks raises an alert when its management bond loses an interface', async () => {
+it('a host without host networks notices a management bond within a minute, and its links at once', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   const { driver, start } = newHost()
   const local = await start()
@@ -64,9 +64,14 @@ it('a host without host networks raises an alert when its management bond loses 
   expect(problems()).toEqual([])
   const observed = await driver.observe(hostId)
   observed.management.interfaces.push('eno9')
-  driver.observe = async () => observed
-  vi.advanceTimersToNextTimer()
-  await expect.poll(problems).toMatchObject([{ title: 'The management uplink is degraded on alpha' }])
+  driver.observe = async () => structuredClone(observed)
+  await vi.advanceTimersByTimeAsync(30_000)
+  expect(problems()).toEqual([])
+  await vi.advanceTimersByTimeAsync(30_000)
+  expect(problems()).toMatchObject([{ title: 'The management uplink is degraded on alpha' }])
+  observed.management.interfaces.pop()
+  await vi.advanceTimersByTimeAsync(5_000)
+  expect(problems()).toEqual([])
 })
 
 it('a restart of the service ends a trial', async () => {

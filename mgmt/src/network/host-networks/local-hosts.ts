@@ -25,6 +25,13 @@ export interface LocalHosts extends Service, Pick<PathMonitor, 'paths'> {
 
 /** A check starts no process, and storage waits while an address is missing after a restart of the switch. */
 const CHECK_EVERY_MS = 5_000
+/** A host with a single link is only read to notice a new management bond, about once a minute. */
+const SINGLE_LINK_ROUNDS = 12
+
+const hasSingleLink = (state: HostNetworkState | undefined) =>
+  state?.management.interfaces.length === 1 &&
+  state.management.status === 'active' &&
+  [state.uplinks, state.networks, state.paths].every(list => list.length === 0)
 
 const reasonOf = (error: unknown) => (error instanceof Error ? error.message : String(error)).split('\n').at(-1) ?? ''
 
@@ -44,12 +51,11 @@ export function localHosts(
   const ended = new Set<string>()
   let current: { trial: Trial; timer: NodeJS.Timeout } | undefined
   let config = NO_HOST_NETWORKS
-  let isFirstRound = true
+  let rounds = 0
   let checks: NodeJS.Timeout | undefined
 
   const noteTrial = (stored: Trial | undefined) => {
-    if (stored !== undefined && isFirstRound) ended.add(stored.id)
-    isFirstRound = false
+    if (stored !== undefined && rounds === 1) ended.add(stored.id)
     const trial = stored === undefined || ended.has(stored.id) ? undefined : stored
     if (trial?.id === current?.trial.id) return
     clearTimeout(current?.timer)
@@ -98,13 +104,14 @@ export function localHosts(
   const round = async () => {
     if (closing.signal.aborted) return
     const { value } = await store.get()
+    rounds += 1
     noteTrial(value.trial)
     const trial = current?.trial
     config = (trial ?? value).config
     for (const hostId of hostIds()) {
       await converge(hostId, trial ?? value, trial?.id ?? null)
-      // Also without host networks: the management uplink may be a bond.
-      await look(hostId).catch(() => {})
+      const canWait = isEmpty(config) && hasSingleLink(states.get(hostId)) && rounds % SINGLE_LINK_ROUNDS !== 0
+      if (!canWait) await look(hostId).catch(() => {})
     }
     monitor.update(config, isEmpty(config) ? [] : await store.peersOf(ownId))
   }
