@@ -2,8 +2,8 @@ import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
 import type { VmDiagnosis } from '../../mgmt/src/insights/diagnosis.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
-import { openBrowser, Visitor } from '../lib/browser.ts'
-import { GUEST_MS, PASSWORD, type StageContext } from './context.ts'
+import { administratorAt } from './administrator.ts'
+import { GUEST_MS, type StageContext } from './context.ts'
 
 export const diagnosisOf = (context: StageContext, { id }: Vm) =>
   context.api.get<VmDiagnosis>(`/api/v1/vms/${id}/diagnosis`)
@@ -15,11 +15,8 @@ export const expectDiagnosis = (context: StageContext, vm: Vm, sentence: RegExp)
 
 /** Opens a VM that the Monitoring page lists as slow. */
 async function onSlowVm(context: StageContext, { name }: Vm, act: (page: Page) => Promise<void>): Promise<void> {
-  await using browser = await openBrowser()
-  const visitor = await Visitor.open(browser, context.machine.url)
-  visitor.context.setDefaultTimeout(GUEST_MS)
+  await using visitor = await administratorAt(context.machine.url, GUEST_MS)
   const { page } = visitor
-  await visitor.login(PASSWORD)
   await page.getByRole('link', { name: 'Monitoring', exact: true }).click()
   await page.getByRole('region', { name: 'Slow VMs' }).getByRole('link', { name, exact: true }).click()
   await act(page)

@@ -2,10 +2,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { Change } from '../../mgmt/src/host/changes/change.schema.ts'
 import { bondOf, portOf } from '../../mgmt/src/network/host-networks/devices.rules.ts'
 import { ApiClient } from '../lib/api.ts'
-import { openBrowser, Visitor } from '../lib/browser.ts'
 import { IscsiServer, NfsServer } from '../lib/storage-servers.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
+import { administratorAt } from './administrator.ts'
 import { HOST_NAME, PASSWORD, StageContext } from './context.ts'
 import { blankDisk } from './disks.ts'
 import { EmulatedMachine } from './emulated-machine.ts'
@@ -49,11 +49,8 @@ const extraArgs = [
 ]
 
 async function showsProblem(url: string, problem: string): Promise<void> {
-  await using browser = await openBrowser()
-  const visitor = await Visitor.open(browser, url)
+  await using visitor = await administratorAt(url, BUSY_MS)
   const { page } = visitor
-  page.setDefaultTimeout(BUSY_MS)
-  await visitor.login(PASSWORD)
   await page.goto('/host-networks')
   await page.getByRole('region', { name: 'Management uplink' }).getByText('Degraded').waitFor()
   await page.getByText(problem).first().waitFor()

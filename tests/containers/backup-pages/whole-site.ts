@@ -10,13 +10,13 @@ import {
   webReceiver,
 } from '../../../mgmt/src/testing/receivers.ts'
 import { tinyproxy } from '../../../mgmt/src/testing/tinyproxy.ts'
-import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { DIRECTORY_PASSWORD, startOpenLdap } from '../../lib/identity/openldap.ts'
 import { startSamlProvider } from '../../lib/identity/simplesamlphp.ts'
 import { OidcProvider } from '../../lib/oidc-provider.ts'
+import { administratorAt } from '../../system/administrator.ts'
 import { BackupRequests } from '../../system/backup-requests.ts'
 import { becomes, hostPath, US } from '../../system/changes.ts'
-import { PASSWORD, StageContext } from '../../system/context.ts'
+import { StageContext } from '../../system/context.ts'
 import { OUTSIDE, UPLINK } from '../../system/routed-site.ts'
 import { setUp } from '../../system/saved-host.ts'
 import { BRAVO, CHARLIE, type NfsExport } from '../../system/three-hosts.ts'
@@ -220,10 +220,8 @@ export function wholeSiteStage(hosts: ContainerHosts): void {
 
   it('is restored in the browser, which asks for the credentials', async () => {
     await hosts.bootAndJoin(BRAVO)
-    await using browser = await openBrowser()
-    const visitor = await Visitor.open(browser, hosts.api.url)
+    await using visitor = await administratorAt(hosts.api.url)
     const { page } = visitor
-    await visitor.login(PASSWORD)
     await page.goto('/backups?tab=targets')
     await page.getByRole('button', { name: 'Actions for of-vms' }).click()
     await page.getByRole('menuitem', { name: 'Restore settings…' }).click()

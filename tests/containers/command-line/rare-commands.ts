@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { localCatalog } from '../../lib/automation/local-catalog.ts'
-import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { totpCode } from '../../lib/identity/chroot.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { lqxVariables, type Workstation } from '../../lib/workstation.ts'
+import { administratorAt } from '../../system/administrator.ts'
 import { PASSWORD, type StageContext } from '../../system/context.ts'
 
 /** `user` has installed lqx, and is logged in. */
@@ -23,10 +23,8 @@ export function rareCommands(context: StageContext, user: Workstation): void {
 
   it('runs a command that was copied from a form', async () => {
     await uploadImage(context.api, { name: 'installer', kind: 'iso', path: GUESTS.iso })
-    await using browser = await openBrowser()
-    const visitor = await Visitor.open(browser, context.machine.url)
+    await using visitor = await administratorAt(context.machine.url)
     const { page } = visitor
-    await visitor.login(PASSWORD)
     await page.goto('/vms/new')
     await expect.poll(() => page.getByLabel('Name').inputValue()).not.toBe('')
     await page.getByRole('combobox', { name: 'ISO' }).click()

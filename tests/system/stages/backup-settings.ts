@@ -3,7 +3,7 @@ import type { Session } from '../../../mgmt/src/auth/auth.schema.ts'
 import type { BackedUpSettings, RestorableSetting } from '../../../mgmt/src/backups/settings/settings.schema.ts'
 import type { Network } from '../../../mgmt/src/network/network.schema.ts'
 import type { SecurityGroup } from '../../../mgmt/src/network/security/security-group.schema.ts'
-import { openBrowser, Visitor } from '../../lib/browser.ts'
+import { administratorAt } from '../administrator.ts'
 import type { BackupRequests } from '../backup-requests.ts'
 import { PASSWORD } from '../context.ts'
 
@@ -85,10 +85,8 @@ export function backupSettingsStage(site: BackupRequests, secondSite: () => Prom
 
   it('bring routers, users and permissions back when they are selected in the browser', async () => {
     const { api } = (await secondSite()).context
-    await using browser = await openBrowser()
-    const visitor = await Visitor.open(browser, api.url)
+    await using visitor = await administratorAt(api.url)
     const { page } = visitor
-    await visitor.login(PASSWORD)
     await page.goto('/backups?tab=targets')
     await page.getByRole('button', { name: 'Actions for of-vms' }).click()
     await page.getByRole('menuitem', { name: 'Restore settings…' }).click()

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
-import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { searchInBrowser } from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
-import { HOST_NAME, PASSWORD, StageContext } from '../context.ts'
+import { administratorAt } from '../administrator.ts'
+import { HOST_NAME, StageContext } from '../context.ts'
 import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
 
 const tileOn = (page: Page, host: string) =>
@@ -80,11 +80,9 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     await taskDone(hosts.api, await hosts.api.post(`${path}/snapshots`, { name: 'warm', memory: true }), BUSY_MS)
     await expect(hosts.api.post(`${path}/actions/migrate`, { live: true })).rejects.toThrow('contains the memory')
 
-    await using browser = await openBrowser()
-    const visitor = await Visitor.open(browser, hosts.first.url)
+    await using visitor = await administratorAt(hosts.first.url)
     const { page } = visitor
     const click = (name: string) => page.getByRole('button', { name, exact: true }).click({ timeout: BUSY_MS })
-    await visitor.login(PASSWORD)
     await tileOn(page, HOST_NAME).waitFor()
     await searchInBrowser(page, `migrate tied to ${BRAVO.name}`)
     await page.getByRole('option', { name: `Migrate tied to ${BRAVO.name}`, exact: true }).click()

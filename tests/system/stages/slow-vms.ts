@@ -4,9 +4,9 @@ import type { HeatMap } from '../../../mgmt/src/insights/heat-map.schema.ts'
 import type { VmLoad } from '../../../mgmt/src/insights/load.schema.ts'
 import type { DiskLimits } from '../../../mgmt/src/vms/hardware/hardware.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
-import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext } from '../context.ts'
+import { administratorAt } from '../administrator.ts'
+import { GUEST_MS, HOST_NAME, type StageContext } from '../context.ts'
 import { applyRemedy, diagnosisOf, expectDiagnosis, followRemedy } from '../diagnosis.ts'
 import { guestConsole } from '../guest-console.ts'
 import { guestImage } from '../guest-images.ts'
@@ -60,11 +60,9 @@ export function slowVmsStage(context: StageContext): void {
     })
 
     it('is explained two clicks from the map, where its remedy changes the limit', async () => {
-      await using browser = await openBrowser()
-      const visitor = await Visitor.open(browser, context.machine.url)
+      await using visitor = await administratorAt(context.machine.url)
       const { page } = visitor
       const region = (name: string) => page.getByRole('region', { name, exact: true })
-      await visitor.login(PASSWORD)
       await region('Map')
         .getByRole('link', { name: /^slow: At its disk limit/ })
         .waitFor()

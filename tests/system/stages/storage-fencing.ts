@@ -8,12 +8,12 @@ import { reservationKeyOf } from '../../../mgmt/src/storage/types/shared-disk/sh
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { TOOLS } from '../../lib/automation/tools.ts'
 import { accessTo } from '../../lib/automation/workspace.ts'
-import { openBrowser, Visitor } from '../../lib/browser.ts'
 import { CephServer } from '../../lib/ceph-server.ts'
 import { IscsiServer } from '../../lib/storage-servers.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
-import { HOST_NAME, PASSWORD } from '../context.ts'
+import { administratorAt } from '../administrator.ts'
+import { HOST_NAME } from '../context.ts'
 import { blankDisk } from '../disks.ts'
 import { GUARD, ISOLATE, RECONNECT } from '../guard.ts'
 import { freePorts, type Machine, machineDirectory } from '../machine.ts'
@@ -28,11 +28,8 @@ const PATH = '$(ls /dev/disk/by-path/*iscsi*-lun-1 | head -1)'
 const soon = { deadlineMs: BUSY_MS, everyMs: 4_000 }
 
 async function disableInBrowser({ url }: Machine): Promise<void> {
-  await using browser = await openBrowser()
-  const visitor = await Visitor.open(browser, url)
+  await using visitor = await administratorAt(url, BUSY_MS)
   const { page } = visitor
-  page.setDefaultTimeout(BUSY_MS)
-  await visitor.login(PASSWORD)
   await page.goto('/cluster?tab=availability')
   await page.getByRole('row', { name: 'san SCSI reservations Ready' }).waitFor()
   await visitor.screenshot('storage fencing')
