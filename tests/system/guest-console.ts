@@ -12,23 +12,25 @@ const QUESTIONS = ['info status', 'info registers -a', 'info irq', 'info lapic']
 /**
  * The serial console of a VM, with its test guest at the prompt.
  *
- * Two kinds of guests hang in rare boots, for an unknown reason: those whose KVM runs on an emulated processor, and those
- * with several emulated CPUs, before their first output. Such a guest is reset once, with a warning and its state as an
- * artifact. Any other silent guest fails its test.
+ * Where KVM itself runs on an emulated processor, a guest was seen once that never said a word. The cause is not known:
+ * it did not come again in 93 starts and 2,500 exchanges that looked for it. Such a one is reset, once, and what there is
+ * to know about it is kept. On real hardware there is no second chance.
  */
 export async function guestConsole(context: StageContext, vm: Pick<Vm, 'id' | 'name'>): Promise<ConsoleClient> {
   const serial = await ConsoleClient.open(context.api, vm.id, 'serial')
-  const isHostEmulated = context.machine.accelerator === 'TCG'
   try {
-    await serial.prompt(isHostEmulated ? EMULATED_GUEST_MS : GUEST_MS).catch(async (cause: unknown) => {
-      const seen = await evidence(context, vm, serial)
-      const mayReset = isHostEmulated || (serial.text === '' && (await emulatesSeveralCpus(context, vm.id)))
-      if (!mayReset) throw new Error(`${vm.name} does not respond: ${seen}`, { cause })
-      await context.act(vm.id, 'reset')
-      await serial.prompt(GUEST_MS).catch((cause: unknown) => {
-        throw new Error(`${vm.name} does not respond, not even after a reset; before it: ${seen}`, { cause })
+    if (context.machine.accelerator !== 'TCG')
+      await serial.prompt(GUEST_MS).catch(async (cause: unknown) => {
+        throw new Error(`${vm.name} does not respond: ${await evidence(context, vm, serial)}`, { cause })
       })
-    })
+    else
+      await serial.prompt(EMULATED_GUEST_MS).catch(async () => {
+        const seen = await evidence(context, vm, serial)
+        await context.act(vm.id, 'reset')
+        await serial.prompt(GUEST_MS).catch((cause: unknown) => {
+          throw new Error(`${vm.name} does not respond, not even after a reset; before it: ${seen}`, { cause })
+        })
+      })
     return serial
   } catch (error) {
     serial.close()
@@ -36,12 +38,7 @@ export async function guestConsole(context: StageContext, vm: Pick<Vm, 'id' | 'n
   }
 }
 
-async function emulatesSeveralCpus(context: StageContext, vmId: string): Promise<boolean> {
-  const { output } = await context.machine.sh(`virsh -q dumpxml ${vmId}`)
-  return output.includes("<domain type='qemu'") && Number(await context.virsh(`vcpucount --live --active ${vmId}`)) > 1
-}
-
-/** Stores the state of the guest, its processors and its interrupts. Returns a summary of one line. */
+/** Stores the state of the guest, its processor and its interrupts. Returns a summary of one line. */
 async function evidence(context: StageContext, vm: Pick<Vm, 'id' | 'name'>, serial: ConsoleClient): Promise<string> {
   const answers: string[] = []
   // Twice: values that change show activity.

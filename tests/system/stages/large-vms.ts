@@ -28,6 +28,14 @@ const nestingIn = async (serial: ConsoleClient) => (await flagsIn(serial)).filte
 const networkQueuesIn = (serial: ConsoleClient, nic: string) => words(serial, `ls /sys/class/net/${nic}/queues`)
 const TWO_QUEUES = ['rx-0', 'rx-1', 'tx-0', 'tx-1']
 
+/** The any-hardware guest boots on one CPU. Its network driver uses a queue for each CPU that is online when it loads. */
+async function useSecondCpu(serial: ConsoleClient): Promise<void> {
+  const online = 'echo 1 >/sys/devices/system/cpu/cpu1/online'
+  const reload = 'rmmod virtio_net && insmod /modules/virtio_net.ko && ip link set eth0 up'
+  const lease = 'udhcpc -i eth0 -s /dhcp.sh -b >/dev/null 2>&1'
+  expect(await words(serial, `killall -q udhcpc; ${online} && ${reload} && ${lease}; echo $?`)).toEqual(['0'])
+}
+
 function toolsOf(context: StageContext) {
   return {
     async ask<T>(vmId: string, execute: string): Promise<T> {
@@ -91,6 +99,7 @@ export function largeVmStage(context: StageContext): void {
       })
       await expectPinned()
       using serial = await guestConsole(context, vm)
+      await useSecondCpu(serial)
       expect(await nodesIn(serial)).toEqual(['0', '1'])
       expect(await networkQueuesIn(serial, 'eth0')).toEqual(TWO_QUEUES)
       expect(await words(serial, 'ls /sys/block/vda/mq; ls /sys/block/sda/mq')).toEqual(['0', '1', '0', '1'])
