@@ -11,6 +11,10 @@ const SLOW_MS = 420_000
 export const isJoinedIscsiDisk = ({ transport, path }: HostDisk): boolean =>
   transport === 'iscsi' && /^\/dev\/(mapper\/|dm-)/.test(path)
 
+/** To the service, the unit `stuck` is an LVM command that still waits for the disk, so the next change keeps the lock. */
+export const STUCK_LVM_COMMAND =
+  'ln -s /usr/bin/tail /tmp/lvm && systemd-run --unit=stuck env /tmp/lvm -F $(lvm vgs --noheadings -o vg_name 2>/dev/null)'
+
 /** Requests about pools and disks, by their names. */
 export function poolRequests(context: StageContext) {
   const itemsOf = async <T>(path: string) => (await context.api.get<{ items: T[] }>(`/api/v1${path}`)).items

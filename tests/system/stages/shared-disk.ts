@@ -18,7 +18,7 @@ import { SERVICE } from '../kill-service.ts'
 import type { Machine } from '../machine.ts'
 import { freePorts, machineDirectory } from '../machine.ts'
 import { untilSettled } from '../migration.ts'
-import { isJoinedIscsiDisk } from '../pool-requests.ts'
+import { isJoinedIscsiDisk, STUCK_LVM_COMMAND } from '../pool-requests.ts'
 import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 
 /** The computer that the tests run on, as the machines see it in QEMU's own network. */
@@ -223,12 +223,7 @@ export function sharedDiskStage(hosts: ThreeHosts): void {
 
     it('starts the VM on the other host while the lock of the disk is stuck', async () => {
       const { source, target } = await sides()
-      // To the service, this is an LVM command that still waits for the disk, so the next change keeps the lock.
-      const group = '$(lvm vgs --noheadings -o vg_name 2>/dev/null)'
-      await source.machine.sh(
-        `ln -s /usr/bin/tail /tmp/lvm && systemd-run --unit=stuck env /tmp/lvm -F ${group}`,
-        BUSY_MS,
-      )
+      await source.machine.sh(STUCK_LVM_COMMAND, BUSY_MS)
       try {
         const api = source.name === HOST_NAME ? hosts.api : await hosts.loggedIn(BRAVO)
         const body = { name: 'at-once-stuck', poolId: (await pool())?.id, sizeBytes: 64 * 2 ** 20 }

@@ -1,0 +1,118 @@
+import { afterAll, describe, expect, it } from 'vitest'
+import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import { VOID_AFTER_MS } from '../../mgmt/src/storage/types/shared-disk/shared-disk.lock.ts'
+import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { ApiClient } from '../lib/api.ts'
+import { IscsiServer } from '../lib/storage-servers.ts'
+import { until } from '../lib/wait.ts'
+import { HOST_NAME } from './context.ts'
+import { blankDisk } from './disks.ts'
+import { freePorts, machineDirectory } from './machine.ts'
+import { onHosts } from './on-hosts.ts'
+import { isJoinedIscsiDisk, STUCK_LVM_COMMAND } from './pool-requests.ts'
+import { ProtectedVms, processOf } from './protected-vms.ts'
+import { BRAVO, BUSY_MS } from './three-hosts.ts'
+
+const CHAP = { user: 'cluster', password: 'secret-of-all' }
+const TARGET = { name: 'iqn.2026-12.example:locked', serial: 'LOCKED-1', ...CHAP }
+const SLOWDOWN = 3
+/** Each request takes time from the hosts. */
+const soon = { deadlineMs: BUSY_MS, everyMs: 4_000 }
+
+onHosts(
+  'two appliances with a shared disk',
+  hosts => {
+    const vms = new ProtectedVms(hosts)
+    let iscsi: IscsiServer | undefined
+    let vm: Vm
+    /** By the clock of the first host, shortly before bravo takes the lock. */
+    let lockedAt: number
+    afterAll(async () => await iscsi?.stop())
+
+    const sh = async (command: string) => {
+      const { code, output } = await hosts.first.sh(command, BUSY_MS)
+      expect(code, output).toBe(0)
+      return output.trim()
+    }
+    const uptimeMs = async () => Number.parseFloat(await sh('cat /proc/uptime')) * 1000
+    const run = async (path: string, body?: object, api = hosts.api) => {
+      // A busy emulated host drops requests.
+      const send = () => api.post<{ taskId: string }>(`/api/v1/${path}`, body)
+      await hosts.longTaskDone(await until(`${path} is accepted`, send, soon), BUSY_MS)
+    }
+    const pool = () => hosts.named<Pool>('pools', 'san')
+    const untilShared = () => {
+      const isShared = async () => (await pool()).state.hosts?.filter(({ status }) => status === 'online').length === 2
+      return until('both hosts use the pool', isShared, soon)
+    }
+    const createVolume = async (name: string, api?: ApiClient) =>
+      await run('volumes', { name, poolId: (await pool()).id, sizeBytes: 64 * 2 ** 20 }, api)
+    const tagsOfDisk = () => sh(`lvm lvs --noheadings -o lv_tags --select lv_name=~${vm.config.disks[0]?.volumeId}`)
+
+    describe('of which one loses power while it holds the lock', { timeout: 3_600_000 }, () => {
+      it('have a protected VM', async () => {
+        await hosts.bootAndJoin(BRAVO)
+        const [directory, [port]] = [await machineDirectory('shared-disk-lock'), await freePorts()]
+        iscsi = await IscsiServer.start(directory, port, await blankDisk(directory, 4096), TARGET)
+        await run('cluster/iscsi/targets', { target: TARGET.name, portals: [`10.0.2.2:${port}`], chap: CHAP })
+        const find = async () =>
+          (await hosts.list<HostDisk>(`hosts/${await vms.hostId(HOST_NAME)}/disks`)).find(isJoinedIscsiDisk)
+        const { id: disk } = await until('the disk is there', find, soon)
+        await run('pools', { name: 'san', source: { type: 'shared-disk', disk } })
+        await untilShared()
+
+        const [hostId, disks] = [await vms.hostId(BRAVO.name), [{ sizeGiB: 1, poolId: (await pool()).id }]]
+        await run('vms', { name: 'survivor', hostId, memoryMiB: 64, firmware: 'bios', disks, nics: [] })
+        vm = await hosts.named<Vm>('vms', 'survivor')
+        await run(`vms/${vm.id}/actions/start`)
+        await hosts.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
+        await vms.untilProtected(vm, BRAVO.name)
+      })
+
+      it('restart the VM without waiting for the lock', async () => {
+        const [bravo, api] = [hosts.machineOf(BRAVO), await hosts.loggedIn(BRAVO)]
+        lockedAt = await uptimeMs()
+        expect((await bravo.sh(STUCK_LVM_COMMAND, BUSY_MS)).code).toBe(0)
+        await createVolume('before', api)
+        await bravo.off()
+        const runsOnFirst = async () => {
+          const { power, hostName } = await vms.stateOf(vm)
+          return power === 'running' && hostName === HOST_NAME
+        }
+        await until('it runs on the other host', runsOnFirst, { ...soon, deadlineMs: 2 * BUSY_MS })
+        expect(await processOf(hosts.first, vm)).not.toBe('')
+        expect(await tagsOfDisk()).toContain(await vms.hostId(BRAVO.name))
+        // Without a guest, its firmware keeps the only processor busy.
+        await run(`vms/${vm.id}/actions/stop`)
+      })
+
+      it('refuse changes, and say for how long', async () => {
+        await expect(createVolume('meanwhile')).rejects.toThrow('was fenced, so the lock expires within 10 minutes')
+      })
+
+      it('accept changes once the lock has expired', async () => {
+        const hostId = await vms.hostId(HOST_NAME)
+        const wait = { deadlineMs: SLOWDOWN * VOID_AFTER_MS + BUSY_MS, everyMs: 30_000 }
+        await until('the disk names its new host', async () => (await tagsOfDisk()).includes(hostId), wait)
+        const lockedMs = (await uptimeMs()) - lockedAt
+        console.log(`the disk was locked for at most ${Math.round(lockedMs / 1000)} s`)
+        expect(lockedMs).toBeGreaterThan(VOID_AFTER_MS)
+        await createVolume('afterwards')
+      })
+
+      it('share an intact volume group when the host is back', async () => {
+        await hosts.boot(BRAVO)
+        await hosts.allOnline()
+        await untilShared()
+        await createVolume('returned', await hosts.loggedIn(BRAVO))
+        expect(await tagsOfDisk()).not.toContain(await vms.hostId(BRAVO.name))
+        await sh('lvm vgck')
+        // The VM's disk and three volumes: the refused one has left nothing behind.
+        const names = await sh('lvm lvs --noheadings -o lv_name --select lv_name=~qcow2 2>/dev/null')
+        expect(names.split(/\s+/)).toHaveLength(4)
+      })
+    })
+  },
+  { slowdown: SLOWDOWN },
+)
