@@ -38,7 +38,7 @@ export async function guestConsole(context: StageContext, vm: Pick<Vm, 'id' | 'n
   }
 }
 
-/** Stores the state of the guest, its processor and its interrupts. Returns a summary of one line. */
+/** Stores the state of the guest, its processor and interrupts, and the log of QEMU. Returns a summary of one line. */
 async function evidence(context: StageContext, vm: Pick<Vm, 'id' | 'name'>, serial: ConsoleClient): Promise<string> {
   const answers: string[] = []
   // Twice: values that change show activity.
@@ -46,10 +46,13 @@ async function evidence(context: StageContext, vm: Pick<Vm, 'id' | 'name'>, seri
     const { output } = await context.machine.sh(`virsh -q qemu-monitor-command ${vm.id} --hmp '${question}'`)
     answers.push(`--- ${question}\n${output.trim()}`)
   }
+  // Only the log shows why QEMU has exited.
+  const log = (await context.machine.sh(`tail -n 20 "/var/log/libvirt/qemu/$(virsh -q domname ${vm.id}).log"`)).output
+  answers.push(`--- log of QEMU\n${log}`)
   const screen = await context.api.call('GET', `/api/v1/vms/${vm.id}/screenshot`)
   saveArtifact(`silent-${vm.name}.png`, screen.bytes)
   const path = saveArtifact(`silent-${vm.name}.txt`, `${serial.text}\n${answers.join('\n')}\n`)
-  const places = answers.join('\n').match(/RIP=\w+|HLT=\d/g) ?? []
+  const places = answers.join('\n').match(/RIP=\w+|HLT=\d/g) ?? log.trim().split('\n').slice(-3)
   const line = `${places.join(' ')}, its console ends with ${JSON.stringify(serial.text.slice(-80))}`
   console.warn(`the guest of ${vm.name} is silent: ${line}; see ${path}`)
   return line
