@@ -71,8 +71,8 @@ export interface MonitoringPort {
   /** As this host sees them. */
   networks(): Promise<Network[]>
   routers(): Promise<Router[]>
-  /** Undefined while there are none. */
-  hostNetworks(hostId: string): HostNetworkState | undefined
+  /** Undefined before the first check. Rejects when the last one has failed. */
+  hostNetworks(hostId: string): Promise<HostNetworkState | undefined>
   pools(): Promise<Pool[]>
   poolTrend(poolId: string): Trend
   /** The cluster of disks behind a pool. */

@@ -57,7 +57,7 @@ export const monitoringPort = (
   },
   networks: async () => (await features().networks.service.list()).map(features().networks.service.view),
   routers: () => features().routers.service.list(),
-  hostNetworks: hostId => features().hostNetworks.service.lastState(hostId),
+  hostNetworks: async hostId => features().hostNetworks.service.currentState(hostId),
   pools: async () => await features().storage.service.pools.list(),
   poolTrend: poolId => features().insights.service.trend(poolId),
   disksOfPool: async poolId => await features().storage.service.poolClusters.get(poolId),

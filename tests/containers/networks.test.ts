@@ -12,6 +12,7 @@ import { guestConsole } from '../system/guest-console.ts'
 import { dhcp6Stage } from '../system/stages/dhcp6.ts'
 import { overlayMtuStage } from '../system/stages/overlay-mtu.ts'
 import { threeTiersStage } from '../system/stages/three-tiers.ts'
+import { failingChecksStage } from './lab/failing-checks.ts'
 import { tolerate } from './lab/health.ts'
 import { siteToSiteStage } from './lab/site-to-site.ts'
 import { onContainer, onContainers } from './lab/suite.ts'
@@ -307,4 +308,5 @@ if (process.env.FULL === '1') {
   onContainer({ title: 'the MTU of an overlay', name: 'mtu', browser: true, stages: [overlayMtuStage] })
   onContainer({ title: 'the IPv6 prefix of an overlay', name: 'dhcp6', browser: true, stages: [dhcp6Stage] })
   onContainers('two sites with a VPN', { name: 'sites' }, siteToSiteStage)
+  onContainers('a cluster with a broken switch', { name: 'checks' }, failingChecksStage)
 }

@@ -1,6 +1,7 @@
 import { pino } from 'pino'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { MonitoringPort } from '../monitoring.port.ts'
+import { FAILING_MS } from './failing-checks.ts'
 import { createObserver } from './observer.ts'
 
 const online = (id: string) => ({ id, name: id, status: 'online', state: { status: 'online' } })
@@ -26,6 +27,29 @@ it('a source that hangs is asked once, and does not hold back the others', async
   expect(seen.map(({ problem }) => problem.kind)).toEqual(['time'])
   expect(isObserved({ kind: 'disk', hostId: 'alpha' })).toBe(false)
   expect(asked).toBe(1)
+})
+
+it('sources that keep failing or hanging are a problem, until they respond or move to another host', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const mirror = vi.fn().mockRejectedValue(new Error('no response'))
+  const members = [online('bravo')]
+  const observer = observerOn('bravo', {
+    mirror,
+    diskHealth: () => new Promise(() => {}),
+    cluster: async () => ({ id: 'cluster', hostId: 'bravo', members, readOnlyReason: null }),
+  })
+  const messagesAfter = async (ms: number) => {
+    vi.advanceTimersByTime(ms)
+    return (await observer.look()).seen.map(({ problem }) => problem.message).join()
+  }
+  expect([await messagesAfter(0), await messagesAfter(FAILING_MS - 1)]).toEqual(['', ''])
+  expect(await messagesAfter(1)).toMatch(/backups, boot mirror, .*disk health/)
+  mirror.mockResolvedValue({ state: 'none' })
+  members.push(online('alpha'))
+  expect(await messagesAfter(0)).not.toMatch(/backups|boot mirror/)
+  mirror.mockRejectedValue(new Error('once'))
+  expect(await messagesAfter(FAILING_MS)).not.toContain('boot mirror')
 })
 
 it('a host that cannot fence itself is a problem', async () => {

@@ -7,7 +7,8 @@ import type { HealthReport } from '../host/health/health.port.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { Seen, Situation } from './alert.plan.ts'
 import type { AlertKind } from './alert.schema.ts'
-import type { Problem } from './problems.rules.ts'
+import { failingChecks } from './failing-checks.ts'
+import { monitoringProblems, type Problem } from './problems.rules.ts'
 import { ownSources, type Source, sharedSources, sourcesOfHost } from './sources.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 
@@ -19,6 +20,15 @@ function alertId({ kind, subject }: Pick<Problem, 'kind' | 'subject'>): string {
   const hex = createHash('sha256').update(`${kind} ${subject}`).digest('hex')
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
 }
+
+const seenOn = (hostId: string | null, problems: readonly Problem[]): Seen[] =>
+  problems.map(problem => ({ id: alertId(problem), hostId, problem }))
+
+/** A source for one host, or without `hostId` for the cluster. */
+type Check = Source & { key: string; name: string; hostId: string | null }
+
+const checksOf = (hostId: string | null, sources: Record<string, Source>): Check[] =>
+  Object.entries(sources).map(([name, source]) => ({ ...source, key: `${hostId} ${name}`, name, hostId }))
 
 /**
  * The host that reports cluster-wide problems: the first that is responding. Any other can take over, a witness last,
@@ -38,25 +48,17 @@ export function createObserver(
 ) {
   const { health, stopped, scale } = options
   const results = new Map<string, { hostId: string | null; kinds: readonly AlertKind[]; at: number; seen: Seen[] }>()
-  const failures = new Set<string>()
+  const failing = failingChecks(core.log)
   const running = new Set<string>()
 
-  const look = async (name: string, hostId: string | null, { kinds, every, look }: Source): Promise<void> => {
-    const before = results.get(name)
-    if (running.has(name) || (before !== undefined && performance.now() - before.at < every * 1000 * scale)) return
-    running.add(name)
-    try {
-      const found = await look()
-      const seen = found.map(problem => ({ id: alertId(problem), hostId, problem }))
-      results.set(name, { hostId, kinds, at: performance.now(), seen })
-      failures.delete(name)
-    } catch (error) {
-      // Its last result applies until it responds again.
-      if (!failures.has(name)) core.log.debug({ err: error, source: name }, 'checking for problems failed')
-      failures.add(name)
-    } finally {
-      running.delete(name)
-    }
+  const look = async ({ key, name, hostId, kinds, every, look }: Check): Promise<void> => {
+    const before = results.get(key)
+    if (running.has(key) || (before !== undefined && performance.now() - before.at < every * 1000 * scale)) return
+    running.add(key)
+    const found = await failing.attempt(key, name, look)
+    running.delete(key)
+    // Its last result applies until it responds again.
+    if (found !== undefined) results.set(key, { hostId, kinds, at: performance.now(), seen: seenOn(hostId, found) })
   }
 
   return {
@@ -65,25 +67,23 @@ export function createObserver(
       const cluster = await port.cluster()
       const isFirst = isReporter(cluster)
       const hosts = port.hosts().filter(({ state }) => state.status === 'online')
-      const all = hosts.flatMap(host => [
-        ...Object.entries(sourcesOfHost(host, port)).map(each => [host.id, ...each] as const),
-        ...(host.id === core.hostId
-          ? Object.entries(ownSources(host, port, health, cluster)).map(each => [host.id, ...each] as const)
-          : []),
-      ])
-      const shared = isFirst ? Object.entries(sharedSources(port, cluster, stopped)) : []
-      if (!isFirst) for (const [name, { hostId }] of results) if (hostId === null) results.delete(name)
-      const looks = Promise.all([
-        ...all.map(([hostId, name, source]) => look(`${hostId} ${name}`, hostId, source)),
-        ...shared.map(([name, source]) => look(name, null, source)),
-      ])
+      const own = hosts.find(({ id }) => id === core.hostId)
+      const checks = [
+        ...hosts.flatMap(host => checksOf(host.id, sourcesOfHost(host, port))),
+        ...(own ? checksOf(own.id, ownSources(own, port, health, cluster)) : []),
+        ...(isFirst ? checksOf(null, sharedSources(port, cluster, stopped)) : []),
+      ]
+      if (!isFirst) for (const [key, { hostId }] of results) if (hostId === null) results.delete(key)
+      const looks = Promise.all(checks.map(look))
       await Promise.race([looks, delay(PATIENCE_MS * scale, undefined, { ref: false })])
+      const overdue = failing.overdue(checks.map(({ key }) => key))
+      const gaps = own ? seenOn(own.id, monitoringProblems(own, overdue)) : []
       const known = [...results.values()]
       const hostIds = new Set([...cluster.members, ...port.hosts()].map(({ id }) => id))
       // A removed host can no longer resolve its alerts.
       const isOrphan = (hostId: string | null) => isFirst && hostId !== null && !hostIds.has(hostId)
       return {
-        seen: known.flatMap(({ seen }) => seen),
+        seen: [...known.flatMap(({ seen }) => seen), ...gaps],
         isObserved: ({ kind, hostId }) =>
           isOrphan(hostId) || known.some(result => result.hostId === hostId && result.kinds.includes(kind)),
         isReporter: isFirst,

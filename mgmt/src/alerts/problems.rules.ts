@@ -99,6 +99,14 @@ export const failedCheck = (host: Named, check: string, reason: string): Problem
   message: `${reason.replace(/\.$/, '')}. See the logs of the host.`,
 })
 
+/** The errors are only logged: they may contain details that do not belong in a notification. */
+export function monitoringProblems(host: Named, failingChecks: readonly string[]): Problem[] {
+  if (failingChecks.length === 0) return []
+  const reason = `Alerts may be missing or out of date, because these checks are failing: ${failingChecks.join(', ')}`
+  const title = `Monitoring is incomplete on ${host.name}`
+  return [{ ...failedCheck(host, 'monitoring', reason), title, severity: 'warning', raiseAfter: 0 }]
+}
+
 export function fencingProblems(host: Named, reason: string | undefined): Problem[] {
   if (reason === undefined) return []
   const title = `High availability does not protect the VMs of ${host.name}`

@@ -22,7 +22,7 @@ import { routerProblems } from './router.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
 
-/** A source of problems, which is polled. */
+/** A source of problems, which is polled. Users see its name when it keeps failing. */
 export interface Source {
   kinds: readonly AlertKind[]
   /** In seconds: some sources start programs or wake hardware. */
@@ -47,12 +47,12 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
       look: () => problems.loadProblems(host, port.load(id, LOAD_SECONDS)),
     },
     'host rules': hostRules(host, port),
-    mirror: {
+    'boot mirror': {
       kinds: ['mirror'],
       every: MINUTE / 2,
       look: async () => problems.mirrorProblems(host, await port.mirror(id)),
     },
-    disks: {
+    'disk health': {
       kinds: ['disk'],
       every: 60 * MINUTE,
       look: async () => problems.diskProblems(host, await port.diskHealth(id)),
@@ -62,7 +62,7 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
       every: 5 * MINUTE,
       look: async () => problems.timeProblems(host, await port.time(id)),
     },
-    update: {
+    updates: {
       kinds: ['update'],
       every: 5 * MINUTE,
       look: async () => problems.updateProblems(host, await port.update(id)),
@@ -88,7 +88,7 @@ export function ownSources(
       every: 0,
       look: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
     },
-    commits: {
+    'cluster database': {
       kinds: ['service'],
       every: MINUTE / 2,
       look: async () => commitProblems(host, await port.slowCommits()),
@@ -99,7 +99,7 @@ export function ownSources(
       look: async () => resourcePoolProblems(host, port.resourcePoolProblem()),
     },
     keys: { kinds: ['service'], every: MINUTE, look: async () => keyProblems(host, await port.keys()) },
-    'vm rules': vmRules(port),
+    'VM rules': vmRules(port),
     'pool rules': poolRules(port, { shared: false }),
     witness: {
       kinds: ['service'],
@@ -116,16 +116,20 @@ export function ownSources(
     'host networks': {
       kinds: ['service'],
       every: 0,
-      look: () => problems.hostNetworkProblems(host, port.hostNetworks(host.id)),
+      look: async () => problems.hostNetworkProblems(host, await port.hostNetworks(host.id)),
     },
-    paths: { kinds: ['service'], every: 0, look: () => pathProblems(host, port.hostNetworks(host.id)?.paths ?? []) },
-    nvme: { kinds: ['service'], every: MINUTE / 4, look: async () => nvmeProblems(host, await port.nvme(host.id)) },
+    'network paths': {
+      kinds: ['service'],
+      every: 0,
+      look: async () => pathProblems(host, (await port.hostNetworks(host.id))?.paths ?? []),
+    },
+    NVMe: { kinds: ['service'], every: MINUTE / 4, look: async () => nvmeProblems(host, await port.nvme(host.id)) },
     certificate: {
       kinds: ['certificate'],
       every: 5 * MINUTE,
       look: () => problems.certificateProblems(host, port.certificate(), Date.now()),
     },
-    vms: {
+    VMs: {
       kinds: ['vm'],
       every: MINUTE / 4,
       look: async () => [
@@ -190,14 +194,14 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       every: MINUTE / 4,
       look: async () => (await port.routers()).flatMap(routerProblems),
     },
-    bmcs: { kinds: ['service'], every: MINUTE / 4, look: async () => (await port.bmcs()).flatMap(bmcProblems) },
-    storageFencing: {
+    BMCs: { kinds: ['service'], every: MINUTE / 4, look: async () => (await port.bmcs()).flatMap(bmcProblems) },
+    'storage fencing': {
       kinds: ['service'],
       every: MINUTE / 2,
       look: async () => (await port.storageFencing()).flatMap(storageFencingProblems),
     },
     backups: { kinds: ['backup'], every: MINUTE / 2, look: () => port.backupProblems() },
-    capacity: {
+    'failover capacity': {
       kinds: ['memory'],
       every: MINUTE / 2,
       async look() {
@@ -205,7 +209,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
         return capacity === undefined ? [] : capacityProblems(capacity)
       },
     },
-    ceph: {
+    Ceph: {
       kinds: ['pool-copies'],
       every: MINUTE,
       async look() {

@@ -35,7 +35,8 @@ export function createScrape(
       slow.time(id),
       slow.sensors(id),
     ])
-    const health = { disks, mirror, time, sensors, certificate: port.certificate(), networks: port.hostNetworks(id) }
+    const networks = await port.hostNetworks(id).catch(() => undefined)
+    const health = { disks, mirror, time, sensors, certificate: port.certificate(), networks }
     return [
       ...machineFamilies(host, await machine.read(state.nics.map(nic => nic.name))),
       ...healthFamilies(host, health),

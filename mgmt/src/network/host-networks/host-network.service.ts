@@ -24,7 +24,7 @@ export interface HostNetworkService
     HostNetworkPort,
     UplinkPort,
     OwnHosts,
-    Pick<LocalHosts, 'lastState'> {
+    Pick<LocalHosts, 'currentState'> {
   get(): Promise<{ overview: HostNetworkOverview; revision: number }>
   /**
    * Applies a config on all hosts until it is confirmed. `checkRevision` throws for one that the client has not seen.
@@ -82,7 +82,7 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
       closing.abort()
       await local.close()
     },
-    lastState: local.lastState,
+    currentState: local.currentState,
     executor: trialExecutor({ store, local, hosts }, closing.signal),
 
     async get() {

@@ -74,6 +74,18 @@ it('a host without host networks notices a management bond within a minute, and 
   expect(problems()).toEqual([])
 })
 
+it('a host whose links cannot be read does not report their old state as current', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const { driver, start } = newHost()
+  const local = await start()
+  const broken = vi.spyOn(driver, 'observe').mockRejectedValue(new Error('no switch'))
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(() => local.currentState(hostId)).toThrow('no switch')
+  broken.mockRestore()
+  await vi.advanceTimersByTimeAsync(5_000)
+  expect(local.currentState(hostId)?.management.status).toBe('active')
+})
+
 it('a restart of the service ends a trial', async () => {
   const { local, start, hasAddress } = await hostWithTrial()
   await local.close()

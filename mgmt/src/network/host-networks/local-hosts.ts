@@ -19,8 +19,10 @@ export interface LocalHosts extends Service, Pick<PathMonitor, 'paths'> {
   endTrial(id: string): Promise<void>
   /** Reads the state of a host now. */
   look(hostId: string): Promise<HostNetworkState>
-  /** The state at the last check. */
+  /** The state at the last successful check. */
   lastState(hostId: string): HostNetworkState | undefined
+  /** Like `lastState`, but throws the error of a later check. */
+  currentState(hostId: string): HostNetworkState | undefined
 }
 
 /** A check starts no process, and storage waits while an address is missing after a restart of the switch. */
@@ -48,6 +50,7 @@ export function localHosts(
   const closing = new AbortController()
   const applied = new Map<string, Applied>()
   const states = new Map<string, HostNetworkState>()
+  const readErrors = new Map<string, unknown>()
   const ended = new Set<string>()
   let current: { trial: Trial; timer: NodeJS.Timeout } | undefined
   let config = NO_HOST_NETWORKS
@@ -98,6 +101,7 @@ export function localHosts(
     const paths = hostId === ownId ? monitor.paths() : []
     const state = stateOf({ ...tried, failure }, hostId, await driver.observe(hostId), paths)
     states.set(hostId, state)
+    readErrors.delete(hostId)
     return state
   }
 
@@ -111,7 +115,7 @@ export function localHosts(
     for (const hostId of hostIds()) {
       await converge(hostId, trial ?? value, trial?.id ?? null)
       const canWait = isEmpty(config) && hasSingleLink(states.get(hostId)) && rounds % SINGLE_LINK_ROUNDS !== 0
-      if (!canWait) await look(hostId).catch(() => {})
+      if (!canWait || readErrors.has(hostId)) await look(hostId).catch(error => readErrors.set(hostId, error))
     }
     monitor.update(config, isEmpty(config) ? [] : await store.peersOf(ownId))
   }
@@ -148,5 +152,9 @@ export function localHosts(
     endTrial,
     look: hostId => inTurn(() => look(hostId)),
     lastState: hostId => states.get(hostId),
+    currentState(hostId) {
+      if (readErrors.has(hostId)) throw readErrors.get(hostId)
+      return states.get(hostId)
+    },
   }
 }
