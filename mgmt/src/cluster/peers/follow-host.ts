@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { ApiEvent } from '../../core/events/event.schema.ts'
 import { allCollections, collectionNamed } from '../../core/kinds/registry.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { taskCollection } from '../../core/tasks/task.kind.ts'
 import type { PeerClient } from './client.ts'
@@ -93,12 +94,7 @@ export function followHost(
   let reconnecting: PromiseWithResolvers<void> | undefined
 
   /** One request after another, so that an older response never replaces a newer one. */
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const turn = last.then(work)
-    last = turn.catch(() => {})
-    return turn
-  }
+  const inTurn = inTurns()
   /** Undefined when it does not exist. */
   const get = async (path: string): Promise<unknown> => {
     const response = await peers.request(hostId, { path: `/api/v1/${path}`, signal })

@@ -5,6 +5,7 @@ import { inProjectOf } from '../api/project-id.ts'
 import type { EventHub } from '../events/event-hub.ts'
 import type { Level } from '../level/level.ts'
 import { newId } from '../lib/id.ts'
+import { inTurns } from '../lib/in-turn.ts'
 import { allocatedBy } from '../quotas/allocations.ts'
 import { assertOwn, type Ownership } from '../store/own.ts'
 import type { Entry, Store } from '../store/store.ts'
@@ -170,12 +171,10 @@ export function openKind<C, S extends Scope>(
   }
 
   /** Changes of unowned resources share a guard: in parallel, most of their attempts would fail. */
-  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = inTurns()
   const commit = (step: Step): Promise<number | undefined> => {
     if (kind.isOwned) return transact(store, [step])
-    const turn = last.then(() => transact(store, [step]))
-    last = turn.catch(() => {})
-    return turn
+    return inTurn(() => transact(store, [step]))
   }
 
   return {

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Challenges } from './acme.challenges.ts'
 import type { AcmeDriver } from './acme.driver.ts'
@@ -62,7 +63,7 @@ export function createAcmeService(
   let wakeUp = new AbortController()
   let following: Promise<void> | undefined
   let triedAt = Number.NEGATIVE_INFINITY
-  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = inTurns()
   const checkAgain = () => wakeUp.abort()
   const context = { core, driver, certificates, challenges, records, now, pause, onEnd: checkAgain }
 
@@ -149,7 +150,7 @@ export function createAcmeService(
     get,
 
     async set(update, ifRevision) {
-      const mine = last.then(async () => {
+      return await inTurn(async () => {
         const { revision } = await records.config()
         ifRevision(revision)
         await check(update)
@@ -166,8 +167,6 @@ export function createAcmeService(
         checkAgain()
         return (await get()).acme
       })
-      last = mine.catch(() => {})
-      return await mine
     },
 
     async order(confirmSeconds, requestor) {

@@ -1,6 +1,7 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { ForwardDriver } from './forward.driver.ts'
 import type { Forward, ForwardConfig, ForwardState } from './forward.schema.ts'
@@ -32,7 +33,7 @@ export function createForwardService(
   const records = forwardStore(core.hostStore)
   const running = new Map<string, Forwarder>()
   const began = new Date().toISOString()
-  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = inTurns()
 
   const requireHost = (hostId: string) => {
     if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
@@ -82,7 +83,7 @@ export function createForwardService(
     async set(hostId, config, ifRevision) {
       requireHost(hostId)
       check(config)
-      const mine = last.then(async () => {
+      return await inTurn(async () => {
         const { revision } = await records.get(hostId)
         ifRevision(revision)
         if (!(await records.put(hostId, config, revision))) {
@@ -97,8 +98,6 @@ export function createForwardService(
         core.events.resource('hosts', hostId, 'updated')
         return (await get(hostId)).forward
       })
-      last = mine.catch(() => {})
-      return await mine
     },
   }
 }

@@ -1,6 +1,7 @@
 import { passwordIn, withPasswordHash } from '../../../../installer/answers.fill.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { type MachineList, machineList } from './machines.ts'
 import { checkNames, validateAnswerFile } from './pxe.answer-file.ts'
@@ -36,7 +37,7 @@ export function createPxeService(
   const lists = new Map<string, Promise<MachineList>>()
   const running = new Map<string, Serving>()
   const timers = new Map<string, NodeJS.Timeout>()
-  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = inTurns()
 
   const requireHost = (hostId: string) => {
     if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
@@ -87,11 +88,6 @@ export function createPxeService(
     throw new ApiError('invalid_request', `This address range cannot be used: ${issues[0]?.message}.`, {
       details: { issues },
     })
-  }
-  const inTurn = async <T>(work: () => Promise<T>): Promise<T> => {
-    const mine = last.then(work)
-    last = mine.catch(() => {})
-    return await mine
   }
 
   return {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { TimeDriver } from './time.driver.ts'
 import type { HostTime, TimeConfig } from './time.schema.ts'
@@ -25,7 +26,7 @@ export function createTimeService(
   hosts: HostPort,
 ): TimeService {
   /** One change at a time, because each is compared with the result of the previous one. */
-  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = inTurns()
   const requireHost = (hostId: string) => {
     if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
   }
@@ -62,9 +63,7 @@ export function createTimeService(
     get,
     async set(hostId, config, ifTag) {
       requireHost(hostId)
-      const mine = last.then(() => set(hostId, config, ifTag))
-      last = mine.catch(() => {})
-      return await mine
+      return await inTurn(() => set(hostId, config, ifTag))
     },
     async zones(hostId) {
       requireHost(hostId)

@@ -4,6 +4,7 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import type { ConfirmedLevel } from '../../core/level/level.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { ExtensionPort } from '../extensions/extension.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
@@ -57,12 +58,7 @@ export function createUpdateService(
 ): UpdateService {
   const records = updateStore(core.hostStore)
   /** A confirmation and a rollback each check that the other has not happened, so they must not overlap. */
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const turn = last.then(work)
-    last = turn.catch(() => {})
-    return turn
-  }
+  const inTurn = inTurns()
   /** Hosts with an upload or download in progress. */
   const receiving = new Set<string>()
   const changed = (hostId: string) => core.events.resource('hosts', hostId, 'updated')

@@ -1,5 +1,6 @@
 import { basename, join } from 'node:path'
 import { ApiError } from '../../core/api/errors.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import * as files from '../../system/files/files.ts'
 import type { DiskFile, VolumeRef } from '../storage.driver.ts'
 import type { VolumeLayer } from '../volumes/layer.port.ts'
@@ -29,12 +30,7 @@ export function createLayerFiles(
   const statePath: StateDriver['statePath'] = (snapshotId, what) => join(root, 'snapshots', `${snapshotId}.${what}`)
 
   /** Serialised: several callers may notice at once that a volume uses another file. */
-  let pointing: Promise<unknown> = Promise.resolve()
-  const inTurn = (change: () => Promise<void>) => {
-    const next = pointing.then(change)
-    pointing = next.catch(() => {})
-    return next
-  }
+  const inTurn = inTurns()
   const point = (made: string, target: string) => inTurn(() => files.pointTo(made, target))
 
   const list = async (): Promise<VolumeLayer[]> => {

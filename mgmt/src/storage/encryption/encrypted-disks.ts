@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import { diskWithId, requireBlank } from '../../host/disks/disk.rules.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 import { hostNotEncrypted, poolLocked, wrongPassphrase } from './encryption.rules.ts'
@@ -42,12 +43,7 @@ export function encryptedDisks(
   }
 
   /** One change at a time: two would take the same slot, or create the same device. */
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const turn = last.then(work)
-    last = turn.catch(() => {})
-    return turn
-  }
+  const inTurn = inTurns()
 
   const removeStale = async (disk: LuksDisk) => {
     try {

@@ -3,6 +3,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { refusedOnWitness } from '../../core/api/roles.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
 import { formerPoolOf } from '../encryption/source.rules.ts'
@@ -135,7 +136,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
   }
 
   /** Serialised, so that two requests cannot get the same disk. */
-  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = inTurns()
   const announce = (input: PoolCreate): Promise<StoredPool> => {
     const { name, description, source } = input
     refuseMismatch(source, input.passphrase, input.unlockAutomatically)
@@ -143,7 +144,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     const witnessId = [core.hostId, ...otherIds].find(core.roles.isWitness)
     if (witnessId !== undefined) throw refusedOnWitness(peers?.hostName(witnessId))
     const type = typeOf(source)
-    const turn = last.then(async () => {
+    return inTurn(async () => {
       await refuseTaken(source)
       const others = (await pools.onDisks()).filter(({ isOwn }) => !isOwn)
       await type.check(source, { signal: AbortSignal.timeout(CHECK_MS), others, ...secretIn(input) })
@@ -155,8 +156,6 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       }
       return await records.pools.create({ name, config, phase: 'creating', hostId: core.hostId })
     })
-    last = turn.catch(() => {})
-    return turn
   }
 
   const make = async (pool: StoredPool, source: PoolSource, task: PoolTask) => {

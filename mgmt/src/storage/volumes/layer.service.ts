@@ -1,3 +1,4 @@
+import { inTurns } from '../../core/lib/in-turn.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import { checkNewVolume, usableBytesIn } from '../storage.rules.ts'
@@ -24,12 +25,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     return { record, driver, layers: driver.layers }
   }
   /** LVM and Ceph change one volume at a time; concurrent commands would block each other until they time out. */
-  let previous: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const next = previous.then(work)
-    previous = next.catch(() => {})
-    return next
-  }
+  const inTurn = inTurns()
   const own = () => pools.filesOf(pools.localId()).layers
   return {
     async settle(volumeId) {

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
+import { inTurns } from '../../../core/lib/in-turn.ts'
 import { readTextNow } from '../../../system/files/files.ts'
 import { failure, failureOf } from '../failure.rules.ts'
 import type { OpenRepository } from './repository.ts'
@@ -64,12 +65,7 @@ export async function lockShared(repository: OpenRepository, renewMs = RENEW_MS)
   const remove = (id: string) => repository.backend.remove(`locks/${id}`).catch(() => {})
   let current = await write()
   let isLost = false
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = (work: () => Promise<void>) => {
-    const done = last.then(work)
-    last = done.catch(() => {})
-    return done
-  }
+  const inTurn = inTurns()
   const check = async () => {
     isLost ||= (await repository.load('locks', current)) === undefined
   }

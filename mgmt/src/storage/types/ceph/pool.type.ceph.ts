@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { inspectDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError, notFound } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { inTurns } from '../../../core/lib/in-turn.ts'
 import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/disk.rules.ts'
 import { monitorMap } from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
@@ -134,13 +135,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
   }
 
   /** Serialises changes to the daemons and disks of this host. */
-  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = inTurns()
   let isTidying = false
-  const inTurn = (work: () => Promise<void>): Promise<void> => {
-    const turn = last.then(work)
-    last = turn.catch(() => {})
-    return turn
-  }
   /** Stores the addresses of the monitors for all hosts. */
   const keepMonitors = async (poolId: string, monitors: string[]) => {
     // The previous steps took a while: another host may have removed the pool.

@@ -4,6 +4,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { transact } from '../../../core/kinds/transaction.ts'
+import { inTurns } from '../../../core/lib/in-turn.ts'
 import type { Store } from '../../../core/store/store.ts'
 
 const WAIT_MS = 60_000
@@ -83,12 +84,7 @@ export function groupLock(options: LockOptions): GroupLock {
     return seen
   }
   /** Serialised on this host, so an existing lock of its own is stale: left by an earlier run, or by a failure. */
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const next = last.then(work)
-    last = next.catch(() => {})
-    return next
-  }
+  const inTurn = inTurns()
   const isVoid = async ({ by, since }: Held) => {
     if (by === hostId) return !(await isAtWork())
     return !(await isMember(by)) || (now() - since >= VOID_AFTER_MS && (await isFenced(by)))
