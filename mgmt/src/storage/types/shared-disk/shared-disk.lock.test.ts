@@ -90,3 +90,15 @@ test('the lock of a fenced host is void once its last write has ended, and that 
   isFenced = true
   await bravo.hold(nothing)
 })
+
+test('a change does not wait for a lock that a fenced host has abandoned', async () => {
+  const { working, lockOf } = cluster()
+  const waitMs = VOID_AFTER_MS / 2
+  let time = 0
+  const bravo = lockOf('bravo', { now: () => time, isFenced: async () => true, waitMs })
+  working.add('alpha')
+  await lockOf('alpha').hold(nothing)
+  await bravo.tidy()
+  time += waitMs + 1
+  await expect(bravo.hold(nothing)).rejects.toThrow('was fenced')
+})

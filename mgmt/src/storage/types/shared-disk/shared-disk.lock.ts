@@ -89,6 +89,8 @@ export function groupLock(options: LockOptions): GroupLock {
     if (by === hostId) return !(await isAtWork())
     return !(await isMember(by)) || (now() - since >= VOID_AFTER_MS && (await isFenced(by)))
   }
+  /** Waiting for it would only delay the error, and the changes behind this one. */
+  const isAbandoned = async ({ by, since }: Held) => now() - since > waitMs && (await isFenced(by))
   const whyHeld = async (by: string) => {
     if (by === hostId) return 'An earlier operation on this disk has not finished. Check the storage system.'
     const advice = (await isFenced(by))
@@ -104,7 +106,7 @@ export function groupLock(options: LockOptions): GroupLock {
         const deadline = now() + START_MS
         const revision = await locks.put(poolId, { hostId, at: new Date().toISOString() }, existing?.revision ?? 0)
         if (revision !== undefined) return { revision, deadline }
-      }
+      } else if (await isAbandoned(existing)) throw new ApiError('unavailable', await whyHeld(existing.by))
       if (performance.now() > end) throw new ApiError('unavailable', await whyHeld(existing?.by ?? ''))
     }
   }
