@@ -61,7 +61,9 @@ export function siteToSiteStage(hosts: ContainerHosts): void {
 
   it('reconnect after both endpoints have ended, although only one knows the address of the other', LONG, async () => {
     await west.api.change('PATCH', PATH, { peers: [{ ...east.asPeer, endpoint: null }] })
-    for (const host of hosts.all) expect((await host.sh("systemctl stop 'limiquantix-vpn@*'")).code).toBe(0)
+    // The reload for that change may still arrive, and would cancel an ordinary stop job.
+    const stop = "systemctl stop --job-mode=replace-irreversibly 'limiquantix-vpn@*'"
+    for (const host of hosts.all) expect((await host.sh(stop)).code).toBe(0)
     await eventually(() => west.download(east.address)).toBe('20000')
     await untilConnected()
   })
