@@ -5,7 +5,6 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, Requestor } from '../core/api/ports.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
-import { assertOwn } from '../core/store/own.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskControl } from '../core/tasks/task-engine.ts'
 import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
@@ -21,6 +20,7 @@ import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/clus
 import { whyHostCannotRun } from './hardware/presets.rules.ts'
 import type { Layouts } from './layout/layouts.ts'
 import type { Checks } from './lifecycle/vm.checks.ts'
+import { locked, type VmLocks, vmLocks } from './lifecycle/vm.locks.ts'
 import { type SpecOf, specResolver } from './lifecycle/vm.spec.ts'
 import type { StepTools } from './lifecycle/vm.steps.ts'
 import type { Sampler } from './metrics/sampler.ts'
@@ -46,7 +46,7 @@ export interface VmPorts {
 }
 
 /** Shared by the use cases of VMs. */
-export interface VmContext {
+export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   readonly core: Core
   readonly records: VmRecords
   readonly driver: VmDriver
@@ -101,14 +101,7 @@ export interface VmContext {
     run: (task: TaskControl) => Promise<void>,
     options?: { volumeIds?: readonly string[]; more?: readonly ResourceRef[]; cancellable?: boolean },
   ): Promise<Task>
-  /** Runs a short change without a task, with the same guarantee. */
-  exclusively<T>(id: string, run: () => Promise<T>): Promise<T>
 }
-
-const locked = (name: string, what: string, taskId?: string) =>
-  new ApiError('locked', `"${name}" is busy: ${what}. Try again when that has finished.`, {
-    details: taskId === undefined ? {} : { taskId },
-  })
 
 export const NOT_RESTORED = 'Its restore from a backup is incomplete. Start it to continue, or delete it.'
 const WHILE_RESTORING: readonly VmVerb[] = ['console', 'start', 'stop', 'delete', 'editHardware']
@@ -138,7 +131,7 @@ export function createContext(
   const { records, observer, sampler, guestAddresses } = parts
   const { storage, networks } = ports
   const specs = new Map<string, VmSpec>()
-  const editing = new Set<string>()
+  const { assertFree, ...locks } = vmLocks(core, records)
   const shuttingDown = new Set<string>()
   const moving = new Set<string>()
   const restoring = new Set<string>()
@@ -209,15 +202,8 @@ export function createContext(
     })
   }
 
-  const assertFree = (id: string, name: string) => {
-    const record = records.find(id)
-    if (record !== undefined) assertOwn(core, record)
-    const holder = core.tasks.holder(id)
-    if (holder !== undefined) throw locked(name, holder.title, holder.id)
-    if (editing.has(id)) throw locked(name, 'its settings are being changed')
-  }
-
   return {
+    ...locks,
     core,
     records,
     driver,
@@ -288,7 +274,7 @@ export function createContext(
     require: records.known,
 
     assertCan(verb, record) {
-      if (verb !== 'console') assertFree(record.id, record.name)
+      if (verb !== 'console') assertFree(record.id)
       if (verb !== 'console' && moving.has(record.id)) throw locked(record.name, 'a snapshot is being finished')
       if (restoring.has(record.id) && !WHILE_RESTORING.includes(verb)) throw new ApiError('illegal_state', NOT_RESTORED)
       const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
@@ -301,24 +287,13 @@ export function createContext(
     },
 
     async task(kind, title, record, { name: requestor }, run, { volumeIds = [], more = [], cancellable = true } = {}) {
-      assertFree(record.id, record.name)
       const targets = [
         { kind: 'vms', id: record.id, name: record.name } as const,
         ...volumeIds.map(id => ({ kind: 'volumes', id, name: `a disk of ${record.name}` }) as const),
         ...more,
       ]
-      return await core.tasks.start({ kind, title, targets, requestor, cancellable }, run)
-    },
-
-    async exclusively(id, run) {
-      assertFree(id, records.find(id)?.name ?? id)
-      editing.add(id)
-      try {
-        return await run()
-      } finally {
-        editing.delete(id)
-        core.events.resource('vms', id, 'updated')
-      }
+      const spec = { kind, title, targets, requestor, cancellable }
+      return await locks.whenFree(record.id, () => core.tasks.start(spec, run))
     },
   }
 }

@@ -141,7 +141,7 @@ export async function cloneVm(
     const targets = [original, ...clones].map(({ id, name }) => ({ kind: 'vms', id, name }) as const)
     const title = count === 1 ? `Clone ${original.name} to ${name}` : `Create ${count} clones of ${original.name}`
     const spec = { kind: 'vm.clone', title, targets, requestor: by.name, cancellable: true }
-    const task = await core.tasks.start(spec, run)
+    const task = await context.whenFree(original.id, () => core.tasks.start(spec, run))
     return { task, vmId: clones[0]?.id ?? '' }
   } catch (error) {
     // There are gaps where a name was taken.

@@ -1,6 +1,9 @@
-import { describe, expect, it } from 'vitest'
+import { setTimeout as delay } from 'node:timers/promises'
+import { describe, expect, it, vi } from 'vitest'
 import { BY, testVms, UNTAGGED_ID } from '../../testing/vms.ts'
 import type { VmDriver } from '../vm.driver.ts'
+import { VmClone } from '../vm.schema.ts'
+import type { VmService } from '../vm.service.ts'
 
 /** Defines adapters as earlier versions did: without any VLAN setting. */
 const earlierVersion = (driver: VmDriver): VmDriver => ({
@@ -51,5 +54,29 @@ describe('an adapter that an earlier version has defined on an untagged network'
     await t.again()
     await t.driver.act(id, 'start')
     await expect.poll(vlans).toEqual({ defined: 0, live: 0 })
+  })
+
+  it.for<[string, (service: VmService, id: string) => Promise<unknown>]>([
+    ['a task', (service, id) => service.power(id, 'stop', BY)],
+    ['an edit', (service, id) => service.update(id, { cpus: 2 }, service.get(id).revision)],
+    ['a clone', (service, id) => service.clone(id, VmClone.parse({ name: 'copy' }), BY)],
+  ])('delays %s while it is being restricted, instead of refusing it', async ([, request]) => {
+    await using host = await updatedHost()
+    const { t, id } = host
+    const [begun, mayEnd] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const { adjust } = t.driver
+    vi.spyOn(t.driver, 'adjust').mockImplementationOnce(async (...change) => {
+      begun.resolve()
+      await mayEnd.promise
+      return await adjust(...change)
+    })
+    const service = await t.again()
+    await t.driver.act(id, 'start')
+    await begun.promise
+
+    const accepted = request(service, id).then(() => 'accepted', String)
+    const early = await Promise.race([accepted, delay(200, 'waiting')])
+    mayEnd.resolve()
+    expect([early, await accepted]).toEqual(['waiting', 'accepted'])
   })
 })
