@@ -24,6 +24,7 @@ export function failingChecks(log: Core['log']) {
         open.delete(key)
         return result
       } catch (error) {
+        if (attempts.error === undefined) log.debug({ err: error, check: name }, 'a monitoring check has failed')
         attempts.error = error
         return undefined
       }
