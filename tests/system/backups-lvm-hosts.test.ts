@@ -1,17 +1,13 @@
 import { afterAll, describe, it } from 'vitest'
 import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
-import { IscsiServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from './context.ts'
-import { blankDisk } from './disks.ts'
-import { freePorts, machineDirectory } from './machine.ts'
+import { iscsiDisks } from './iscsi-disks.ts'
 import { migratingBackups } from './migrating-backups.ts'
 import { ModelledVm } from './modelled-vm.ts'
 import { onHosts } from './on-hosts.ts'
-import { isJoinedIscsiDisk } from './pool-requests.ts'
 import { BRAVO, DATA_SERIAL, soon } from './three-hosts.ts'
 
-const CHAP = { user: 'cluster', password: 'secret-of-all' }
 const CHANGED = 'the changed, the changed'
 
 onHosts(
@@ -27,15 +23,7 @@ onHosts(
       const find = async () => (await hosts.list<HostDisk>(`hosts/${await idOf(name)}/disks`)).find(is)
       return (await until('the disk is there', find, soon)).id
     }
-    /** Its size tells it from the others. */
-    const connectDisk = async (name: string, sizeMiB: number) => {
-      const [directory, [port]] = [await machineDirectory(`backups-${name}`), await freePorts()]
-      const target = { name: `iqn.2026-12.example:${name}`, serial: name, number: servers.length, ...CHAP }
-      servers.push(await IscsiServer.start(directory, port, await blankDisk(directory, sizeMiB), target))
-      const body = { target: target.name, portals: [`10.0.2.2:${port}`], chap: CHAP }
-      await backups.done(backups.post('/cluster/iscsi/targets', body))
-      return await diskOn(HOST_NAME, disk => isJoinedIscsiDisk(disk) && disk.sizeBytes === sizeMiB * 2 ** 20)
-    }
+    const connectDisk = iscsiDisks(hosts)
     const createPool = async (pool: object) => (await backups.done(backups.post('/pools', pool))).id
     const createThinPool = async (host: string, disk: string) => {
       const source = { type: 'lvm-thin', disks: [disk] }

@@ -1,21 +1,16 @@
-import { afterAll, describe, expect, it } from 'vitest'
-import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
+import { describe, expect, it } from 'vitest'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
-import { VOID_AFTER_MS } from '../../mgmt/src/storage/types/shared-disk/shared-disk.lock.ts'
+import { VOID_AFTER_MS, WAIT_MS } from '../../mgmt/src/storage/types/shared-disk/shared-disk.lock.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
-import { IscsiServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from './context.ts'
-import { blankDisk } from './disks.ts'
-import { freePorts, machineDirectory } from './machine.ts'
+import { iscsiDisks } from './iscsi-disks.ts'
 import { onHosts } from './on-hosts.ts'
-import { isJoinedIscsiDisk, STUCK_LVM_COMMAND } from './pool-requests.ts'
+import { STUCK_LVM_COMMAND } from './pool-requests.ts'
 import { ProtectedVms, processOf } from './protected-vms.ts'
 import { BRAVO, BUSY_MS } from './three-hosts.ts'
 
-const CHAP = { user: 'cluster', password: 'secret-of-all' }
-const TARGET = { name: 'iqn.2026-12.example:locked', serial: 'LOCKED-1', ...CHAP }
 const SLOWDOWN = 3
 /** Each request takes time from the hosts. */
 const soon = { deadlineMs: BUSY_MS, everyMs: 4_000 }
@@ -24,11 +19,10 @@ onHosts(
   'two appliances with a shared disk',
   hosts => {
     const vms = new ProtectedVms(hosts)
-    let iscsi: IscsiServer | undefined
+    const connectDisk = iscsiDisks(hosts)
     let vm: Vm
     /** By the clock of the first host, shortly before bravo takes the lock. */
     let lockedAt: number
-    afterAll(async () => await iscsi?.stop())
 
     const sh = async (command: string) => {
       const { code, output } = await hosts.first.sh(command, BUSY_MS)
@@ -53,13 +47,7 @@ onHosts(
     describe('of which one loses power while it holds the lock', { timeout: 3_600_000 }, () => {
       it('have a protected VM', async () => {
         await hosts.bootAndJoin(BRAVO)
-        const [directory, [port]] = [await machineDirectory('shared-disk-lock'), await freePorts()]
-        iscsi = await IscsiServer.start(directory, port, await blankDisk(directory, 4096), TARGET)
-        await run('cluster/iscsi/targets', { target: TARGET.name, portals: [`10.0.2.2:${port}`], chap: CHAP })
-        const find = async () =>
-          (await hosts.list<HostDisk>(`hosts/${await vms.hostId(HOST_NAME)}/disks`)).find(isJoinedIscsiDisk)
-        const { id: disk } = await until('the disk is there', find, soon)
-        await run('pools', { name: 'san', source: { type: 'shared-disk', disk } })
+        await run('pools', { name: 'san', source: { type: 'shared-disk', disk: await connectDisk('locked', 4096) } })
         await untilShared()
 
         const [hostId, disks] = [await vms.hostId(BRAVO.name), [{ sizeGiB: 1, poolId: (await pool()).id }]]
@@ -87,8 +75,10 @@ onHosts(
         await run(`vms/${vm.id}/actions/stop`)
       })
 
-      it('refuse changes, and say for how long', async () => {
+      it('refuse changes without waiting for the lock, and say for how long', async () => {
+        const askedAt = await uptimeMs()
         await expect(createVolume('meanwhile')).rejects.toThrow('was fenced, so the lock expires within 10 minutes')
+        expect((await uptimeMs()) - askedAt).toBeLessThan(WAIT_MS)
       })
 
       it('accept changes once the lock has expired', async () => {

@@ -2,26 +2,22 @@ import { readFile } from 'node:fs/promises'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { PoolFencing } from '../../../mgmt/src/cluster/failover/storage/storage-fencing.schema.ts'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
-import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import { reservationKeyOf } from '../../../mgmt/src/storage/types/shared-disk/shared-disk.fence.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { TOOLS } from '../../lib/automation/tools.ts'
 import { accessTo } from '../../lib/automation/workspace.ts'
 import { CephServer } from '../../lib/ceph-server.ts'
-import { IscsiServer } from '../../lib/storage-servers.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { administratorAt } from '../administrator.ts'
 import { HOST_NAME } from '../context.ts'
-import { blankDisk } from '../disks.ts'
 import { GUARD, ISOLATE, RECONNECT } from '../guard.ts'
-import { freePorts, type Machine, machineDirectory } from '../machine.ts'
-import { isJoinedIscsiDisk } from '../pool-requests.ts'
+import { iscsiDisks } from '../iscsi-disks.ts'
+import { type Machine, machineDirectory } from '../machine.ts'
 import { ProtectedVms, processOf } from '../protected-vms.ts'
 import { BRAVO, BUSY_MS, type ThreeHosts } from '../three-hosts.ts'
 
-const TARGET = { name: 'iqn.2026-12.example:fenced', serial: 'FENCED-1', user: 'cluster', password: 'secret-of-all' }
 const POOLS = ['san', 'ceph']
 const PATH = '$(ls /dev/disk/by-path/*iscsi*-lun-1 | head -1)'
 /** Each request takes time from the hosts. */
@@ -45,7 +41,7 @@ async function disableInBrowser({ url }: Machine): Promise<void> {
 export function storageFencingStage(hosts: ThreeHosts, extension: () => string): void {
   describe('storage fencing', { timeout: 1_800_000 }, () => {
     const vms = new ProtectedVms(hosts)
-    let iscsi: IscsiServer | undefined
+    const connectDisk = iscsiDisks(hosts)
     let ceph: CephServer
     let vm: Vm
     let bystander: Vm
@@ -91,22 +87,15 @@ export function storageFencingStage(hosts: ThreeHosts, extension: () => string):
       return await hosts.named<Vm>('vms', name)
     }
 
-    afterAll(async () => void (await Promise.all([iscsi?.stop(), ceph?.stop()])))
+    afterAll(async () => await ceph?.stop())
 
     it('has two pools', async () => {
-      const [directory, [port]] = [await machineDirectory('storage-fencing'), await freePorts()]
-      iscsi = await IscsiServer.start(directory, port, await blankDisk(directory, 4096), TARGET)
-      ceph = await CephServer.start(directory, extension())
+      ceph = await CephServer.start(await machineDirectory('storage-fencing'), extension())
       const key = ceph.createPool('vms', 'limiquantix')
       await send('POST', `hosts/${await vms.hostId(HOST_NAME)}/extensions`, await readFile(extension()))
       await hosts.allOnline()
 
-      const chap = { user: TARGET.user, password: TARGET.password }
-      await run('cluster/iscsi/targets', { target: TARGET.name, portals: [`10.0.2.2:${port}`], chap })
-      const disks = `hosts/${await vms.hostId(HOST_NAME)}/disks`
-      const find = async () => (await hosts.list<HostDisk>(disks)).find(isJoinedIscsiDisk)
-      const { id: disk } = await until('the disk is there', find, soon)
-      await run('pools', { name: 'san', source: { type: 'shared-disk', disk } })
+      await run('pools', { name: 'san', source: { type: 'shared-disk', disk: await connectDisk('fenced', 4096) } })
       await run('pools', {
         name: 'ceph',
         key,

@@ -7,7 +7,7 @@ import { transact } from '../../../core/kinds/transaction.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
 import type { Store } from '../../../core/store/store.ts'
 
-const WAIT_MS = 60_000
+export const WAIT_MS = 60_000
 const POLL_MS = 200
 /** The holder starts no command later than this after it has asked for the lock. */
 const START_MS = 3 * 60_000
