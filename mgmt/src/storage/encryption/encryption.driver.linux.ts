@@ -8,6 +8,7 @@ import { settled } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { isSame, linkTarget } from '../../system/files/files.ts'
 import { diskSizes } from '../types/disk-growth.ts'
+import { failureLog, type WarningLog } from '../types/failure-log.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 
 /** The header takes 16 MiB: a disk that exceeds its device by less than this has not grown. */
@@ -18,8 +19,9 @@ const deviceOf = (disk: LuksDisk) => `/dev/mapper/${nameOf(disk)}`
 const exists = async (link: string) => (await linkTarget(link)) !== undefined
 
 /** This machine, with cryptsetup. */
-export function createLinuxEncryption(): EncryptionDriver {
+export function createLinuxEncryption(log: WarningLog): EncryptionDriver {
   const sizes = diskSizes()
+  const growing = failureLog(log, 'an encrypted device could not grow with its disk')
   /** Only when it is necessary: the device is suspended meanwhile, and its pool waits. */
   const grow = async (disk: LuksDisk, link: string) => {
     if (!(await sizes.isNew(link))) return
@@ -55,8 +57,7 @@ export function createLinuxEncryption(): EncryptionDriver {
     async look(disk) {
       const link = `/dev/disk/by-uuid/${disk.uuid}`
       if (!(await exists(link))) return false
-      // A failure only means that the pool is as large as before.
-      grow(disk, link).catch(() => {})
+      void growing(disk.path, grow(disk, link))
       return true
     },
 

@@ -12,6 +12,7 @@ import type { StoredPool } from '../storage.store.ts'
 import type { CephCluster, CephHostRemoval } from './ceph/cluster.schema.ts'
 import { cephType } from './ceph/pool.type.ceph.ts'
 import { createDiskType } from './disk/pool.type.disk.ts'
+import type { WarningLog } from './failure-log.ts'
 import type { OtherVolumes } from './lvm-thin/lvm-thin.others.ts'
 import { lvmThinType } from './lvm-thin/pool.type.lvm.ts'
 import { nfsPoolType } from './nfs/pool.type.nfs.ts'
@@ -114,6 +115,7 @@ export type PoolTypes = { [Type in PoolSource['type']]?: PoolType<Extract<PoolSo
 export interface PoolTypeOptions extends Partial<RegistrationPort> {
   hostId: string
   store: Store
+  log: WarningLog
   extensions(): Pick<ExtensionPort, 'status' | 'activate' | 'deactivate'>
   addresses(): readonly string[]
   peers: PoolPeers
@@ -124,8 +126,8 @@ export interface PoolTypeOptions extends Partial<RegistrationPort> {
 /** One line per type, as in `types/types.sim.ts`. */
 export const realPoolTypes = ({ encryption, ...options }: PoolTypeOptions & { encryption: Encryption }): PoolTypes => ({
   ceph: cephType(options),
-  disk: withEncryption(createDiskType(options.hostId), encryption),
-  'lvm-thin': withEncryption(lvmThinType(options.hostId), encryption),
+  disk: withEncryption(createDiskType(options.hostId, options.log), encryption),
+  'lvm-thin': withEncryption(lvmThinType(options.hostId, options.log), encryption),
   nfs: nfsPoolType(options),
   'shared-disk': sharedDiskType(options),
 })

@@ -137,7 +137,7 @@ function typeOn(values = new Map<string, unknown>(), peers: Partial<PoolPeers> =
     responds: async () => false,
   }
   const addresses = () => ['192.0.2.1']
-  return cephType({ hostId: HOST, store, extensions, addresses, peers: { ...alone, ...peers } })
+  return cephType({ hostId: HOST, log: console, store, extensions, addresses, peers: { ...alone, ...peers } })
 }
 
 beforeEach(() => {

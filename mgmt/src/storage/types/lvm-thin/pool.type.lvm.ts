@@ -4,6 +4,7 @@ import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/
 import * as lvm from '../../../system/disks/lvm.ts'
 import type { OnDevices } from '../../encryption/pool.type.encrypted.ts'
 import type { Space } from '../../storage.driver.ts'
+import { failureLog, type WarningLog } from '../failure-log.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import type { PoolRef, PoolType } from '../pool.types.ts'
 import { isSharedDisk } from '../shared-disk/shared-disk.rules.ts'
@@ -21,9 +22,10 @@ const SPACE_MS = 15_000
 const replies = lvmSpaceCache()
 /** The disks of each group, to check them when LVM hangs on an unresponsive one. */
 const disksOf = new Map<string, readonly string[]>()
-const growWithDisks = groupGrowth()
 
-async function spaceOf(pool: PoolRef, place: Place, claims: GroupClaims): Promise<Space> {
+type GroupGrowth = ReturnType<typeof groupGrowth>
+
+async function spaceOf(pool: PoolRef, place: Place, claims: GroupClaims, grow: GroupGrowth): Promise<Space> {
   return await replies(pool.id, async () => {
     await refuseUnreachable(disksOf.get(place.group) ?? [])
     const space = await volumesIn(place).space({ maxAgeMs: SPACE_MS })
@@ -32,8 +34,8 @@ async function spaceOf(pool: PoolRef, place: Place, claims: GroupClaims): Promis
     const paths = group.disks.map(({ path }) => path)
     disksOf.set(place.group, paths)
     await claims.keep(group, pool)
-    // Foreign groups are managed with LVM. A failure only means that the pool is as large as before.
-    if (place.ownsGroup) growWithDisks(group, place.thinPool).catch(() => {})
+    // Foreign groups are managed with LVM.
+    if (place.ownsGroup) void grow(group, place.thinPool)
     return space
   })
 }
@@ -101,7 +103,10 @@ async function takeOver(name: string, hostId: string): Promise<void> {
 }
 
 /** Thin pools of LVM on the host `hostId`. */
-export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices<LvmThinSource> {
+export function lvmThinType(hostId: string, log: WarningLog): PoolType<LvmThinSource> & OnDevices<LvmThinSource> {
+  const growWithDisks = groupGrowth()
+  const growing = failureLog(log, 'a volume group could not grow with its disks')
+  const grow: GroupGrowth = (group, thinPool) => growing(group.name, growWithDisks(group, thinPool))
   const claims = groupClaims(hostId, async () => (await inspectDisks()).disks)
   return {
     shared: false,
@@ -202,7 +207,7 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
     },
 
     others: (pool, source) => othersIn(placeOf(pool, source)),
-    space: (pool, source) => spaceOf(pool, placeOf(pool, source), claims),
+    space: (pool, source) => spaceOf(pool, placeOf(pool, source), claims, grow),
     open: (pool, source) => createLvmPool(placeOf(pool, source)),
   }
 }

@@ -9,6 +9,7 @@ import { mappedVolumes, unmapVolume } from '../../../system/disks/dmsetup.ts'
 import { lengthOf } from '../../../system/disks/extents.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import { poolKind, volumeKind } from '../../storage.kind.ts'
+import { failureLog } from '../failure-log.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
@@ -37,10 +38,11 @@ interface Opened {
 
 /** A volume group on a disk that all hosts see, with logical volumes that one host at a time uses. */
 export function sharedDiskType(
-  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation' | 'register'>,
+  options: Pick<PoolTypeOptions, 'hostId' | 'log' | 'store' | 'peers' | 'generation' | 'register'>,
 ): PoolType<SharedDiskSource> {
   const { hostId, store, peers, generation = () => undefined } = options
   const replies = lvmSpaceCache()
+  const refreshing = failureLog(options.log, 'a shared disk could not be refreshed; trying again')
   const opened = new Map<string, Opened>()
   const open = ({ id }: Pick<PoolRef, 'id'>, source: SharedDiskSource): Opened => {
     const existing = opened.get(id)
@@ -62,16 +64,15 @@ export function sharedDiskType(
     }
   }
   /** Picks up the changes of other hosts, and applies those of this host. The pool stays online when that fails. */
-  const settle = (at: Opened) => {
-    at.settling ??= (async () => {
+  const settle = (pool: PoolRef, at: Opened) => {
+    const run = async () => {
       await at.group.settle()
       await at.volumes.settle()
       await grow(at)
-    })()
-      .catch(() => {})
-      .finally(() => {
-        at.settling = undefined
-      })
+    }
+    at.settling ??= refreshing(pool.name, run()).finally(() => {
+      at.settling = undefined
+    })
   }
 
   /** A group that no pool uses, on this host or on others. */
@@ -163,7 +164,7 @@ export function sharedDiskType(
         await refuseUnreachable(at.disks)
         const group = await at.group.read({ maxAgeMs: SPACE_MS })
         await at.group.requireNamed(group)
-        settle(at)
+        settle(pool, at)
         return await at.volumes.space({ maxAgeMs: SPACE_MS })
       })
     },
