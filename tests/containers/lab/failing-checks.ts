@@ -7,6 +7,7 @@ import { BRAVO, BUSY_MS, CHARLIE, soon } from '../../system/three-hosts.ts'
 import type { ContainerHosts } from './container-hosts.ts'
 
 const SOCKET = '/run/openvswitch/db.sock'
+const LINK_METRIC = 'limiquantix_uplink_up{'
 const TITLE = 'Monitoring is incomplete'
 
 /** The other two hosts run for just as long, so a check that never works on a compute host or a witness would show. */
@@ -16,12 +17,18 @@ export function failingChecksStage(hosts: ContainerHosts): void {
     await hosts.bootAndJoin(CHARLIE, 'witness')
     const bravo = hosts.machineOf(BRAVO)
     const alerts = async () => (await hosts.list<Alert>('alerts')).filter(({ title }) => title.startsWith(TITLE))
+    const api = await hosts.loggedIn(BRAVO)
+    const scrape = async () => (await api.call('GET', '/api/v1/metrics')).bytes.toString()
+    await expect.poll(scrape).toContain(LINK_METRIC)
     expect((await bravo.sh(`mv ${SOCKET} ${SOCKET}.away`)).code).toBe(0)
 
     const raised = await until(TITLE, async () => (await alerts())[0], { ...soon, deadlineMs: FAILING_MS + BUSY_MS })
     expect(raised).toMatchObject({ severity: 'warning', message: expect.stringMatching(/failing: .*networks/) })
     const { output } = await bravo.sh("journalctl --all --output=verbose --grep='a monitoring check keeps failing'")
     expect(output).toContain(SOCKET)
+    const metrics = await scrape()
+    expect(metrics).toContain('limiquantix_host_')
+    expect(metrics).not.toContain(LINK_METRIC)
     await using visitor = await administratorAt(hosts.first.url, BUSY_MS)
     await visitor.page.goto('/alerts')
     await visitor.page.getByText(raised.title).first().waitFor()
