@@ -11,6 +11,7 @@ import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
 import type { NetworkPort } from '../network/network.port.ts'
+import { candidateOf } from '../network/security/membership.rules.ts'
 import type { ConnectionPort } from '../network/security/security.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { shownMedia } from './devices/vm.media.ts'
@@ -245,8 +246,9 @@ export function createContext(
     whyNotHere: async vmId => await ports.protection.whyNotHere(vmId),
     awaitNetworks: id => ports.networks.awaitConnected(records.find(id)?.config.nics ?? []),
     security: {
-      isTracked: ({ id, config: { tags, nics } }) =>
-        ports.networks.isFiltered({ vmId: id, tags }) || nics.some(nic => ports.networks.isRouted(nic.networkId)),
+      isTracked: vm =>
+        ports.networks.isFiltered(candidateOf(vm)) ||
+        vm.config.nics.some(nic => ports.networks.isRouted(nic.networkId)),
       connectionsOf: async ids => await ports.connections.connectionsOf(ids),
       adopt: async connections => await ports.connections.adopt(connections),
     },

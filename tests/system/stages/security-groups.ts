@@ -21,6 +21,8 @@ import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 
 const LONG_MS = 1_800_000
 const OUT = { direction: 'outbound' }
+/** Of `web` and `db`. The other guests are in the default project. */
+const PROJECT = { projectId: 'shop' }
 const CONTROLLER = 'limiquantix-ovn-controller'
 const IS_FULL = process.env.FULL === '1'
 const RULE_SETS = Number(process.env.RULE_SETS ?? (IS_FULL ? 10 : 1))
@@ -65,16 +67,16 @@ export function securityGroupsStage(hosts: ThreeHosts): void {
         async () => (await adaptersOf(guest)).every(({ status }) => status === wanted),
         soon,
       )
-    const start = (name: string, host: string, nics: Vm['config']['nics'] | object[], tags: string[] = []) =>
+    const start = (name: string, host: string, nics: Vm['config']['nics'] | object[], more: object = {}) =>
       context.createVm({
         name,
         hostId: hostIds.get(host),
         memoryMiB: 128,
-        disks: tags.length > 0 ? [{ sizeGiB: 1 }] : [],
+        disks: [],
         cdromImageId,
         start: true,
         nics,
-        tags,
+        ...more,
       } as never)
     const fromWeb = (ports: number) => ({
       direction: 'inbound',
@@ -101,12 +103,15 @@ export function securityGroupsStage(hosts: ThreeHosts): void {
           await create('backend', { type: 'overlay', description: '', subnet: '10.89.0.0/24', dnsServers: [] }),
         ]
         cdromImageId = (await uploadImage(hosts.api, { name: 'tiers', kind: 'iso', path: GUESTS.iso })).id
+        const shared = { networkIds: networks.map(({ id }) => id), imageIds: [cdromImageId] }
+        await hosts.api.post('/api/v1/projects', { name: PROJECT.projectId, ...shared })
         const guestOn = async (name: string, host: string, number: number): Promise<Guest> => {
           const declared = [[`192.0.2.${number}`, `2001:db8:1::${number}`], [`2001:db8:2::${number}`]]
           const vm = await start(
             name,
             host,
             networks.map(({ id }, index) => ({ networkId: id, addresses: declared[index] })),
+            PROJECT,
           )
           const assigned = async () =>
             (await adaptersOf({ vm })).flatMap(each => each.addresses).find(each => each.startsWith('10.89.'))
@@ -130,8 +135,8 @@ export function securityGroupsStage(hosts: ThreeHosts): void {
     it(
       'only log at first, and take over running guests without unplugging their adapters',
       async () => {
-        await createGroup('web', { vmIds: [web.vm.id], rules: [OUT] })
-        await createGroup('db', { tags: ['Database'], mode: 'log', rules: [fromWeb(5432)] })
+        await createGroup('web', { ...PROJECT, vmIds: [web.vm.id], rules: [OUT] })
+        await createGroup('db', { ...PROJECT, tags: ['Database'], mode: 'log', rules: [fromWeb(5432)] })
         await hosts.api.change('PATCH', `/api/v1/vms/${db.vm.id}`, { tags: ['database'] })
         await untilStatus(web, 'enforced')
         await untilStatus(db, 'logging')
@@ -252,7 +257,10 @@ export function securityGroupsStage(hosts: ThreeHosts): void {
           const peer = { type: 'addresses', cidrs: [nat?.state.gateway] }
           const rules = [{ direction: 'inbound', protocol: 'tcp', ports: 22, peer }]
           await createGroup('lone', { tags: ['lone'], rules })
-          vm = await start('tier-lone', HOST_NAME, [{ networkId: nat?.id }], ['lone'])
+          vm = await start('tier-lone', HOST_NAME, [{ networkId: nat?.id }], {
+            tags: ['lone'],
+            disks: [{ sizeGiB: 1 }],
+          })
           expect(await context.virsh(`domiflist ${vm.id}`)).toContain('br-int')
           address = await until('DHCP works', async () => (await adaptersOf({ vm }))[0]?.addresses[0], soon)
           await listen({ vm })
@@ -329,6 +337,7 @@ export function securityGroupsStage(hosts: ThreeHosts): void {
         await context.act(web.vm.id, 'stop')
         await context.deleteVm(web.vm.id)
         for (const name of ['lone', 'db', 'web']) await hosts.api.change('DELETE', pathOf(name))
+        await hosts.api.change('DELETE', `/api/v1/projects/${PROJECT.projectId}`)
         for (const { id } of networks) await hosts.api.change('DELETE', `/api/v1/networks/${id}`)
         for (const machine of [hosts.first, hosts.machineOf(BRAVO)]) {
           const left = "systemctl list-units --no-legend 'limiquantix-ovn-*'; ovs-vsctl show | grep br-int"

@@ -16,6 +16,12 @@ export interface Candidate extends InProject {
   readonly tags: readonly string[]
 }
 
+export const candidateOf = (vm: InProject & { id: string; config: Pick<Candidate, 'tags'> }): Candidate => ({
+  vmId: vm.id,
+  projectId: vm.projectId,
+  tags: vm.config.tags,
+})
+
 export const isMember = ({ vmIds, tags }: Pick<SecurityGroupConfig, 'vmIds' | 'tags'>, vm: Candidate): boolean =>
   vmIds.includes(vm.vmId) || tags.some(tag => vm.tags.some(own => own.toLowerCase() === tag.toLowerCase()))
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
+import { candidateOf } from '../../network/security/membership.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import { changedDevices, checkChangedDevices, refuseChanged } from '../devices/device-config.ts'
 import { busOf } from '../devices/devices.rules.ts'
@@ -117,8 +118,7 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
   if (changed.has('driversImageId') && config.driversImageId) await context.checks.iso(config.driversImageId)
   if (changed.has('folderId') && config.folderId) await context.checks.folder(config.folderId)
   if (changed.has('tags'))
-    for (const { networkId } of config.nics)
-      await context.checks.network(networkId, { vmId: record.id, projectId: record.projectId, tags: config.tags })
+    for (const { networkId } of config.nics) await context.checks.network(networkId, candidateOf({ ...record, config }))
   await checkChangedDevices(context, record, config)
   return changes
 }

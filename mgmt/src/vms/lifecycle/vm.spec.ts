@@ -1,4 +1,5 @@
 import type { NetworkPort } from '../../network/network.port.ts'
+import { candidateOf } from '../../network/security/membership.rules.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { busOf, modelOf } from '../devices/devices.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
@@ -34,11 +35,10 @@ export function specResolver(storage: StoragePort, networks: NetworkPort): SpecO
     // A clone that does not have its own identity yet would appear on the network as its original.
     nics: await Promise.all(
       config.nics.map(async nic => {
-        const { name: _, ...attachment } = await networks.attachment(nic.networkId, {
-          vmId: id,
-          projectId,
-          tags: config.tags,
-        })
+        const { name: _, ...attachment } = await networks.attachment(
+          nic.networkId,
+          candidateOf({ id, projectId, config }),
+        )
         const connected = (nic.connected ?? true) && config.customisation === undefined
         return { id: nic.id, ...attachment, mac: nic.mac, model: modelOf(nic), connected }
       }),

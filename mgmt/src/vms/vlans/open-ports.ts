@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
+import { candidateOf } from '../../network/security/membership.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import { hasWrongFilter } from './filters.rules.ts'
 import { hasOpenPort } from './open-ports.rules.ts'
@@ -24,10 +25,7 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
     const nics = [...observed.hardware.nics, ...(observed.live?.nics ?? [])].filter(({ mac }) =>
       record.config.nics.some(nic => nic.mac === mac),
     )
-    return hasWrongFilter(
-      nics,
-      networks.isFiltered({ vmId: id, projectId: record.projectId, tags: record.config.tags }),
-    )
+    return hasWrongFilter(nics, networks.isFiltered(candidateOf(record)))
   }
 
   const isOpen = async (id: string) => {
