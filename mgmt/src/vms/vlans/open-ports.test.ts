@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
-import { BY, testVms, UNTAGGED_ID } from '../../testing/vms.ts'
+import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
+import { BY, simPorts, testVms, UNTAGGED_ID } from '../../testing/vms.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import { VmClone } from '../vm.schema.ts'
 import type { VmService } from '../vm.service.ts'
@@ -79,4 +80,30 @@ describe('an adapter that an earlier version has defined on an untagged network'
     mayEnd.resolve()
     expect([early, await accepted]).toEqual(['waiting', 'accepted'])
   })
+})
+
+it('a VM that joins a security group while it leaves its last one is filtered again at once', async () => {
+  await using t = await testVms()
+  const { networks } = simPorts(t)
+  const { attachment } = networks
+  let isMember = true
+  using _members = vi.spyOn(networks, 'isFiltered').mockImplementation(() => isMember)
+  using _plugs = vi.spyOn(networks, 'attachment').mockImplementation(async id => ({
+    ...(await attachment(id)),
+    ...(isMember && { bridge: INTEGRATION_BRIDGE, isFiltered: true }),
+  }))
+  const id = await t.make({ start: true })
+  await t.service.close()
+
+  const { adjust } = t.driver
+  const bridges: unknown[] = []
+  t.driver.adjust = async (spec, ...how) => {
+    isMember = true
+    const refused = await adjust(spec, ...how)
+    bridges.push((await t.driver.get(id))?.live?.nics[0]?.bridge)
+    return refused
+  }
+  isMember = false
+  await t.again()
+  await expect.poll(() => bridges, { timeout: 10_000 }).toEqual(['br-test', INTEGRATION_BRIDGE])
 })

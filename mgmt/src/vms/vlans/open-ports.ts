@@ -36,12 +36,17 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
     return hasOpenPort(live.nics, await Promise.all(wanted))
   }
 
-  const close = async (id: string) => {
+  const close = async (id: string): Promise<void> => {
+    const isMember = () => networks.isFiltered(candidateOf(context.require(id)))
+    const wasMember = isMember()
     const spec = await tools.specOf(context.require(id))
     await driver.define(spec)
     const refused = observer.get(id)?.live ? await driver.adjust(spec) : []
     await observer.refresh(id)
-    if (await isOpen(id)) throw new Error('the hypervisor has not changed the adapter', { cause: refused[0] })
+    if (!(await isOpen(id))) return
+    // Not a failure, and the pause after one would leave a new member unfiltered.
+    if (isMember() !== wasMember) return await close(id)
+    throw new Error('the hypervisor has not changed the adapter', { cause: refused[0] })
   }
 
   const closeWhenFree = async (id: string) => {
