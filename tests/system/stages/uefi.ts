@@ -4,8 +4,8 @@ import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import type { StageContext } from '../context.ts'
 
-/** A guest under emulation inside an emulated appliance needs minutes; not part of every run. */
-const SLOW_MS = 900_000
+/** A guest under emulation inside an emulated appliance needs about a quarter of an hour; not part of every run. */
+const SLOW_MS = 1_800_000
 
 /** UEFI firmware, which an emulated host can only run without hardware virtualisation (see the README here). */
 export function uefiStage(context: StageContext): void {
@@ -29,8 +29,9 @@ export function uefiStage(context: StageContext): void {
           await serial.expect(/LQX-GUEST-READY/, SLOW_MS)
         } finally {
           serial.close()
+          // It would slow down the later stages.
+          await context.act(vm.id, 'stop')
         }
-        await context.act(vm.id, 'stop')
         await context.deleteVm(vm.id)
         expect(await context.run('ls /var/lib/libvirt/qemu/nvram')).not.toContain('uefi')
       },
