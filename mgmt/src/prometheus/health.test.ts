@@ -11,7 +11,7 @@ it('faults are exported, and what is not known is left out', () => {
     certificate: { validTo: '1970-01-02T00:00:00Z' },
     disks: [{ name: 'sda', serial: 'S1', health: { passed: false, wearPercent: 50, badSectors: null } }],
     mirror: { state: 'degraded' },
-    networks: { uplinks: [{ name: 'san', status: 'degraded' }] },
+    networks: { management: { status: 'active' }, uplinks: [{ name: 'san', status: 'degraded' }] },
   } as HostHealth
   const ceph = { health: 'warning', completePercent: 75 } as CephCluster
   const text = exposition([
@@ -23,7 +23,9 @@ it('faults are exported, and what is not known is left out', () => {
     'host_mirror_healthy{host="a"} 0',
     'disk_healthy{host="a",device="sda",serial="S1"} 0',
     'disk_wear_ratio{host="a",device="sda",serial="S1"} 0.5',
+    'uplink_up{host="a",uplink="management"} 1',
     'uplink_up{host="a",uplink="san"} 1',
+    'uplink_degraded{host="a",uplink="management"} 0',
     'uplink_degraded{host="a",uplink="san"} 1',
     'ceph_health{pool="vms",id="1"} 1',
     'ceph_replicated_ratio{pool="vms",id="1"} 0.75',

@@ -78,7 +78,10 @@ const HEALTHY = { ok: 1, warn: 0, bad: 0, neutral: undefined }
 export function healthFamilies(host: Host, health: HostHealth): Family[] {
   const each = labelledBy(host)
   const disks = each(health.disks, ({ name, serial }) => ({ device: name, serial }))
-  const configured = health.networks?.uplinks.filter(({ status }) => status !== 'unconfigured')
+  const { networks } = health
+  // No other uplink may have that name.
+  const all = networks && [{ ...networks.management, name: 'management' }, ...networks.uplinks]
+  const configured = all?.filter(({ status }) => status !== 'unconfigured')
   const uplinks = each(configured, ({ name }) => ({ uplink: name }))
   // Two CPUs or disks of one model have the same chip and label.
   const sensors = each(health.sensors, ({ chip, label }, index) => ({ chip, sensor: label, index: String(index) }))

@@ -126,9 +126,10 @@ export function hostNetworkStages(hosts: ContainerHosts) {
         await api.untilStatuses(BRAVO.name, 'degraded', 'degraded', 'degraded', 'active')
         await untilAllPass()
         const both = [hosts.api, await hosts.loggedIn(BRAVO)]
-        const metric = (name: string) => Promise.all(both.map(host => scraped(host, name, { uplink: 'fast' })))
+        const metric = (name: string, uplink = 'fast') => Promise.all(both.map(host => scraped(host, name, { uplink })))
         await expect.poll(() => metric('uplink_degraded')).toEqual([0, 1])
         await expect.poll(() => metric('uplink_up')).toEqual([1, 1])
+        await expect.poll(() => metric('uplink_up', 'management')).toEqual([1, 1])
       })
 
       it('share their uplink with a bridged network, whose guest has jumbo frames in its VLAN', async () => {
