@@ -48,6 +48,7 @@ export function poolContract(context: StageContext, { name, hasThick, stored }: 
     await context.run(`qemu-img compare ${file} /srv/local/images/${image.id}.img`, TASK_MS)
     expect(await context.run(`qemu-img info ${file}`)).toContain('virtual size: 320 MiB')
     await remove(clone)
+    expect((await pool(name)).state.growthProblem).toBeUndefined()
   }, 900_000)
 
   it('keeps nothing of a move that is cancelled', async () => {

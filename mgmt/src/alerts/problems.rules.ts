@@ -294,6 +294,21 @@ export function reachProblems(host: Named, { id, name, config, state }: Pool): P
   ]
 }
 
+export function growthProblems(host: Named, { id, name, state }: Pool): Problem[] {
+  if (state.growthProblem === undefined) return []
+  return [
+    {
+      resource: refOf('pools', { id, name }),
+      page: pageOf.pools,
+      subject: `growth ${id} ${host.id}`,
+      kind: 'service',
+      severity: 'warning',
+      title: `${host.name} cannot expand the pool ${name}`,
+      message: state.growthProblem,
+    },
+  ]
+}
+
 /** Reported by Ceph while a host restarts on purpose. */
 const EXPECTED = new Set(['OSD_FLAGS'])
 

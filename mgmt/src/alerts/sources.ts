@@ -138,11 +138,12 @@ export function ownSources(
       ],
     },
     pools: {
-      kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted'],
+      kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service'],
       every: MINUTE / 4,
       look: async () =>
         (await port.pools()).flatMap(pool => [
           ...problems.reachProblems(host, pool),
+          ...problems.growthProblems(host, pool),
           ...(pool.config.shared ? [] : problems.spaceProblems(pool)),
         ]),
     },

@@ -26,7 +26,7 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
   const openPool = sim?.openPool ?? openRealPool({ poolDir: config.poolDir })
   const addresses = () => ports.hosts.get(core.hostId).host.state.addresses
   const peers = poolPeers(() => ports.peers)
-  const encryption = { driver: createLinuxEncryption(core.log), keys: hostKeysIn(join(config.stateDir, 'pool-keys')) }
+  const encryption = { driver: createLinuxEncryption(), keys: hostKeysIn(join(config.stateDir, 'pool-keys')) }
   const isOwnPoolEncrypted = async () => !sim && (await encryption.driver.isPartitionEncrypted('local'))
   const poolTypes =
     sim?.poolTypes ??

@@ -14,6 +14,8 @@ export interface Space {
   availableBytes: number
   /** All volumes are fully allocated, so none needs more space while its VM writes. */
   isThick?: boolean
+  /** The last attempt to use the new space of an enlarged disk failed. */
+  growthFailed?: true
 }
 
 /** The content of an image file, as read by the tool that knows the format; never trusted from the client. */

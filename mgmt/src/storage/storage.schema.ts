@@ -52,6 +52,7 @@ export const Pool = z.strictObject({
     alert: PoolAlert.meta({
       description: 'severity of `problem`: `warning` from 80 % used, `critical` when VMs may pause or have lost access',
     }),
+    growthProblem: z.string().optional().meta({ description: 'while it cannot use the new space of an enlarged disk' }),
     content: z.array(z.enum(['volumes', 'images'])).meta({ description: 'the content types that it can store' }),
     default: z.boolean().meta({ description: 'used by default' }),
     taskId: Id.nullable().optional(),

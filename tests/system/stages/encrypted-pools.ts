@@ -37,6 +37,10 @@ export function encryptedPoolsStage(context: StageContext): void {
     const nodes = await emulated(context.machine).appliance.monitor('query-named-block-nodes', { flat: true })
     return (nodes as { 'node-name': string; file: string }[]).find(node => node['node-name'] === name)?.file ?? ''
   }
+  const enlarge = async (name: string, sizeGiB: number) => {
+    await emulated(context.machine).appliance.monitor('block_resize', { 'node-name': name, size: sizeGiB * GIB })
+    await context.run(`echo 1 >/sys/class/block/${(await disk(name)).path.slice(5)}/device/rescan`)
+  }
   const guestSum = async () => {
     using serial = await guestConsole(context, await context.vm('secret'))
     const read = 'sh echo 3 >/proc/sys/vm/drop_caches; for d in a b; do head -c 4194304 /dev/vd$d; done | sha256sum'
@@ -102,12 +106,33 @@ export function encryptedPoolsStage(context: StageContext): void {
       expect((await act('thin', 'add-disks', { ...more, passphrase: SECOND })).status).toBe(422)
       await done(act('thin', 'add-disks', { ...more, passphrase: FIRST }))
       await pools.until('thin', 'is larger', state => state.capacityBytes > 5 * GIB)
-      for (const name of DISKS.slice(0, 2)) {
-        await emulated(context.machine).appliance.monitor('block_resize', { 'node-name': name, size: 5 * GIB })
-        await context.run(`echo 1 >/sys/class/block/${(await disk(name)).path.slice(5)}/device/rescan`)
-      }
+      for (const name of DISKS.slice(0, 2)) await enlarge(name, 5)
       await pools.until('files', 'is larger', state => state.capacityBytes > 4 * GIB)
       await pools.until('thin', 'is larger again', state => state.capacityBytes > 7 * GIB)
+    }, 900_000)
+
+    it('raise an alert while they cannot grow, and grow when the cause is gone', async () => {
+      const alerts = async () => JSON.stringify(await itemsOf('/alerts'))
+      expect(await alerts()).not.toContain('cannot expand')
+      await context.run('mount --bind /usr/bin/false /usr/sbin/xfs_growfs')
+      try {
+        await enlarge('enc-files', 7)
+        await pools.until('files', 'cannot grow', state => state.status === 'online' && Boolean(state.growthProblem))
+        await expect.poll(alerts, { timeout: 300_000, interval: 5_000 }).toContain('cannot expand the pool files')
+      } finally {
+        await context.run('umount --lazy /usr/sbin/xfs_growfs')
+      }
+      await pools.until('files', 'has grown', state => state.capacityBytes > 6 * GIB && !state.growthProblem)
+    }, 900_000)
+
+    it('finish growing when the service is killed after LVM has resized the disk', async () => {
+      const pid = await context.run(SERVICE)
+      const tags = () => context.run('lvm vgs --noheadings -o vg_tags')
+      await enlarge('enc-thin', 7)
+      await killWhen(context, 'pgrep -f "^[^ ]*lvm lvextend" >/dev/null')
+      await waitForRestart(context, pid)
+      await pools.until('thin', 'has grown', state => state.capacityBytes > 9 * GIB)
+      await expect.poll(tags, { timeout: TASK_MS, interval: 2_000 }).not.toContain('growing')
     }, 900_000)
 
     it('get another passphrase, and neither is stored or logged', async () => {

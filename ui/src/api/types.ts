@@ -3940,6 +3940,8 @@ export type Pool = {
     problem: string | null
     /** severity of `problem`: `warning` from 80 % used, `critical` when VMs may pause or have lost access */
     alert: 'none' | 'warning' | 'critical'
+    /** while it cannot use the new space of an enlarged disk */
+    growthProblem?: string | undefined
     /** the content types that it can store */
     content: Array<'volumes' | 'images'>
     /** used by default */

@@ -126,7 +126,11 @@ export function encryptedDisks(
      * Throws `unavailable` for a disk that was disconnected: its mapped device remains, so the pool would not notice.
      */
     async look(): Promise<void> {
-      for (const disk of connected) if (!(await driver.look(disk))) throw missing()
+      for (const disk of connected) if (!(await driver.isConnected(disk))) throw missing()
+    },
+
+    async grow(): Promise<void> {
+      for (const disk of connected) await driver.grow(disk)
     },
 
     /** Locks them, and deletes the key of the host. Their content stays. */

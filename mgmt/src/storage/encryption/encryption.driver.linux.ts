@@ -7,8 +7,7 @@ import { readLuks } from '../../system/disks/luks.ts'
 import { settled } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { isSame, linkTarget } from '../../system/files/files.ts'
-import { diskSizes } from '../types/disk-growth.ts'
-import { failureLog, type WarningLog } from '../types/failure-log.ts'
+import { oncePerSize } from '../types/disk-growth.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 
 /** The header takes 16 MiB: a disk that exceeds its device by less than this has not grown. */
@@ -16,17 +15,12 @@ const NOT_LARGER_BYTES = 32 * 1024 ** 2
 
 const nameOf = ({ uuid }: LuksDisk) => `lqx-${uuid}`
 const deviceOf = (disk: LuksDisk) => `/dev/mapper/${nameOf(disk)}`
+const linkOf = ({ uuid }: LuksDisk) => `/dev/disk/by-uuid/${uuid}`
 const exists = async (link: string) => (await linkTarget(link)) !== undefined
 
 /** This machine, with cryptsetup. */
-export function createLinuxEncryption(log: WarningLog): EncryptionDriver {
-  const sizes = diskSizes()
-  const growing = failureLog(log, 'an encrypted device could not grow with its disk')
-  /** Only when it is necessary: the device is suspended meanwhile, and its pool waits. */
-  const grow = async (disk: LuksDisk, link: string) => {
-    if (!(await sizes.isNew(link))) return
-    if ((await lengthOf(link)) - (await lengthOf(deviceOf(disk))) > NOT_LARGER_BYTES) await luks.resize(nameOf(disk))
-  }
+export function createLinuxEncryption(): EncryptionDriver {
+  const whenResized = oncePerSize()
   return {
     disks: async () => (await inspectJoinedDisks()).disks,
     list: listLuksDisks,
@@ -54,12 +48,13 @@ export function createLinuxEncryption(log: WarningLog): EncryptionDriver {
       if (await exists(deviceOf(disk))) await (when === 'now' ? luks.lock : luks.lockLater)(nameOf(disk))
     },
 
-    async look(disk) {
-      const link = `/dev/disk/by-uuid/${disk.uuid}`
-      if (!(await exists(link))) return false
-      void growing(disk.path, grow(disk, link))
-      return true
-    },
+    isConnected: disk => exists(linkOf(disk)),
+
+    grow: disk =>
+      whenResized(linkOf(disk), async sizeBytes => {
+        // Only when it is necessary: the device is suspended meanwhile, and its pool waits.
+        if (sizeBytes - (await lengthOf(deviceOf(disk))) > NOT_LARGER_BYTES) await luks.resize(nameOf(disk))
+      }),
 
     slots: async ({ path }) => (await readLuks(path))?.slots.map(({ slot }) => slot) ?? [],
     slotOf: ({ path }, secret) => luks.slotOf(path, secret),

@@ -59,7 +59,9 @@ export function createSimEncryption(disks: SimulatedDisks, file: string): Encryp
     },
     isStale: async () => false,
     lock: async ({ uuid }) => void unlocked.delete(uuid),
-    look: async disk => isThere(disk),
+    isConnected: async disk => isThere(disk),
+    // Simulated disks never change their size.
+    grow: async () => {},
     slots: async disk => slots(disk),
     slotOf: async (disk, secret) => slotOf(disk, secret),
 

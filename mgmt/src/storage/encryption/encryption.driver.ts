@@ -21,8 +21,10 @@ export interface EncryptionDriver {
   isStale(disk: LuksDisk): Promise<boolean>
   /** Does nothing when it is locked. Fails while it is in use, unless it may be locked `later`. */
   lock(disk: LuksDisk, when: 'now' | 'later'): Promise<void>
-  /** False when it was disconnected. Uses the new space of one that was enlarged. Called every few seconds. */
-  look(disk: LuksDisk): Promise<boolean>
+  /** Called every few seconds. */
+  isConnected(disk: LuksDisk): Promise<boolean>
+  /** Uses the new space of a disk that was enlarged. Called every few seconds. */
+  grow(disk: LuksDisk): Promise<void>
   slots(disk: LuksDisk): Promise<number[]>
   /** Undefined for a wrong secret. */
   slotOf(disk: LuksDisk, secret: string): Promise<number | undefined>

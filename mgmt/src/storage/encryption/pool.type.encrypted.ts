@@ -91,6 +91,11 @@ export function withEncryption<Source extends OnDisks>(
       return await type.space(pool, source)
     },
 
+    async grow(pool, source) {
+      if (source.encrypted) await disksOf(pool, source).grow()
+      await type.grow?.(pool, source)
+    },
+
     async destroy(pool, source, task) {
       if (!source.encrypted) return await type.destroy(pool, source, task)
       // Even when its creation fails: the disks hold the only copy of the data.

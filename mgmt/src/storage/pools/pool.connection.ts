@@ -6,6 +6,7 @@ import { Availability, guarded } from '../driver/pool.guard.ts'
 import type { PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
 import type { PoolRef, PoolType } from '../types/pool.types.ts'
 import type { PoolSource } from '../types/source.schema.ts'
+import { autoGrow } from './pool.auto-grow.ts'
 
 /** An online pool that does not respond within this time is offline. */
 const RESPONSE_MS = 6_000
@@ -48,10 +49,12 @@ export function connectPool(
   let latest: Space = { capacityBytes: 0, availableBytes: 0 }
   let looking: Promise<boolean> | undefined
   let isClosed = false
+  const growth = autoGrow(log, pool, async () => await type.grow?.(pool, source))
 
   const ask = async () => {
     const deadlineMs = presence.problem === undefined ? RESPONSE_MS : ATTACH_MS
-    latest = await withDeadline(type.space(pool, source), deadlineMs, `pool ${pool.name} took too long to respond`)
+    const space = await withDeadline(type.space(pool, source), deadlineMs, `pool ${pool.name} took too long to respond`)
+    latest = growth.hasFailed() ? { ...space, growthFailed: true } : space
   }
   const note = (problem: ApiError | undefined): boolean => {
     const isOther = presence.note(problem)
@@ -62,8 +65,11 @@ export function connectPool(
   const lookOnce = async (): Promise<boolean> => {
     try {
       if (presence.problem !== undefined) await type.attach(pool, source, { signal: AbortSignal.timeout(ATTACH_MS) })
+      const { growthFailed } = latest
       await ask()
-      return isClosed ? false : note(undefined)
+      if (isClosed) return false
+      growth.start()
+      return note(undefined) || latest.growthFailed !== growthFailed
     } catch (error) {
       return isClosed ? false : note(asProblem(error))
     }
@@ -119,7 +125,7 @@ export function connectPool(
       isClosed = true
       note(new ApiError('unavailable', `The pool "${pool.name}" was removed.`))
       // A disk that hangs may never respond, so the pool is closed without waiting for it.
-      await withDeadline(looking ?? Promise.resolve(false), ATTACH_MS, 'the pool is hung').catch(() => {})
+      await withDeadline(Promise.all([looking, growth.idle()]), ATTACH_MS, 'the pool is hung').catch(() => {})
       await type.detach(pool, source)
     },
   }

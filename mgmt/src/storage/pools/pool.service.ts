@@ -50,6 +50,9 @@ export interface PoolService {
 /** The state of a pool as measured now or last. */
 type Seen = Omit<Pool['state'], 'content' | 'hosts' | 'default' | 'phase' | 'taskId' | 'provisionedBytes'>
 
+const CANNOT_GROW =
+  'It cannot be expanded to the size of its disks. The host tries again every minute; check its log for the reason.'
+
 /** The host waits this long for its other pools when it starts: VMs on them start after that. */
 const FIRST_LOOK_MS = 20_000
 /** A pool that is still not connected this long after it was created counts as offline. */
@@ -84,9 +87,10 @@ export function createPoolService(
     if (phase !== 'ready') return { ...offline, problem: null, alert: 'none' }
     try {
       const space = await need(id).driver.space()
-      const { capacityBytes, availableBytes } = space
+      const { capacityBytes, availableBytes, growthFailed } = space
       const usedBytes = capacityBytes - availableBytes
-      return { status: 'online', capacityBytes, availableBytes, usedBytes, ...poolProblem(space) }
+      const problems = { ...poolProblem(space), ...(growthFailed && { growthProblem: CANNOT_GROW }) }
+      return { status: 'online', capacityBytes, availableBytes, usedBytes, ...problems }
     } catch (error) {
       if (error instanceof ConnectingError && Date.now() - Date.parse(updatedAt) < NEW_MS)
         return { ...offline, connecting: true, problem: error.message, alert: 'none' }

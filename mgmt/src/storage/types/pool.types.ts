@@ -104,6 +104,8 @@ export interface PoolType<Source> {
    * reason.
    */
   space(pool: PoolRef, source: Source): Promise<Space>
+  /** Uses the new space of disks that were enlarged. Called after `space`, so it must be cheap when there is none. */
+  grow?(pool: PoolRef, source: Source): Promise<void>
   /** Does not access the storage yet. */
   open(pool: PoolRef, source: Source): VolumeDriver | PoolDriver
 }
@@ -126,8 +128,8 @@ export interface PoolTypeOptions extends Partial<RegistrationPort> {
 /** One line per type, as in `types/types.sim.ts`. */
 export const realPoolTypes = ({ encryption, ...options }: PoolTypeOptions & { encryption: Encryption }): PoolTypes => ({
   ceph: cephType(options),
-  disk: withEncryption(createDiskType(options.hostId, options.log), encryption),
-  'lvm-thin': withEncryption(lvmThinType(options.hostId, options.log), encryption),
+  disk: withEncryption(createDiskType(options.hostId), encryption),
+  'lvm-thin': withEncryption(lvmThinType(options.hostId), encryption),
   nfs: nfsPoolType(options),
   'shared-disk': sharedDiskType(options),
 })

@@ -43,7 +43,7 @@ vi.mock('../../../system/files/files.ts', () => ({
 const { signal } = new AbortController()
 const task = { signal, others: [], progress: () => {}, log: () => {} }
 const [ALPHA, BRAVO] = [newId(), newId()]
-const [alpha, bravo] = [createDiskType(ALPHA, console), createDiskType(BRAVO, console)]
+const [alpha, bravo] = [createDiskType(ALPHA), createDiskType(BRAVO)]
 const [pool, again] = [
   { id: newId(), name: 'data' },
   { id: newId(), name: 'again' },

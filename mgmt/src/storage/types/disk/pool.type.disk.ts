@@ -9,8 +9,7 @@ import { labelMounted, labelUnmounted, readXfsLabel } from '../../../system/disk
 import * as files from '../../../system/files/files.ts'
 import { isMounted, mountAt, unmountAt } from '../../../system/systemd/mount-unit.ts'
 import { createDirPool } from '../../driver/pool.driver.dir.ts'
-import { diskSizes } from '../disk-growth.ts'
-import { failureLog, type WarningLog } from '../failure-log.ts'
+import { oncePerSize } from '../disk-growth.ts'
 import { refuseUnreachable } from '../lvm-space-cache.ts'
 import { mountPointOf } from '../mount-point.ts'
 import type { PoolRef, PoolType } from '../pool.types.ts'
@@ -28,10 +27,9 @@ const isThere = async (pool: PoolRef, source: DiskSource) =>
 const missing = (disk: string) => new ApiError('unavailable', `The disk "${disk}" is missing. Check its cable or slot.`)
 
 /** A pool on one disk of the host `hostId`, with an XFS file system. */
-export function createDiskType(hostId: string, log: WarningLog): PoolType<DiskSource> {
+export function createDiskType(hostId: string): PoolType<DiskSource> {
   const pathOf = ({ id }: PoolRef) => mountPointOf(id)
-  const sizes = diskSizes()
-  const growing = failureLog(log, 'a pool could not grow with its disk')
+  const whenResized = oncePerSize()
   const disks = async () => (await inspectJoinedDisks()).disks
   /** After errors the file system shuts down: it still reports its size, but reads nothing. */
   const responds = async (path: string) =>
@@ -124,9 +122,10 @@ export function createDiskType(hostId: string, log: WarningLog): PoolType<DiskSo
       if (!(await isMounted(path))) throw new ApiError('unavailable', `The disk "${disk}" is not mounted.`)
       if (!(await responds(path)))
         throw new ApiError('unavailable', `The disk "${disk}" reports errors. Check its health and the host log.`)
-      if (await sizes.isNew(deviceOf(pool, source)).catch(() => false)) void growing(pool.name, growXfs(path))
       return await files.spaceOf(path)
     },
+
+    grow: (pool, source) => whenResized(deviceOf(pool, source), () => growXfs(pathOf(pool))),
 
     open: pool => createDirPool({ root: pathOf(pool), requireMount: true }),
   }

@@ -69,7 +69,7 @@ const source = { type: 'lvm-thin', group: 'pve', thinPool: 'data' } as const
 const { signal } = new AbortController()
 const task = { signal, progress: () => {}, log: () => {} }
 const pool = () => ({ id: newId(), name: 'thin' })
-const [alpha, bravo] = [lvmThinType(newId(), console), lvmThinType(newId(), console)]
+const [alpha, bravo] = [lvmThinType(newId()), lvmThinType(newId())]
 
 beforeEach(() =>
   Object.assign(disk, {

@@ -1,32 +1,52 @@
-import { expect, it, vi } from 'vitest'
-import type { VolumeGroup } from '../../../system/disks/lvm.ts'
+import { beforeEach, expect, it, vi } from 'vitest'
 import { groupGrowth } from './lvm-thin.growth.ts'
 
 const GIB = 1024 ** 3
-const host = vi.hoisted(() => ({ groups: [] as VolumeGroup[], done: [] as string[] }))
-vi.mock('../../../system/disks/lvm.ts', () => ({
-  readGroups: async () => host.groups,
-  async resizeDisk(path: string) {
-    host.done.push(`disk ${path}`)
-  },
-  growMetadata: async () => void host.done.push('metadata'),
-  growVolume: async (_group: string, name: string, sizeBytes: number) =>
-    void host.done.push(`${name} ${Math.round(sizeBytes / GIB)} GB`),
-}))
-
-it('a thin pool uses the new space of a disk that was enlarged', async () => {
-  const pool = { name: 'pool', sizeBytes: 10 * GIB, metadataBytes: GIB / 64 }
-  const disk = { path: '/dev/a', sizeBytes: 10 * GIB }
-  const group = { name: 'g', freeBytes: 10 * GIB, extentBytes: 4 * 1024 ** 2, disks: [disk], volumes: [pool] }
-  host.groups = [group as unknown as VolumeGroup]
-  let sizeBytes = 10 * GIB + 5 * 1024 ** 2
-  const grow = groupGrowth(async () => sizeBytes)
-  const look = async () => {
-    for (const each of host.groups) await grow(each, 'pool')
-    return host.done.splice(0)
-  }
-  expect(await look()).toEqual([])
-  sizeBytes = 20 * GIB
-  expect(await look()).toEqual(['disk /dev/a', 'metadata', 'pool 20 GB'])
-  expect(await look()).toEqual([])
+const EXTENT = 4 * 1024 ** 2
+const newHost = () => ({ lunBytes: 10 * GIB, diskBytes: 10 * GIB, poolBytes: 10 * GIB, tags: [] as string[], steps: 9 })
+let host = newHost()
+beforeEach(() => {
+  host = newHost()
 })
+
+const group = () => ({
+  name: 'g',
+  tags: host.tags,
+  extentBytes: EXTENT,
+  freeBytes: host.diskBytes - host.poolBytes,
+  disks: [{ path: '/dev/a', sizeBytes: host.diskBytes }],
+  volumes: [{ name: 'pool', sizeBytes: host.poolBytes, metadataBytes: GIB / 64 }],
+})
+async function step(change: Partial<typeof host>) {
+  if (host.steps-- === 0) throw new Error('interrupted')
+  Object.assign(host, change)
+}
+vi.mock('../../../system/disks/lvm.ts', () => ({
+  readGroups: async () => [group()],
+  changeTags: (_group: string, { add }: { add: string[] }) => step({ tags: add }),
+  resizeDisk: () => step({ diskBytes: host.lunBytes }),
+  growMetadata: () => step({}),
+  growVolume: (_group: string, _name: string, poolBytes: number) => step({ poolBytes }),
+}))
+const started = () => {
+  const grow = groupGrowth(async () => host.lunBytes)
+  return () => grow(group() as never, 'pool')
+}
+
+it('a thin pool does not take the end of its disk, nor space that an administrator has added with LVM', async () => {
+  Object.assign(host, { lunBytes: 20 * GIB + EXTENT, diskBytes: 20 * GIB })
+  const before = { ...host }
+  await started()()
+  expect(host).toEqual(before)
+})
+
+it.each([0, 1, 2, 3, 4].flatMap(steps => [false, true].map(restarts => ({ steps, restarts }))))(
+  'a thin pool gets the new space of its disk after a failure: %j',
+  async ({ steps, restarts }) => {
+    Object.assign(host, { lunBytes: 20 * GIB, steps })
+    const look = started()
+    await expect(look()).rejects.toThrow('interrupted')
+    await (restarts ? started() : look)()
+    expect([Math.round(host.poolBytes / GIB), host.tags]).toEqual([20, []])
+  },
+)

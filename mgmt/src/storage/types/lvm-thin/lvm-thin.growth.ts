@@ -1,6 +1,6 @@
 import { lengthOf } from '../../../system/disks/extents.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
-import { diskSizes } from '../disk-growth.ts'
+import { oncePerSize } from '../disk-growth.ts'
 import { grownBy } from './lvm-thin.rules.ts'
 
 export const groupNamed = async (name: string): Promise<lvm.VolumeGroup | undefined> =>
@@ -20,16 +20,23 @@ export async function growIntoGroup(name: string, thinPool: string): Promise<voi
 /** LVM never uses the last part of a disk: fewer extents than this do not count as new space. */
 const LEAST_EXTENTS = 16
 
-/** Gives the new space of disks that were enlarged to the thin pool. */
+/** On the group until its thin pool has the new space, which otherwise looks like space that an administrator keeps free. */
+const GROWING = 'limiquantix.growing'
+
+/** Gives the new space of disks that were enlarged to the thin pool. Continues an attempt that was interrupted. */
 export function groupGrowth(measure = lengthOf) {
-  const sizes = diskSizes(measure)
-  return async ({ name, disks, extentBytes }: lvm.VolumeGroup, thinPool: string): Promise<void> => {
-    const larger: string[] = []
-    for (const { path, sizeBytes } of disks) {
-      const isLarger = (await measure(path)) - sizeBytes > LEAST_EXTENTS * extentBytes
-      if (isLarger && (await sizes.isNew(path))) larger.push(path)
-    }
-    for (const path of larger) await lvm.resizeDisk(path)
-    if (larger.length > 0) await growIntoGroup(name, thinPool)
+  const whenResized = oncePerSize(measure)
+  return async ({ name, disks, extentBytes, tags }: lvm.VolumeGroup, thinPool: string): Promise<void> => {
+    let isGrowing = tags.includes(GROWING)
+    for (const disk of disks)
+      await whenResized(disk.path, async sizeBytes => {
+        if (sizeBytes - disk.sizeBytes <= LEAST_EXTENTS * extentBytes) return
+        if (!isGrowing) await lvm.changeTags(name, { add: [GROWING], remove: [] })
+        isGrowing = true
+        await lvm.resizeDisk(disk.path)
+      })
+    if (!isGrowing) return
+    await growIntoGroup(name, thinPool)
+    await lvm.changeTags(name, { add: [], remove: [GROWING] })
   }
 }

@@ -4,7 +4,6 @@ import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/
 import * as lvm from '../../../system/disks/lvm.ts'
 import type { OnDevices } from '../../encryption/pool.type.encrypted.ts'
 import type { Space } from '../../storage.driver.ts'
-import { failureLog, type WarningLog } from '../failure-log.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import type { PoolRef, PoolType } from '../pool.types.ts'
 import { isSharedDisk } from '../shared-disk/shared-disk.rules.ts'
@@ -23,19 +22,18 @@ const replies = lvmSpaceCache()
 /** The disks of each group, to check them when LVM hangs on an unresponsive one. */
 const disksOf = new Map<string, readonly string[]>()
 
-type GroupGrowth = ReturnType<typeof groupGrowth>
+const recentGroup = async (name: string) =>
+  (await lvm.readGroups({ maxAgeMs: SPACE_MS })).find(group => group.name === name)
 
-async function spaceOf(pool: PoolRef, place: Place, claims: GroupClaims, grow: GroupGrowth): Promise<Space> {
+async function spaceOf(pool: PoolRef, place: Place, claims: GroupClaims): Promise<Space> {
   return await replies(pool.id, async () => {
     await refuseUnreachable(disksOf.get(place.group) ?? [])
     const space = await volumesIn(place).space({ maxAgeMs: SPACE_MS })
-    const group = (await lvm.readGroups({ maxAgeMs: SPACE_MS })).find(({ name }) => name === place.group)
+    const group = await recentGroup(place.group)
     if (group === undefined) return space
     const paths = group.disks.map(({ path }) => path)
     disksOf.set(place.group, paths)
     await claims.keep(group, pool)
-    // Foreign groups are managed with LVM.
-    if (place.ownsGroup) void grow(group, place.thinPool)
     return space
   })
 }
@@ -103,10 +101,8 @@ async function takeOver(name: string, hostId: string): Promise<void> {
 }
 
 /** Thin pools of LVM on the host `hostId`. */
-export function lvmThinType(hostId: string, log: WarningLog): PoolType<LvmThinSource> & OnDevices<LvmThinSource> {
+export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices<LvmThinSource> {
   const growWithDisks = groupGrowth()
-  const growing = failureLog(log, 'a volume group could not grow with its disks')
-  const grow: GroupGrowth = (group, thinPool) => growing(group.name, growWithDisks(group, thinPool))
   const claims = groupClaims(hostId, async () => (await inspectDisks()).disks)
   return {
     shared: false,
@@ -153,7 +149,7 @@ export function lvmThinType(hostId: string, log: WarningLog): PoolType<LvmThinSo
     },
 
     async disks({ group }) {
-      const found = group && (await lvm.readGroups({ maxAgeMs: SPACE_MS })).find(({ name }) => name === group)
+      const found = group && (await recentGroup(group))
       return found ? found.disks.map(({ path }) => path.slice(path.lastIndexOf('/') + 1)) : []
     },
 
@@ -207,7 +203,15 @@ export function lvmThinType(hostId: string, log: WarningLog): PoolType<LvmThinSo
     },
 
     others: (pool, source) => othersIn(placeOf(pool, source)),
-    space: (pool, source) => spaceOf(pool, placeOf(pool, source), claims, grow),
+    space: (pool, source) => spaceOf(pool, placeOf(pool, source), claims),
+
+    async grow(pool, source) {
+      const { group: name, thinPool, ownsGroup } = placeOf(pool, source)
+      // Foreign groups are managed with LVM.
+      const group = ownsGroup ? await recentGroup(name) : undefined
+      if (group !== undefined) await growWithDisks(group, thinPool)
+    },
+
     open: (pool, source) => createLvmPool(placeOf(pool, source)),
   }
 }

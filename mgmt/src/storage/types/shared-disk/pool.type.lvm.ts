@@ -55,20 +55,12 @@ export function sharedDiskType(
     return made
   }
 
-  /** Uses the new space of a disk that was enlarged on the storage system. */
-  const grow = async ({ group }: Opened) => {
-    const found = await group.read()
-    await followDiskSizes(found)
-    for (const { path, sizeBytes } of found.disks) {
-      if ((await lengthOf(path)) - sizeBytes > LEAST_BYTES) await group.change(async () => lvm.resizeDisk(path))
-    }
-  }
   /** Picks up the changes of other hosts, and applies those of this host. The pool stays online when that fails. */
   const settle = (pool: PoolRef, at: Opened) => {
     const run = async () => {
       await at.group.settle()
       await at.volumes.settle()
-      await grow(at)
+      await followDiskSizes(await at.group.read())
     }
     at.settling ??= refreshing(pool.name, run()).finally(() => {
       at.settling = undefined
@@ -167,6 +159,13 @@ export function sharedDiskType(
         settle(pool, at)
         return await at.volumes.space({ maxAgeMs: SPACE_MS })
       })
+    },
+
+    async grow(pool, source) {
+      const { group } = open(pool, source)
+      for (const { path, sizeBytes } of (await group.read({ maxAgeMs: SPACE_MS })).disks) {
+        if ((await lengthOf(path)) - sizeBytes > LEAST_BYTES) await group.change(() => lvm.resizeDisk(path))
+      }
     },
 
     async disks({ group }) {
