@@ -219,3 +219,21 @@ test('a volume with snapshots is not moved, and the reason is reported', async (
   )
   await expect(s.begin()).rejects.toThrow('Delete the snapshots that contain it first')
 })
+
+test('a move does not start while the settings of its VM are being changed', async () => {
+  await using s = await setUp()
+  const { driver, service } = s.t
+  const [begun, mayEnd] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const { define } = driver
+  driver.define = async (...spec) => {
+    begun.resolve()
+    await mayEnd.promise
+    return await define(...spec)
+  }
+  const editing = service.update(s.vmId, { cpus: 3 }, service.get(s.vmId).revision)
+  await begun.promise
+  await expect(s.begin().finally(mayEnd.resolve)).rejects.toMatchObject({ code: 'locked' })
+  await editing
+  await s.t.ended(s.begin())
+  await s.isWhole('there')
+})
