@@ -6,7 +6,7 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import { groupsOf } from '../../network/security/membership.rules.ts'
+import { candidateOf, groupsOf } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
 import { imageKind, volumeKind } from '../../storage/storage.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
@@ -36,10 +36,10 @@ export function createTransferService(core: Core, inventory: Inventory) {
   const plans: Record<Transferable, (id: string, target: Target) => Promise<Move[]>> = {
     async vms(id, target) {
       const vm = await openKind(core, vmKind).require(id)
-      const { name, projectId, config } = vm
+      const { name, config } = vm
       const groups = await readKind(store, securityGroupKind).list()
       // The group would lose a member, and the VM its filter.
-      const [group] = groupsOf(groups, { vmId: id, projectId, tags: config.tags })
+      const [group] = groupsOf(groups, candidateOf(vm))
       if (group !== undefined)
         throw refused(`"${name}" is in the security group "${group.name}". Remove it there first.`)
       const { networkIds = [], configs = [] } = (await networkUsers(store)).find(each => each.vm.id === id) ?? {}
