@@ -51,6 +51,7 @@ describe('a router', () => {
   })
 
   it('gets a load balancer, a floating address, a forward and a route', async () => {
+    await at.api.post('/api/v1/projects', { name: 'lab' })
     await press('Add load balancer')
     await fill({ Name: 'www', Port: '80', 'Backend tags': 'shop' })
     await at.visitor.page.keyboard.press('Enter')
@@ -58,7 +59,15 @@ describe('a router', () => {
     await dialog().getByText('currently 2').waitFor()
     await at.visitor.screenshot('e2e add a load balancer')
     await submit('Add')
-    await row(/^www TCP 203.0.113.10:80 /).waitFor()
+    await row(/^www TCP 203.0.113.10:80 shop in project default .*shop-front/).waitFor()
+
+    await press('Add load balancer')
+    await fill({ Name: 'trial', Port: '81', 'Backend tags': 'shop' })
+    await at.visitor.page.keyboard.press('Enter')
+    await field('Backend project').selectOption('lab')
+    await dialog().getByText('currently 0').waitFor()
+    await submit('Add')
+    await row(/^trial .* shop in project lab .*No matching VM/).waitFor()
 
     await press('Add floating IP')
     await fill({ Address: '203.0.113.1' })

@@ -75,8 +75,8 @@ export function createNetworkService(
       cluster: () => ports.cluster,
       routing: () => ports.routing,
       networks: async () =>
-        (await records.list()).flatMap(({ id, name, config: { network } }) =>
-          network.type === 'overlay' ? [{ id, name, config: network }] : [],
+        (await records.list()).flatMap(({ id, name, projectId, config: { network } }) =>
+          network.type === 'overlay' ? [{ id, name, projectId, config: network }] : [],
         ),
       allNetworks: async () =>
         (await readySpecs()).map(({ id, config }) => ({

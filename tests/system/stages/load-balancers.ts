@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Router } from '../../../mgmt/src/network/routers/router.schema.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import {
+  APP,
   distinct,
   eventually,
   IS_FULL,
@@ -52,6 +53,32 @@ export function loadBalancersStage(hosts: ThreeHosts, site: RoutedSite): void {
       await site.timed('a failing backend is left out', LEFT_OUT_MS, () => eventually(responders).toEqual(['web']))
       await eventually(state).toMatchObject({ status: 'degraded', problem: expect.stringContaining('leaves out app') })
       await inGuest('app', 'touch /tmp/www/health')
+      await eventually(responders).toEqual(BOTH)
+    })
+
+    it('gives a VM of another project neither connections nor the names of others', LONG, async () => {
+      const app = `/api/v1/vms/${site.vmOf('app').id}`
+      const transfer = (projectId: string) => hosts.api.post(`${app}/actions/transfer`, { projectId })
+      const resolve = (name: string) => inGuest('web', `timeout 2 nslookup -type=a ${name} 10.90.1.1`)
+      const { loadBalancers } = (await hosts.api.get<Router>(ROUTER_PATH)).config
+      await hosts.api.post('/api/v1/projects', { name: 'tenant', networkIds: ['front', 'back'] })
+      await transfer('tenant')
+      await eventually(responders).toEqual(['web'])
+      await change({ loadBalancers: loadBalancers.map(each => ({ ...each, projectId: 'tenant' })) })
+      await eventually(responders).toEqual(['app'])
+      await change({ loadBalancers })
+
+      const ids: string[] = []
+      const nics = [{ networkId: 'front', model: 'virtio' as const }]
+      for (const name of ['api', 'web', 'app.internal', 'last'])
+        ids.push((await site.context.createVm({ name, projectId: 'tenant', disks: [], nics })).id)
+      await eventually(() => resolve('last.internal')).toContain('Address: 10.90.1.6')
+      for (const [name, address] of Object.entries({ api: INTERNAL, web: WEB, app: APP }))
+        expect(await resolve(`${name}.internal`)).toContain(`Address: ${address}`)
+
+      for (const id of ids) await site.context.deleteVm(id)
+      await transfer('default')
+      await hosts.api.change('DELETE', '/api/v1/projects/tenant')
       await eventually(responders).toEqual(BOTH)
     })
 

@@ -2987,7 +2987,9 @@ export type LoadBalancer = {
   address: string
   protocol: 'tcp' | 'udp'
   port: number
-  /** VMs in the router's networks with any of these tags are its backends */
+  /** of its backends; the default project when absent */
+  projectId?: string | undefined
+  /** VMs of that project in the router's networks with any of these tags are its backends */
   tags: string[]
   targetPort: number
   check: BackendCheck
@@ -4596,7 +4598,9 @@ export type RouterCreate = {
     address: string
     protocol?: 'tcp' | 'udp' | undefined
     port: number
-    /** VMs in the router's networks with any of these tags are its backends */
+    /** of its backends; the default project when absent */
+    projectId?: string | undefined
+    /** VMs of that project in the router's networks with any of these tags are its backends */
     tags: string[]
     /** by default the same as `port` */
     targetPort?: number | undefined
@@ -4650,7 +4654,9 @@ export type RouterUpdate = {
     address: string
     protocol?: 'tcp' | 'udp' | undefined
     port: number
-    /** VMs in the router's networks with any of these tags are its backends */
+    /** of its backends; the default project when absent */
+    projectId?: string | undefined
+    /** VMs of that project in the router's networks with any of these tags are its backends */
     tags: string[]
     /** by default the same as `port` */
     targetPort?: number | undefined

@@ -2,7 +2,7 @@ import * as files from '../../system/files/files.ts'
 import * as systemctl from '../../system/systemd/systemctl.ts'
 import { dnsmasqUnit } from '../dnsmasq.render.ts'
 import { nameFilesOf, renderNames } from './names.render.ts'
-import type { Named } from './ovn.render.ts'
+import type { Named } from './names.rules.ts'
 
 /** One that is stopped or stopping reads the files when it starts. */
 async function reload(unit: string): Promise<void> {

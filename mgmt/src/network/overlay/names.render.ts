@@ -1,4 +1,5 @@
-import { DOMAIN, type Named, resolvable } from './ovn.render.ts'
+import type { Named } from './names.rules.ts'
+import { DOMAIN, resolvable } from './ovn.render.ts'
 
 /** The files from which the dnsmasq of an overlay network reads the names of VMs. */
 export const nameFilesOf = (dhcpDir: string, networkId: string) => ({

@@ -20,7 +20,7 @@ import { createNamePublisher } from './names.driver.dnsmasq.ts'
 import type { OverlayDriver, OverlayState } from './overlay.driver.ts'
 import { INTEGRATION_BRIDGE, MESH, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
 import { awaitFlows, chassisName, settles, tunnelError } from './ovn.probes.ts'
-import { NORTHBOUND_TABLES, namesOf, planChassis, renderNorthbound } from './ovn.render.ts'
+import { NORTHBOUND_TABLES, planChassis, publishedIn, renderNorthbound } from './ovn.render.ts'
 import { type KnownRows, knownRowsOf, planRows } from './ovsdb.plan.ts'
 
 export interface OvnOptions {
@@ -57,7 +57,7 @@ const namesByNetwork = (state: OverlayState) =>
   new Map(
     state.networks.map(network => {
       const router = routerOf(state, network.id)
-      return [network.id, [...(router ? namesBehind(router) : []), ...namesOf(network)]]
+      return [network.id, publishedIn(network, router ? namesBehind(router) : [])]
     }),
   )
 

@@ -1,3 +1,4 @@
+import { type InProject, inProjectOf } from '../../core/api/project-id.ts'
 import { formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 
 /** Names and numbers of overlay networks, which every host derives without coordination. Pure. */
@@ -103,19 +104,19 @@ export function numbersOf(
 
 /** Networks with those of their adapters that have an address. */
 export function withPorts<C extends { subnet: string }, A extends Adapter>(
-  networks: readonly { id: string; config: C }[],
+  networks: readonly (InProject & { id: string; config: C })[],
   adapters: readonly A[],
   assignments: readonly Assignment[],
 ) {
   const subnets = networks.map(({ id, config: { subnet } }) => ({ id, subnet }))
   const numbers = numbersOf(assignments, fixedNumbersOf(subnets, adapters))
-  return networks.map(({ id, config }) => {
+  return networks.map(({ id, projectId, config }) => {
     const own = adapters.filter(({ networkId }) => networkId === id)
     const ports = own.flatMap(adapter => {
       const number = numbers.get(placeOf(adapter))
       return number === undefined ? [] : [{ ...adapter, number }]
     })
-    return { id, config, ports }
+    return { id, ...inProjectOf({ projectId }), config, ports }
   })
 }
 

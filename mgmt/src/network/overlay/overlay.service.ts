@@ -1,6 +1,7 @@
 import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
+import type { InProject } from '../../core/api/project-id.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
 import { wasTerminated } from '../network.watch.ts'
 import type { RoutingPort } from '../routers/router.port.ts'
@@ -16,7 +17,7 @@ import { overlayStore } from './overlay.store.ts'
 import { assignedTo, type OverlayNetwork } from './ovn.render.ts'
 
 /** The record of an overlay network. */
-export interface OverlayRecord {
+export interface OverlayRecord extends InProject {
   readonly id: string
   readonly name: string
   readonly config: OverlayConfig

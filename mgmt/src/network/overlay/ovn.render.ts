@@ -1,3 +1,4 @@
+import type { InProject } from '../../core/api/project-id.ts'
 import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
 import { reverseNameOf } from '../security/address.rules.ts'
@@ -5,6 +6,7 @@ import type { Candidate } from '../security/membership.rules.ts'
 import { dhcp6Rows } from './ipv6/dhcp6.render.ts'
 import { addresses6Of, LINK_LOCAL } from './ipv6/ipv6.rules.ts'
 import { mtuOf } from './mtu.rules.ts'
+import { type NameClaim, type Named, namesIn } from './names.rules.ts'
 import { type Adapter, addressAt, GATEWAY_NUMBER, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
 import type { CurrentRows, Row } from './ovsdb.plan.ts'
 import { switchPort, switchWith } from './rows.render.ts'
@@ -15,7 +17,7 @@ export interface OverlayPort extends Adapter, Candidate {
   readonly number: number
 }
 
-export interface OverlayNetwork {
+export interface OverlayNetwork extends InProject {
   readonly id: string
   readonly config: OverlayConfig
   readonly ports: readonly OverlayPort[]
@@ -44,19 +46,23 @@ const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
   return { table: 'DHCP_Options', key: `dhcp ${id}`, columns: { cidr: config.subnet, options: { map: options } } }
 }
 
-export interface Named {
-  readonly name: string
-  readonly addresses: readonly string[]
-}
-
 /** Those that DHCP gives an adapter, IPv4 first. */
 export const assignedTo = (config: OverlayConfig, port: OverlayPort): string[] => [
   addressAt(config.subnet, port.number),
   ...addresses6Of(config, port),
 ]
 
-export const namesOf = ({ config, ports }: OverlayNetwork): Named[] =>
-  ports.map(port => ({ name: port.vmName, addresses: assignedTo(config, port) }))
+export const namesOf = ({ config, ports }: OverlayNetwork): NameClaim[] =>
+  ports.map(port => ({
+    name: port.vmName,
+    addresses: assignedTo(config, port),
+    vmId: port.vmId,
+    projectId: port.projectId,
+  }))
+
+/** What the VMs of a network resolve. `foreign` are the names beyond it. */
+export const publishedIn = (network: OverlayNetwork, foreign: readonly NameClaim[]): Named[] =>
+  namesIn(network, [...foreign, ...namesOf(network)])
 
 /** Those that are valid in DNS, in lower case. */
 export const resolvable = (names: readonly Named[]): Named[] =>
@@ -127,8 +133,12 @@ export function adapterRows({ id, config, ports }: OverlayNetwork, isHere: (host
 }
 
 /** The switch of a network with `attached`, and its DHCP and DNS. `foreign` are the names beyond it that VMs can resolve. */
-export function networkRows(network: OverlayNetwork, attached: readonly Row[], foreign: readonly Named[] = []): Row[] {
-  const dns = dnsRow(network, [...foreign, ...namesOf(network)])
+export function networkRows(
+  network: OverlayNetwork,
+  attached: readonly Row[],
+  foreign: readonly NameClaim[] = [],
+): Row[] {
+  const dns = dnsRow(network, publishedIn(network, foreign))
   const columns = {
     dns_records: [{ ref: dns.key }],
     other_config: { map: { 'requested-tnl-key': String(tunnelKeyOf(network.id)) } },

@@ -126,6 +126,27 @@ describe('the API of routers', () => {
     expect([trace.verdict, JSON.stringify(trace.steps)]).toEqual([verdict, expect.stringContaining(text)])
   })
 
+  it('takes the backends of a load balancer only from its project, which cannot be deleted meanwhile', async () => {
+    const backends = async () => (await state()).backends.map(({ vmName }: { vmName: string }) => vmName)
+    const balance = (projectId: string) =>
+      send('PATCH', 'routers/edge', { loadBalancers: [{ ...balancer, projectId }] })
+    await send('POST', 'projects', { name: 'shop', networkIds: ['front'] })
+    const tenant = { name: 'tenant', projectId: 'shop', tags: ['app'], nics: [{ networkId: 'front' }], disks: [] }
+    await run('POST', 'vms', tenant)
+    await balance('shop')
+    await expect.poll(backends, patient).toEqual(['tenant'])
+    await send('PATCH', 'routers/edge', { loadBalancers: [balancer] })
+    expect(await backends()).toEqual(['app'])
+
+    await run('DELETE', 'vms/tenant')
+    for (const unknown of ['nobody', app.deps.core.hostId])
+      expect((await balance(unknown)).message).toContain('no project')
+    await balance('shop')
+    expect((await send('DELETE', 'projects/shop')).message).toContain('the router "edge"')
+    await balance('default')
+    expect(await backends()).toEqual(['app'])
+  })
+
   it('is degraded, with an alert, by a stopped backend and by a deleted VM, and can still be changed', async () => {
     await run('POST', 'vms/app/actions/stop', {})
     await expect.poll(async () => (await state()).problem, patient).toContain('No backend of the load balancer "api"')

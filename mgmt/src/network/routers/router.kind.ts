@@ -1,3 +1,4 @@
+import { inProjectOf } from '../../core/api/project-id.ts'
 import { defineKind } from '../../core/kinds/declarations.ts'
 import { RouterConfig } from './router.schema.ts'
 
@@ -13,6 +14,7 @@ export const routerKind = defineKind({
   usedBy: { kind: 'vms', ids: config => config.floatingIps.flatMap(({ vmId }) => vmId ?? []) },
   references: {
     networkIds: { to: 'networks', ids: config => [...config.networkIds, config.uplink?.networkId] },
+    projectId: { to: 'projects', ids: config => config.loadBalancers.map(each => inProjectOf(each).projectId) },
     vmId: {
       to: 'vms',
       ids: config => [...config.floatingIps, ...config.portForwards].map(({ vmId }) => vmId),

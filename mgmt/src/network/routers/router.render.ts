@@ -102,7 +102,7 @@ const withForwarded = ({ routes }: PlannedRouter, network: OverlayNetwork): Over
 
 /** What the VMs behind a router can resolve. */
 export const namesBehind = ({ loadBalancers, networks }: PlannedRouter) => [
-  ...loadBalancers.map(({ name, address }) => ({ name, addresses: [address] })),
+  ...loadBalancers.map(({ name, projectId, address }) => ({ name, projectId, addresses: [address] })),
   ...networks.flatMap(namesOf),
 ]
 

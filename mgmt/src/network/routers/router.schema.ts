@@ -88,7 +88,10 @@ export const LoadBalancer = z.strictObject({
   address: Address.meta({ description: "in the uplink's subnet, or in one of the router's networks" }),
   protocol: Protocol,
   port: Port,
-  tags: TagsInput.meta({ description: "VMs in the router's networks with any of these tags are its backends" }),
+  projectId: Id.optional().meta({ description: 'of its backends; the default project when absent' }),
+  tags: TagsInput.meta({
+    description: "VMs of that project in the router's networks with any of these tags are its backends",
+  }),
   targetPort: Port,
   check: BackendCheck,
 })

@@ -4,7 +4,8 @@ import type { NetworkConfig } from '../network.schema.ts'
 import { addressAt } from '../overlay/overlay.rules.ts'
 import type { OverlayNetwork } from '../overlay/ovn.render.ts'
 import { isInCidr } from '../security/address.rules.ts'
-import { isMember } from '../security/membership.rules.ts'
+import type { Candidate } from '../security/membership.rules.ts'
+import { isBackend } from './balancers/backend.rules.ts'
 import type { LoadBalancer, RouterConfig, RouterUplink } from './router.schema.ts'
 import type { PlannedVpn } from './vpn/vpn.plan.ts'
 
@@ -17,12 +18,10 @@ export interface RouterRecord {
 }
 
 /** A network adapter behind a router. */
-export interface Endpoint {
+export interface Endpoint extends Candidate {
   readonly adapterId: string
-  readonly vmId: string
   readonly vmName: string
   readonly hostId: string
-  readonly tags: readonly string[]
   readonly subnet: string
   readonly address: string
   /** The further addresses that are declared for it. */
@@ -79,9 +78,9 @@ export const networkWith = <N extends { config: { subnet: string } }>(networks: 
 
 export const endpointsOf = (networks: readonly OverlayNetwork[]): Endpoint[] =>
   networks.flatMap(({ config: { subnet }, ports }) =>
-    ports.map(({ id, vmId, vmName, hostId, tags, number, addresses = [] }) => {
+    ports.map(({ id, vmId, vmName, projectId, hostId, tags, number, addresses = [] }) => {
       const address = addressAt(subnet, number)
-      return { adapterId: id, vmId, vmName, hostId, tags, subnet, address, declared: addresses }
+      return { adapterId: id, vmId, vmName, projectId, hostId, tags, subnet, address, declared: addresses }
     }),
   )
 
@@ -126,7 +125,7 @@ export function planRouter(record: RouterRecord, situation: Situation): PlannedR
     loadBalancers: config.loadBalancers.map(balancer => ({
       ...balancer,
       backends: [...vms.values()]
-        .filter(vm => isMember({ vmIds: [], tags: balancer.tags }, vm))
+        .filter(vm => isBackend(balancer, vm))
         .map(vm => ({ ...vm, healthy: situation.healthy.has(backendKey(balancer, vm)) })),
     })),
   }

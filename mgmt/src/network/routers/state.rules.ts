@@ -17,7 +17,9 @@ const NO_GATEWAY =
 
 function balancerProblem({ name, backends }: PlannedBalancer): string[] {
   if (backends.length === 0)
-    return [`The load balancer "${name}" has no backends. Give one of its tags to VMs in the router's networks.`]
+    return [
+      `The load balancer "${name}" has no backends. Give one of its tags to VMs of its project in the router's networks.`,
+    ]
   const failing = backends.filter(({ healthy }) => !healthy)
   if (failing.length === 0) return []
   if (failing.length === backends.length)

@@ -1,5 +1,9 @@
 import { useState } from 'react'
-import { isMember } from '../../../../mgmt/src/network/security/membership.rules.ts'
+import { type InProject, inProjectOf, projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
+import { isBackend } from '../../../../mgmt/src/network/routers/balancers/backend.rules.ts'
+import { candidateOf } from '../../../../mgmt/src/network/security/membership.rules.ts'
+import { useProjects } from '../../api/access-queries.ts'
+import { projectStore } from '../../api/chosen-project.ts'
 import type { Tagged } from '../../api/client.ts'
 import type { Router } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -9,6 +13,7 @@ import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
+import { byName } from '../../util/sort.ts'
 import { TagInput } from '../vms/TagInput.tsx'
 import { EntryCard } from './EntryCard.tsx'
 import { type EntryProps, useEntryForm } from './entries.ts'
@@ -27,6 +32,9 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
   const [name, setName] = useState(entry?.name ?? '')
   const [address, setAddress] = useState(entry?.address ?? externalAddress(router) ?? '')
   const [ports, setPorts] = useState(portsDraft(entry))
+  const projects = useProjects().toSorted(byName)
+  const currentId = projectStore.get()?.id
+  const [projectId, setProjectId] = useState(projectIdOf(entry ?? { projectId: currentId }))
   const [tags, setTags] = useState(entry?.tags ?? [])
   const [chosen, setChosen] = useState(entry?.check.type ?? 'port')
   const [path, setPath] = useState(entry?.check.type === 'http' ? entry.check.path : '/')
@@ -34,11 +42,11 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
   const checks = CHECKS.filter(({ value }) => value !== 'http' || ports.protocol === 'tcp')
   const type = checks.some(({ value }) => value === chosen) ? chosen : 'port'
   const check = type === 'http' ? { type, path } : { type }
-  const draft = { name: name.trim(), address, ...portsOf(ports), tags, check }
+  const draft = { name: name.trim(), address, ...portsOf(ports), ...inProjectOf({ projectId }), tags, check }
   const { dialog, errorOf } = useEntryForm('loadBalancers', props, draft)
-  const count = useRoutedVms(router).filter(vm =>
-    isMember({ vmIds: [], tags }, { vmId: vm.id, tags: vm.config.tags }),
-  ).length
+  const count = useRoutedVms(router).filter(vm => isBackend(draft, candidateOf(vm))).length
+  // With a project in the top bar, the VMs of the others are not loaded.
+  const isCounted = tags.length > 0 && (currentId ?? projectId) === projectId
   const subnet = uplinkSubnet(router)
   return (
     <FormDialog {...dialog} reason={draft.name && address && ports.port ? null : 'Enter a name, an address and a port'}>
@@ -54,10 +62,19 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
         <Input mono value={address} onChange={event => setAddress(event.target.value)} />
       </Field>
       <PortFields value={ports} onChange={setPorts} errorOf={errorOf} />
+      {projects.length > 1 && (
+        <Field label="Backend project" hint="VMs of other projects get no connections." error={errorOf('projectId')}>
+          <Select
+            options={projects.map(({ id, name }) => ({ value: id, label: name }))}
+            value={projectId}
+            onChange={setProjectId}
+          />
+        </Field>
+      )}
       <Field
         label="Backend tags"
         required
-        hint={`VMs in the router's networks with any of these tags${tags.length > 0 ? `: currently ${count}` : ''}.`}
+        hint={`VMs in the router's networks with any of these tags${isCounted ? `: currently ${count}` : ''}.`}
         error={errorOf('tags')}
       >
         <TagInput value={tags} onChange={next => setTags([...next])} />
@@ -76,9 +93,20 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
   )
 }
 
+function BackendTags({ tags, projectId }: InProject & { tags: readonly string[] }) {
+  const projects = useProjects()
+  const project = projects.length > 1 && projects.find(({ id }) => id === projectIdOf({ projectId }))
+  return (
+    <span>
+      {tags.join(', ')}
+      {project && <span className="text-ink-2"> in project {project.name}</span>}
+    </span>
+  )
+}
+
 function Backends({ router, id }: { router: Router; id: string }) {
   const backends = router.state.backends.filter(({ loadBalancerId }) => loadBalancerId === id)
-  if (backends.length === 0) return <StateBadge tone="warn" label="No VM has these tags" />
+  if (backends.length === 0) return <StateBadge tone="warn" label="No matching VM" />
   return (
     <ul className="py-1.5">
       {backends.map(({ vmId, vmName, healthy }) => (
@@ -100,9 +128,9 @@ export const LoadBalancers = ({ router }: { router: Tagged<Router> }) => (
     empty="A load balancer distributes TCP or UDP connections among the healthy VMs with a tag."
     head={['Name', 'Listens on', 'Tags', 'Target port', 'Health check', 'Backends']}
     nameOf={({ name }) => name}
-    cellsOf={({ id, address, tags, targetPort, check, ...service }) => [
+    cellsOf={({ id, address, projectId, tags, targetPort, check, ...service }) => [
       serviceText(address, service),
-      tags.join(', '),
+      <BackendTags key="tags" tags={tags} projectId={projectId} />,
       targetPort,
       check.type === 'http' ? `GET ${check.path}` : CHECKS.find(({ value }) => value === check.type)?.label,
       <Backends key="backends" router={router} id={id} />,
