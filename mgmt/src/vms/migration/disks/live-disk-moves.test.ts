@@ -221,15 +221,20 @@ test('a volume with snapshots is not moved, and the reason is reported', async (
 })
 
 test('a move does not start while the settings of its VM are being changed', async () => {
-  await using s = await setUp()
-  const { driver, service } = s.t
   const [begun, mayEnd] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
-  const { define } = driver
-  driver.define = async (...spec) => {
-    begun.resolve()
-    await mayEnd.promise
-    return await define(...spec)
-  }
+  await using s = await setUp({
+    wrapDriver: driver => ({
+      ...driver,
+      async define(spec) {
+        if (spec.config.cpus === 3) {
+          begun.resolve()
+          await mayEnd.promise
+        }
+        return await driver.define(spec)
+      },
+    }),
+  })
+  const { service } = s.t
   const editing = service.update(s.vmId, { cpus: 3 }, service.get(s.vmId).revision)
   await begun.promise
   await expect(s.begin().finally(mayEnd.resolve)).rejects.toMatchObject({ code: 'locked' })
