@@ -1,28 +1,14 @@
-import { cloudStage } from './stages/cloud.ts'
 import { confinementStage } from './stages/confinement.ts'
-import { customisedStage } from './stages/customised.ts'
 import { devicesStage } from './stages/devices.ts'
 import { guestHardwareStage } from './stages/guest-hardware.ts'
 import { imagesStage } from './stages/images.ts'
 import { lvmThinStage } from './stages/lvm-thin.ts'
 import { snapshotsStage } from './stages/snapshots.ts'
-import { uefiStage } from './stages/uefi.ts'
 import { onSavedHost } from './suite.ts'
 
 /** Operations of and on guests, under KVM and AppArmor. */
 onSavedHost({
   title: 'guests',
   name: 'guests',
-  stages: [
-    imagesStage,
-    confinementStage,
-    devicesStage,
-    guestHardwareStage,
-    snapshotsStage,
-    lvmThinStage,
-    uefiStage,
-    // Last: their image may still be under construction at the beginning.
-    context => cloudStage(context, { withClone: process.env.FULL === '1' }),
-    customisedStage,
-  ],
+  stages: [imagesStage, confinementStage, devicesStage, guestHardwareStage, snapshotsStage, lvmThinStage],
 })

@@ -4,12 +4,12 @@ import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import type { StageContext } from '../context.ts'
 
-/** A guest under emulation inside an emulated appliance needs about a quarter of an hour; not part of every run. */
+/** A guest under emulation inside an emulated appliance needs about a quarter of an hour. */
 const SLOW_MS = 1_800_000
 
 /** UEFI firmware, which an emulated host can only run without hardware virtualisation (see the README here). */
 export function uefiStage(context: StageContext): void {
-  describe.runIf(process.env.FULL === '1')('a guest with UEFI firmware, without hardware virtualisation', () => {
+  describe('a guest with UEFI firmware, without hardware virtualisation', () => {
     it(
       'boots from its ISO',
       async () => {
@@ -29,9 +29,8 @@ export function uefiStage(context: StageContext): void {
           await serial.expect(/LQX-GUEST-READY/, SLOW_MS)
         } finally {
           serial.close()
-          // It would slow down the later stages.
-          await context.act(vm.id, 'stop')
         }
+        await context.act(vm.id, 'stop')
         await context.deleteVm(vm.id)
         expect(await context.run('ls /var/lib/libvirt/qemu/nvram')).not.toContain('uefi')
       },
