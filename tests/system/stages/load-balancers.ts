@@ -68,15 +68,14 @@ export function loadBalancersStage(hosts: ThreeHosts, site: RoutedSite): void {
       await eventually(responders).toEqual(['app'])
       await change({ loadBalancers })
 
-      const ids: string[] = []
+      const names = ['api', 'web', 'app.internal', 'last']
       const nics = [{ networkId: 'front', model: 'virtio' as const }]
-      for (const name of ['api', 'web', 'app.internal', 'last'])
-        ids.push((await site.context.createVm({ name, projectId: 'tenant', disks: [], nics })).id)
+      for (const name of names) await site.context.createVm({ name, projectId: 'tenant', disks: [], nics })
       await eventually(() => resolve('last.internal')).toContain('Address: 10.90.1.6')
       for (const [name, address] of Object.entries({ api: INTERNAL, web: WEB, app: APP }))
         expect(await resolve(`${name}.internal`)).toContain(`Address: ${address}`)
 
-      for (const id of ids) await site.context.deleteVm(id)
+      for (const name of names) await site.context.deleteVm(`tenant:${name}`)
       await transfer('default')
       await hosts.api.change('DELETE', '/api/v1/projects/tenant')
       await eventually(responders).toEqual(BOTH)
