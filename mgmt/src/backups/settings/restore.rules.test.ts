@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest'
 import { z } from 'zod'
 import { AlertRuleCreate } from '../../alerts/custom/alert-rule.schema.ts'
 import { newId } from '../../core/lib/id.ts'
+import { RouterCreate } from '../../network/routers/request.schema.ts'
 import { SecurityGroupCreate } from '../../network/security/security-input.schema.ts'
 import { BackupJobCreate } from '../jobs/job.schema.ts'
 import { type Present, UNREADABLE } from './report.rules.ts'
@@ -206,3 +207,24 @@ it.each(['projects', 'folders', 'resource-pools', 'users', 'roles', 'user-groups
     ])
   },
 )
+
+it('restores a router after the projects of its load balancers, or without those whose project is blocked', () => {
+  const lan = { ...named('lan'), config: { network: bridged, builtIn: false } }
+  const www = { name: 'www', address: '10.0.0.9', port: 80, tags: ['web'] }
+  const loadBalancers = [www, { ...www, name: 'shop', port: 81, projectId: shop.id }]
+  const { name, ...config } = RouterCreate.parse({ name: 'edge', networkIds: [lan.id], loadBalancers })
+  const edge = { ...named(name), config }
+  const project = {
+    ...shop,
+    config: { description: '', addressRange: null, poolIds: [], networkIds: [], imageIds: [] },
+  }
+  const restored = (projects: Present['projects']) =>
+    withNeeded(planSettings({ projects: [project], networks: [lan], routers: [edge] }, { ...BLANK, projects }), [
+      edge.id,
+    ])
+  expect(restored([])).toMatchObject([{ id: shop.id }, { id: lan.id }, { creation: { config: { loadBalancers } } }])
+  expect(restored([named('shop')]).at(-1)).toMatchObject({
+    creation: { config: { loadBalancers: [www] } },
+    note: expect.stringContaining('are left out'),
+  })
+})

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { AlertRuleConfig } from '../../alerts/custom/alert-rule.schema.ts'
 import { PlacementRuleConfig, RuleName } from '../../cluster/affinity/affinity.schema.ts'
 import { Id, Name, shownProject } from '../../core/api/common.schema.ts'
+import { DEFAULT_PROJECT_ID, projectIdOf } from '../../core/api/project-id.ts'
 import { NetworkConfig } from '../../network/network.schema.ts'
 import { RouterConfig } from '../../network/routers/router.schema.ts'
 import { VpnConfig } from '../../network/routers/vpn/vpn.schema.ts'
@@ -161,6 +162,7 @@ function planRouter(
   saved: z.infer<typeof SavedRouter>,
   present: Present,
   networkId: (id: string) => string | undefined,
+  projectIds: ReadonlySet<string>,
 ) {
   const { id, name, config } = saved
   const networkIds = config.networkIds.flatMap(each => networkId(each) ?? [])
@@ -176,11 +178,14 @@ function planRouter(
     preferredHostId: present.hosts.find(host => host.id === config.preferredHostId)?.id ?? null,
     floatingIps: config.floatingIps.map(each => (absent.has(each.vmId) ? { ...each, vmId: null } : each)),
     portForwards: config.portForwards.filter(({ vmId }) => !absent.has(vmId)),
+    loadBalancers: config.loadBalancers.filter(each => projectIds.has(projectIdOf(each))),
   }
   return missing(
     { kind: 'routers', id, name, config: next },
     uplink !== null && `It takes the address ${uplink.address}, so the former router must be off.`,
     leftOut(absent.size),
+    next.loadBalancers.length < config.loadBalancers.length &&
+      'Load balancers whose project cannot be restored are left out.',
   )
 }
 
@@ -201,16 +206,15 @@ function planSchedule(saved: z.infer<typeof SavedSchedule>, present: Present) {
 }
 
 /** Parents first. They keep their ids, so that restored VMs find them. */
-function planResourcePools(report: Report, present: Present, projects: readonly PlannedSetting[]) {
+function planResourcePools(report: Report, present: Present, knownProjects: ReadonlySet<string>) {
   const saved = readable(report, 'resource-pools', savedWith(ResourcePoolConfig))
   const idHere = idsHere(report, 'resource-pools', present.resourcePools)
-  const known = new Set([...idsOfMissing(projects), ...present.projects.map(({ id }) => id)])
   return saved
     .toSorted((a, b) => pathTo(saved, a.id).length - pathTo(saved, b.id).length)
     .map(({ id, name, config }) => {
       if (idHere(id)) return existing('resource-pools', { id, name })
       const parentId = config.parentId && (idHere(config.parentId) ?? config.parentId)
-      const projectIds = config.projectIds.filter(each => known.has(each))
+      const projectIds = config.projectIds.filter(each => knownProjects.has(each))
       return missing({ kind: 'resource-pools', id, name, config: { ...config, parentId, projectIds } })
     })
 }
@@ -251,11 +255,12 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     return (id: string) => (planned.has(id) ? id : here(id))
   }
   const networkId = plannedOrHere('networks', networks)
+  const projects = planProjects(report, present, networkId)
+  const projectIds = new Set([DEFAULT_PROJECT_ID, ...idsOfMissing(projects), ...present.projects.map(({ id }) => id)])
   const routers = planEach('routers', of('routers', SavedRouter, present.routers), router =>
-    planRouter(router, present, networkId),
+    planRouter(router, present, networkId, projectIds),
   )
   const routerId = plannedOrHere('routers', routers)
-  const projects = planProjects(report, present, networkId)
   return [
     ...projects,
     ...folders.items,
@@ -269,7 +274,7 @@ export function planSettings(report: Report, present: Present): PlannedSetting[]
     ...planEach('backup-jobs', of('backup-jobs', SavedJob, present.jobs), job =>
       planJob(job, report, present, folders.idHere),
     ),
-    ...planResourcePools(report, present, projects),
+    ...planResourcePools(report, present, projectIds),
     ...planEach('alert-rules', of('alert-rules', SavedAlertRule, present.alertRules), rule =>
       planAlertRule(rule, report, present),
     ),

@@ -30,7 +30,7 @@ function neededBy({ kind, config }: Creation, idOfUser: (name?: string) => Refer
     case 'resource-pools':
       return [config.parentId, ...config.projectIds]
     case 'routers':
-      return [...config.networkIds, config.uplink?.networkId]
+      return [...config.networkIds, config.uplink?.networkId, ...config.loadBalancers.map(each => each.projectId)]
     case 'vpns':
       return [config.routerId]
     case 'user-groups':
