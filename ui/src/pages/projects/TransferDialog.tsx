@@ -11,7 +11,7 @@ const KINDS = {
   vms: {
     plural: 'VMs',
     description:
-      'A VM keeps running, and takes its volumes and snapshots along. Existing backups stay in the former project.',
+      'A VM keeps running, and takes its volumes and snapshots along. It leaves the load balancers of the former project. Existing backups stay there.',
   },
   volumes: { plural: 'volumes', description: 'The data stays in its pool.' },
   images: { plural: 'images', description: 'An image takes its copies along, and stays shared with other projects.' },
