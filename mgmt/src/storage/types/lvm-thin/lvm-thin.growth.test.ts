@@ -50,3 +50,11 @@ it.each([0, 1, 2, 3, 4].flatMap(steps => [false, true].map(restarts => ({ steps,
     expect([Math.round(host.poolBytes / GIB), host.tags]).toEqual([20, []])
   },
 )
+
+it('a disk grows that has taken over the path of another one of its new size', async () => {
+  const look = started()
+  await look()
+  Object.assign(host, { diskBytes: 5 * GIB, poolBytes: 5 * GIB })
+  await look()
+  expect(Math.round(host.poolBytes / GIB)).toBe(10)
+})

@@ -28,13 +28,14 @@ export function groupGrowth(measure = lengthOf) {
   const whenResized = oncePerSize(measure)
   return async ({ name, disks, extentBytes, tags }: lvm.VolumeGroup, thinPool: string): Promise<void> => {
     let isGrowing = tags.includes(GROWING)
-    for (const disk of disks)
-      await whenResized(disk.path, async sizeBytes => {
-        if (sizeBytes - disk.sizeBytes <= LEAST_EXTENTS * extentBytes) return
+    for (const { path, sizeBytes } of disks) {
+      if ((await measure(path)) - sizeBytes <= LEAST_EXTENTS * extentBytes) continue
+      await whenResized(path, async () => {
         if (!isGrowing) await lvm.changeTags(name, { add: [GROWING], remove: [] })
         isGrowing = true
-        await lvm.resizeDisk(disk.path)
+        await lvm.resizeDisk(path)
       })
+    }
     if (!isGrowing) return
     await growIntoGroup(name, thinPool)
     await lvm.changeTags(name, { add: [], remove: [GROWING] })
