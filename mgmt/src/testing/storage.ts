@@ -79,7 +79,6 @@ export async function testStorage(options: TestStorageOptions = {}) {
   const diskMoves = createDiskMoves(core, storage.moves, {
     ...usage,
     filesInUse: async id => filesInUse.get(id) ?? [],
-    whenFree: (_id, take) => take(),
     mayHaveMigrated: async () => false,
     handover: () => undefined,
     redefine: async id => void followed.push(id),

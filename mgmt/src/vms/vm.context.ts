@@ -5,8 +5,10 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, Requestor } from '../core/api/ports.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
+import { assertOwn } from '../core/store/own.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskControl } from '../core/tasks/task-engine.ts'
+import { busy } from '../core/tasks/task-locks.ts'
 import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
@@ -21,7 +23,7 @@ import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/clus
 import { whyHostCannotRun } from './hardware/presets.rules.ts'
 import type { Layouts } from './layout/layouts.ts'
 import type { Checks } from './lifecycle/vm.checks.ts'
-import { locked, type VmLocks, vmLocks } from './lifecycle/vm.locks.ts'
+import { type VmLocks, vmLocks } from './lifecycle/vm.locks.ts'
 import { type SpecOf, specResolver } from './lifecycle/vm.spec.ts'
 import type { StepTools } from './lifecycle/vm.steps.ts'
 import type { Sampler } from './metrics/sampler.ts'
@@ -277,7 +279,7 @@ export function createContext(
 
     assertCan(verb, record) {
       if (verb !== 'console') assertFree(record.id)
-      if (verb !== 'console' && moving.has(record.id)) throw locked(record.name, 'a snapshot is being finished')
+      if (verb !== 'console' && moving.has(record.id)) throw busy(record.name, 'a snapshot is being finished')
       if (restoring.has(record.id) && !WHILE_RESTORING.includes(verb)) throw new ApiError('illegal_state', NOT_RESTORED)
       const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
       const vm = view(record)
@@ -294,8 +296,8 @@ export function createContext(
         ...volumeIds.map(id => ({ kind: 'volumes', id, name: `a disk of ${record.name}` }) as const),
         ...more,
       ]
-      const spec = { kind, title, targets, requestor, cancellable }
-      return await locks.whenFree(record.id, () => core.tasks.start(spec, run))
+      assertOwn(core, records.find(record.id) ?? record)
+      return await core.tasks.start({ kind, title, targets, requestor, cancellable }, run)
     },
   }
 }

@@ -37,12 +37,21 @@ export interface TaskSpec {
 
 /**
  * Runs long operations. A task is persisted before `start` returns, and holds an exclusive lock on its targets until it
- * ends or calls `unlock`: another task on one of them is refused with `locked` (423), naming the holder. A task that
+ * ends or calls `unlock`: another change to one of them is refused with `locked` (423), naming the holder. A task that
  * was interrupted by a crash becomes `failed` with the code `interrupted` on the next start, and its feature then
  * cleans up (records in the phase `creating` are removed, `deleting` is completed).
  */
 export interface TaskEngine {
   start(spec: TaskSpec, run: (context: TaskControl) => Promise<void>): Promise<Task>
+  /** Runs a short change without a task, under the same lock. */
+  edit<T>(target: ResourceRef, run: () => Promise<T>): Promise<T>
+  /**
+   * Runs a short change that nobody has requested, and that alters neither the config nor the power state. Clients
+   * cannot see it coming, so their tasks and edits wait for it instead of failing.
+   */
+  reconcile(target: ResourceRef, run: () => Promise<void>): Promise<void>
+  /** Throws `locked` during a task or an edit. */
+  assertFree(target: ResourceRef): void
   /** The task that currently holds a lock on this resource, if any. */
   holder(targetId: string): Task | undefined
   /** Resolves with the ended task. */

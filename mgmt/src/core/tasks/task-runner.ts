@@ -5,7 +5,7 @@ import type { SqlDatabase } from '../store/database.ts'
 import { failed, interrupted, newTask, now, succeeded, withLine } from './running-task.ts'
 import type { Task } from './task.schema.ts'
 import { KEEP_TASKS, type TaskStore, taskStore } from './task.store.ts'
-import { CANCELLED, type TaskControl, type TaskEngine } from './task-engine.ts'
+import { CANCELLED, type TaskControl, type TaskEngine, type TaskSpec } from './task-engine.ts'
 import { taskLocks } from './task-locks.ts'
 
 /** Minimum time between two updates of a task's progress, in milliseconds. */
@@ -125,29 +125,32 @@ export function createTaskRunner(
     return task
   }
 
-  return {
-    async start(spec, run) {
-      if (closing) throw new ApiError('unavailable', 'The service is stopping. Try again in a moment.')
-      locks.check(spec.targets)
-      const before = spec.continues === undefined ? undefined : store.get(spec.continues)
-      const task = { ...newTask(spec), ...(spec.continues && { id: spec.continues }), ...(before && partOf(before)) }
-      if (before === undefined) store.insert(task)
-      else store.update(task)
-      const entry: Running = { task, abort: new AbortController(), ended: Promise.resolve(task) }
-      running.set(task.id, entry)
-      locks.take(task)
-      events.task(task)
-      notifyTargets(task)
-      entry.ended = Promise.resolve().then(() => execute(entry, run))
-      sincePrune += 1
-      if (sincePrune >= pruneEvery) {
-        sincePrune = 0
-        prune()
-      }
-      return task
-    },
+  const begin = (spec: TaskSpec, run: (context: TaskControl) => Promise<void>): Task => {
+    if (closing) throw new ApiError('unavailable', 'The service is stopping. Try again in a moment.')
+    const before = spec.continues === undefined ? undefined : store.get(spec.continues)
+    const task = { ...newTask(spec), ...(spec.continues && { id: spec.continues }), ...(before && partOf(before)) }
+    if (before === undefined) store.insert(task)
+    else store.update(task)
+    const entry: Running = { task, abort: new AbortController(), ended: Promise.resolve(task) }
+    running.set(task.id, entry)
+    locks.take(task)
+    events.task(task)
+    notifyTargets(task)
+    entry.ended = Promise.resolve().then(() => execute(entry, run))
+    sincePrune += 1
+    if (sincePrune >= pruneEvery) {
+      sincePrune = 0
+      prune()
+    }
+    return task
+  }
 
-    holder: targetId => locks.holder(targetId),
+  return {
+    start: (spec, run) => locks.whenFree(spec.targets, () => begin(spec, run)),
+    edit: locks.edit,
+    reconcile: locks.reconcile,
+    assertFree: locks.assertFree,
+    holder: locks.holder,
 
     async wait(taskId) {
       return (await running.get(taskId)?.ended) ?? get(taskId)

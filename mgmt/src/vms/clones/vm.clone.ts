@@ -4,6 +4,7 @@ import { newId } from '../../core/lib/id.ts'
 import { together } from '../../core/lib/together.ts'
 import { times } from '../../core/quotas/quota.rules.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
+import { assertOwn } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
@@ -141,7 +142,8 @@ export async function cloneVm(
     const targets = [original, ...clones].map(({ id, name }) => ({ kind: 'vms', id, name }) as const)
     const title = count === 1 ? `Clone ${original.name} to ${name}` : `Create ${count} clones of ${original.name}`
     const spec = { kind: 'vm.clone', title, targets, requestor: by.name, cancellable: true }
-    const task = await context.whenFree(original.id, () => core.tasks.start(spec, run))
+    assertOwn(core, records.find(original.id) ?? original)
+    const task = await core.tasks.start(spec, run)
     return { task, vmId: clones[0]?.id ?? '' }
   } catch (error) {
     // There are gaps where a name was taken.

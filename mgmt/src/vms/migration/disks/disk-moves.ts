@@ -226,7 +226,7 @@ export function createDiskMoves(
           },
         )
       await check(id, to)
-      return await users.whenFree(id, () => startMove(volume, by.name, task => moveWithin(id, to, task)))
+      return await startMove(volume, by.name, task => moveWithin(id, to, task))
     },
 
     async toMove(ids, poolId) {

@@ -220,7 +220,7 @@ test('a volume with snapshots is not moved, and the reason is reported', async (
   await expect(s.begin()).rejects.toThrow('Delete the snapshots that contain it first')
 })
 
-test('a move does not start while the settings of its VM are being changed', async () => {
+test('no move or clone of a volume starts while the settings of its VM are being changed', async () => {
   const [begun, mayEnd] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   await using s = await setUp({
     wrapDriver: driver => ({
@@ -237,7 +237,12 @@ test('a move does not start while the settings of its VM are being changed', asy
   const { service } = s.t
   const editing = service.update(s.vmId, { cpus: 3 }, service.get(s.vmId).revision)
   await begun.promise
-  await expect(s.begin().finally(mayEnd.resolve)).rejects.toMatchObject({ code: 'locked' })
+  const refusals = await Promise.allSettled([
+    s.begin(),
+    s.t.storage.clones.clone(s.volumeId, { name: 'copy', description: '' }, BY),
+  ])
+  mayEnd.resolve()
+  expect(refusals).toMatchObject([{ reason: { code: 'locked' } }, { reason: { code: 'locked' } }])
   await editing
   await s.t.ended(s.begin())
   await s.isWhole('there')

@@ -25,8 +25,6 @@ type Usage = Pick<StorageUsagePort, 'usersOfVolume' | 'snapshotsOfVolume' | 'vol
 
 /** The VMs that use a volume, for its moves. The task of a move locks them, so no other task changes them. */
 export interface VolumeUsers extends Usage {
-  /** Calls `take` as `VmLocks.whenFree` does for its VM, if it has one. */
-  whenFree<T>(volumeId: string, take: () => Promise<T>): Promise<T>
   /** The files that they have open for their disks, or will open. */
   filesInUse(volumeId: string): Promise<UsedFile[]>
   /** Whether its VM may already run on another host, with a copy of the volume there. */
@@ -59,11 +57,6 @@ export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
   return {
     ...usage,
     filesInUse: async volumeId => (await Promise.all(usersOf(volumeId).map(vm => driver.usedFiles(vm.id)))).flat(),
-
-    whenFree(volumeId, take) {
-      const [vm] = usersOf(volumeId)
-      return vm === undefined ? take() : context.whenFree(vm.id, take)
-    },
 
     async mayHaveMigrated(volumeId) {
       // A volume that only snapshots contain migrates with their VM too.
