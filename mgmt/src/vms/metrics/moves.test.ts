@@ -22,7 +22,9 @@ test('the metrics of a VM are on its new host after a move, and no longer on the
   const [alpha, bravo] = cluster.hosts as [TestHost, TestHost]
   const headers = await alpha.token('administrator')
   const done = async (path: string, body: object) => {
-    const { taskId, resourceId } = (await alpha.send('POST', `/api/v1${path}`, headers, body)).json()
+    const response = await alpha.send('POST', `/api/v1${path}`, headers, body)
+    expect(response.statusCode, response.body).toBe(202)
+    const { taskId, resourceId } = response.json()
     const ended = async () => (await alpha.send('GET', `/api/v1/tasks/${taskId}`, headers)).json()
     await vi.waitFor(async () => expect(await ended()).toMatchObject({ status: 'succeeded' }), SOON)
     return resourceId
