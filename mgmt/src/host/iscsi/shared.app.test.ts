@@ -85,6 +85,22 @@ it.each([
   expect((await get()).targets).toEqual([])
 })
 
+it('two hosts that add the same target at once share one record, and connect to the portals of both', async () => {
+  const headers = await first().token('administrator')
+  const added = cluster.hosts.map(async ({ send, deps }, index) => {
+    const body = { target: BACKUP, portals: [`10.0.${index}.5`], chap }
+    const { taskId, resourceId } = (await send('POST', '/api/v1/cluster/iscsi/targets', headers, body)).json()
+    expect((await deps.core.tasks.wait(taskId)).error).toBeNull()
+    return resourceId
+  })
+  const ids = await Promise.all(added)
+  expect((await get()).targets.flatMap(({ id }) => [id, id])).toEqual(ids)
+  for (const { id, send } of cluster.hosts) {
+    const own = async () => HostIscsi.parse((await send('GET', `/api/v1/hosts/${id}/iscsi`, headers)).json())
+    await expect.poll(async () => (await own()).targets.map(({ portals }) => portals.length)).toEqual([2])
+  }
+})
+
 it('a service with several simulated hosts connects each of them', async () => {
   const server = await testApp()
   try {

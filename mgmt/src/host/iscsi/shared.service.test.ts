@@ -48,7 +48,7 @@ it('a request that has waited neither duplicates a target nor drops a portal', a
     (await core.tasks.wait((await shared.connect({ ...wanted, portals: [portal] }, BY)).task.id)).error?.code
   const portals = async () => (await shared.get()).targets.map(each => each.portals.length)
 
-  expect(await Promise.all(['10.0.0.5:3260', '10.0.0.5:3260'].map(connect))).toEqual([undefined, 'name_taken'])
+  expect(await Promise.all(['10.0.0.5:3260', '10.0.0.5:3260'].map(connect))).toEqual([undefined, undefined])
   expect(await portals()).toEqual([1])
   expect(await Promise.all(['10.0.1.5:3260', '10.0.2.5:3260'].map(connect))).toEqual([undefined, undefined])
   expect(await portals()).toEqual([3])

@@ -2,7 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
-import { newId } from '../../core/lib/id.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
+import { idFromName, newId } from '../../core/lib/id.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -29,6 +30,7 @@ interface Connected {
 
 const POLL_MS = 500
 const RETRY_MS = 10_000
+const ATTEMPTS = 10
 
 /** Throws the error of a task that failed. */
 async function succeeded(core: Pick<Core, 'tasks'>, { id }: Task): Promise<void> {
@@ -119,6 +121,29 @@ export function createSharedTargets(
     })
   }
 
+  const stored = async (target: string) => (await store.list()).find(({ config }) => config.target === target)
+
+  /** Stores a target that this host has just connected to, with the portals that other requests have added. */
+  const share = async (id: string, { target, portals, chap }: ConnectTarget) => {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const before = await stored(target)
+      // Earlier versions choose a random id.
+      if (before !== undefined && before.id !== id)
+        throw new ApiError('name_taken', `Another task has just added ${target}. Try again to add portals to it.`)
+      const config: SharedTarget = {
+        target,
+        portals: [...new Set([...(before?.config.portals ?? []), ...portals])],
+        version: newId(),
+        user: chap?.user ?? before?.config.user ?? null,
+      }
+      // Otherwise this host still has to connect to the portals of the other request.
+      if (before === undefined || (await followed.isKnown(core.hostId, id, before.config)))
+        await followed.note(core.hostId, id, config)
+      if (await store.put(id, config, chap, before?.revision ?? 0)) return
+    }
+    throw changedMeanwhile()
+  }
+
   /** Waits until the other hosts have connected, and logs what they report. */
   const awaitOthers = async (target: string, { signal, log, progress }: TaskContext) => {
     const waiting = new Set(hostIds())
@@ -190,28 +215,17 @@ export function createSharedTargets(
     },
 
     async connect(wanted, requestor) {
-      const { target, portals, chap } = wanted
+      const { target, chap } = wanted
       requireLevelFor(core.level, target, chap)
-      const stored = async () => (await store.list()).find(({ config }) => config.target === target)
-      const id = (await stored())?.id ?? newId()
+      // Hosts that add the same target at once then write the same record.
+      const id = (await stored(target))?.id ?? idFromName(`iscsi ${target}`)
       const spec = { kind: 'cluster.connect-iscsi', title: `Connect all hosts to ${target}`, requestor: requestor.name }
       const task = await core.tasks.start({ ...spec, targets: [], cancellable: true }, async context => {
         const first = await whenUnlocked(nameOf(core.hostId), context, () =>
           own.connect(core.hostId, wanted, requestor),
         )
         await succeeded(core, first.task)
-        // Another request may have changed the target while this one was waiting.
-        const before = await stored()
-        if (before !== undefined && before.id !== id)
-          throw new ApiError('name_taken', `Another task has just added ${target}. Try again to add portals to it.`)
-        const config: SharedTarget = {
-          target,
-          portals: [...new Set([...(before?.config.portals ?? []), ...portals])],
-          version: newId(),
-          user: chap?.user ?? before?.config.user ?? null,
-        }
-        await followed.note(core.hostId, id, config)
-        await store.put(id, config, chap)
+        await share(id, wanted)
         await awaitOthers(target, context)
       })
       return { id, task }

@@ -17,8 +17,8 @@ export function sharedStore(store: Store) {
   const others = openRecords(store, otherSharedTargetRecord)
   const passwords = openRecords(store, sharedPasswordRecord)
   return {
-    list: async (): Promise<{ id: string; config: SharedTarget }[]> =>
-      [...(await standard.list()), ...(await others.list())].map(({ id, value }) => ({ id, config: value })),
+    list: async (): Promise<{ id: string; config: SharedTarget; revision: number }[]> =>
+      [...(await standard.list()), ...(await others.list())].map(({ value, ...rest }) => ({ ...rest, config: value })),
     async follow(changed: () => void, options: FollowOptions): Promise<void> {
       for (const records of [standard, others]) await records.follow(changed, options)
     },
@@ -26,12 +26,13 @@ export function sharedStore(store: Store) {
       const found = user === null ? undefined : await passwords.get(id)
       return found && user !== null ? { user, ...found.value } : undefined
     },
-    /** Keeps the password that is stored when there is no new one. */
-    async put(id: string, config: SharedTarget, login: IscsiLogin | undefined): Promise<void> {
-      await transact(store, [
+    /** Keeps the password that is stored when there is no new one. False when the target is no longer at `revision`. */
+    async put(id: string, config: SharedTarget, login: IscsiLogin | undefined, revision: number): Promise<boolean> {
+      const committed = await transact(store, [
         ...(login === undefined ? [] : [passwords.putting(id, secretsOf(login))]),
-        (isStandardName(config.target) ? standard : others).putting(id, config),
+        (isStandardName(config.target) ? standard : others).putting(id, config, revision),
       ])
+      return committed !== undefined
     },
     async delete(id: string): Promise<void> {
       await transact(
