@@ -21,10 +21,11 @@ interface Finding {
 /**
  * Debian's Chromium with software rendering, because test machines have no GPU. The headless shell is its engine
  * without the browser's own windows and services, and takes a third of the processor time to start.
- * Tests leave a page before V8's optimising compilers have paid off, so only measurements and uploads enable them.
+ * Tests leave a page before V8's optimising compilers have paid off, so only measurements have them as users do. Very hot
+ * code is still optimised: the checksum of an upload would take twenty times as long.
  */
 export async function openBrowser({ optimises = false } = {}): Promise<Browser> {
-  const compilers = optimises ? [] : ['--js-flags=--no-maglev --no-turbofan']
+  const compilers = optimises ? [] : ['--js-flags=--no-maglev --invocation-count-for-turbofan=50000']
   return await chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell',
     args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', ...compilers],

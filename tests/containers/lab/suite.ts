@@ -42,8 +42,7 @@ export function onContainer({ title, name, stages, tolerated = [], ...options }:
         await context.api.login(PASSWORD)
       }
       if (!options.browser) return
-      // A new host's stages upload ISOs, which the page hashes in JavaScript.
-      browser = await openBrowser({ optimises: options.isNew === true })
+      browser = await openBrowser()
       context.visitor = await Visitor.open(browser, host.url)
       context.visitor.context.setDefaultTimeout(TASK_MS)
       if (options.isNew) return
