@@ -39,11 +39,11 @@ took packages 0
 
 reason=
 
-# The image and the guests are built beside the quick stages, since their downloads leave a processor idle. The tests
-# that need a guest build it if it is missing, and report a failure.
-build_guests() { tests/fixtures/guests/build.sh && tests/fixtures/guests/cloud/build.sh build/guests; }
+# The image, guests and tools are prepared beside the quick stages, since their downloads leave a processor idle. The
+# tests that need a guest or a tool get it if it is missing, and report a failure.
+prepare_tests() { node tests/containers/lab/setup.ts && scripts/emulator.sh --version; }
 build_beside() {
-  (node image/build.ts && { build_guests || true; }) >"$ROOT/build/beside.log" 2>&1 &
+  (node image/build.ts && { prepare_tests || true; }) >"$ROOT/build/beside.log" 2>&1 &
   builder=$!
 }
 # Waits for it; its output matters only when it failed. A mirror that does not respond for a moment, or a conflict with
@@ -61,11 +61,11 @@ built() {
 # The shell makes background processes ignore Ctrl-C, which the rest of this group also received.
 trap 'trap - INT; kill 0' INT
 
-# The emulated host keeps one processor busy, and the browser tests the other.
+# The emulated host keeps one processor busy. Browser tests wait for much of their time, so it takes two for the other.
 product_tests() {
   # The service in the image is already packed.
   if [ -d build/tree ]; then export PACKED="$ROOT/build/tree"; fi
-  npm run --silent test:product -- --reporter=./tests/lib/machine-times.ts
+  npm run --silent test:product -- --maxWorkers=3 --reporter=./tests/lib/machine-times.ts
 }
 
 run_stage() {

@@ -41,3 +41,6 @@ export async function setup(): Promise<() => void> {
   if (process.env.FULL === '1') for (const name of ['desktop', 'hardware'] as const) await buildGuest(name)
   return removeEndedGroups
 }
+
+// scripts/test.sh does this ahead, beside the quick stages.
+if (import.meta.main) await setup()
