@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Cluster } from '../cluster/cluster.schema.ts'
 import { runsVms } from '../cluster/roles/role.rules.ts'
 import type { Core } from '../core/api/ports.ts'
+import { idFromName } from '../core/lib/id.ts'
 import type { HealthReport } from '../host/health/health.port.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { Seen, Situation } from './alert.plan.ts'
@@ -16,10 +16,7 @@ import type { StoppedHosts } from './stopped-hosts.ts'
 const PATIENCE_MS = 10_000
 
 /** A stable id, so that two hosts that see the same problem write the same record. */
-function alertId({ kind, subject }: Pick<Problem, 'kind' | 'subject'>): string {
-  const hex = createHash('sha256').update(`${kind} ${subject}`).digest('hex')
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
-}
+const alertId = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>) => idFromName(`${kind} ${subject}`)
 
 const seenOn = (hostId: string | null, problems: readonly Problem[]): Seen[] =>
   problems.map(problem => ({ id: alertId(problem), hostId, problem }))

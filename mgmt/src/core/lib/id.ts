@@ -24,8 +24,8 @@ export function newId(): string {
   return `${hex.slice(0, 8)}-${hex.slice(8)}-7${lastCount.toString(16).padStart(3, '0')}${id.slice(18)}`
 }
 
-/** An id that all hosts derive from the same name: UUID version 8 (RFC 9562, section 5.8). */
+/** An id that all hosts and versions derive from the same name: UUID version 8 (RFC 9562, section 5.8). */
 export function idFromName(name: string): string {
   const hex = hash('sha256', name)
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
 }
