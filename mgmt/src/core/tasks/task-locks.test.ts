@@ -3,7 +3,7 @@ import { RECONCILE_WAIT_MS, taskLocks } from './task-locks.ts'
 
 const LOCKED = { code: 'locked' }
 const VM = { kind: 'vms', id: 'vm', name: 'web' }
-const newLocks = () => taskLocks(() => undefined)
+const newLocks = () => taskLocks(() => undefined, vi.fn())
 const endless = () => new Promise<void>(() => {})
 afterEach(() => vi.useRealTimers())
 
@@ -30,4 +30,11 @@ it('a reconciliation does not start during an edit', async () => {
   const locks = newLocks()
   void locks.edit(VM, endless)
   await expect(locks.reconcile(VM, endless)).rejects.toMatchObject(LOCKED)
+})
+
+it('an edit is announced after its lock is released', async () => {
+  const onEdited = vi.fn(() => locks.assertFree(VM))
+  const locks = taskLocks(() => undefined, onEdited)
+  await locks.edit(VM, async () => {})
+  expect(onEdited).toHaveReturnedTimes(1)
 })

@@ -13,9 +13,9 @@ const beingEdited = ({ name }: ResourceRef) => busy(name, 'its settings are bein
 
 /**
  * One change to a resource at a time: a task, a short edit, or a reconciliation. The locks are in memory: no change
- * outlives the service.
+ * outlives the service. `onEdited` is called when an edit or a reconciliation has released its lock.
  */
-export function taskLocks(taskOf: (taskId: string) => Task | undefined) {
+export function taskLocks(taskOf: (taskId: string) => Task | undefined, onEdited: (target: ResourceRef) => void) {
   const holders = new Map<string, string>()
   const editing = new Set<string>()
   const reconciling = new Map<string, Promise<void>>()
@@ -62,6 +62,7 @@ export function taskLocks(taskOf: (taskId: string) => Task | undefined) {
           return await run()
         } finally {
           editing.delete(target.id)
+          onEdited(target)
         }
       }),
     reconcile: (target: ResourceRef, run: () => Promise<void>): Promise<void> =>
@@ -73,6 +74,7 @@ export function taskLocks(taskOf: (taskId: string) => Task | undefined) {
         } finally {
           reconciling.delete(target.id)
           ended.resolve()
+          onEdited(target)
         }
       }),
   }

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino'
+import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError, notFound } from '../api/errors.ts'
 import type { EventHub } from '../events/event-hub.ts'
 import type { SqlDatabase } from '../store/database.ts'
@@ -41,7 +42,8 @@ export function createTaskRunner(
 ): TaskRunner {
   const store = taskStore(db)
   const running = new Map<string, Running>()
-  const locks = taskLocks(id => running.get(id)?.task)
+  const notify = ({ kind, id }: ResourceRef) => events.resource(kind, id, 'updated')
+  const locks = taskLocks(id => running.get(id)?.task, notify)
   let closing = false
   let sincePrune = 0
 
@@ -73,7 +75,7 @@ export function createTaskRunner(
   }
 
   const notifyTargets = (task: Task) => {
-    for (const { kind, id } of task.targets) events.resource(kind, id, 'updated')
+    for (const target of task.targets) notify(target)
   }
 
   const contextOf = (entry: Running): TaskControl => ({

@@ -19,17 +19,10 @@ export function vmLocks(core: Core, records: Pick<VmRecords, 'find'>): VmLocks {
     if (record !== undefined) assertOwn(core, record)
     return { kind: 'vms', id, name: record?.name ?? id }
   }
-  const announced = async <T>(id: string, run: () => Promise<T>) => {
-    try {
-      return await run()
-    } finally {
-      core.events.resource('vms', id, 'updated')
-    }
-  }
 
   return {
     assertFree: id => core.tasks.assertFree(ownVm(id)),
-    exclusively: async (id, run) => await core.tasks.edit(ownVm(id), () => announced(id, run)),
-    reconcile: async (id, run) => await core.tasks.reconcile(ownVm(id), () => announced(id, run)),
+    exclusively: async (id, run) => await core.tasks.edit(ownVm(id), run),
+    reconcile: async (id, run) => await core.tasks.reconcile(ownVm(id), run),
   }
 }
