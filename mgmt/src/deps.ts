@@ -25,6 +25,7 @@ import type { Core } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
 import { checkStore } from './core/kinds/raw-records.ts'
 import { startServices } from './core/lib/start-services.ts'
+import { stopInOrder } from './core/lib/stop-in-order.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
 import { openHostKeyring } from './core/secrets/host-keyring.ts'
@@ -33,6 +34,7 @@ import { type ExchangeableStore, exchangeableStore } from './core/store/exchange
 import { openHostDatabase } from './core/store/host-database.ts'
 import { openSqliteStore } from './core/store/sqlite.ts'
 import { createTaskRunner, type TaskRunner } from './core/tasks/index.ts'
+import { createWorkers } from './core/workers/runner.ts'
 import type { Feature, FeatureContext } from './feature.ts'
 import { createFeatures, type Features } from './features.ts'
 import { heldResources } from './held-resources.ts'
@@ -84,6 +86,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log)
   const events = createEventHub()
   const tasks = createTaskRunner(hostDb, events, log)
+  const workers = createWorkers(events, log)
   const sim = config.mode === 'sim' ? createSimulation(config, version, store) : undefined
   const hostDriver = sim?.hosts ?? createLinuxHostDriver({ ...config, version })
   const hosts = await hostDriver.hosts()
@@ -105,7 +108,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     signal: closing.signal,
   })
   const roles = await followRoles(store, { hostId: self.id, signal: closing.signal, log })
-  const core = { store, hostStore, level: levels, roles, tasks, events, log, metrics, hostId: self.id, owns }
+  const core = { store, hostStore, level: levels, roles, tasks, workers, events, log, metrics, hostId: self.id, owns }
   const hostName = (): string => features.hosts.service.hostName(core.hostId) || self.name || hostname()
   const throttle = createThrottle()
   const codeFile = setupCodeFile(join(config.stateDir, 'setup-code'))
@@ -206,6 +209,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
       await tasks.close(TASK_GRACE_MS)
       await services.close()
       closing.abort()
+      await stopInOrder({ workers: workers.close }, log)
       await store.close()
       await hostStore.close()
       metrics.close()

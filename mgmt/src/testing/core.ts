@@ -9,6 +9,7 @@ import { openHostDatabase } from '../core/store/host-database.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { createTaskRunner, type TaskRunner } from '../core/tasks/task-runner.ts'
+import { createWorkers } from '../core/workers/runner.ts'
 import { fixedLevel } from './level.ts'
 
 export interface TestCore extends Core {
@@ -28,6 +29,7 @@ export function testCore(shared?: Store, directory?: string): TestCore {
   const hostDb = openHostDatabase(file('host.db'))
   const events = createEventHub()
   const tasks = createTaskRunner(hostDb, events, log)
+  const workers = createWorkers(events, log)
   const metrics = openMetricsArchive(file('metrics.db'), log)
   const hostId = newId()
   return {
@@ -36,6 +38,7 @@ export function testCore(shared?: Store, directory?: string): TestCore {
     level: fixedLevel(),
     roles: NO_WITNESSES,
     tasks,
+    workers,
     events,
     log,
     metrics,
@@ -43,6 +46,7 @@ export function testCore(shared?: Store, directory?: string): TestCore {
     owns: record => record.hostId === hostId,
     async close() {
       await tasks.close(5_000)
+      await workers.close()
       if (shared === undefined) await store.close()
       metrics.close()
       hostDb.close()

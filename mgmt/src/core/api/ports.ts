@@ -5,6 +5,7 @@ import type { MetricsArchive } from '../metrics/archive.ts'
 import type { Ownership } from '../store/own.ts'
 import type { Store } from '../store/store.ts'
 import type { TaskEngine } from '../tasks/task-engine.ts'
+import type { Workers } from '../workers/workers.ts'
 import type { HostRoles } from './roles.ts'
 
 /** Common dependencies of all services. */
@@ -19,6 +20,7 @@ export interface Core extends Ownership {
   readonly level: Level
   readonly roles: HostRoles
   readonly tasks: TaskEngine
+  readonly workers: Workers
   readonly events: EventHub
   readonly log: Logger
   /** The load of hosts and VMs over the last year. */

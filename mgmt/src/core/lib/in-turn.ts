@@ -7,3 +7,15 @@ export function inTurns(): <T>(work: () => Promise<T>) => Promise<T> {
     return turn
   }
 }
+
+/** Like `inTurns`, with a queue for each key. A queue is forgotten when it is empty. */
+export function inTurnsByKey(): <T>(key: string, work: () => Promise<T>) => Promise<T> {
+  const queues = new Map<string, Promise<unknown>>()
+  return (key, work) => {
+    const turn = (queues.get(key) ?? Promise.resolve()).then(work)
+    const forget = () => queues.get(key) === last && queues.delete(key)
+    const last: Promise<unknown> = turn.then(forget, forget)
+    queues.set(key, last)
+    return turn
+  }
+}
