@@ -2,7 +2,7 @@ import { access, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { mounted } from '../../mgmt/src/system/disks/mount.ts'
-import { settled } from '../../mgmt/src/system/disks/udevadm.ts'
+import { waitForUdev } from '../../mgmt/src/system/disks/udevadm.ts'
 import { decodeText } from '../answers.decode.ts'
 import { MAX_CHARACTERS } from '../answers.ts'
 import { commandLineWords } from '../medium.ts'
@@ -71,7 +71,7 @@ const exists = (path: string): Promise<boolean> =>
   )
 
 async function appears(path: string, withinMs: number): Promise<boolean> {
-  await settled()
+  await waitForUdev()
   const deadline = Date.now() + withinMs
   while (!(await exists(path))) {
     if (Date.now() > deadline) return false

@@ -6,7 +6,7 @@ const PRINTED = readFileSync(new URL('../fixtures/lsblk-2.41-machine.json', impo
 
 /** The recorded machine, whose devices are unknown to udev. */
 const machine = (...unknown: string[]): DiskSources => ({
-  settled: async () => unknown.length === 0,
+  waitForUdev: async () => unknown.length === 0,
   areKnown: async devices => !devices.some(device => unknown.includes(device)),
   list: async () => PRINTED,
   names: async () => new Map(),

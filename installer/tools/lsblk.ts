@@ -1,5 +1,5 @@
 import { tcpControllers } from '../../mgmt/src/system/disks/nvme.sysfs.ts'
-import { areKnown, settled } from '../../mgmt/src/system/disks/udevadm.ts'
+import { areKnown, waitForUdev } from '../../mgmt/src/system/disks/udevadm.ts'
 import { exec } from '../../mgmt/src/system/exec.ts'
 import { type Disk, LSBLK_COLUMNS, type Partition, parseDisks, type VolumeGroups } from '../disks.ts'
 import { partitionOf } from '../existing-installation.ts'
@@ -11,7 +11,7 @@ import { readVolumeGroups } from './lvm.ts'
 
 /** Sources of information about the disks of this machine; replaced in tests. */
 export interface DiskSources {
-  settled(): Promise<boolean>
+  waitForUdev(): Promise<boolean>
   areKnown(devices: readonly string[]): Promise<boolean>
   /** The output of lsblk. */
   list(): Promise<string>
@@ -22,7 +22,7 @@ export interface DiskSources {
 }
 
 const machine: DiskSources = {
-  settled,
+  waitForUdev,
   areKnown,
   names: diskNames,
   volumeGroups: readVolumeGroups,
@@ -42,7 +42,7 @@ async function knownDisks({ list, areKnown }: DiskSources): Promise<Set<string>>
 /** All disks of this machine in their current state, and separately those with unknown contents. */
 export async function inspectDisks(sources = machine): Promise<{ disks: Disk[]; unread: string[] }> {
   // udev's database, which lsblk reads, is up to date when udev has processed its events.
-  const known = (await sources.settled()) ? undefined : await knownDisks(sources)
+  const known = (await sources.waitForUdev()) ? undefined : await knownDisks(sources)
   const [json, names] = [await sources.list(), await sources.names()]
   const isKnown = ({ path }: Disk) => known?.has(path) ?? true
   const remote = await sources.remoteNamespaces()

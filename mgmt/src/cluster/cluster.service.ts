@@ -132,7 +132,11 @@ export function createClusterService(
       keepAt = performance.now() + KEEP_EVERY_MS
     }
     const maxVoters = levels.view().current < 2 ? 3 : 5
-    const hasMore = await local.settle(all(), { contactOf, unknownEndpoints: gossip.unknownEndpoints(), maxVoters })
+    const hasMore = await local.reconcileVoters(all(), {
+      contactOf,
+      unknownEndpoints: gossip.unknownEndpoints(),
+      maxVoters,
+    })
     await connect(0)
     if (local.writable() === true) await describe()
     return hasMore ? SOON_MS : TICK_MS

@@ -95,7 +95,7 @@ export function clusterFeature(
   const gossip = createGossip(core, {
     agent: agentOf(config),
     self,
-    look: hostId => void peers.look(hostId),
+    probe: hostId => void peers.probe(hostId),
     isWritable: () => local.writable() === true,
     generation: () => context.local.current?.membership.generation,
   })
@@ -114,7 +114,7 @@ export function clusterFeature(
   const pairing = createPairingService({
     setup,
     codes,
-    tell: requestHost,
+    request: requestHost,
     self: () => {
       const { fingerprint256: fingerprint } = ports.certificate.describe()
       return { id: core.hostId, name: hostName(), port, fingerprint }
@@ -129,7 +129,7 @@ export function clusterFeature(
     roles: context.roles,
     guests: () => ports.guests,
     hosts: () => ports.hosts,
-    contact: peers.look,
+    contact: peers.probe,
   })
   const failed = (error: Error) => core.log.warn({ err: error }, 'host discovery failed')
   const found = createFoundService(core, {

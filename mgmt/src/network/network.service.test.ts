@@ -41,7 +41,7 @@ it.for([
   await expect.poll(() => logged.mock.calls).toContainEqual([{ err }, 'the packet filter cannot be set'])
 })
 
-async function make(options: SimNetworkOptions = {}, lookEveryMs = 20, store?: Store) {
+async function make(options: SimNetworkOptions = {}, checkEveryMs = 20, store?: Store) {
   const core = testCore(store)
   const records = networkRecords(core)
   const driver = createSimNetworks({ nameOf: async id => (await records.get(id))?.name, ...options })
@@ -53,7 +53,7 @@ async function make(options: SimNetworkOptions = {}, lookEveryMs = 20, store?: S
       core,
       { networks: driver, overlay },
       { usage, cluster: clusterOf() },
-      { lookEveryMs },
+      { checkEveryMs },
     )
     await service.start()
     return service

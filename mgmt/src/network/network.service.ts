@@ -61,7 +61,7 @@ export function createNetworkService(
     readonly hostNetworks?: UplinkPort
     readonly routing?: RoutingPort
   },
-  { lookEveryMs: checkEveryMs = CHECK_EVERY_MS } = {},
+  { checkEveryMs = CHECK_EVERY_MS } = {},
 ): NetworkService {
   const records = networkRecords(core)
   const policies = policyStore(core.store)
@@ -151,7 +151,7 @@ export function createNetworkService(
       if (network.type === 'overlay') await overlay.sync(true)
       await driver.filter([...(await readySpecs()), specOf(record)])
       await watch.apply(specOf(record))
-      if (network.type === 'overlay') await overlay.look()
+      if (network.type === 'overlay') await overlay.checkHealth()
       const ready = await records.update(record.id, { phase: 'ready' })
       changed(record.id, 'created')
       return ready
@@ -229,7 +229,7 @@ export function createNetworkService(
         const gone = overlays.filter(({ id }) => !current.some(each => each.id === id))
         overlays = current
         await attempt('overlay networks cannot be set up', overlay.sync)
-        if (overlay.hasFailed()) await overlay.look()
+        if (overlay.hasFailed()) await overlay.checkHealth()
         for (const spec of gone) await removeHere(spec)
         await watch.converge(specs)
         for (const { id } of current) changed(id, 'updated')

@@ -60,14 +60,14 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
    * Tools started by a killed service would interfere with the cleanup at startup. Runs only once: later ones belong to
    * this service.
    */
-  let settled: Promise<void> | undefined
+  let cleanedUp: Promise<void> | undefined
   const start = async () => {
-    settled ??= sim
+    cleanedUp ??= sim
       ? Promise.resolve()
       : stopLeftBehind().catch(error =>
           core.log.warn({ err: error }, 'cannot stop tools left over from an earlier run'),
         )
-    await settled
+    await cleanedUp
     await service.start()
   }
   return {

@@ -206,12 +206,12 @@ export function createStorageService(
       const retry = () =>
         collectGarbage().catch(error => core.log.warn({ err: error }, 'unused files cannot be deleted now'))
       timers.push(setInterval(() => void (areVmsKnown && retry()), GARBAGE_CHECK_MS).unref())
-      const settle = () =>
+      const reconcile = () =>
         poolClusters
-          .settle()
+          .reconcile()
           .catch(error => core.log.warn({ err: error }, 'the Ceph configuration of this host cannot be updated'))
-      timers.push(setInterval(() => void settle(), GARBAGE_CHECK_MS).unref())
-      const ask = () => pools.look().catch(error => core.log.error({ err: error }, 'pools cannot be queried'))
+      timers.push(setInterval(() => void reconcile(), GARBAGE_CHECK_MS).unref())
+      const ask = () => pools.refresh().catch(error => core.log.error({ err: error }, 'pools cannot be queried'))
       timers.push(setInterval(() => void ask(), POOL_LOOK_MS).unref())
     },
     async close() {

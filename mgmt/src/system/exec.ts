@@ -115,18 +115,18 @@ export async function exec(command: string, args: readonly string[], options: Ex
     // A program may exit without reading its input; its exit code tells what happened.
     child.stdin.on('error', () => {})
     child.stdin.end(options.input ?? '')
-    const settle = () => {
+    const cleanUp = () => {
       clearTimeout(timer)
       clearTimeout(killer)
       clearTimeout(abandoner)
       options.signal?.removeEventListener('abort', onAbort)
     }
     child.on('error', cause => {
-      settle()
+      cleanUp()
       reject(new ExecError({ command: shown, reason: 'could not be started', cause }))
     })
     const finish = (exitCode: number | null, signalName: NodeJS.Signals | null) => {
-      settle()
+      cleanUp()
       const stderr = Buffer.concat(err).toString('utf8')
       if (exitCode === 0 && reason === undefined) {
         const stdoutBytes = Buffer.concat(out)

@@ -11,7 +11,7 @@ import { BRAVO, BUSY_MS, soon, type ThreeHosts } from '../three-hosts.ts'
 const RULES = '/api/v1/cluster/placement-rules'
 const BALANCING = '/api/v1/cluster/balancing'
 /** The load is measured for five minutes before each plan. */
-const planned = { deadlineMs: PLANNER_LIMITS.lookMs * PLANNER_LIMITS.samples + BUSY_MS, everyMs: 2_000 }
+const planned = { deadlineMs: PLANNER_LIMITS.sampleMs * PLANNER_LIMITS.samples + BUSY_MS, everyMs: 2_000 }
 
 /** Two VMs without disks on two hosts. Leaves nothing behind. */
 export function affinityStage(hosts: ThreeHosts): void {

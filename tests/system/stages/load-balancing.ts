@@ -15,7 +15,7 @@ import { BRAVO, BUSY_MS, type NfsExport, soon, type ThreeHosts } from '../three-
 
 const BALANCING = '/api/v1/cluster/balancing'
 /** Frequent requests would make the first host busy too. */
-const planned = { deadlineMs: 2 * PLANNER_LIMITS.lookMs * PLANNER_LIMITS.samples, everyMs: 10_000 }
+const planned = { deadlineMs: 2 * PLANNER_LIMITS.sampleMs * PLANNER_LIMITS.samples, everyMs: 10_000 }
 const FILL_MIB = 600
 
 /** Two guests load bravo, which has one processor and 3 GiB, while the first host is idle. */

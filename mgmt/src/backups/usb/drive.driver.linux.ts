@@ -6,7 +6,7 @@ import { fileSystemOn } from '../../system/disks/lsblk.ts'
 import { stopArray } from '../../system/disks/md.ts'
 import { makeXfs } from '../../system/disks/mkfs.ts'
 import { detachDisk } from '../../system/disks/scsi.ts'
-import { settled } from '../../system/disks/udevadm.ts'
+import { waitForUdev } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { linkTarget, listNames, removeIfEmpty } from '../../system/files/files.ts'
 import { workersUse } from '../../system/systemd/backup-unit.ts'
@@ -55,7 +55,7 @@ async function eject(drive: string): Promise<void> {
     await unmountAt(path)
   }
   await detachDisk(basename(device))
-  await settled()
+  await waitForUdev()
 }
 
 export function createLinuxDrives(): DriveDriver {

@@ -27,7 +27,7 @@ export function createBalancingService(
     plannerId(): string | undefined
     hostName(hostId: string): string
   },
-  { lookMs, restMs }: PlannerLimits,
+  { sampleMs, restMs }: PlannerLimits,
 ): BalancingService {
   const { mover, planner } = parts
   const store = balancingStore(core.store)
@@ -126,7 +126,7 @@ export function createBalancingService(
       )
       const hasMore = await Promise.race([round, ended])
       const later = new AbortController()
-      const waiting = hasMore ? [promise, delay(lookMs, undefined, { signal: later.signal })] : [promise]
+      const waiting = hasMore ? [promise, delay(sampleMs, undefined, { signal: later.signal })] : [promise]
       await Promise.race(waiting).catch(() => {})
       later.abort()
     }

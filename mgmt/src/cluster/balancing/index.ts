@@ -8,7 +8,7 @@ import { createMover } from './mover.ts'
 import { createPlanner, PLANNER_LIMITS } from './planner.ts'
 
 /** Simulated clusters do not run for hours. */
-const SIM_LIMITS = { lookMs: 500, samples: 3, restMs: 60_000 }
+const SIM_LIMITS = { sampleMs: 500, samples: 3, restMs: 60_000 }
 
 export function balancing({ core, sim }: FeatureContext, ports: Ports, peers: Peers) {
   const limits = sim === undefined ? PLANNER_LIMITS : SIM_LIMITS

@@ -14,13 +14,13 @@ const ATTEMPTS = 20
 
 export interface PlannerLimits {
   /** How often the load is measured. */
-  lookMs: number
+  sampleMs: number
   /** Measurements that are averaged. */
   samples: number
   /** Cool-down of a VM after a migration. */
   restMs: number
 }
-export const PLANNER_LIMITS: PlannerLimits = { lookMs: 30_000, samples: 10, restMs: 3_600_000 }
+export const PLANNER_LIMITS: PlannerLimits = { sampleMs: 30_000, samples: 10, restMs: 3_600_000 }
 
 /** Measures the load of all hosts, and plans migrations that the source hosts confirm as possible. */
 export function createPlanner(

@@ -7,7 +7,7 @@ import type { FailoverStore, StoredLease } from './failover.store.ts'
 
 export interface Distribution {
   /** Restarts the VMs of these leases on other hosts. Each is fenced, or was unchanged for its whole failover delay. */
-  look(expired: readonly StoredLease[]): void
+  check(expired: readonly StoredLease[]): void
 }
 
 /** Fails over the VMs of failed hosts. Each step is one commit, so another host can take over at any time. */
@@ -64,7 +64,7 @@ export function createDistribution(options: {
   }
 
   return {
-    look(expired) {
+    check(expired) {
       for (const stored of expired) {
         const { hostId, turn, yields, generation, vmIds } = stored.lease
         if (known.has(turn)) continue

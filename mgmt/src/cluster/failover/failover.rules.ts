@@ -16,7 +16,7 @@ export interface Times {
   /** Without a renewal for this time, the guard pauses the protected VMs. */
   pauseMs: number
   /** Time for a VM to pause and for its storage to complete its writes. After that, the guard resets the host. */
-  settleMs: number
+  drainMs: number
   /** Other hosts wait this much longer than the watchdog of a host needs: clocks drift, and a reset takes time. */
   marginMs: number
   /** Without its service for this time, the guard gives up a lease whose VMs are all off. */
@@ -43,7 +43,7 @@ export const TIMES: Times = {
   reviewMs: 5_000,
   startMs: 10_000,
   pauseMs: 20_000,
-  settleMs: 8_000,
+  drainMs: 8_000,
   marginMs: 5_000,
   abandonMs: 60_000,
   storage: { pauseMs: 7_000, revokeMs: 8_000 },

@@ -134,15 +134,15 @@ export function createFailoverService(
     if (!isOn()) {
       watch = new Map()
       heldLease = false
-      return powerFencing.look([])
+      return powerFencing.check([])
     }
     const observer = observe()
     const seen = [...leases.values()].map(({ lease }) => lease)
     watch = watchLeases(watch, observer, seen, times)
     // The members are known after the first review.
-    if (members.length > 0) distribution.look(failedHosts(watch, observer, times).flatMap(id => leases.get(id) ?? []))
-    powerFencing.look(seen)
-    revocation.look()
+    if (members.length > 0) distribution.check(failedHosts(watch, observer, times).flatMap(id => leases.get(id) ?? []))
+    powerFencing.check(seen)
+    revocation.check()
     const holdsLease = fencing.holdsLease()
     // Autostart waits for this.
     if (holdsLease && !heldLease) core.events.resource('hosts', core.hostId, 'updated')
@@ -152,7 +152,7 @@ export function createFailoverService(
   /** False when it has to be repeated soon. */
   const turn = async (): Promise<boolean> => {
     // A reservation also applies while high availability is disabled.
-    await registrations.look()
+    await registrations.check()
     if (!isOn()) {
       protections.forget()
       return await fencing.withdraw()

@@ -19,8 +19,8 @@ export function failoverStore(store: Store) {
   const leases = openRecords(store, leaseRecord)
   return {
     settings: async () => (await settings.get())?.value ?? DISABLED,
-    followSettings: (tell: (current: FailoverSettings) => void, options: FollowOptions) =>
-      settings.follow(found => tell(found?.value ?? DISABLED), options),
+    followSettings: (listener: (current: FailoverSettings) => void, options: FollowOptions) =>
+      settings.follow(found => listener(found?.value ?? DISABLED), options),
     put: async (next: FailoverSettings): Promise<void> => void (await settings.put(next)),
     /** Writes the settings again, unchanged, which wakes the hosts that follow them. */
     async touch(): Promise<void> {

@@ -41,7 +41,7 @@ export function createProtections(store: Store, { now, changed }: { now(): numbe
   return {
     /** Null when others can start it; undefined when that is not known yet. */
     of: (vmId: string): string | null | undefined => known.get(vmId)?.reason,
-    async look(vms: readonly OwnVm[]): Promise<void> {
+    async update(vms: readonly OwnVm[]): Promise<void> {
       const ids = new Set(vms.map(({ id }) => id))
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
       for (const vm of vms) {

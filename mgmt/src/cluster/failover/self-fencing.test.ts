@@ -68,7 +68,7 @@ function start(): SelfFencing {
       stop: async () => void Object.assign(host, { order: undefined, state: {} }),
       close: async () => {},
     },
-    protections: { of: () => host.bound, look: async () => {}, forget() {} },
+    protections: { of: () => host.bound, update: async () => {}, forget() {} },
     vms: () => vms as FailoverPort,
     members: async () => (host.isMember ? members() : []),
   })

@@ -145,7 +145,7 @@ export function createSelfFencing(options: {
     )
 
   const draftLease = async (isEnabled: boolean): Promise<Draft> => {
-    if (isEnabled) await protections.look(ownVms() ?? [])
+    if (isEnabled) await protections.update(ownVms() ?? [])
     const protectedIds = runningProtected()
     noteFencing()
     // Others may have taken over VMs that ran here without a guard.

@@ -24,7 +24,7 @@ async function host(id: string, address: string, serf = program) {
   const record = members.find(member => member.id === id)
   const ports = record?.ports ?? { api: 1, store: 2, storePeers: 3, gossip: (await freePorts(1))[0] ?? 0 }
   if (record === undefined) members.push({ id, addresses: [address], ports } as Member)
-  const looked: string[] = []
+  const probed: string[] = []
   let generation: number | undefined = 1
   const gossip: Gossip = createGossip(
     { store, hostId: id, log },
@@ -33,7 +33,7 @@ async function host(id: string, address: string, serf = program) {
       self: () => ({ addresses: [address], ports, version: '1' }),
       generation: () => generation,
       isWritable: () => true,
-      look: hostId => void looked.push(hostId),
+      probe: hostId => void probed.push(hostId),
     },
   )
   const timer = setInterval(() => gossip.update(members), 100)
@@ -49,7 +49,7 @@ async function host(id: string, address: string, serf = program) {
     onChange: () => () => {},
   }
   return {
-    looked,
+    probed,
     end,
     leave() {
       generation = undefined
@@ -73,19 +73,19 @@ test('members learn of each other, of a lost one, and of its new address', async
   const alpha = await host('alpha', '127.0.0.1')
   const bravo = await host('bravo', '127.0.0.1')
   const charlie = await host('charlie', '127.0.0.1')
-  await vi.waitFor(() => expect([...new Set(alpha.looked)].sort()).toEqual(['bravo', 'charlie']), SOON)
-  await vi.waitFor(() => expect([...new Set(charlie.looked)].sort()).toEqual(['alpha', 'bravo']), SOON)
+  await vi.waitFor(() => expect([...new Set(alpha.probed)].sort()).toEqual(['bravo', 'charlie']), SOON)
+  await vi.waitFor(() => expect([...new Set(charlie.probed)].sort()).toEqual(['alpha', 'bravo']), SOON)
 
-  alpha.looked.splice(0)
+  alpha.probed.splice(0)
   await bravo.end()
-  await vi.waitFor(() => expect(new Set(alpha.looked)).toEqual(new Set(['bravo'])), SOON)
+  await vi.waitFor(() => expect(new Set(alpha.probed)).toEqual(new Set(['bravo'])), SOON)
 
   await host('bravo', '127.0.0.3')
   await vi.waitFor(() => expect(alpha.addressesOf('bravo')).toEqual(['127.0.0.3', '127.0.0.1']), SOON)
 
   charlie.leave()
-  alpha.looked.splice(0)
-  await vi.waitFor(() => expect(alpha.looked).toContain('charlie'), SOON)
+  alpha.probed.splice(0)
+  await vi.waitFor(() => expect(alpha.probed).toContain('charlie'), SOON)
   expect(charlie.addressesOf('bravo')).toEqual(['127.0.0.1'])
 }, 400_000)
 
@@ -94,5 +94,5 @@ test('without serf, members are unchanged, and the service ends at once', async 
   await vi.waitFor(async () => expect((await readdir(directory)).join()).toContain('delta'), SOON)
   expect(delta.addressesOf('bravo')).toEqual(['127.0.0.1'])
   await delta.end()
-  expect(delta.looked).toEqual([])
+  expect(delta.probed).toEqual([])
 }, 200_000)

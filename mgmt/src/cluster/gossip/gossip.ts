@@ -44,11 +44,11 @@ export interface GossipOptions {
   generation(): number | undefined
   isWritable(): boolean
   /** Checks whether a host responds. */
-  look(hostId: string): void
+  probe(hostId: string): void
 }
 
 export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, options: GossipOptions): Gossip {
-  const { agent, self, generation, isWritable, look } = options
+  const { agent, self, generation, isWritable, probe } = options
   const { store, hostId, log } = core
   let members: readonly Member[] = []
   let heard: GossipHosts = new Map()
@@ -64,7 +64,7 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     for (const id of news) {
       if (next.get(id)?.isAlive) doubted.delete(id)
       else doubted.set(id, performance.now() + DOUBT_MS)
-      look(id)
+      probe(id)
     }
   }
 
@@ -126,7 +126,7 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     return { hostId, key, addresses: [first, ...others], ports, version, generation: number }
   }
 
-  const settle = async () => {
+  const reconcile = async () => {
     if (generation() === undefined) {
       if (isStopped) return
       await leave()
@@ -143,14 +143,14 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     }
     for (const [id, until] of doubted) {
       if (performance.now() > until) doubted.delete(id)
-      else look(id)
+      else probe(id)
     }
   }
 
   return {
     update(now) {
       members = now
-      updating ??= settle()
+      updating ??= reconcile()
         .catch(error => log.warn({ err: error }, 'gossip could not be updated'))
         .finally(() => {
           updating = undefined

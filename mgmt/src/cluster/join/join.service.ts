@@ -108,7 +108,7 @@ export function createJoinService(
 
   /** The cluster that this host is to join, with the role and name that were chosen on either side. */
   const overviewOf = async (partner: Partner): Promise<JoinOverview> => {
-    const there = await partner.tell('/cluster/pairing/overview', JoinOverview)
+    const there = await partner.request('/cluster/pairing/overview', JoinOverview)
     return { ...there, role: partner.role ?? there.role, newName: partner.newName ?? there.newName }
   }
   const pairToAdd = async (access: JoinRequest): Promise<Partner> => {
@@ -177,7 +177,7 @@ export function createJoinService(
     const { obstacles } = plan(there.inventory, await local.records())
     if (obstacles.length > 0) throw new ApiError('illegal_state', obstacles.join(' '))
     log('Requesting a certificate from the cluster')
-    const admission = await partner.tell('/cluster/pairing/admission', JoinAdmission, FORM_MS)
+    const admission = await partner.request('/cluster/pairing/admission', JoinAdmission, FORM_MS)
     log('Copying the records of this host')
     const enter = () => levels.limitedTo(there.levels.current, () => local.enter(admission, plan))
     const { changes, hostName } = await (there.role === 'witness' ? roles.joinAsWitness(enter) : enter())
@@ -216,7 +216,7 @@ export function createJoinService(
     async plan(access, joins) {
       const partner = await (joins === 'they' ? pairToAdd(access) : pairing.pair(access, 'join'))
       if (joins === 'we') return await planWith(partner)
-      const plan = await partner.tell('/cluster/pairing/plan', Plan)
+      const plan = await partner.request('/cluster/pairing/plan', Plan)
       return { ...plan, warnings: [...(plan.warnings ?? []), ...notRenamed(plan.host.name, access)] }
     },
 
@@ -228,13 +228,13 @@ export function createJoinService(
       return await core.tasks.start({ kind: 'cluster.add', title, targets, requestor }, async task => {
         if (!local.isMember()) {
           task.log('Checking compatibility')
-          const { obstacles } = await partner.tell('/cluster/pairing/plan', Plan)
+          const { obstacles } = await partner.request('/cluster/pairing/plan', Plan)
           if (obstacles.length > 0) throw new ApiError('illegal_state', obstacles.join(' '))
           task.log('Creating the cluster')
           await local.form()
         }
         task.log(`${wanted} is joining the cluster`)
-        const { name } = await partner.tell('/cluster/pairing/join', JoinedHost, JOIN_MS)
+        const { name } = await partner.request('/cluster/pairing/join', JoinedHost, JOIN_MS)
         // Its record exists before it listens, so a request in between has marked it as not responding.
         await contact(partner.id)
         task.log(`${name} has joined the cluster`)

@@ -27,24 +27,24 @@ export interface Partner {
   role?: HostRole | undefined
   /** The name that the administrator has chosen for it; known where `role` is. */
   newName?: string | undefined
-  tell<T>(path: string, response: z.ZodType<T>, timeoutMs?: number): Promise<T>
+  request<T>(path: string, response: z.ZodType<T>, timeoutMs?: number): Promise<T>
 }
 
 export interface PairingOptions {
   setup: SetupPort
   codes: JoinCodes
-  tell: RequestHost
+  request: RequestHost
   self(): { id: string; name: string; port: number; fingerprint: string }
 }
 
 /** Mutual authentication of two hosts by the code that one of them shows. */
-export function createPairingService({ setup, codes, tell, self }: PairingOptions) {
+export function createPairingService({ setup, codes, request, self }: PairingOptions) {
   const partners = new Map<string, { partner: Partner; until: number }>()
 
   const remember = (
     token: string,
     address: Required<HostAddress>,
-    { id, name, joins, role, newName }: Omit<Partner, 'tell'>,
+    { id, name, joins, role, newName }: Omit<Partner, 'request'>,
   ): Partner => {
     const partner: Partner = {
       id,
@@ -52,8 +52,13 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
       joins,
       role,
       newName,
-      tell: (path, response, timeoutMs) =>
-        tell(address, { path, body: () => ({ token }), response, ...(timeoutMs === undefined ? {} : { timeoutMs }) }),
+      request: (path, response, timeoutMs) =>
+        request(address, {
+          path,
+          body: () => ({ token }),
+          response,
+          ...(timeoutMs === undefined ? {} : { timeoutMs }),
+        }),
     }
     for (const [known, { until }] of partners) if (until < Date.now() || partners.size >= MOST) partners.delete(known)
     partners.set(token, { partner, until: Date.now() + VALID_MS })
@@ -69,7 +74,7 @@ export function createPairingService({ setup, codes, tell, self }: PairingOption
       const { id, name, port: ownPort, fingerprint: own } = self()
       const said = { intent, nonce: newNonce(), fingerprint: own, port: ownPort, id, name }
       let theirs = ''
-      const { proof, token, ...other } = await tell(
+      const { proof, token, ...other } = await request(
         { host, port },
         {
           path: '/cluster/pairing',

@@ -112,7 +112,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
     await read()
     if (level > record.level) log.info({ featureLevel: level }, 'the feature level has risen')
   }
-  const isSettled = () =>
+  const isUpToDate = () =>
     known.record.level >= SUPPORTED_LEVEL &&
     known.record.used === used &&
     confirmed === floor() &&
@@ -120,7 +120,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   let failure = ''
   let last = Promise.resolve()
   const step = async () => {
-    if (signal.aborted || isSettled()) return
+    if (signal.aborted || isUpToDate()) return
     try {
       // The host's own store may have been lost.
       if (confirmed < floor()) await confirm(floor())

@@ -13,7 +13,7 @@ import { readKeySet } from '../trust/key-set.ts'
 import { idleRounds } from '../voters/idle-rounds.ts'
 import { slowCommits } from '../voters/slow-commits.ts'
 import { voterSilence } from '../voters/voter.silence.ts'
-import { type ClusterConditions, settleVoters } from '../voters/voters.ts'
+import { type ClusterConditions, reconcileVoters } from '../voters/voters.ts'
 import { readAuthority } from './authority.ts'
 import { activate, enterCluster } from './entering.ts'
 import { continueAlone, formCluster, type Self } from './forming.ts'
@@ -64,7 +64,7 @@ export interface LocalActions {
   /** Keeps this host able to continue alone at any time. It does so when others have removed it. */
   keepOwnRecords(): Promise<void>
   /** One step towards the right voters. Resolves with whether there may be another one. */
-  settle(members: readonly Member[], surroundings: Omit<ClusterConditions, 'silence'>): Promise<boolean>
+  reconcileVoters(members: readonly Member[], surroundings: Omit<ClusterConditions, 'silence'>): Promise<boolean>
   /** Stops this host's member of etcd, if it runs one, and starts it again after `work`. */
   withVoterStopped(work: () => Promise<void>): Promise<void>
   close(): Promise<void>
@@ -80,7 +80,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
   const client = etcdClient({ ca: files.ca, cert: files.cert, key: files.key })
   const closing = new AbortController()
   const findSuccessor = successorSearch(local, client)
-  const lookAtCommits = slowCommits(() => client.metrics(ownEndpoint({ ...self(), id: hostId })))
+  const sampleCommits = slowCommits(() => client.metrics(ownEndpoint({ ...self(), id: hostId })))
   const silence = voterSilence(client, hostId)
   const rounds = idleRounds()
   /** Whether a host may have been declared gone, and not everything of it removed. */
@@ -207,7 +207,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
     },
     isRemoved: () => local.current?.store.isRemoved() === true,
     keepOwnRecords: keepOwn,
-    settle: (members, surroundings) =>
+    reconcileVoters: (members, surroundings) =>
       inTurn(async () => {
         const { contactOf, unknownEndpoints, maxVoters } = surroundings
         const known = { members, contacts: members.map(({ id }) => contactOf(id)), unknownEndpoints, maxVoters }
@@ -215,7 +215,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
         // A host has work to do when it gains or loses its vote, and searches for the others when it has no quorum.
         const isWell = () => votes === local.votes && local.writable() === true && !mayBeUnfinished
         if (isWell() && rounds.canSkip(known)) return false
-        const hasMore = await settleVoters(local, client, members, { ...surroundings, silence })
+        const hasMore = await reconcileVoters(local, client, members, { ...surroundings, silence })
         const successor = await findSuccessor(members, contactOf)
         if (successor === undefined) {
           // The service may have been interrupted before that, and must also start while no other host responds.
@@ -245,7 +245,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
           await startVoter(members, current.membership.clusterId)
         }
       }),
-    slowCommits: async () => (local.current && local.votes ? await lookAtCommits() : undefined),
+    slowCommits: async () => (local.current && local.votes ? await sampleCommits() : undefined),
     close: async () => {
       closing.abort()
       await last

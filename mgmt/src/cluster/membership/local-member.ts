@@ -66,13 +66,13 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
   const keyring = clusterKeyring(files)
   const listeners = new Set<() => void>()
   let current: LocalMember['current']
-  const tell = () => {
+  const notify = () => {
     for (const listener of listeners) listener()
   }
   const openCopy = (membership: Membership) => {
     // Joining removes the files of an earlier attempt itself.
     const isOwn = (key: string) => current?.store === copy && key === memberKey(hostId)
-    const stored = openClusterStore(files, membership, { hostId, log, onWritable: tell, isOwn })
+    const stored = openClusterStore(files, membership, { hostId, log, onWritable: notify, isOwn })
     const copy: ReplicatedStore = encryptedClusterStore(stored, keyring)
     return copy
   }
@@ -114,11 +114,11 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
     openCopy,
     use(next, copy) {
       current = { membership: next, store: copy }
-      tell()
+      notify()
     },
     forget() {
       current = undefined
-      tell()
+      notify()
     },
     async discard() {
       if (current !== undefined) throw new Error('this host is a member')

@@ -11,7 +11,7 @@ import { type Caller, encodeCaller } from './caller.ts'
 import { describeCertificate, type MemberCertificate } from './certificates.ts'
 import { type Contacts, createContacts } from './contacts.ts'
 import { PING } from './heartbeat.ts'
-import { afterWaiting } from './patience.ts'
+import { responseTimeout } from './response-timeout.ts'
 import { openStream } from './streams.ts'
 import { createUnderWay } from './under-way.ts'
 import { openWebSocket } from './web-socket.ts'
@@ -146,7 +146,7 @@ export function createPeerClient(options: {
     underWay.add(hostId, request)
     request.once('socket', socket => {
       if (!socket.connecting) return
-      const within = (ms: number) => afterWaiting(ms, () => socket.destroy(new Error('it did not connect in time')))
+      const within = (ms: number) => responseTimeout(ms, () => socket.destroy(new Error('it did not connect in time')))
       let cancel = within(CONNECT_MS)
       socket
         .once('close', () => cancel())

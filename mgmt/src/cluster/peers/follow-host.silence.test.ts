@@ -16,7 +16,7 @@ beforeEach(async () => {
     Object.assign(path === '/api/v1/events' ? events : Readable.from(['{"items":[]}']), { statusCode: 200 })
   const contacts = { of: () => ({ responds: true, since: null }), lost: (hostId: string) => lost.push(hostId) }
   const peers = { request, contacts } as unknown as PeerClient
-  await followHost('bravo', { peers, tell: () => {}, log: { warn: () => {} }, signal: ending.signal }).ready
+  await followHost('bravo', { peers, publish: () => {}, log: { warn: () => {} }, signal: ending.signal }).ready
 })
 afterEach(() => {
   ending.abort()

@@ -10,7 +10,7 @@ import { inTurns } from '../../core/lib/in-turn.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { taskCollection } from '../../core/tasks/task.kind.ts'
 import type { PeerClient } from './client.ts'
-import { afterWaiting } from './patience.ts'
+import { responseTimeout } from './response-timeout.ts'
 
 /** Lists that are kept in memory. */
 const followedLists = () => allCollections().flatMap(({ name, isFollowed }) => (isFollowed ? name : []))
@@ -62,9 +62,9 @@ export interface HostViews {
   /** Reads the load again, unless it was read recently. */
   refresh(kind: string): void
   /** Reports that everything may have changed. */
-  tellAll(): void
+  publishAll(): void
   /** The same, after a reader that could not wait received old data. */
-  tellWhenReady(): void
+  publishWhenReady(): void
 }
 
 /** Keeps the resources of one member in memory, and publishes its changes. Tries again until `signal` is aborted. */
@@ -72,12 +72,12 @@ export function followHost(
   hostId: string,
   options: {
     peers: Pick<PeerClient, 'request' | 'contacts'>
-    tell: (event: ApiEvent) => void
+    publish: (event: ApiEvent) => void
     log: Pick<Logger, 'warn'>
     signal: AbortSignal
   },
 ): HostViews {
-  const { peers, tell, log, signal } = options
+  const { peers, publish, log, signal } = options
   const views = new Map<string, Map<string, Item>>(followedLists().map(kind => [kind, new Map()]))
   const of = (kind: string) => views.get(kind) ?? new Map<string, Item>()
   const refreshAt = new Map<string, number>()
@@ -136,7 +136,7 @@ export function followHost(
       if (item === undefined || (place ?? hostId) !== hostId) items.delete(event.id)
       else items.set(event.id, Item.parse(item))
     }
-    tell(event)
+    publish(event)
   }
 
   const noteInTurn = (event: ApiEvent): Promise<void> => {
@@ -149,19 +149,19 @@ export function followHost(
 
   /** Readers in the meantime have received old data, or that of the records. */
   let isLate = false
-  const tellList = (kind: string) => {
+  const publishList = (kind: string) => {
     if (kind === taskCollection.name) return
     const at = new Date().toISOString()
-    for (const id of of(kind).keys()) tell({ type: 'resource', seq: 0, at, kind, id, change: 'updated' })
+    for (const id of of(kind).keys()) publish({ type: 'resource', seq: 0, at, kind, id, change: 'updated' })
   }
-  const tellAll = () => followedLists().forEach(tellList)
+  const publishAll = () => followedLists().forEach(publishList)
 
   /** A host refuses some lists while its service starts, and sends no event when that is over. */
   const retryList = (kind: string, connection: AbortSignal, pauseMs = REFUSED_MS.first): void => {
     setTimeout(() => {
       if (connection.aborted) return
       inTurn(() => readList(kind)).then(
-        () => tellList(kind),
+        () => publishList(kind),
         () => retryList(kind, connection, Math.min(2 * pauseMs, REFUSED_MS.max)),
       )
     }, pauseMs).unref()
@@ -191,7 +191,7 @@ export function followHost(
       const heard = () => {
         cancel()
         const timer = setTimeout(() => {
-          cancel = afterWaiting(CONFIRM_MS, () => {
+          cancel = responseTimeout(CONFIRM_MS, () => {
             peers.contacts.lost(hostId)
             silence.abort()
           })
@@ -202,7 +202,7 @@ export function followHost(
       // Events wait until it is complete.
       const reading = inTurn(async () => {
         await readLists(connection.signal)
-        if (isLate) tellAll()
+        if (isLate) publishAll()
         isReady = true
         becomeReady()
         attempt?.resolve()
@@ -249,8 +249,8 @@ export function followHost(
     isReady: () => isReady,
     of,
     catchingUp: kind => reconnecting?.promise ?? unread.get(kind),
-    tellAll,
-    tellWhenReady() {
+    publishAll,
+    publishWhenReady() {
       isLate = true
     },
     refresh(kind) {

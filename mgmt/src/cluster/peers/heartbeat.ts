@@ -1,15 +1,15 @@
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
-import { afterWaiting } from './patience.ts'
+import { responseTimeout } from './response-timeout.ts'
 
 /** A request that takes little time. */
 export const PING = '/api/v1/'
 const EVERY_MS = 10_000
-const PATIENCE_MS = 10_000
+const RESPONSE_MS = 10_000
 
 export interface Heartbeat {
   /** Checks now whether a member responds. */
-  look(hostId: string): Promise<void>
+  probe(hostId: string): Promise<void>
 }
 
 /**
@@ -25,7 +25,7 @@ export function watchMembers(options: {
   const { members, isOther, client, signal } = options
   const ask = async (hostId: string, freshConnection = false) => {
     const late = new AbortController()
-    const cancel = afterWaiting(PATIENCE_MS, () => late.abort())
+    const cancel = responseTimeout(RESPONSE_MS, () => late.abort())
     try {
       ;(await client.request(hostId, { path: PING, freshConnection, signal: late.signal })).resume()
     } catch {
@@ -39,7 +39,7 @@ export function watchMembers(options: {
   }, EVERY_MS).unref()
   signal.addEventListener('abort', () => clearInterval(timer), { once: true })
   return {
-    async look(hostId) {
+    async probe(hostId) {
       if (signal.aborted || !isOther(hostId)) return
       // An open connection to a host that was switched off reports no error for a long time.
       await (client.contacts.of(hostId).responds ? ask(hostId, true) : client.contacts.retry(hostId))

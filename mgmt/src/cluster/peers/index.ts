@@ -64,7 +64,7 @@ export interface Peers
   /** Undefined for a host that has not responded yet. */
   certificateOf(hostId: string): MemberCertificate | undefined
   /** Checks now whether a member responds, for callers that received other information. */
-  look(hostId: string): Promise<void>
+  probe(hostId: string): Promise<void>
   /** Publishes events of other hosts here, until the returned function is called. */
   hold(): () => void
 }
@@ -254,7 +254,7 @@ export function createPeers(options: {
         holders -= 1
       }
     },
-    look: async hostId => await running?.heartbeat.look(hostId),
+    probe: async hostId => await running?.heartbeat.probe(hostId),
     certificateOf: hostId => (core.owns({ hostId }) ? running?.certificate : running?.client.certificateOf(hostId)),
     contactOf: hostId => running?.client.contacts.of(hostId) ?? { responds: true, since: null },
   }

@@ -56,7 +56,7 @@ export function followOthers(options: {
     if (known !== undefined) return known.views
     const ending = new AbortController()
     const until = AbortSignal.any([signal, ending.signal])
-    const views = followHost(hostId, { peers, tell: relay, log: core.log, signal: until })
+    const views = followHost(hostId, { peers, publish: relay, log: core.log, signal: until })
     followed.set(hostId, { views, ending })
     return views
   }
@@ -98,7 +98,7 @@ export function followOthers(options: {
       const lost = Promise.withResolvers<void>()
       const unsubscribe = peers.contacts.onChange(() => responds() || lost.resolve())
       await Promise.race([arriving, lost.promise, delay(firstMs, undefined, { ref: false })]).finally(unsubscribe)
-      if (!views.isReady()) views.tellWhenReady()
+      if (!views.isReady()) views.publishWhenReady()
     }
     if (!views.isReady() || !responds()) return await fromRecords(hostId, kind)
     views.refresh(kind)
@@ -118,7 +118,7 @@ export function followOthers(options: {
 
   // Their state is unknown now. When it is known again, that is published too.
   peers.contacts.onChange((hostId, { responds }) => {
-    if (!responds) followed.get(hostId)?.views.tellAll()
+    if (!responds) followed.get(hostId)?.views.publishAll()
   })
 
   return {

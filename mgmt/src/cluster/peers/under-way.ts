@@ -11,7 +11,7 @@ export interface SentRequest {
 
 const FIRST_MS = 1_000
 const AGAIN_MS = 5_000
-/** For a large transfer, which is worth more patience than a request that can be repeated. */
+/** A large transfer may stall for longer than a request that can be repeated. */
 const LARGE = { bytes: 16 * 1024 ** 2, waitMs: 30_000 }
 
 const bytesOf = (socket: Counted | null): number => (socket ? socket.bytesRead + socket.bytesWritten : 0)
@@ -34,7 +34,7 @@ export function createUnderWay(signal: AbortSignal, [firstMs, againMs] = [FIRST_
     async endStuck(hostId: string, isLost: () => boolean): Promise<void> {
       let open = [...(byHost.get(hostId) ?? [])].map(([request, begun]) => {
         const bytes = bytesOf(request.socket)
-        return { request, bytes, stillMs: 0, patienceMs: bytes - begun < LARGE.bytes ? 0 : LARGE.waitMs }
+        return { request, bytes, stillMs: 0, allowedMs: bytes - begun < LARGE.bytes ? 0 : LARGE.waitMs }
       })
       let waitMs = firstMs
       do {
@@ -44,7 +44,7 @@ export function createUnderWay(signal: AbortSignal, [firstMs, againMs] = [FIRST_
           each.stillMs = now > each.bytes ? 0 : each.stillMs + waitMs
           each.bytes = now
         }
-        const isStuck = ({ stillMs, patienceMs }: (typeof open)[number]) => stillMs > patienceMs
+        const isStuck = ({ stillMs, allowedMs }: (typeof open)[number]) => stillMs > allowedMs
         for (const { request } of open.filter(isStuck)) request.destroy(new Error('the host is gone'))
         open = open.filter(each => !isStuck(each))
         waitMs = againMs

@@ -37,14 +37,14 @@ export const changeHost = (plan: Plan, id: string, change: Partial<Turn>): Plan 
 export const goOn = (plan: Plan, id: string, step: RollingStep, since: string, more: Partial<Turn> = {}): Plan =>
   changeHost(plan, id, { step, since, waitsFor: null, ...more })
 
-const settled = (plan: Plan): Plan => {
+const withStatus = (plan: Plan): Plan => {
   if (plan.hosts.every(({ step }) => step === 'done')) return { ...plan, status: 'succeeded' }
   return plan.status === 'stopping' ? { ...plan, status: 'stopped' } : plan
 }
 
 /** A host is done, and the next one has its turn. */
 export const finishTurn = (plan: Plan, id: string, since: string, isSkipped = false): Plan =>
-  settled(goOn(plan, id, 'done', since, { isSkipped, isInMaintenance: false, hasBegun: false }))
+  withStatus(goOn(plan, id, 'done', since, { isSkipped, isInMaintenance: false, hasBegun: false }))
 
 export const failPlan = (plan: Plan, hostId: string, message: string): Plan => ({
   ...plan,
@@ -73,7 +73,7 @@ export const afterCleanup = (plan: Plan, id: string, since: string, bootId: stri
 
 /** Without hosts that have left the cluster. */
 export const withoutLost = (plan: Plan, isMember: (hostId: string) => boolean): Plan =>
-  settled({ ...plan, hosts: plan.hosts.filter(({ id }) => isMember(id)) })
+  withStatus({ ...plan, hosts: plan.hosts.filter(({ id }) => isMember(id)) })
 
 const STEPS: Record<RollingStep, string> = {
   waiting: 'waits for its turn',

@@ -4,8 +4,8 @@ import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { describeTurn, progressOf, stopPlan } from './rolling.rules.ts'
 import type { PlanStore } from './rolling.store.ts'
 
-/** How often a task looks at the plan. */
-const LOOK_MS = 1_000
+/** How often a task reads the plan. */
+const POLL_MS = 1_000
 
 /**
  * Shows the plan as one task, on the host that has received the request. The hosts work on it themselves, also while this
@@ -16,14 +16,14 @@ export async function followPlan(
   { taskId, signal, log, progress }: TaskContext,
   cancel: () => void,
 ): Promise<void> {
-  const told = new Map<string, string>()
+  const logged = new Map<string, string>()
   for (;;) {
     const plan = (await plans.get())?.plan
     if (plan?.taskId !== taskId) return log('The list of hosts was discarded')
     for (const host of plan.hosts) {
       const line = describeTurn(host)
-      if (told.get(host.id) !== line && host.since !== null) log(line)
-      told.set(host.id, line)
+      if (logged.get(host.id) !== line && host.since !== null) log(line)
+      logged.set(host.id, line)
     }
     const { done, total } = progressOf(plan)
     progress(done, total)
@@ -39,6 +39,6 @@ export async function followPlan(
       if (signal.reason !== CANCELLED) throw signal.reason
       if (plan.status === 'running') await plans.change(stopPlan)
     }
-    await delay(LOOK_MS, undefined, signal.aborted ? {} : { signal }).catch(() => {})
+    await delay(POLL_MS, undefined, signal.aborted ? {} : { signal }).catch(() => {})
   }
 }

@@ -39,7 +39,7 @@ const machine = (name: string): Machine => ({
   reboots: 0,
 })
 const log = pino({ level: 'silent' })
-const LIMITS = { waitMs: 60_000, copyMs: 60_000, looks: 1 }
+const LIMITS = { waitMs: 60_000, copyMs: 60_000, checks: 1 }
 
 interface Trial {
   version?: string | null

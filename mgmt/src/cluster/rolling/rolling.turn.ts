@@ -41,9 +41,9 @@ export interface TurnLimits {
   /** The same while data is copied. */
   copyMs: number
   /** How often in succession a restarted host has to be found ready. */
-  looks: number
+  checks: number
 }
-export const TURN_LIMITS: TurnLimits = { waitMs: 45 * 60_000, copyMs: 6 * 3_600_000, looks: 3 }
+export const TURN_LIMITS: TurnLimits = { waitMs: 45 * 60_000, copyMs: 6 * 3_600_000, checks: 3 }
 
 /**
  * The part of one host. Every step is stored before it is carried out, with the revision of the plan that it is based on:
@@ -53,13 +53,13 @@ export function createTurn(
   host: OwnHost,
   plans: PlanStore,
   log: Pick<Logger, 'info' | 'warn'>,
-  { waitMs, copyMs, looks }: TurnLimits = TURN_LIMITS,
+  { waitMs, copyMs, checks }: TurnLimits = TURN_LIMITS,
 ) {
   /** Since when the next step is blocked. */
   let blockedAt: number | undefined
   /** Since when a step has been tried in vain. */
   let triedAt: number | undefined
-  let readyLooks = 0
+  let readyChecks = 0
   /** The boot that this service has ended. */
   let leftBoot: string | undefined
   const stamp = () => new Date().toISOString()
@@ -78,7 +78,7 @@ export function createTurn(
       blockedAt = undefined
       return false
     }
-    readyLooks = 0
+    readyChecks = 0
     blockedAt ??= performance.now()
     if (performance.now() - blockedAt > (problem.isSlow ? copyMs : waitMs)) await fail(problem.text)
     else if (own.waitsFor !== problem.text)
@@ -158,15 +158,15 @@ export function createTurn(
         if (!own.isInMaintenance) return await enter('emptying', { isInMaintenance: true })
         return await attempt(() => host.enterMaintenance(plan.moveVms, plan.requestor))
       case 'returning':
-        readyLooks += 1
-        if (readyLooks < looks) return
+        readyChecks += 1
+        if (readyChecks < checks) return
         await host.setPlannedDowntime(false)
         if (own.isInMaintenance && now.maintenance !== 'off')
           await host.exitMaintenance(plan.requestor).catch(error => {
             if (error instanceof InterruptedError) throw error
             log.warn({ err: error }, 'not all VMs could be started after the restart')
           })
-        readyLooks = 0
+        readyChecks = 0
         return await plans.put(finishTurn(plan, host.id, stamp()), revision)
     }
   }

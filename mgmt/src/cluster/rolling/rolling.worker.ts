@@ -8,7 +8,7 @@ import type { PlanStore, StoredPlan } from './rolling.store.ts'
 import { followPlan } from './rolling.task.ts'
 import { createTurn, type OwnHost } from './rolling.turn.ts'
 
-const LOOK_MS = 5_000
+const POLL_MS = 5_000
 
 /** Carries on the plan of the cluster on this host, also after it was restarted. */
 export interface RollingWorker extends Service {
@@ -21,7 +21,7 @@ export function createRollingWorker(
   ports: Pick<Ports, 'cluster'>,
   plans: PlanStore,
   host: OwnHost,
-  lookMs = LOOK_MS,
+  pollMs = POLL_MS,
 ): RollingWorker {
   const closing = new AbortController()
   const { signal } = closing
@@ -54,10 +54,10 @@ export function createRollingWorker(
         // Without quorum nothing can be stored; the step is repeated.
         if (String(error) !== failure) core.log.warn({ err: error }, 'the restart of all hosts waits')
         failure = String(error)
-        await delay(lookMs, undefined, { signal }).catch(() => {})
+        await delay(pollMs, undefined, { signal }).catch(() => {})
       }
       const later = new AbortController()
-      const waiting = hasMore ? [promise, delay(lookMs, undefined, { signal: later.signal })] : [promise]
+      const waiting = hasMore ? [promise, delay(pollMs, undefined, { signal: later.signal })] : [promise]
       await Promise.race(waiting).catch(() => {})
       later.abort()
     }

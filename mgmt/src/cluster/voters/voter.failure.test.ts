@@ -10,7 +10,7 @@ import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
 import { freeClusterPorts } from '../../testing/ports.ts'
 import { ownEndpoint } from '../membership/member.addresses.ts'
 import { memberStore } from '../membership/member.store.ts'
-import { settleVoters } from './voters.ts'
+import { reconcileVoters } from './voters.ts'
 
 const SOON = { timeout: 120_000, interval: 200 }
 let directory: string
@@ -46,7 +46,7 @@ async function voters(silent?: LocalHost): Promise<string[]> {
   const silence = async () => new Map(silent === undefined ? [] : [[silent.local.hostId, 15 * 60_000]])
   for (const { local } of hosts) {
     const members = await memberStore(local.store).list()
-    await settleVoters(local, client, members, {
+    await reconcileVoters(local, client, members, {
       contactOf: () => ({ responds: true, since: null }),
       silence,
       unknownEndpoints: [],

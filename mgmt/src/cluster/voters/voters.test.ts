@@ -12,7 +12,7 @@ import { freeClusterPorts } from '../../testing/ports.ts'
 import { ownEndpoint, peerOfMember } from '../membership/member.addresses.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { readMembership } from '../membership/membership.ts'
-import { settleVoters } from './voters.ts'
+import { reconcileVoters } from './voters.ts'
 
 const SOON = { timeout: 120_000, interval: 200 }
 let directory: string
@@ -32,8 +32,8 @@ const AROUND = {
   unknownEndpoints: [],
   maxVoters: 5 as const,
 }
-const settle = async ({ local }: LocalHost) =>
-  await settleVoters(local, client, await memberStore(local.store).list(), AROUND)
+const reconcile = async ({ local }: LocalHost) =>
+  await reconcileVoters(local, client, await memberStore(local.store).list(), AROUND)
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'lqx-voters-'))
@@ -57,13 +57,13 @@ test('a host votes that was removed and added again before it noticed, and leads
   const listed = async () => (await changes.list()).find(each => each.hostId === hostId)
 
   await changes.take({ do: 'add', hostId })
-  await settle(bravo)
+  await reconcile(bravo)
   await expect.poll(async () => (await listed())?.isStarted, SOON).toBe(true)
   await changes.take({ do: 'remove', hostId })
   // Numbers contain the time in seconds, and are unique.
   await expect.poll(() => changes.take({ do: 'add', hostId }).then(() => true, String), SOON).toBe(true)
   const promote = async () => {
-    await settle(bravo)
+    await reconcile(bravo)
     await changes.take({ do: 'promote', hostId }).catch(() => {})
     return (await listed())?.isLearner
   }
@@ -78,7 +78,7 @@ test('a host votes that was removed and added again before it noticed, and leads
     .poll(() => others.take({ do: 'remove', hostId: alpha.local.hostId }).then(() => true, String), SOON)
     .toBe(true)
   const voters = async () => {
-    for (const each of [alpha, bravo]) await settle(each).catch(() => {})
+    for (const each of [alpha, bravo]) await reconcile(each).catch(() => {})
     const known = await Promise.all([alpha, bravo].map(({ local }) => memberStore(local.store).list()))
     return known.map(members => members.filter(({ voter }) => voter).map(({ name }) => name))
   }
@@ -90,7 +90,7 @@ test('a host votes that was removed and added again before it noticed, and leads
   // If all hosts that alpha knows had left, it would find one that it does not know.
   const known = (await memberStore(alpha.local.store).list()).filter(({ id }) => id !== hostId)
   const unknownEndpoint = { hostId, url: `https://127.0.0.1:${bravo.self.ports.store}` }
-  await settleVoters(alpha.local, client, known, { ...AROUND, unknownEndpoints: [unknownEndpoint] })
+  await reconcileVoters(alpha.local, client, known, { ...AROUND, unknownEndpoints: [unknownEndpoint] })
   expect(alpha.local.current?.membership.endpoints).toEqual([unknownEndpoint])
   expect(await alpha.local.store.commit([])).toMatchObject({ ok: true })
 }, 400_000)

@@ -38,7 +38,7 @@ export interface ClusterConditions {
  * host with the etcd leader changes the voters. Each step is idempotent; resolves with whether there may be another
  * one. `client` belongs to the caller, so that an idle cluster does not open new connections each time.
  */
-export async function settleVoters(
+export async function reconcileVoters(
   local: LocalMember,
   client: EtcdClient,
   members: readonly Member[],

@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { type Adapter, readAdapters } from '../../system/disks/adapters.sysfs.ts'
 import { hasRegisteredDisks, startMultipath } from '../../system/disks/multipath.ts'
 import { rescanPaths, scanAdapters } from '../../system/disks/scsi.ts'
-import { settled } from '../../system/disks/udevadm.ts'
+import { waitForUdev } from '../../system/disks/udevadm.ts'
 import { readLive } from '../../system/machine/proc.ts'
 import type { AdapterDriver } from './adapter.driver.ts'
 import type { AdapterDisk, StorageAdapter } from './adapter.schema.ts'
@@ -53,7 +53,7 @@ export function createLinuxAdapterDriver(sysfs?: string): AdapterDriver {
           cause,
         })
       }
-      await settled()
+      await waitForUdev()
     },
     async enableMultipath() {
       const adapters = await readAdapters(sysfs)

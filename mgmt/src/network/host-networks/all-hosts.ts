@@ -14,7 +14,7 @@ import {
 } from './host-network.schema.ts'
 
 export interface OwnHosts {
-  look(hostId: string): Promise<HostNetworkState>
+  readState(hostId: string): Promise<HostNetworkState>
   probe(hostId: string, addresses: readonly string[]): Promise<HostNetworkProbe[]>
 }
 
@@ -23,7 +23,7 @@ export interface AllHosts extends OwnHosts {
   ids(): string[]
   nameOf(hostId: string): string
   /** Over a new connection, which proves that the host is still reachable. */
-  lookAfresh(hostId: string): Promise<HostNetworkState>
+  readStateAfresh(hostId: string): Promise<HostNetworkState>
   states(): Promise<HostNetworkOverview['hosts']>
 }
 
@@ -51,16 +51,16 @@ export function allHosts(
       throw new ApiError('unavailable', `The host ${nameOf(hostId)} is not responding.`, { cause })
     }
   }
-  const look = (hostId: string, freshConnection = false) =>
+  const readState = (hostId: string, freshConnection = false) =>
     isOwn(hostId)
-      ? own.look(hostId)
+      ? own.readState(hostId)
       : ask(hostId, HostNetworkState, { path: '', freshConnection, signal: AbortSignal.timeout(STATE_MS) })
 
   return {
     ids,
     nameOf,
-    look: hostId => look(hostId),
-    lookAfresh: hostId => look(hostId, true),
+    readState: hostId => readState(hostId),
+    readStateAfresh: hostId => readState(hostId, true),
     async probe(hostId, addresses) {
       if (isOwn(hostId)) return await own.probe(hostId, addresses)
       const { probes } = await ask(hostId, HostNetworkProbes, {
@@ -75,7 +75,7 @@ export function allHosts(
     async states() {
       const found = ids().map(async hostId => {
         const host = { hostId, hostName: nameOf(hostId), isWitness: roles.isWitness(hostId) }
-        return await look(hostId).then(
+        return await readState(hostId).then(
           state => ({ ...host, state, problem: null }),
           (error: Error) => ({ ...host, state: null, problem: error.message }),
         )

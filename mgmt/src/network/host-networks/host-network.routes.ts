@@ -85,7 +85,7 @@ export const hostNetworkRoutes =
           response: { 200: HostNetworkState },
         },
       },
-      async request => await service.look(request.params.id),
+      async request => await service.readState(request.params.id),
     )
 
     api.post(

@@ -63,9 +63,9 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
       throw invalid([{ path: 'addresses', message: `${outside} is not an address in any host network.` }])
   }
   const own: OwnHosts = {
-    async look(hostId) {
+    async readState(hostId) {
       ports.hosts.get(hostId)
-      return await local.look(hostId)
+      return await local.readState(hostId)
     },
     async probe(hostId, addresses) {
       ports.hosts.get(hostId)

@@ -18,7 +18,7 @@ export interface LocalHosts extends Service, Pick<PathMonitor, 'paths'> {
   /** Returns to the confirmed configuration, without the store. */
   endTrial(id: string): Promise<void>
   /** Reads the state of a host now. */
-  look(hostId: string): Promise<HostNetworkState>
+  readState(hostId: string): Promise<HostNetworkState>
   /** The state at the last successful check. */
   lastState(hostId: string): HostNetworkState | undefined
   /** Like `lastState`, but throws the error of a later check. */
@@ -95,7 +95,7 @@ export function localHosts(
     applied.set(hostId, { config: wanted.config, trial, failure })
   }
 
-  const look = async (hostId: string) => {
+  const readState = async (hostId: string) => {
     const tried = applied.get(hostId) ?? { config, trial: null, failure: undefined }
     const failure = tried.failure ?? monitor.failure()
     const paths = hostId === ownId ? monitor.paths() : []
@@ -115,7 +115,7 @@ export function localHosts(
     for (const hostId of hostIds()) {
       await converge(hostId, trial ?? value, trial?.id ?? null)
       const canWait = isEmpty(config) && hasSingleLink(states.get(hostId)) && rounds % SINGLE_LINK_ROUNDS !== 0
-      if (!canWait || readErrors.has(hostId)) await look(hostId).catch(error => readErrors.set(hostId, error))
+      if (!canWait || readErrors.has(hostId)) await readState(hostId).catch(error => readErrors.set(hostId, error))
     }
     monitor.update(config, isEmpty(config) ? [] : await store.peersOf(ownId))
   }
@@ -150,7 +150,7 @@ export function localHosts(
     inEffect: () => config,
     trial: () => current?.trial,
     endTrial,
-    look: hostId => inTurn(() => look(hostId)),
+    readState: hostId => inTurn(() => readState(hostId)),
     lastState: hostId => states.get(hostId),
     currentState(hostId) {
       if (readErrors.has(hostId)) throw readErrors.get(hostId)

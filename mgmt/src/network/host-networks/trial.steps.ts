@@ -39,7 +39,7 @@ export function trialExecutor(
 
   const untilApplied = async (hostId: string, { trial, knownFailures }: WantedTrial, waiting: AbortSignal) => {
     while (!waiting.aborted) {
-      const state = await hosts.look(hostId).catch(() => undefined)
+      const state = await hosts.readState(hostId).catch(() => undefined)
       if (state?.trial === trial.id) {
         const failure = failuresOf(state, hosts.nameOf(hostId)).find(each => !knownFailures.includes(each))
         if (failure !== undefined) throw refused(failure)
@@ -51,7 +51,7 @@ export function trialExecutor(
   }
 
   const requireInEffect = async (hostId: string, { id }: Trial, knownFailures: readonly string[]) => {
-    const state = await hosts.lookAfresh(hostId).catch(() => undefined)
+    const state = await hosts.readStateAfresh(hostId).catch(() => undefined)
     if (state === undefined) throw refused(`the host ${hosts.nameOf(hostId)} is not responding`)
     if (state.trial !== id) throw refused(`the host ${hosts.nameOf(hostId)} has reverted it already`)
     // The response may have come through a cluster network.

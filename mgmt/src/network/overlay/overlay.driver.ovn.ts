@@ -20,7 +20,7 @@ import { meshMtu, mtuOf } from './mtu.rules.ts'
 import { createNamePublisher } from './names.driver.dnsmasq.ts'
 import type { OverlayDriver, OverlayState } from './overlay.driver.ts'
 import { INTEGRATION_BRIDGE, MESH, MESH_PORT, meshAddressOf } from './overlay.rules.ts'
-import { awaitFlows, chassisName, settles, tunnelError } from './ovn.probes.ts'
+import { appliesChanges, awaitFlows, chassisName, tunnelError } from './ovn.probes.ts'
 import { NORTHBOUND_TABLES, planChassis, publishedIn, renderNorthbound } from './ovn.render.ts'
 import { type KnownRows, knownRowsOf, planRows } from './ovsdb.plan.ts'
 
@@ -45,7 +45,7 @@ const UNITS = [DATABASES, NORTHD, CONTROLLER]
 const KEEP_FLOWS_MS = 2_000
 /** A second on a server; more than 30 s on a busy emulated host, as that of `make run` can be. */
 const START_MS = 120_000
-const SETTLE_MS = 20_000
+const APPLY_MS = 20_000
 const TUNNEL_MS = 3_000
 /** libvirt gives the interface of a VM the MTU of its bridge, which by default is that of its smallest port. */
 const BRIDGE_MTU = 9216
@@ -116,7 +116,7 @@ export async function writeDatabases(
 async function findFailure(): Promise<string | null> {
   const dead = UNITS.find(unit => !systemctl.unitRuns(unit))
   if (dead !== undefined) return `${dead} is not running`
-  if (!(await settles(databases, SETTLE_MS))) return 'OVN is not applying changes to the switch'
+  if (!(await appliesChanges(databases, APPLY_MS))) return 'OVN is not applying changes to the switch'
   const error = await tunnelError(switchDatabase)
   return error === undefined ? null : `Open vSwitch cannot create a tunnel (${error})`
 }
@@ -128,7 +128,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   const meshFile = join(meshDir, 'wireguard.conf')
   const publishNames = createNamePublisher(dhcpDir)
   const serveDhcp6 = createDhcp6Servers(runDir)
-  const flushObsolete = createConnectionFlusher(runDir, () => settles(databases, SETTLE_MS))
+  const flushObsolete = createConnectionFlusher(runDir, () => appliesChanges(databases, APPLY_MS))
   /** Undefined until it is known: an earlier process of this service may have started it. */
   let isPresent: boolean | undefined
   /** The last `apply` has succeeded. */
@@ -233,7 +233,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   const forgetNeighbours = async (state: OverlayState) => {
     const next = new Map(state.networks.map(({ id }) => [id, routerOf(state, id)?.id]))
     const moved = [...next.keys()].filter(id => routed.has(id) && routed.get(id) !== next.get(id))
-    if (moved.length > 0) await settles(databases, SETTLE_MS)
+    if (moved.length > 0) await appliesChanges(databases, APPLY_MS)
     for (const id of moved) await flushNeighbours(bridgeOf(id))
     routed = next
   }

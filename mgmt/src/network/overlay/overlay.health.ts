@@ -65,7 +65,7 @@ export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched:
     return { status: 'degraded', problem: `The tunnel from ${host} to ${names} is down. ${advice}` }
   }
 
-  const look = async () => {
+  const check = async () => {
     await idle()
     const found = isInUse() ? await diagnose() : undefined
     // The last network may have been deleted meanwhile.
@@ -79,14 +79,14 @@ export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched:
   return {
     trouble: () => (isInUse() ? trouble : undefined),
     tunnels: () => (isInUse() ? tunnels : {}),
-    look,
+    check,
 
     /** Resolves when `signal` is aborted. */
     async run(signal: AbortSignal): Promise<void> {
       while (!signal.aborted) {
         const isSuspect = () => trouble !== undefined || missed.length > 0 || hasFailed()
         try {
-          await look()
+          await check()
           if (isSuspect() && !signal.aborted) await repair()
         } catch (error) {
           if (!signal.aborted) core.log.warn({ err: error }, 'overlay networks cannot be checked or repaired')

@@ -12,7 +12,7 @@ import { GUEST_MTU } from './mtu.rules.ts'
 import { type Northbound, writeDatabases } from './overlay.driver.ovn.ts'
 import type { OverlayState } from './overlay.driver.ts'
 import { meshAddressOf } from './overlay.rules.ts'
-import { awaitFlows, settles } from './ovn.probes.ts'
+import { appliesChanges, awaitFlows } from './ovn.probes.ts'
 import type { OverlayPort } from './ovn.render.ts'
 
 /**
@@ -196,7 +196,7 @@ describe.runIf(possible)('packets of overlay networks', () => {
     'reports when changes have reached the switch, and which adapters are connected',
     async () => {
       const [ovn, ovs] = [databasesAt(join(one.dir, 'ovn.sock')), databasesAt(join(one.dir, 'ovs.sock'))]
-      await expect.poll(() => settles(ovn, 20_000), patient).toBe(true)
+      await expect.poll(() => appliesChanges(ovn, 20_000), patient).toBe(true)
       expect(await awaitFlows(ovs, web.id, 20_000)).toBe(true)
       expect(await awaitFlows(ovs, db.id, 100)).toBe(false)
     },
@@ -269,7 +269,7 @@ describe.runIf(possible)('packets of overlay networks', () => {
         mac: `52:54:00:00:01:${(index + 20).toString(16)}`,
       }))
       await writeDatabases(client, { ...stateOf(one), networks: [{ ...network, ports: [web, db, ...stopped] }] })
-      await expect.poll(() => settles(client, 20_000), patient).toBe(true)
+      await expect.poll(() => appliesChanges(client, 20_000), patient).toBe(true)
       const dropped = async () => {
         const { stdout } = await exec(tool('ovs-ofctl'), [
           '-O',

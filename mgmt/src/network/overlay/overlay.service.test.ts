@@ -15,13 +15,13 @@ import { createSimOverlay } from './overlay.driver.sim.ts'
 const config: NetworkConfig = { type: 'overlay', description: '', subnet: '10.88.0.0/24', dnsServers: [] }
 
 /** The networks of one host. Hosts of a cluster have the same store. */
-async function startHost(store: Store, lookEveryMs = 60_000) {
+async function startHost(store: Store, checkEveryMs = 60_000) {
   const core = testCore(store)
   const [networks, overlay] = [createSimNetworks(), createSimOverlay()]
   const usage = { usersOfNetwork: () => [] }
   const members: Member[] = [{ id: core.hostId, name: 'alpha', status: 'online' }]
   const ports = { usage, cluster: clusterOf(members) }
-  const service = createNetworkService(core, { networks, overlay }, ports, { lookEveryMs })
+  const service = createNetworkService(core, { networks, overlay }, ports, { checkEveryMs })
   await service.start()
   const member = storedMember(['fe80::1', '192.0.2.7'])
   await store.commit([{ op: 'put', key: recordKey('members', core.hostId), value: member }])

@@ -60,7 +60,7 @@ export interface OverlayService extends Service {
   /** The last `sync` has thrown. */
   hasFailed(): boolean
   /** Checks OVN and the tunnels now. */
-  look(): Promise<void>
+  checkHealth(): Promise<void>
   /** Waits a short time until those of these adapters that go through OVN are connected. Never rejects. */
   awaitConnected(adapters: readonly { id: string; networkId: string }[]): Promise<void>
   /** Throws `in_use` for an address that belongs to something else. */
@@ -278,7 +278,7 @@ export function createOverlayService(
     addressesOf: mac => [...(addresses.get(mac) ?? [])],
     countOf: networkId => shown.find(({ id }) => id === networkId)?.ports.length ?? 0,
     hasFailed: () => hasFailed,
-    look: health.look,
+    checkHealth: health.check,
 
     troubleOf(networkId) {
       const own = full.includes(networkId) ? 'Its subnet has no free address.' : undefined

@@ -9,7 +9,7 @@ const SWITCH = 'Open_vSwitch'
  * True when a change gets through ovn-northd and ovn-controller into the switch in time. Each of them passes on the
  * counter `nb_cfg` when it has applied everything before it (ovn-architecture(7)).
  */
-export async function settles(ovn: Transact, timeoutMs: number): Promise<boolean> {
+export async function appliesChanges(ovn: Transact, timeoutMs: number): Promise<boolean> {
   const all = { table: 'NB_Global', where: [] }
   const [, [row] = []] = await ovn('OVN_Northbound', [
     { op: 'mutate', ...all, mutations: [['nb_cfg', '+=', 1]] },

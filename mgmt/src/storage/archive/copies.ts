@@ -119,7 +119,7 @@ export function createArchiveCopies(
         await target.copyToVolume(disk, record.id, sizeBytes, progress, task.signal)
         // Frees its space for the next disk.
         if (file.isRawDisk) await pools.filesOf(file.poolId).deleteUpload(file.fileId)
-        const made = await target.layers.settle(record)
+        const made = await target.layers.ensurePermanentName(record)
         await volumes.update(record.id, { phase: 'ready', config: { ...config, sizeBytes, file: made } })
         core.events.resource('volumes', record.id, 'updated')
         return { id: record.id }

@@ -7,7 +7,7 @@ const BIOS_BOOT = '21686148-6449-6e6f-744e-656564454649'
 const LINUX = '0fc63daf-8483-4772-8e79-3d69d8477de4'
 const START = 2048
 
-const look = (disk: Buffer) =>
+const inspect = (disk: Buffer) =>
   runInspection(inspectBootFirmware(), async (position, length) => disk.subarray(position, position + length))
 
 /** A disk with boot code and these partitions, each of a type. */
@@ -67,6 +67,6 @@ describe('firmware that starts a disk', () => {
     ['a FAT partition with a loader for UEFI', withFat(mbr([0x0c]), START * 512, 'EFI'), ['uefi', 'bios']],
     ['no partitions but FAT, with a loader for UEFI', withFat(mbr([]), 0, 'EFI'), ['uefi', 'bios']],
   ])('%s', async (_, disk, firmware) => {
-    expect(await look(disk)).toEqual(firmware)
+    expect(await inspect(disk)).toEqual(firmware)
   })
 })

@@ -10,7 +10,7 @@ import { runInspection } from './inspection.ts'
 import { emptyQcow2 } from './qcow2.rules.ts'
 
 /** Inspects a file in which only these bytes are not 0. */
-const look = (bytes: Buffer, sizeBytes = bytes.length) =>
+const inspect = (bytes: Buffer, sizeBytes = bytes.length) =>
   runInspection(inspectFile(sizeBytes), async (position, length) => {
     const part = Buffer.alloc(Math.max(0, Math.min(length, sizeBytes - position)))
     bytes.copy(part, 0, Math.min(position, bytes.length))
@@ -34,8 +34,8 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
   it('accepts qcow2 of both versions with its size', async () => {
     const virtualSizeBytes = 8 * 1024 * 1024
     const fine = { kind: 'disk', format: 'qcow2', virtualSizeBytes, refersToOtherFiles: false, isDirty: false }
-    expect(await look(await make('v3.qcow2', '-f', 'qcow2'))).toEqual(fine)
-    expect(await look(await make('v2.qcow2', '-f', 'qcow2', '-o', 'compat=0.10'))).toEqual(fine)
+    expect(await inspect(await make('v3.qcow2', '-f', 'qcow2'))).toEqual(fine)
+    expect(await inspect(await make('v2.qcow2', '-f', 'qcow2', '-o', 'compat=0.10'))).toEqual(fine)
   })
 
   it.each([512, 1024 ** 3, 2 ** 46])('opens an empty qcow2 file for %i bytes', async virtualSizeBytes => {
@@ -43,16 +43,20 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
     writeFileSync(path, emptyQcow2(virtualSizeBytes))
     const { stdout } = await exec('qemu-img', ['check', '--output=json', path])
     expect(JSON.parse(stdout)).toMatchObject({ 'check-errors': 0 })
-    expect(await look(readFileSync(path))).toMatchObject({ kind: 'disk', virtualSizeBytes, refersToOtherFiles: false })
+    expect(await inspect(readFileSync(path))).toMatchObject({
+      kind: 'disk',
+      virtualSizeBytes,
+      refersToOtherFiles: false,
+    })
   })
 
   it('detects that a qcow2 file needs other files', async () => {
     writeFileSync(join(dir, 'base.raw'), '')
     truncateSync(join(dir, 'base.raw'), 1024 * 1024)
     const backed = await make('backed.qcow2', '-f', 'qcow2', '-F', 'raw', '-b', join(dir, 'base.raw'))
-    expect(await look(backed)).toMatchObject({ format: 'qcow2', refersToOtherFiles: true })
+    expect(await inspect(backed)).toMatchObject({ format: 'qcow2', refersToOtherFiles: true })
     const data = await make('split.qcow2', '-f', 'qcow2', '-o', `data_file=${join(dir, 'data.raw')}`)
-    expect(await look(data)).toMatchObject({ format: 'qcow2', refersToOtherFiles: true })
+    expect(await inspect(data)).toMatchObject({ format: 'qcow2', refersToOtherFiles: true })
   })
 
   it.each([
@@ -63,29 +67,32 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
     ['vpc', 'vhd', []],
     ['vpc', 'vhd', ['-o', 'subformat=fixed']],
   ])('takes %s to convert it', async (driver, format, options) => {
-    expect(await look(await make(`y.${driver}`, '-f', driver, ...options))).toEqual({ kind: 'disk', format })
+    expect(await inspect(await make(`y.${driver}`, '-f', driver, ...options))).toEqual({ kind: 'disk', format })
   })
 
   it('rejects disks of other products that need more files', async () => {
     const vmdk = await make('base.vmdk', '-f', 'vmdk')
     const spaced = Buffer.from(vmdk)
     spaced.write('parentCID = ffffffff\n#', vmdk.indexOf('parentCID='))
-    expect(await look(spaced)).toEqual({ kind: 'disk', format: 'vmdk' })
+    expect(await inspect(spaced)).toEqual({ kind: 'disk', format: 'vmdk' })
     const snapshot = await make('snapshot.vmdk', '-f', 'vmdk', '-F', 'vmdk', '-b', join(dir, 'base.vmdk'))
-    expect(await look(snapshot)).toEqual({ kind: 'other', refusal: expect.stringContaining('snapshot') })
+    expect(await inspect(snapshot)).toEqual({ kind: 'other', refusal: expect.stringContaining('snapshot') })
     // Without a capacity, QEMU opens the files that its text names.
     vmdk.writeBigUInt64LE(0n, 12)
-    expect(await look(vmdk)).toEqual({ kind: 'other', refusal: expect.stringContaining('one part') })
+    expect(await inspect(vmdk)).toEqual({ kind: 'other', refusal: expect.stringContaining('one part') })
     const vdi = await make('short.vdi', '-f', 'vdi', '-o', 'static=on')
-    expect(await look(vdi.subarray(0, -4096))).toEqual({ kind: 'other', refusal: expect.stringContaining('truncated') })
+    expect(await inspect(vdi.subarray(0, -4096))).toEqual({
+      kind: 'other',
+      refusal: expect.stringContaining('truncated'),
+    })
     const vhd = await make('differencing.vhd', '-f', 'vpc')
     vhd.writeUInt32BE(4, 60)
-    expect(await look(vhd)).toEqual({ kind: 'other', refusal: expect.stringContaining('snapshot') })
+    expect(await inspect(vhd)).toEqual({ kind: 'other', refusal: expect.stringContaining('snapshot') })
   })
 
   it('names one part of a split VMDK', async () => {
     await make('split.vmdk', '-f', 'vmdk', '-o', 'subformat=twoGbMaxExtentSparse')
-    expect(await look(readFileSync(join(dir, 'split-s001.vmdk')))).toMatchObject({
+    expect(await inspect(readFileSync(join(dir, 'split-s001.vmdk')))).toMatchObject({
       refusal: expect.stringContaining('split VMware disk'),
     })
   })
@@ -95,30 +102,30 @@ describe.runIf(hasQemuImg)('files created by qemu-img', () => {
     const metadata = disk.indexOf('metadata')
     // The file parameters are the first item that qemu-img writes.
     disk.writeUInt32LE(2, metadata + disk.readUInt32LE(metadata + 48) + 4)
-    expect(await look(disk)).toMatchObject({ refusal: expect.stringContaining('(VHDX) is a snapshot') })
+    expect(await inspect(disk)).toMatchObject({ refusal: expect.stringContaining('(VHDX) is a snapshot') })
   })
 
   it('refuses a snapshot of VirtualBox, which looks like a whole VMDK to QEMU', async () => {
     const disk = await make('virtualbox.vmdk', '-f', 'vmdk')
     const end = disk.indexOf(0, 512)
     disk.write('ddb.uuid.parent="00000000-0000-0000-0000-000000000000"\n', end)
-    expect(await look(disk)).toEqual({ kind: 'disk', format: 'vmdk' })
+    expect(await inspect(disk)).toEqual({ kind: 'disk', format: 'vmdk' })
     disk.write('ddb.uuid.parent="2ebfd8e9', end)
-    expect(await look(disk)).toMatchObject({ refusal: expect.stringContaining('VirtualBox disk is a snapshot') })
+    expect(await inspect(disk)).toMatchObject({ refusal: expect.stringContaining('VirtualBox disk is a snapshot') })
   })
 
   it('names a VHDX with 4096-byte sectors', async () => {
     const disk = await make('large-sectors.vhdx', '-f', 'vhdx')
     const item = disk.indexOf(Buffer.from('1dbf41816fa90947', 'hex'))
     disk.writeUInt32LE(4096, disk.indexOf('metadata') + disk.readUInt32LE(item + 16))
-    expect(await look(disk)).toMatchObject({ refusal: expect.stringContaining('4096-byte sectors') })
+    expect(await inspect(disk)).toMatchObject({ refusal: expect.stringContaining('4096-byte sectors') })
   })
 
   it.each([
     ['qed', 'QED', []],
     ['qcow', 'version 1', []],
   ])('names %s and says what to do', async (format, word, options) => {
-    const seen = await look(await make(`x.${format}`, '-f', format, ...options))
+    const seen = await inspect(await make(`x.${format}`, '-f', format, ...options))
     expect(seen).toMatchObject({ kind: 'foreign-disk', refusal: expect.stringMatching(`${word}.*qemu-img convert`) })
   })
 })
@@ -130,7 +137,7 @@ describe('qcow2', () => {
     head.writeUInt32BE(3, 4)
     head.writeBigUInt64BE(1_048_576n, 24)
     change(head)
-    return look(head)
+    return inspect(head)
   }
 
   it.each([
@@ -145,8 +152,8 @@ describe('qcow2', () => {
   })
 
   it('is rejected when its header is truncated', async () => {
-    expect(await look(Buffer.from('QFI\xfb\0\0\0\x03', 'latin1'))).toHaveProperty('refusal')
-    expect(await look(Buffer.from('QFI\xfb', 'latin1'))).toHaveProperty('refusal')
+    expect(await inspect(Buffer.from('QFI\xfb\0\0\0\x03', 'latin1'))).toHaveProperty('refusal')
+    expect(await inspect(Buffer.from('QFI\xfb', 'latin1'))).toHaveProperty('refusal')
   })
 
   it('reports that its reference counts are outdated', async () => {
@@ -181,11 +188,11 @@ describe('other files', () => {
     ['something that is cut off', Buffer.alloc(4097), 'other', 'truncated'],
     ['nothing', Buffer.alloc(0), 'other', 'empty'],
   ])('%s is refused by its name', async (_, bytes, kind, word) => {
-    expect(await look(bytes)).toEqual({ kind, refusal: expect.stringContaining(word) })
+    expect(await inspect(bytes)).toEqual({ kind, refusal: expect.stringContaining(word) })
   })
 
   it('advises on a VMDK descriptor by what it describes', async () => {
-    const adviceOn = async (text = '') => ((await look(Buffer.from(text))) as { refusal: string }).refusal
+    const adviceOn = async (text = '') => ((await inspect(Buffer.from(text))) as { refusal: string }).refusal
     const files = esxiDisk('web', Buffer.alloc(4096), { content: Buffer.alloc(4096), format: 'seSparse' })
     expect(await adviceOn(String(files['web.vmdk']))).toMatch(/"web-flat.vmdk" instead only if the VM has no snapshots/)
     const others = {
@@ -201,14 +208,14 @@ describe('other files', () => {
   })
 
   it('reports how a file is compressed', async () => {
-    expect(await look(begins('\x1f\x8b'))).toEqual({ kind: 'compressed', tool: 'gzip' })
+    expect(await inspect(begins('\x1f\x8b'))).toEqual({ kind: 'compressed', tool: 'gzip' })
   })
 
   it('accepts whole sectors without a known signature as raw, and reports whether their content is known', async () => {
-    expect(await look(Buffer.alloc(4096))).toEqual({ kind: 'disk', format: 'raw', isKnown: false })
+    expect(await inspect(Buffer.alloc(4096))).toEqual({ kind: 'disk', format: 'raw', isKnown: false })
     const ext4 = Buffer.alloc(4096)
     ext4.writeUInt16LE(0xef53, 1080)
-    expect(await look(ext4)).toMatchObject({ isKnown: true })
+    expect(await inspect(ext4)).toMatchObject({ isKnown: true })
   })
 
   it('accepts a partitioned disk that ends within a sector, unless a whole partition is missing', async () => {
@@ -216,8 +223,13 @@ describe('other files', () => {
     mbr.writeUInt16BE(0x55aa, 510)
     mbr[446 + 4] = 0x83
     mbr.writeUInt32LE(2048, 446 + 8)
-    expect(await look(mbr, 2 ** 21 + 297)).toEqual({ kind: 'disk', format: 'raw', isKnown: true, needsPadding: true })
-    expect(await look(mbr, 2 ** 19 + 297)).toMatchObject({ refusal: expect.stringContaining('truncated') })
+    expect(await inspect(mbr, 2 ** 21 + 297)).toEqual({
+      kind: 'disk',
+      format: 'raw',
+      isKnown: true,
+      needsPadding: true,
+    })
+    expect(await inspect(mbr, 2 ** 19 + 297)).toMatchObject({ refusal: expect.stringContaining('truncated') })
   })
 
   it('does not follow an endless archive', async () => {
@@ -233,23 +245,23 @@ describe('other files', () => {
 
 describe('a CD', () => {
   it('is detected by its file system, with its label and the firmware that boots it', async () => {
-    expect(await look(isoWith({ label: 'cidata' }))).toEqual({ kind: 'iso', label: 'cidata', bootFirmware: [] })
+    expect(await inspect(isoWith({ label: 'cidata' }))).toEqual({ kind: 'iso', label: 'cidata', bootFirmware: [] })
     const both = isoWith({ label: 'Debian 13.1.0 amd64 n', boots: ['bios', 'uefi'] })
-    expect(await look(both)).toEqual({ kind: 'iso', label: 'Debian 13.1.0 amd64 n', bootFirmware: ['bios', 'uefi'] })
-    expect(await look(isoWith({ label: 'old', boots: ['bios'] }))).toMatchObject({ bootFirmware: ['bios'] })
+    expect(await inspect(both)).toEqual({ kind: 'iso', label: 'Debian 13.1.0 amd64 n', bootFirmware: ['bios', 'uefi'] })
+    expect(await inspect(isoWith({ label: 'old', boots: ['bios'] }))).toMatchObject({ bootFirmware: ['bios'] })
     const udf = Buffer.alloc(40 * 2048)
     udf.write('\0NSR02', 17 * 2048, 'latin1')
-    expect(await look(udf)).toMatchObject({ kind: 'iso', label: '' })
+    expect(await inspect(udf)).toMatchObject({ kind: 'iso', label: '' })
   })
 
   it('is not detected where an ISO was on a disk before it was partitioned', async () => {
     const bytes = isoWith({ label: 'installer' })
     const sizeBytes = 2 ** 30
-    expect(await look(bytes, sizeBytes)).toMatchObject({ kind: 'iso' })
+    expect(await inspect(bytes, sizeBytes)).toMatchObject({ kind: 'iso' })
     bytes.writeUInt16BE(0x55aa, 510)
     bytes[446 + 4] = 0x83
     bytes.writeUInt32LE(2048, 446 + 8)
-    expect(await look(bytes, sizeBytes)).toEqual({ kind: 'disk', format: 'raw', isKnown: true })
-    expect(await look(bytes)).toMatchObject({ kind: 'iso' })
+    expect(await inspect(bytes, sizeBytes)).toEqual({ kind: 'disk', format: 'raw', isKnown: true })
+    expect(await inspect(bytes)).toMatchObject({ kind: 'iso' })
   })
 })

@@ -24,7 +24,7 @@ export async function findPublishedChecksum(
   read: (url: string) => Promise<string | undefined>,
   log: (message: string) => void,
 ): Promise<Checksum | undefined> {
-  const lookIn = async ({ address, of }: { address: string; of: 'file' | 'folder' }) => {
+  const searchIn = async ({ address, of }: { address: string; of: 'file' | 'folder' }) => {
     const listPath = pathOf(address)
     const name = listPath.split('/').at(-1)
     try {
@@ -37,7 +37,7 @@ export async function findPublishedChecksum(
   const lists = checksumUrl === null ? checksumUrls(url) : [{ address: checksumUrl, of: 'file' as const }]
   let failure: string | undefined
   for (let done = 0; done < lists.length; done += AT_ONCE) {
-    const results = await Promise.all(lists.slice(done, done + AT_ONCE).map(lookIn))
+    const results = await Promise.all(lists.slice(done, done + AT_ONCE).map(searchIn))
     const found = results.find(({ checksum }) => checksum !== undefined)
     if (found !== undefined) {
       log(`Found the checksum in ${found.name}`)

@@ -17,7 +17,7 @@ export interface LayerDriver {
    * Gives the current file of an unused volume a permanent name, which stays valid when `volumePath` is repointed. With
    * `isNew`, nothing else can refer to the file yet.
    */
-  settle(volume: VolumeRef, options?: { isNew?: boolean }): Promise<DiskFile>
+  ensurePermanentName(volume: VolumeRef, options?: { isNew?: boolean }): Promise<DiskFile>
   /** The target of a link such as `volumePath`; any other file itself. */
   behind(file: DiskFile): Promise<DiskFile>
   /** Makes `volumePath` a link to `file`; a volume that is still a single file under that name is not changed. */

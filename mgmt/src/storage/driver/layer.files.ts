@@ -76,7 +76,7 @@ export function createLayerFiles(
     list,
     nextFile,
 
-    async settle(volume, { isNew = false } = {}) {
+    async ensurePermanentName(volume, { isNew = false } = {}) {
       const made = volumePath(volume.id)
       const current = currentFile(volume)
       const target = await files.linkTarget(made)

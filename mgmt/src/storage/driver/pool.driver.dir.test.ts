@@ -48,7 +48,7 @@ const makePool = async (uploadIdleMs = 30_000) =>
   createDirPool({ root: await makeRoot(), requireMount: false, uploadIdleMs })
 
 /** Checks the result independently: qemu-img's description of a file. */
-const look = async (path: string) => JSON.parse((await exec('qemu-img', ['info', '--output=json', path])).stdout)
+const inspect = async (path: string) => JSON.parse((await exec('qemu-img', ['info', '--output=json', path])).stdout)
 
 describe.runIf(hasQemuImg)('directory pool', () => {
   poolContract(() => makePool())
@@ -57,7 +57,7 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     const pool = await makePool()
     const id = newId()
     await pool.createVolume(id, 8 * MIB, never)
-    expect(await look(pool.volumePath(id))).toMatchObject({
+    expect(await inspect(pool.volumePath(id))).toMatchObject({
       format: 'qcow2',
       'virtual-size': 8 * MIB,
       'cluster-size': 65536,
@@ -68,7 +68,7 @@ describe.runIf(hasQemuImg)('directory pool', () => {
   it('allocates all of the space of a thick volume, also for a copy and when it grows', async () => {
     const pool = await makePool()
     const [id, copyId] = [newId(), newId()]
-    const allocated = async (volumeId: string) => (await look(pool.volumePath(volumeId)))['actual-size']
+    const allocated = async (volumeId: string) => (await inspect(pool.volumePath(volumeId)))['actual-size']
     await pool.createVolume(id, 8 * MIB, never, 'thick')
     expect(await allocated(id)).toBeGreaterThanOrEqual(8 * MIB)
     const disk = { ...pool.currentFile({ id }), virtualSizeBytes: 8 * MIB }
@@ -91,7 +91,7 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     const back = await readFile(raw)
     expect(back.length).toBe(5 * MIB)
     expect(back.subarray(0, content.length).equals(content)).toBe(true)
-    expect(await look(pool.volumePath(volumeId))).not.toHaveProperty('backing-filename')
+    expect(await inspect(pool.volumePath(volumeId))).not.toHaveProperty('backing-filename')
   })
 
   it.each([
@@ -264,7 +264,7 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     end.abort()
     await holder
     await pool.growVolume({ id }, 16 * MIB)
-    expect((await look(pool.volumePath(id)))['virtual-size']).toBe(16 * MIB)
+    expect((await inspect(pool.volumePath(id)))['virtual-size']).toBe(16 * MIB)
   })
 
   describe('a volume with a snapshot', () => {
@@ -300,8 +300,8 @@ describe.runIf(hasQemuImg)('directory pool', () => {
     it('grows where its VM writes', async () => {
       const { pool, made, file, volume } = await withTwo()
       await pool.growVolume(volume, 16 * MIB)
-      expect((await look(file.path))['virtual-size']).toBe(16 * MIB)
-      expect((await look(made))['virtual-size']).toBe(8 * MIB)
+      expect((await inspect(file.path))['virtual-size']).toBe(16 * MIB)
+      expect((await inspect(made))['virtual-size']).toBe(8 * MIB)
     })
 
     it('is deleted completely, with leftover files beside it, and nothing of others', async () => {
@@ -333,7 +333,7 @@ describe.runIf(hasQemuImg)('directory pool', () => {
       const pool = createDirPool({ root, requireMount: false })
       const id = newId()
       await pool.createVolume(id, 8 * MIB, never)
-      const first = await pool.layers.settle({ id })
+      const first = await pool.layers.ensurePermanentName({ id })
       const second = await pool.layers.nextFile(id)
       await pool.layers.add(first, second)
       await pool.layers.lead(id, second)

@@ -45,7 +45,7 @@ async function removeOnFailure(path: string, make: () => Promise<void>, { isMove
   try {
     await make()
     await files.sync(path)
-    // Moving it, or `layers.settle`, syncs the directory.
+    // Moving it, or `layers.ensurePermanentName`, syncs the directory.
     if (!isMovedNext) await files.sync(dirname(path))
   } catch (error) {
     await files.remove(path)
@@ -118,8 +118,8 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     ...pool,
     layers: {
       ...layers,
-      async settle(volume, how) {
-        const file = await layers.settle(volume, how)
+      async ensurePermanentName(volume, how) {
+        const file = await layers.ensurePermanentName(volume, how)
         if (!how?.isNew) await repairBitmaps(file)
         return file
       },
@@ -208,9 +208,10 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       if (own.format === 'raw' || own.refersToOtherFiles) return own
       // The header refers to no other file, so the copy tool may safely read it, and must report the same.
       await checkIntegrity(path, signal)
-      const told = await qemuImg.info(path, 'qcow2')
-      if (told.corrupt || told.virtualSizeBytes !== own.virtualSizeBytes) throw refused('This qcow2 file is damaged.')
-      return { ...own, refersToOtherFiles: told.refersToOtherFiles }
+      const reported = await qemuImg.info(path, 'qcow2')
+      if (reported.corrupt || reported.virtualSizeBytes !== own.virtualSizeBytes)
+        throw refused('This qcow2 file is damaged.')
+      return { ...own, refersToOtherFiles: reported.refersToOtherFiles }
     },
 
     async foreignDisk(file, options) {

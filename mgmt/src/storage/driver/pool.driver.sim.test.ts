@@ -37,7 +37,7 @@ describe('simulated pool', () => {
       const pool = await makePool({ capacityBytes: 100_000 })
       const id = newId()
       await pool.createVolume(id, 10_000, never, provisioning)
-      const volume = { id, config: { file: await pool.layers.settle({ id }), provisioning } }
+      const volume = { id, config: { file: await pool.layers.ensurePermanentName({ id }), provisioning } }
       await pool.growVolume(volume, 20_000)
       expect((await pool.space()).availableBytes).toBe(provisioning === 'thick' ? 80_000 : 94_000)
       await pool.deleteVolume(volume)

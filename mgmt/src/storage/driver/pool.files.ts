@@ -106,9 +106,10 @@ export function createFilePool(options: FilePoolOptions): FilePool {
   }
 
   const readerOf = (path: string) => (position: number, length: number) => files.readAt(path, position, length)
-  const look = async (path: string) => await runInspection(inspectFile((await sizeOf(path)).sizeBytes), readerOf(path))
+  const inspect = async (path: string) =>
+    await runInspection(inspectFile((await sizeOf(path)).sizeBytes), readerOf(path))
 
-  const recognise = async (path: string) => ({ ...(await sizeOf(path)), seen: await look(path) })
+  const recognise = async (path: string) => ({ ...(await sizeOf(path)), seen: await inspect(path) })
 
   const uploadOffset = async (uploadId: string) =>
     receiving.get(uploadId) ?? (await files.measure(path('uploads', uploadId)))?.sizeBytes ?? 0
@@ -223,7 +224,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
 
     async bootFirmwareIn({ folder, id }, readQcow2) {
       const file = path(folder, id)
-      const seen = await look(file)
+      const seen = await inspect(file)
       if (seen.kind === 'iso') return seen.bootFirmware
       if (seen.kind !== 'disk') return undefined
       if (seen.format === 'raw') return await runInspection(inspectBootFirmware(), readerOf(file))

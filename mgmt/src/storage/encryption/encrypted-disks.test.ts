@@ -79,7 +79,7 @@ test('a disk that is disconnected is noticed', async () => {
   await disks.unlock(OLD)
   await disks.connect()
   machine.fill(IDS[0] ?? '', null)
-  await expect(disks.look()).rejects.toThrow('A disk of this pool is missing')
+  await expect(disks.requireConnected()).rejects.toThrow('A disk of this pool is missing')
 })
 
 test('no disk is encrypted when one of the chosen ones is not blank', async () => {

@@ -125,7 +125,7 @@ export function encryptedDisks(
     /**
      * Throws `unavailable` for a disk that was disconnected: its mapped device remains, so the pool would not notice.
      */
-    async look(): Promise<void> {
+    async requireConnected(): Promise<void> {
       for (const disk of connected) if (!(await driver.isConnected(disk))) throw missing()
     },
 

@@ -4,7 +4,7 @@ import { lengthOf } from '../../system/disks/extents.ts'
 import { listLuksDisks } from '../../system/disks/lsblk.luks.ts'
 import * as luks from '../../system/disks/luks.change.ts'
 import { readLuks } from '../../system/disks/luks.ts'
-import { settled } from '../../system/disks/udevadm.ts'
+import { waitForUdev } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
 import { isSame, linkTarget } from '../../system/files/files.ts'
 import { oncePerSize } from '../types/disk-growth.ts'
@@ -36,7 +36,7 @@ export function createLinuxEncryption(): EncryptionDriver {
       try {
         await luks.format(path, { uuid, label, sectorBytes }, passphrase)
       } finally {
-        await settled()
+        await waitForUdev()
       }
       return { path, uuid, label, isUnlocked: false }
     },

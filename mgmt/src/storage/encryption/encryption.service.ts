@@ -49,8 +49,8 @@ export function createEncryptionService(context: StorageContext, types: PoolType
     async unlock(id, passphrase) {
       await (await find(id)).keys.unlock(passphrase)
       // The first result may come from a check that began while the pool was locked.
-      await pools.look(id)
-      await pools.look(id)
+      await pools.refresh(id)
+      await pools.refresh(id)
     },
 
     changePassphrase(id, { passphrase, newPassphrase }, requestor) {

@@ -87,7 +87,7 @@ export function withEncryption<Source extends OnDisks>(
     },
 
     async space(pool, source) {
-      if (source.encrypted) await disksOf(pool, source).look()
+      if (source.encrypted) await disksOf(pool, source).requireConnected()
       return await type.space(pool, source)
     },
 

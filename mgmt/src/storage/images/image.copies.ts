@@ -45,7 +45,7 @@ function hashed(body: Readable): ImageContent {
 
 export function createImageCopies(
   context: StorageContext,
-  images: Pick<ImageService, 'adopt' | 'settle'>,
+  images: Pick<ImageService, 'adopt' | 'finishInterrupted'>,
   peers: ImagePeers | undefined,
 ): ImageCopies {
   const { core, pools, records } = context
@@ -121,7 +121,7 @@ export function createImageCopies(
   const remove = async (copy: StoredImage) => {
     const marked = await records.images.update(copy.id, { phase: 'deleting' }, undefined, { ofAnyHost: true })
     core.events.resource('images', shownImage(records.images, copy.id), 'updated')
-    if (core.owns(marked)) await images.settle(marked)
+    if (core.owns(marked)) await images.finishInterrupted(marked)
   }
 
   /** The original first. The cache may not have an image yet that was created a moment ago. */

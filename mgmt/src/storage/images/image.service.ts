@@ -49,7 +49,7 @@ export interface ImageService extends Pick<ImagePort, 'imageForVm' | 'describeIm
     found: Verified,
   ): Promise<void>
   /** Completes or reverts an interrupted `adopt` or deletion, depending on the existing files. */
-  settle(record: StoredImage): Promise<void>
+  finishInterrupted(record: StoredImage): Promise<void>
   /** Deletes the copies on this host whose image was deleted on another one. Called periodically. */
   finishDeleted(): Promise<void>
 }
@@ -75,7 +75,7 @@ export function createImageService(context: StorageContext): ImageService {
     changed(id, 'deleted')
   }
 
-  const settle = async (record: StoredImage) => {
+  const finishInterrupted = async (record: StoredImage) => {
     if (record.phase === 'deleting') return await forget(record)
     const { uploadId, poolId } = record.config
     if (record.phase === 'creating') {
@@ -99,7 +99,7 @@ export function createImageService(context: StorageContext): ImageService {
       if (copy.config.copyOf === undefined || copy.phase !== 'deleting') continue
       // A VM may have had it inserted concurrently.
       if (context.usage().usersOfImage(copy.id).length > 0) continue
-      await settle(copy).catch(error =>
+      await finishInterrupted(copy).catch(error =>
         core.log.warn({ err: error, image: copy.id }, 'a copy of an image could not be deleted'),
       )
     }
@@ -120,7 +120,7 @@ export function createImageService(context: StorageContext): ImageService {
   })
 
   return {
-    settle,
+    finishInterrupted,
     withCurrentUse: image =>
       images.find(image.id) === undefined ? image : { ...image, state: { ...image.state, ...useOf(image.id) } },
     describeImage: describe,
@@ -183,7 +183,7 @@ export function createImageService(context: StorageContext): ImageService {
         await pools.filesOf(poolId).promoteUpload(fileId, imageId)
       } finally {
         // In any case, the record is reconciled with the existing files.
-        await settle(record)
+        await finishInterrupted(record)
       }
     },
 

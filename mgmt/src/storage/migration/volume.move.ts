@@ -133,7 +133,7 @@ export function createVolumeMoves(context: StorageContext): Omit<VolumeMovePort,
       const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
       const disk = { ...file, virtualSizeBytes: sizeBytes }
       await target.copyToVolume(disk, id, sizeBytes, progress, task.signal, provisioning)
-      return { poolId: to.poolId, file: await target.layers.settle({ id }), provisioning }
+      return { poolId: to.poolId, file: await target.layers.ensurePermanentName({ id }), provisioning }
     },
 
     async prepareMirror(id, { poolId, wasRunning }, task) {
@@ -149,7 +149,7 @@ export function createVolumeMoves(context: StorageContext): Omit<VolumeMovePort,
         throw noSpace(neededBytes, spareBytes, 'Shut down the VM to copy less data, or choose another pool.')
 
       await target.createVolume(id, virtualSizeBytes, task.signal, provisioning)
-      const copy = { poolId, file: await target.layers.settle({ id }) }
+      const copy = { poolId, file: await target.layers.ensurePermanentName({ id }) }
       const copyBytes = (await target.volumeInfo({ id, config: { file: copy.file } }))?.virtualSizeBytes ?? 0
       // LVM rounds up, and a mirror has exactly the size of its source.
       const growTo = copyBytes > virtualSizeBytes ? await source.allocate(record, copyBytes) : undefined

@@ -213,7 +213,7 @@ export function createVolumeTransfers(
           const provisioning = hasFiles(target) ? config.provisioning : undefined
           await target.deleteVolume({ id: volumeId })
           await target.copyToVolume(disk, volumeId, config.sizeBytes, () => {}, signal, provisioning)
-          const file = await target.layers.settle({ id: volumeId })
+          const file = await target.layers.ensurePermanentName({ id: volumeId })
           // LVM rounds up.
           const made = (await target.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes ?? 0
           const sizeBytes = Math.max(config.sizeBytes, disk.virtualSizeBytes, made)

@@ -12,7 +12,7 @@ function connected(grow: () => Promise<void>) {
   const connection = connectPool(log as never, { id: 'id', name: 'fast' }, type as never, { type: 'disk', disk: 'a' })
   const lookAfter = async (ms: number) => {
     await vi.advanceTimersByTimeAsync(ms)
-    return { hasChanged: await connection.look(), ...(await connection.driver.space()) }
+    return { hasChanged: await connection.check(), ...(await connection.driver.space()) }
   }
   return { connection, lookAfter, log, type }
 }

@@ -165,7 +165,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       await type.attach(pool, source, task)
       const made = type.sourceAfterCreation?.(source) ?? source
       await records.pools.update(pool.id, ({ config }) => ({ phase: 'ready', config: { ...config, source: made } }))
-      await pools.look(pool.id)
+      await pools.refresh(pool.id)
       changed(pool.id, 'updated')
     } catch (error) {
       task.log('Rolling back')
@@ -283,7 +283,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
         } catch (error) {
           const end = ({ config: { keepsData: _, ...config } }: StoredPool) => ({ phase: 'ready', config }) as const
           await records.pools.update(id, end, undefined, ofAnyHost)
-          await pools.look(id)
+          await pools.refresh(id)
           changed(id, 'updated')
           throw error
         }

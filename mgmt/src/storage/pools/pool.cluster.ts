@@ -27,7 +27,7 @@ export interface PoolClusters extends CopiesPort {
    */
   removeLostHost(poolId: string, request: CephHostRemoval, requestor: Requestor): Promise<Task>
   /** Completes on this host a removal that was started on another. */
-  settle(): Promise<void>
+  reconcile(): Promise<void>
   whyNeeded: NeededPort['whyNeeded']
 }
 
@@ -81,7 +81,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
           undefined,
           anywhere,
         )
-      await pools.look(ref.id)
+      await pools.refresh(ref.id)
       core.events.resource('pools', ref.id, 'updated')
     })
   }
@@ -95,10 +95,10 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       return isOwn && type?.cluster !== undefined && pool.phase === 'ready' ? [{ pool, source, type }] : []
     })
 
-  const settle = async () => {
-    for (const type of Object.values(types)) await type.settle?.()
+  const reconcile = async () => {
+    for (const type of Object.values(types)) await type.reconcile?.()
   }
-  let settling: Promise<void> | undefined
+  let reconciling: Promise<void> | undefined
 
   return {
     async get(id) {
@@ -107,11 +107,11 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
     },
 
     // Not queued: it may wait minutes for a change, and would then run once for each call in the meantime.
-    settle: () => {
-      settling ??= settle().finally(() => {
-        settling = undefined
+    reconcile: () => {
+      reconciling ??= reconcile().finally(() => {
+        reconciling = undefined
       })
-      return settling
+      return reconciling
     },
 
     async whyNeeded() {

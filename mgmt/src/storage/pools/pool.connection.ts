@@ -21,7 +21,7 @@ export interface PoolConnection {
   /** Never waits for the pool while that is offline; `space` returns the last known value. */
   readonly driver: VolumeDriver | PoolDriver
   /** Checks the pool once, and connects it when it is offline. One check at a time. True when something changed. */
-  look(): Promise<boolean>
+  check(): Promise<boolean>
   /**
    * Switches to the new address of the storage as soon as nothing on this host uses the current one. Call it
    * periodically; it blocks while the pool hangs.
@@ -47,7 +47,7 @@ export function connectPool(
   let isFollowing = false
   const presence = new Availability()
   let latest: Space = { capacityBytes: 0, availableBytes: 0 }
-  let looking: Promise<boolean> | undefined
+  let checking: Promise<boolean> | undefined
   let isClosed = false
   const growth = autoGrow(log, pool, async () => await type.grow?.(pool, source))
 
@@ -62,7 +62,7 @@ export function connectPool(
     else if (isOther) log.info({ pool: pool.name }, 'a pool is online')
     return isOther
   }
-  const lookOnce = async (): Promise<boolean> => {
+  const checkOnce = async (): Promise<boolean> => {
     try {
       if (presence.problem !== undefined) await type.attach(pool, source, { signal: AbortSignal.timeout(ATTACH_MS) })
       const { growthFailed } = latest
@@ -78,9 +78,9 @@ export function connectPool(
   /** Concurrent callers share the result of the running check. */
   const inTurn = (work: () => Promise<boolean>): Promise<boolean> => {
     const turn: Promise<boolean> = work().finally(() => {
-      if (looking === turn) looking = undefined
+      if (checking === turn) checking = undefined
     })
-    looking = turn
+    checking = turn
     return turn
   }
 
@@ -93,7 +93,7 @@ export function connectPool(
   })
   return {
     driver,
-    look: () => looking ?? inTurn(lookOnce),
+    check: () => checking ?? inTurn(checkOnce),
     async follow(next, isInUse) {
       if (type.isCurrent === undefined || isFollowing || isDeepStrictEqual(next, followed)) return
       isFollowing = true
@@ -103,7 +103,7 @@ export function connectPool(
           followed = next
         }
         const untilIdle = async () => {
-          while (looking !== undefined) await looking
+          while (checking !== undefined) await checking
         }
         await untilIdle()
         if (await type.isCurrent(pool, next)) return use()
@@ -125,7 +125,7 @@ export function connectPool(
       isClosed = true
       note(new ApiError('unavailable', `The pool "${pool.name}" was removed.`))
       // A disk that hangs may never respond, so the pool is closed without waiting for it.
-      await withDeadline(Promise.all([looking, growth.idle()]), ATTACH_MS, 'the pool is hung').catch(() => {})
+      await withDeadline(Promise.all([checking, growth.idle()]), ATTACH_MS, 'the pool is hung').catch(() => {})
       await type.detach(pool, source)
     },
   }

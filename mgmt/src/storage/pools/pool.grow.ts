@@ -38,7 +38,7 @@ export const createPoolGrowth =
       // Another host may have changed it in the meantime.
       if (!isDeepStrictEqual(grown, source))
         await records.pools.update(id, ({ config }) => ({ config: { ...config, source: grown } }), undefined, how)
-      await pools.look(id)
+      await pools.refresh(id)
       core.events.resource('pools', id, 'updated')
     })
   }

@@ -54,13 +54,13 @@ it('a pool that is offline fails at once with the reason, and recovers automatic
   const create = () => volumes.create({ name: 'v', poolId, sizeBytes: MIB, imageId: null, description: '' }, who)
 
   s.storage.problem = away
-  await pools.look()
+  await pools.refresh()
   expect((await pools.get(poolId)).state).toMatchObject({ status: 'offline', problem: 'The disk is missing.' })
   await expect(create()).rejects.toMatchObject({ code: 'unavailable', message: 'The disk is missing.' })
   expect((await pools.get(pools.localId())).state.status).toBe('online')
 
   s.storage.problem = undefined
-  await pools.look()
+  await pools.refresh()
   expect((await pools.get(poolId)).state).toMatchObject({ status: 'online', problem: null })
   const { task } = await create()
   expect((await s.t.core.tasks.wait(task.id)).status).toBe('succeeded')
@@ -84,7 +84,7 @@ it('a pool that hangs is offline after a deadline, and lists do not wait for it'
   s.storage.hangs = true
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   try {
-    const looked = pools.look()
+    const looked = pools.refresh()
     await vi.waitFor(async () => {
       await vi.advanceTimersByTimeAsync(1_000)
       expect((await pools.get(poolId)).state.status).toBe('offline')
@@ -129,7 +129,7 @@ it('a pool is created while another one hangs in being connected', async () => {
   const { pools, poolChanges } = s.t.storage
   hanging.add((await s.make()).poolId)
   s.storage.problem = away
-  await pools.look()
+  await pools.refresh()
   s.storage.problem = undefined
 
   const other = { name: 'other', description: '', source: { ...source, disk: 'ata-Y' } }
@@ -174,9 +174,9 @@ it('a pool that hangs can be removed', async () => {
         await vi.advanceTimersByTimeAsync(10_000)
         expect(await condition()).toBe(true)
       }, 30_000)
-    void pools.look()
+    void pools.refresh()
     await isGone(async () => (await pools.get(poolId)).state.status === 'offline')
-    void pools.look()
+    void pools.refresh()
     await poolChanges.remove(poolId, await pools.revisionOf(poolId), who, { forget: true })
     await isGone(async () => (await s.t.records.pools.get(poolId)) === undefined)
   } finally {
@@ -196,7 +196,7 @@ it('a lost pool can be removed with the records of its content, unless a VM need
   await expect(remove()).rejects.toMatchObject({ code: 'illegal_state' })
 
   s.storage.problem = away
-  await pools.look()
+  await pools.refresh()
   s.t.used.set(volumeId, [{ kind: 'vms', id: newId(), name: 'web' }])
   await expect(remove()).rejects.toThrow('used by "web"')
   s.t.used.delete(volumeId)
@@ -211,12 +211,12 @@ it('the content of a pool that is being removed is kept, also when the pool come
   const { poolId } = await s.make()
   const { pools, poolChanges } = s.t.storage
   s.storage.problem = away
-  await pools.look()
+  await pools.refresh()
   const { tasks } = s.t.core
   const start = tasks.start.bind(tasks)
   vi.spyOn(tasks, 'start').mockImplementationOnce(async (...task) => {
     s.storage.problem = undefined
-    await pools.look()
+    await pools.refresh()
     return await start(...task)
   })
   const removed = await poolChanges.remove(poolId, await pools.revisionOf(poolId), who, { forget: true })
@@ -262,10 +262,10 @@ it('files of a deleted volume in a pool that is offline are deleted when it is b
   await pools.driverOf(poolId).createVolume(id, MIB, new AbortController().signal)
 
   s.storage.problem = away
-  await pools.look()
+  await pools.refresh()
   await s.t.storage.deleteVolume(id)
   s.storage.problem = undefined
-  await pools.look()
+  await pools.refresh()
   expect(await pools.driverOf(poolId).listVolumeIds()).toEqual([id])
   const restarted = await s.t.restart()
   expect(await volumes.list()).toEqual([])
@@ -278,7 +278,7 @@ it('disks that a pool was found on count as in use, also while it is offline', a
   await using s = await withPool(() => ({ disks: () => Promise.resolve(['sdb']) }))
   await s.make()
   s.storage.problem = away
-  await s.t.storage.pools.look()
+  await s.t.storage.pools.refresh()
   expect((await s.t.storage.poolsOnDisks()).map(({ disks }) => disks)).toEqual([['ata-X', 'sdb']])
 })
 
@@ -332,7 +332,7 @@ it('a pool of a type that only a newer version knows is shown, and kept', async 
   const config = { type: 'directory', source: { type: 'tape', drive: 3 } } as const
   const { id } = await s.t.records.pools.create({ name: 'future', config, phase: 'ready', hostId: s.t.core.hostId })
   const { pools } = s.t.storage
-  await pools.look()
+  await pools.refresh()
   expect(await pools.get(id)).toMatchObject({ config: { type: 'unknown' }, state: { status: 'offline' } })
   expect((await s.t.records.pools.require(id)).config.source).toEqual(config.source)
 })

@@ -94,11 +94,11 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, 
     },
 
     /** Checks the pools that can be offline, or one of them. */
-    async look(poolId?: string): Promise<void> {
-      const look = async ([id, { connection }]: [string, Opened]) => {
-        if (await connection?.look()) core.events.resource('pools', id, 'updated')
+    async check(poolId?: string): Promise<void> {
+      const checkOne = async ([id, { connection }]: [string, Opened]) => {
+        if (await connection?.check()) core.events.resource('pools', id, 'updated')
       }
-      await Promise.all([...opened].filter(([id]) => id === (poolId ?? id)).map(look))
+      await Promise.all([...opened].filter(([id]) => id === (poolId ?? id)).map(checkOne))
     },
 
     close,

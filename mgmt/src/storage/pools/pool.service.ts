@@ -35,7 +35,7 @@ export interface PoolService {
   /** Ids of this host's pools. */
   ids(): string[]
   /** Updates which pools exist, and which are online. With an id, it checks that one only: another one may hang. */
-  look(poolId?: string): Promise<void>
+  refresh(poolId?: string): Promise<void>
   /** Disconnects a pool from this host. */
   close(poolId: string): Promise<void>
   /** Throws `invalid_request` for a pool that cannot allocate all space of a volume in advance. */
@@ -54,7 +54,7 @@ const CANNOT_GROW =
   'It cannot be expanded to the size of its disks. The host tries again every minute; check its log for the reason.'
 
 /** The host waits this long for its other pools when it starts: VMs on them start after that. */
-const FIRST_LOOK_MS = 20_000
+const FIRST_CHECK_MS = 20_000
 /** A pool that is still not connected this long after it was created counts as offline. */
 const NEW_MS = 120_000
 
@@ -188,7 +188,7 @@ export function createPoolService(
       local = own.id
       // Until now they were listed as offline, and other hosts keep that list.
       for (const { id } of pools) core.events.resource('pools', id, 'updated')
-      await withDeadline(opened.look(), FIRST_LOOK_MS, 'some pools are not available yet').catch(error =>
+      await withDeadline(opened.check(), FIRST_CHECK_MS, 'some pools are not available yet').catch(error =>
         core.log.warn({ err: error }, 'starting although some pools are not available'),
       )
     },
@@ -212,10 +212,10 @@ export function createPoolService(
     },
     check: async () => void (await need(localId()).driver.space()),
     ids: opened.ids,
-    async look(poolId) {
+    async refresh(poolId) {
       opened.follow(await mine())
       opened.followAddresses(isInUse)
-      await opened.look(poolId)
+      await opened.check(poolId)
     },
     close: opened.close,
     refuseThinOnly(poolId) {

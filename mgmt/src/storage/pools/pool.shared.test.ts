@@ -80,7 +80,7 @@ it('what is in a pool that was removed while it was offline is listed again on r
   await writeFile(join(s.t.root, 'pools', 'export', 'images', `${imageId}.img`), tinyIso())
 
   s.server.problem = new ApiError('unavailable', 'The server does not respond.')
-  await pools.look()
+  await pools.refresh()
   const removed = await poolChanges.remove(first, await pools.revisionOf(first), who, { forget: true })
   expect((await s.t.core.tasks.wait(removed.id)).error).toBeNull()
   s.server.problem = undefined
@@ -155,7 +155,7 @@ it('of two hosts that recover the same volumes, each gets what the other does no
   for (const id of ids) await s.t.storage.pools.driverOf(poolId).createVolume(id, MIB, never)
   const core = testCore(s.t.core.store)
   const storage = await s.t.restart(core)
-  await storage.pools.look()
+  await storage.pools.refresh()
   const tasks = await Promise.all([s.recover(poolId), s.recover(poolId, { ...s.t, storage, core })])
   expect(tasks.map(({ error }) => error)).toEqual([null, null])
   expect((await s.t.records.volumes.list()).map(({ id }) => id).sort()).toEqual(ids.sort())
@@ -181,11 +181,11 @@ it('a pool is used through another address of the same storage as soon as no VM 
 
   s.t.open.add(made.volumeId)
   await change({ server: '192.0.2.7' })
-  for (const _ of [1, 2, 3]) await pools.look()
+  for (const _ of [1, 2, 3]) await pools.refresh()
   expect([s.server.mounted, (await pools.get(poolId)).state.status]).toEqual(['nas.example', 'online'])
   s.t.open.delete(made.volumeId)
   await vi.waitFor(async () => {
-    await pools.look()
+    await pools.refresh()
     expect([s.server.mounted, (await pools.get(poolId)).state.status]).toEqual(['192.0.2.7', 'online'])
   }, 30_000)
   const ofDisk = poolChanges.update(pools.localId(), { source }, await pools.revisionOf(pools.localId()))

@@ -76,7 +76,7 @@ it('a volume that was copied by a tool that follows links is usable and complete
   await t.records.volumes.delete(id)
   const storage = await t.restart()
   expect(await contentOf(storage)).toBe(2)
-  await storage.layers.settle(id)
+  await storage.layers.ensurePermanentName(id)
   expect(await contentOf(storage)).toBe(2)
   expect(await names()).toHaveLength(4)
   await storage.close()

@@ -52,7 +52,7 @@ export async function recoverStorage(context: StorageContext, images: ImageServi
   const volumes = (await records.volumes.list()).filter(isOurs)
   await driver.layers.removeUnfinished?.(new Set(volumes.map(({ id }) => id)))
   for (const record of volumes) await recoverVolume(record)
-  for (const record of (await records.images.list()).filter(isOurs)) await images.settle(record)
+  for (const record of (await records.images.list()).filter(isOurs)) await images.finishInterrupted(record)
   if (hasFiles(driver)) await scratchFiles(context).discardAll(pool.id)
   if (isShared) return
 

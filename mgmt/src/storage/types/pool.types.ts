@@ -86,7 +86,7 @@ export interface PoolType<Source> {
   /** Starts or ends a planned downtime of this host's disks. Does nothing when it has none in the pool. */
   setPlannedDowntime?(pool: PoolRef, isAbsent: boolean): Promise<void>
   /** Completes on this host what was started on another; called regularly. */
-  settle?(): Promise<void>
+  reconcile?(): Promise<void>
   /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */
   raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
   /** Removes a disk by its number, when all data is safe without it. Returns the new source of the pool. */

@@ -17,7 +17,7 @@ export type CopyTask = Pick<TaskContext, 'signal' | 'progress'>
  */
 export interface LayerPort {
   /** Prepares a volume that is not in use for snapshots. True when its current file has a new name. */
-  settle(volumeId: string): Promise<boolean>
+  ensurePermanentName(volumeId: string): Promise<boolean>
   /** Activates the devices of a volume. For an incoming live migration, `incoming` is aborted when that has ended. */
   connect(volumeId: string, incoming?: AbortSignal): Promise<void>
   /** A file name that the volume does not use yet. */

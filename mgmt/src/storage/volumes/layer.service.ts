@@ -28,9 +28,9 @@ export function createLayerService(context: StorageContext): LayerPort {
   const inTurn = inTurns()
   const own = () => pools.filesOf(pools.localId()).layers
   return {
-    async settle(volumeId) {
+    async ensurePermanentName(volumeId) {
       const { record, driver, layers } = await open(volumeId)
-      const file = await layers.settle(record)
+      const file = await layers.ensurePermanentName(record)
       if (file.path === driver.currentFile(record).path) return false
       await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file } }))
       return true
@@ -78,7 +78,7 @@ export function createLayerService(context: StorageContext): LayerPort {
           await driver.connect?.(file)
           const disk = { ...file, virtualSizeBytes: sizeBytes }
           await target.copyToVolume(disk, record.id, sizeBytes, progress, signal, config.provisioning)
-          return await target.layers.settle(record)
+          return await target.layers.ensurePermanentName(record)
         }
         const linkWhenFree = () => (hasFiles(driver) ? link() : inTurn(link))
         const first = await (linked ? linkWhenFree() : copy())

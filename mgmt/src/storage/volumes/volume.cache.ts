@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { VolumeInfo } from '../storage.driver.ts'
 
-const PATIENCE_MS = 2_000
+const WAIT_MS = 2_000
 
 /** Undefined when the file of the volume is missing. */
 interface Seen {
@@ -9,20 +9,17 @@ interface Seen {
 }
 
 /** The last known content of volumes: lists do not wait for a pool that has just stopped responding. */
-export function volumeCache(patienceMs = PATIENCE_MS) {
+export function volumeCache(waitMs = WAIT_MS) {
   const seen = new Map<string, { path: string; last: Seen }>()
   return {
     /** Resolves with undefined while nothing is known about `path`, the current file of the volume. */
-    async look(id: string, path: string, ask: () => Promise<VolumeInfo | undefined>): Promise<Seen | undefined> {
+    async read(id: string, path: string, ask: () => Promise<VolumeInfo | undefined>): Promise<Seen | undefined> {
       const asked = ask().then(info => {
         seen.set(id, { path, last: { info } })
         return { info }
       })
       const known = seen.get(id)
-      return await Promise.race([
-        asked,
-        delay(patienceMs, known?.path === path ? known.last : undefined, { ref: false }),
-      ])
+      return await Promise.race([asked, delay(waitMs, known?.path === path ? known.last : undefined, { ref: false })])
     },
     forget: (id: string) => void seen.delete(id),
   }

@@ -69,7 +69,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       const current = driver.currentFile(record)
       format = current.format
       if (record.phase === 'ready') {
-        const found = await seen.look(record.id, current.path, () => driver.volumeInfo(record))
+        const found = await seen.read(record.id, current.path, () => driver.volumeInfo(record))
         // Until a slow pool responds, the current file is taken from the record.
         info = found === undefined ? { allocatedBytes: 0, files: [current.path], missing: undefined } : found.info
         problem = missingFile(info === undefined ? current.path : info.missing)
@@ -160,7 +160,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         task.log(`Copying "${image.name}" to "${record.name}"`)
         await driver.copyToVolume(disk, record.id, sizeBytes, progress, task.signal, provisioning)
       }
-      const file = await driver.layers.settle(record, { isNew: true })
+      const file = await driver.layers.ensurePermanentName(record, { isNew: true })
       const ready = await volumes.update(record.id, { phase: 'ready', config: { ...record.config, file } })
       changed(record.id, 'updated')
       return ready
@@ -267,7 +267,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       }
       const usage = context.usage()
       const driver = driverOf(existing)
-      const settle = (reached: number) =>
+      const storeSize = (reached: number) =>
         volumes.update(id, ({ config: { claimedBytes: _, ...config } }) => ({
           config: { ...config, sizeBytes: Math.max(reached, config.sizeBytes) },
         }))
@@ -275,10 +275,10 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.allocate(existing, sizeBytes))
         else await driver.growVolume(existing, sizeBytes)
       } catch (error) {
-        await settle(0)
+        await storeSize(0)
         throw error
       }
-      const grown = await settle(sizeBytes)
+      const grown = await storeSize(sizeBytes)
       changed(id, 'updated')
       // A VM reports the sizes of its disks.
       for (const vm of usage.usersOfVolume(id)) core.events.resource('vms', vm.id, 'updated')

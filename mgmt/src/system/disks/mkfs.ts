@@ -1,5 +1,5 @@
 import { runOutside } from '../systemd/run-outside.ts'
-import { settled } from './udevadm.ts'
+import { waitForUdev } from './udevadm.ts'
 
 /** Creates an XFS file system on a device. Refuses a device that already has content. */
 export async function makeXfs(device: string, label: string, uuid: string, signal: AbortSignal): Promise<void> {
@@ -9,7 +9,7 @@ export async function makeXfs(device: string, label: string, uuid: string, signa
     signal,
     timeoutMs: 300_000,
   })
-  await settled()
+  await waitForUdev()
 }
 
 /** Enlarges the XFS file system at `path` to the size of its device, even while it is in use. */

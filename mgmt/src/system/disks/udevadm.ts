@@ -51,7 +51,7 @@ const succeeds = (work: Promise<unknown>): Promise<boolean> =>
  * Waits until udev has processed all events. False after half a minute: a failing disk can block it, and the others are
  * usable all the same.
  */
-export async function settled(): Promise<boolean> {
+export async function waitForUdev(): Promise<boolean> {
   return await succeeds(exec('udevadm', ['settle', '--timeout=30'], { timeoutMs: 40_000 }))
 }
 

@@ -1,5 +1,5 @@
 import { runOutside } from '../systemd/run-outside.ts'
-import { settled } from './udevadm.ts'
+import { waitForUdev } from './udevadm.ts'
 
 /**
  * Erases the signatures of these devices: file systems, members of groups, partition tables. Without `--force`, so that
@@ -13,5 +13,5 @@ export async function wipe(devices: readonly string[]): Promise<void> {
       timeoutMs: 60_000,
     })
   }
-  await settled()
+  await waitForUdev()
 }

@@ -24,7 +24,7 @@ export type AppendEnd = 'complete' | 'broken' | 'too-large' | 'no-space'
  */
 const SYNC_EVERY = 64 * 1024 * 1024
 /** Bytes between two checks for free space. */
-const LOOK_EVERY = 16 * 1024 * 1024
+const CHECK_EVERY = 16 * 1024 * 1024
 
 export async function writeAll(handle: FileHandle, chunk: Buffer, position: number): Promise<void> {
   let written = 0
@@ -52,9 +52,9 @@ export async function appendStream(
   const file = await open(path, 'r+')
   let position = offset
   let synced = offset
-  let looked = -LOOK_EVERY
+  let checked = -CHECK_EVERY
   let end: AppendEnd = 'complete'
-  const settle = async () => {
+  const flush = async () => {
     await file.datasync()
     synced = position
     options.onSynced?.(position)
@@ -65,8 +65,8 @@ export async function appendStream(
         end = 'too-large'
         break
       }
-      if (position - looked >= LOOK_EVERY) {
-        looked = position
+      if (position - checked >= CHECK_EVERY) {
+        checked = position
         if ((await options.isFull?.()) === true) {
           end = 'no-space'
           break
@@ -74,7 +74,7 @@ export async function appendStream(
       }
       await writeAll(file, bytes, position)
       position += bytes.length
-      if (position - synced >= SYNC_EVERY) await settle()
+      if (position - synced >= SYNC_EVERY) await flush()
     }
   } catch (error) {
     end = isNoSpace(error) ? 'no-space' : 'broken'
@@ -85,7 +85,7 @@ export async function appendStream(
       if (end === 'too-large') position = offset
       // Removes a partially written chunk after the disk was full.
       await file.truncate(position)
-      await settle()
+      await flush()
     } finally {
       await file.close()
     }

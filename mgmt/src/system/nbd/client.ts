@@ -22,7 +22,7 @@ interface Request {
   received: number
   status?: Buffer
   error?: NbdError
-  settle(): void
+  complete(): void
 }
 
 export interface Extent {
@@ -120,8 +120,8 @@ export class NbdClient {
   private send(command: number, offset: number, length: number, into: Buffer = Buffer.alloc(0)): Promise<Request> {
     return new Promise((resolve, reject) => {
       if (this.failure !== undefined) return reject(this.failure)
-      const settle = () => (request.error === undefined ? resolve(request) : reject(request.error))
-      const request: Request = { offset, into, received: 0, settle }
+      const complete = () => (request.error === undefined ? resolve(request) : reject(request.error))
+      const request: Request = { offset, into, received: 0, complete }
       this.socket.write(this.header(command, offset, length))
       this.requests.set(this.lastCookie, request)
     })
@@ -136,7 +136,7 @@ export class NbdClient {
       await this.receivePart(request, head.readUInt16BE(6), head.readUInt32BE(16))
       if ((head.readUInt16BE(4) & REPLY_DONE) === 0) continue
       this.requests.delete(cookie)
-      request.settle()
+      request.complete()
     }
   }
 
@@ -160,7 +160,7 @@ export class NbdClient {
     this.socket.destroy()
     for (const request of this.requests.values()) {
       request.error = error
-      request.settle()
+      request.complete()
     }
   }
 }

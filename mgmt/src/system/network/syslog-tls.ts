@@ -44,14 +44,14 @@ function connectionOver(socket: TLSSocket, target: SyslogServer): SyslogConnecti
       new Promise((resolve, reject) => {
         if (lost.signal.aborted) return reject(lost.signal.reason)
         const alarm = setTimeout(() => end(new Error(`the server accepted no data for ${SEND_MS / 1000} s`)), SEND_MS)
-        const settle = (done: () => void) => {
+        const finish = (done: () => void) => {
           clearTimeout(alarm)
           lost.signal.removeEventListener('abort', onLost)
           done()
         }
-        const onLost = () => settle(() => reject(lost.signal.reason))
+        const onLost = () => finish(() => reject(lost.signal.reason))
         lost.signal.addEventListener('abort', onLost)
-        socket.write(frame, error => settle(() => (error ? reject(explainConnection(error, target)) : resolve())))
+        socket.write(frame, error => finish(() => (error ? reject(explainConnection(error, target)) : resolve())))
       }),
     async confirmed(signal) {
       const family = socket.remoteFamily === 'IPv6' ? 'tcp6' : 'tcp'
@@ -74,14 +74,14 @@ export async function connectSyslog(target: SyslogServer, signal: AbortSignal): 
   return await new Promise((resolve, reject) => {
     const socket = connect({ host: server, port, minVersion: 'TLSv1.2', ...name, ...trust })
     const fail = (error: unknown) => {
-      settle()
+      finish()
       socket.on('error', () => {})
       socket.destroy()
       reject(explainConnection(error, target))
     }
     const alarm = setTimeout(() => fail(new Error(`no response within ${CONNECT_MS / 1000} s`)), CONNECT_MS)
     const onAbort = () => fail(new Error('cancelled'))
-    const settle = () => {
+    const finish = () => {
       clearTimeout(alarm)
       signal.removeEventListener('abort', onAbort)
       socket.off('error', fail)
@@ -89,7 +89,7 @@ export async function connectSyslog(target: SyslogServer, signal: AbortSignal): 
     signal.addEventListener('abort', onAbort)
     socket.on('error', fail)
     socket.once('secureConnect', () => {
-      settle()
+      finish()
       resolve(connectionOver(socket, target))
     })
   })

@@ -47,7 +47,7 @@ export async function openHost(directory: string, mortal: MortalProcess) {
       await records.create({ name: OTHER_POOL, config: { type: 'directory' }, phase: 'ready', hostId: HOST_ID })
     },
   })
-  await t.storage.pools.look()
+  await t.storage.pools.refresh()
   return {
     core,
     storage: t.storage,

@@ -191,7 +191,7 @@ describe('autostart', () => {
       },
       wrapStorage: storage => ({
         ...storage,
-        layers: { ...storage.layers, settle: async () => false },
+        layers: { ...storage.layers, ensurePermanentName: async () => false },
         refuseIncomplete: async () => {},
         async volumeForVm() {
           if (isAway) {
@@ -230,7 +230,7 @@ describe('autostart', () => {
       },
       wrapStorage: storage => ({
         ...storage,
-        layers: { ...storage.layers, settle: async () => false },
+        layers: { ...storage.layers, ensurePermanentName: async () => false },
         refuseIncomplete: async () => {},
         async volumeForVm() {
           if (isAway) throw new ApiError('unavailable', 'The server does not respond.')
@@ -292,7 +292,7 @@ describe('autostart', () => {
       },
       wrapStorage: storage => ({
         ...storage,
-        layers: { ...storage.layers, settle: async () => false },
+        layers: { ...storage.layers, ensurePermanentName: async () => false },
         refuseIncomplete: async () => {},
         async volumeForVm() {
           if (isAway) throw new ApiError('unavailable', 'The server does not respond.')

@@ -134,7 +134,7 @@ function executors({
     async attachVolume({ diskId, diskName, volumeId, bus, ...step }, vm) {
       // Checked again now that the volume is locked: another request may have been first.
       await checks.volume(volumeId)
-      await storage.layers.settle(volumeId)
+      await storage.layers.ensurePermanentName(volumeId)
       const limits = step.limits ?? (await storage.volumeForVm(volumeId)).limits
       return await noteDisk(vm, {
         id: diskId,

@@ -83,7 +83,7 @@ export async function startVm(context: VmContext, id: string): Promise<void> {
   await context.settle(id)
   await tools.finishRemovals(id)
   for (const { volumeId } of remainingDisks(context.require(id).config)) {
-    if (await tools.storage.layers.settle(volumeId)) tools.invalidateDefinition(id)
+    if (await tools.storage.layers.ensurePermanentName(volumeId)) tools.invalidateDefinition(id)
   }
   const record = context.require(id)
   // Before the check for missing files: another tool may have merged and removed the newest one.

@@ -14,8 +14,8 @@ export interface PowerFencing {
   /** `changed` is called when the BMC of this host was changed. */
   start(changed: () => void): Promise<void>
   /** To be called at each tick, without leases while high availability is disabled. */
-  look(leases: readonly SeenLease[]): void
-  /** The leases as of the last look. It starts anew after shorter outages than the watch of failover. */
+  check(leases: readonly SeenLease[]): void
+  /** The leases as of the last check. It starts anew after shorter outages than the watch of failover. */
   watch(): Watch
   bmcOf(hostId: string): StoredBmc | undefined
   /** For the lease of this host: the id of its BMC, unless that was saved for another server. */
@@ -50,10 +50,10 @@ export function createPowerFencing(parts: Omit<BmcContext, 'watch' | 'bmcOf'>): 
       await powerOn.start()
       void runChecks(context)
     },
-    look(leases) {
+    check(leases) {
       watch = watchLeases(watch, parts.observer(), leases, { ...times, pauseMs: BMC_TIMES.outageMs })
-      if (bmcs.size > 0) powerOff.look()
-      powerOn.look()
+      if (bmcs.size > 0) powerOff.check()
+      powerOn.check()
     },
   }
 }

@@ -122,7 +122,7 @@ export function createPowerOff(context: BmcContext) {
   let busyWith: string | undefined
   return {
     isBusyWith: (hostId: string) => busyWith === hostId,
-    look(): void {
+    check(): void {
       const target = busyWith === undefined ? findTarget() : undefined
       if (target === undefined) return
       busyWith = target.lease.hostId

@@ -50,7 +50,7 @@ export function createPowerOn(context: BmcContext, isPoweringOff: (hostId: strin
         },
         { signal, log: core.log },
       ),
-    look(): void {
+    check(): void {
       const observer = context.observer()
       for (const [hostId, entry] of pending) {
         if (observer.now < entry.dueAt || !isInChargeOf(hostId, context.watch(), observer)) continue

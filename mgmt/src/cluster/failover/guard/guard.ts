@@ -159,7 +159,7 @@ export function createGuard(parts: {
       if (restlessSince === undefined) log('error', `the lease cannot be enforced: ${textOf(error)}`)
     }
     restlessSince ??= host.now()
-    if (host.now() - restlessSince < times.settleMs) return
+    if (host.now() - restlessSince < times.drainMs) return
     log('critical', 'a protected VM cannot be paused, or its storage does not respond: resetting this host')
     host.reset()
   }

@@ -89,7 +89,7 @@ function poolRegistration(context: StorageFencingContext, poolId: string) {
 
 export interface Registrations extends RegistrationPort {
   /** Follows settings, paths and fencings. To be called regularly; it does not wait for the storage. */
-  look(): Promise<void>
+  check(): Promise<void>
 }
 
 export function createRegistrations(context: StorageFencingContext): Registrations {
@@ -113,7 +113,7 @@ export function createRegistrations(context: StorageFencingContext): Registratio
     async register(poolId) {
       if (await settings.has(poolId)) await update(poolId)
     },
-    async look() {
+    async check() {
       if (core.roles.isWitness(core.hostId)) return
       const prefix = registrationId(core.hostId)
       const registered = (await registrations.ids(prefix)).map(id => id.slice(prefix.length))

@@ -96,7 +96,7 @@ export function createRevocation(context: StorageFencingContext) {
   let isBusy = false
   return {
     /** To be called at each tick. */
-    look(): void {
+    check(): void {
       const target = isBusy ? undefined : findTarget()
       if (target === undefined) return
       isBusy = true

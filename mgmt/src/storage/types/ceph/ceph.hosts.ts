@@ -8,7 +8,7 @@ import { poll } from './ceph.poll.ts'
 import { isSpareMonitor, nameOfHost, wantsMonitor } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { addressIn, keyring, monitorsIn, withAddress, withMonitors } from './config.rules.ts'
-import { settleCopies } from './placement.ts'
+import { spreadCopies } from './placement.ts'
 
 /** Additional hosts of a Ceph cluster: each runs OSDs on its own disks, and some run monitors. */
 
@@ -39,7 +39,7 @@ export async function followMonitors({ monitors }: Pick<OwnAccess, 'monitors'>):
 
 /**
  * Handles a changed address of this host. Monitors are identified by their address: a sole monitor is reconfigured, and
- * one of three is removed, then recreated by `settleHost`.
+ * one of three is removed, then recreated by `reconcileMonitor`.
  */
 export async function moveHost(hostId: string, address: string, { monitors }: OwnAccess): Promise<void> {
   const name = nameOfHost(hostId)
@@ -73,7 +73,7 @@ const Key = z.array(z.object({ key: z.string() })).min(1)
  * Adds a monitor and a manager to this host where the cluster needs more of them, or removes its monitor. Resolves with
  * the names of the hosts that have disks.
  */
-export async function settleHost(hostId: string, { own }: OwnAccess): Promise<string[]> {
+export async function reconcileMonitor(hostId: string, { own }: OwnAccess): Promise<string[]> {
   const name = nameOfHost(hostId)
   const osds = await ceph.osdsByMonitors(administration)
   const hosts = [...new Set(osds.flatMap(({ host }) => host ?? []))].sort()
@@ -115,7 +115,7 @@ export async function leaveHost(hostId: string, note: (monitors: string[]) => Pr
 
 /** Completes `joinHost`, once an OSD of this host is up. */
 export async function completeJoin(hostId: string, access: OwnAccess, copies: number): Promise<void> {
-  await settleCopies(copies, (await settleHost(hostId, access)).length)
+  await spreadCopies(copies, (await reconcileMonitor(hostId, access)).length)
   await daemons.noteJoined()
 }
 

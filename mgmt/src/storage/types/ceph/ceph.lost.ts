@@ -8,14 +8,14 @@ import { isOnlyMissing, isUndecided } from './ceph.lost.rules.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { Members } from './ceph.state.ts'
 import type { CephHostRemoval } from './cluster.schema.ts'
-import { settleCopies } from './placement.ts'
+import { spreadCopies } from './placement.ts'
 
 /** Removes the disks, the monitor and the manager of a host that does not respond, from any other host. */
 
 const POLL_MS = 3_000
 /** After a manager fails, its successor needs a moment to collect the state of all OSDs. */
 const KNOWN_MS = 3 * 60_000
-const SETTLED_MS = 20_000
+const UNCHANGED_MS = 20_000
 
 export interface LostHost {
   /** Its name in Ceph, and its display name. */
@@ -58,7 +58,7 @@ async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise
     if (groups !== undefined && (isOver || !groups.some(({ state }) => isUndecided(state)))) {
       const lost = groups.flatMap(({ id, state }) => (isOnlyMissing(state) ? id : [])).sort()
       if (seen.lost !== lost.join()) seen = { lost: lost.join(), since: Date.now() }
-      if (lost.length === 0 || isOver || Date.now() - seen.since > SETTLED_MS) return lost
+      if (lost.length === 0 || isOver || Date.now() - seen.since > UNCHANGED_MS) return lost
     }
     if (isOver)
       throw new ApiError(
@@ -100,12 +100,12 @@ export async function removeLostHost(
   { signal, log }: PoolTask,
 ): Promise<void> {
   const { name, label, copies, acceptLoss } = lost
-  const look = () => Promise.all([ceph.osdsByMonitors(at), ceph.statusAndMonitors(at)])
-  const [osds, { monitors, quorum_names: responding }] = await look().catch(async error => {
+  const query = () => Promise.all([ceph.osdsByMonitors(at), ceph.statusAndMonitors(at)])
+  const [osds, { monitors, quorum_names: responding }] = await query().catch(async error => {
     if (!ceph.isSilent(error)) throw error
     log('Monitor quorum is lost: continuing with the monitor of this host')
     await lost.continueAlone()
-    return await look()
+    return await query()
   })
   const own = osds.filter(({ host }) => host === name)
   const isMonitor = monitors.includes(name)
@@ -139,7 +139,7 @@ export async function removeLostHost(
     { prefix: 'auth rm', entity: `mgr.${name}` },
   ])
   const hosts = new Set(osds.flatMap(({ host }) => (host === name ? [] : (host ?? []))))
-  await settleCopies(copies, hosts.size, at)
+  await spreadCopies(copies, hosts.size, at)
   // Another missing disk may still return with the data.
   const others = osds.filter(({ host }) => host !== name)
   if (groups.length > 0 && others.every(({ isUp }) => isUp)) await createEmpty(at, { signal, log })

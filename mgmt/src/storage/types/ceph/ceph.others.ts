@@ -6,7 +6,7 @@ import type { OtherHosts } from './ceph.cluster.ts'
 import { copiesOf, placesOf } from './ceph.rules.ts'
 import type { CephStore } from './ceph.store.ts'
 import { ruleFor } from './placement.rules.ts'
-import { settleCopies } from './placement.ts'
+import { spreadCopies } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
 
 /** A pool on disks of several hosts: each adds its own, requested by the first. */
@@ -62,7 +62,7 @@ export function otherHostsOf(
         await peers.addDisks(hostId, pool.id, disks, { ...task, log: line => task.log(`${host}: ${line}`) })
       }
       // A host with an earlier version may not know the rule.
-      await settleCopies(copiesOf(source), placesOf(source).hosts)
+      await spreadCopies(copiesOf(source), placesOf(source).hosts)
     },
   }
 }

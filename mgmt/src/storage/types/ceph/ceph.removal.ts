@@ -5,7 +5,7 @@ import type { PoolRef, PoolTask } from '../pool.types.ts'
 import { localDisks, purgeOsd, removeDisk } from './ceph.disks.ts'
 import { poll } from './ceph.poll.ts'
 import { fits } from './placement.rules.ts'
-import { settleCopies } from './placement.ts'
+import { spreadCopies } from './placement.ts'
 
 const administration = { configFile: daemons.CONFIG }
 /** The other disks must stay below this share. */
@@ -52,14 +52,14 @@ export async function drainDisks(pool: PoolRef, ids: readonly number[], copies: 
     const hostsOf = (some: readonly ceph.OsdUse[]) => new Set(some.flatMap(({ host }) => host ?? [])).size
     const left = hostsOf(osds.filter(({ id }) => !ids.includes(id)))
     const isLast = left < hostsOf(osds)
-    if (isLast) await settleCopies(copies, left)
+    if (isLast) await spreadCopies(copies, left)
     task.log(`Copying ${ids.length === 1 ? 'its' : 'their'} data to the other disks`)
     await ceph.command(administration, { prefix: 'osd out', ids: current })
     try {
       await untilSafe(current, task)
     } catch (error) {
       await ceph.command(administration, { prefix: 'osd in', ids: current })
-      if (isLast) await settleCopies(copies, hostsOf(osds))
+      if (isLast) await spreadCopies(copies, hostsOf(osds))
       throw error
     }
   }

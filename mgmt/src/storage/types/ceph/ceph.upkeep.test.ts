@@ -38,7 +38,7 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   removeAll: async () => void host.done.push('left'),
 }))
 vi.mock('./placement.ts', () => ({
-  settleCopies: async (copies: number, hosts: number) => void host.done.push(`${copies} copies on ${hosts} hosts`),
+  spreadCopies: async (copies: number, hosts: number) => void host.done.push(`${copies} copies on ${hosts} hosts`),
   repairPlacement: async () => void host.repairs++,
 }))
 vi.mock('../../../system/ceph/ceph.ts', () => ({

@@ -9,7 +9,7 @@ import {
   localAddress,
   monitorAddresses,
   moveHost,
-  settleHost,
+  reconcileMonitor,
 } from './ceph.hosts.ts'
 import { cleanUpAfterRemoval } from './ceph.returned.ts'
 import { nameOfHost } from './ceph.rules.ts'
@@ -17,7 +17,7 @@ import type { OwnAccess } from './ceph.store.ts'
 import { repairPlacement } from './placement.ts'
 
 /** Interval at which a host checks whether the cluster needs another monitor. */
-const SETTLE_MS = 60_000
+const MONITORS_MS = 60_000
 const REPAIR_MS = 5 * 60_000
 
 /** The address at which the other hosts reach this one; undefined without a network. */
@@ -54,11 +54,11 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   }
 
   /** When this host last checked whether it needs a monitor, and which ones existed. */
-  let settled = { at: 0, monitors: '' }
-  const settleMonitors = async (poolId: string, access: OwnAccess, hasMoved: boolean) => {
+  let checked = { at: 0, monitors: '' }
+  const checkMonitors = async (poolId: string, access: OwnAccess, hasMoved: boolean) => {
     const monitors = access.monitors.join()
-    if (!hasMoved && settled.monitors === monitors && Date.now() - settled.at < SETTLE_MS) return
-    settled = { at: Date.now(), monitors }
+    if (!hasMoved && checked.monitors === monitors && Date.now() - checked.at < MONITORS_MS) return
+    checked = { at: Date.now(), monitors }
     const here = await daemons.daemonsHere()
     const has = (kind: string) => here.some(each => each.startsWith(`${kind}.`))
     // It had the only monitor when its last disk was removed.
@@ -67,7 +67,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     const isKnown = access.monitors.some(each => each.replace(/^\[|\]$/g, '') === address)
     // There should be one or three monitors: of two, one is missing or superfluous.
     if (isKnown && has('mon') && access.monitors.length !== 2) return
-    await settleHost(hostId, access)
+    await reconcileMonitor(hostId, access)
     await keepMonitors(poolId, await monitorAddresses())
   }
 
@@ -101,7 +101,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     const copies = await daemons.joiningWith()
     if (copies !== undefined) return await continueJoin(poolId, access, copies)
     const hasMoved = await followAddress(access)
-    await settleMonitors(poolId, access, hasMoved)
+    await checkMonitors(poolId, access, hasMoved)
     if ((await daemons.daemonsHere()).some(each => each.startsWith('mon.'))) await repair()
   }
 }

@@ -21,7 +21,7 @@ const copiesIn = (pools: readonly crush.PoolPlacement[], recorded = 1) =>
   Math.max(recorded, ...pools.map(({ copies }) => copies))
 
 /** Spreads the copies over this number of hosts. */
-export async function settleCopies(copies: number, hosts: number, at = administration): Promise<void> {
+export async function spreadCopies(copies: number, hosts: number, at = administration): Promise<void> {
   const pools = await crush.readPools(at)
   const rule = ruleFor(copiesIn(pools, copies), hosts)
   const { name } = rule
@@ -51,7 +51,7 @@ export async function repairPlacement(at = administration): Promise<void> {
   const isClean = pgmap.pgs_by_state.every(({ state_name }) => state_name.startsWith('active+clean'))
   if (!isClean || pgmap.num_pgs === 0 || !disks.every(({ isUp, isIn }) => isUp && isIn)) return
   if (lax.length > 0) await ceph.commands(at, setting(lax, 'min_size', minCopies(copies)))
-  if (isUnspread(pools, disks) && fits(storedOn(disks, copies), copies, disks)) await settleCopies(copies, 2, at)
+  if (isUnspread(pools, disks) && fits(storedOn(disks, copies), copies, disks)) await spreadCopies(copies, 2, at)
 }
 
 /** Increases the number of copies while VMs run. Idempotent. */
@@ -59,7 +59,7 @@ export async function raiseCopies(at: ceph.Administration, copies: number): Prom
   const [pools, disks] = [await crush.readPools(at), await ceph.osds(at)]
   if (!fits(storedOn(disks, copiesIn(pools)), copies, disks))
     throw new ApiError('no_space', `The disks do not have enough space for ${copies} copies. Add disks first.`)
-  await settleCopies(copies, byHost(disks).length, at)
+  await spreadCopies(copies, byHost(disks).length, at)
   // Ceph resets the minimum with the size. VMs would wait for copies that do not exist yet: `repairPlacement` raises it.
   const resized = pools.flatMap(pool => [
     ...setting([pool], 'size', copies),

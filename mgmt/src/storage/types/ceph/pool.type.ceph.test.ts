@@ -215,13 +215,13 @@ it('a host keeps its part of another cluster', async () => {
 
 it('a host learns of further monitors, so that it starts without the first', async () => {
   host.owner = pool.id
-  await typeOn(known()).settle?.()
+  await typeOn(known()).reconcile?.()
   expect(host.done).toEqual(['mon host = 192.0.2.1,192.0.2.2,192.0.2.3\npublic addr = 192.0.2.1\n'])
 })
 
 it('a host that was removed while it did not respond ends its part', async () => {
   Object.assign(host, { owner: pool.id, monitors: ['another'] })
-  await typeOn(known()).settle?.()
+  await typeOn(known()).reconcile?.()
   expect(host.done.at(-1)).toBe('removed')
 })
 
@@ -243,7 +243,7 @@ it('the other hosts see that a pool was removed, and erase their part of it', as
   await typeOn(values, { hostIds: () => [HOST, newId()] }).destroy(pool, own, task)
   expect([...values.values()]).toMatchObject([{ isRemoved: true, key: '' }])
   Object.assign(host, { owner: pool.id, done: [] })
-  await typeOn(values).settle?.()
+  await typeOn(values).reconcile?.()
   expect(host.done).toEqual(['removed', 'deactivated'])
   await typeOn(values).destroy(pool, own, task)
   expect(values.size).toBe(0)
@@ -276,12 +276,12 @@ it('a second cluster on the same host is refused, and the message says what to d
 it('the regular upkeep does not act on a pool that is being removed', async () => {
   host.owner = pool.id
   const type = typeOn(known())
-  let settling: Promise<void> | undefined
+  let reconciling: Promise<void> | undefined
   host.whileRemoving = async () => {
-    settling = type.settle?.()
+    reconciling = type.reconcile?.()
     await new Promise(setImmediate)
   }
   await type.destroy(pool, own, task)
-  await settling
+  await reconciling
   expect(host.done).toEqual(['removed', 'deactivated'])
 })

@@ -151,7 +151,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       if ((await localDisks(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
     })
   const keepUp = cephUpkeep({ hostId, addresses, keepMonitors })
-  const settleHere = async () => {
+  const reconcileHere = async () => {
     const owner = await daemons.ownerHere()
     const access = owner === undefined ? undefined : await keys.get(owner)
     if (owner === undefined || access === undefined) return
@@ -284,10 +284,10 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       await deactivate()
     },
 
-    async settle() {
+    async reconcile() {
       await clients.refresh()
       await releaseOthers(clients.pools())
-      await inTurn(settleHere)
+      await inTurn(reconcileHere)
     },
 
     async whyNeeded(pool) {

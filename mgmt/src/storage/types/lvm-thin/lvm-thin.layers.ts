@@ -40,7 +40,7 @@ export function createLvmLayers(
   }
 
   return {
-    async settle(volume) {
+    async ensurePermanentName(volume) {
       const file = currentFile(volume)
       await volumes.connect?.(file)
       await repairBitmaps(volumes, file)

@@ -114,7 +114,7 @@ describe('layers', () => {
   test('a snapshot is a qcow2 disk on top of the one below, and merging writes it back', async () => {
     const id = newId()
     await pool.createVolume(id, 4 * MIB, never)
-    const first = await pool.layers.settle({ id })
+    const first = await pool.layers.ensurePermanentName({ id })
     const next = await pool.layers.nextFile(id)
     expect(next).toEqual({ path: join(fake.root, `${id}.2.qcow2`), format: 'qcow2' })
     for (let times = 0; times < 2; times++) await pool.layers.add(first, next)

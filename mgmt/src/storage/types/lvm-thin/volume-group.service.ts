@@ -28,7 +28,7 @@ export function createVolumeGroupService(
   ports: GroupPorts,
   poolsOfAll: () => Promise<readonly { id: string }[]>,
 ): VolumeGroupService {
-  const look = async (hostId: string) => {
+  const readGroups = async (hostId: string) => {
     if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
     const [groups, pools, hosts] = await Promise.all([driver.list(), poolsOfAll(), ports.neighbours.hostsAround()])
     return groups
@@ -37,7 +37,7 @@ export function createVolumeGroupService(
   }
   /** The tags of a group that can be released. */
   const tagsOf = async (hostId: string, name: string) => {
-    const group = (await look(hostId)).find(({ shown }) => shown.name === name)
+    const group = (await readGroups(hostId)).find(({ shown }) => shown.name === name)
     if (group === undefined) throw notFound('volume group', name)
     const { owner, problem } = group.shown
     if (owner?.isRunning) throw new ApiError('in_use', `"${name}" cannot be released. ${problem}`)
@@ -45,7 +45,7 @@ export function createVolumeGroupService(
   }
 
   return {
-    list: async hostId => (await look(hostId)).map(({ shown }) => shown),
+    list: async hostId => (await readGroups(hostId)).map(({ shown }) => shown),
 
     async release(hostId, name, { confirm }, requestor) {
       await tagsOf(hostId, name)

@@ -33,7 +33,7 @@ interface Opened {
   volumes: SharedVolumes
   /** Its disk, to check it when LVM hangs. */
   disks: readonly string[]
-  settling?: Promise<void> | undefined
+  reconciling?: Promise<void> | undefined
 }
 
 /** A volume group on a disk that all hosts see, with logical volumes that one host at a time uses. */
@@ -56,14 +56,14 @@ export function sharedDiskType(
   }
 
   /** Picks up the changes of other hosts, and applies those of this host. The pool stays online when that fails. */
-  const settle = (pool: PoolRef, at: Opened) => {
+  const reconcile = (pool: PoolRef, at: Opened) => {
     const run = async () => {
-      await at.group.settle()
-      await at.volumes.settle()
+      await at.group.reconcile()
+      await at.volumes.reconcile()
       await followDiskSizes(await at.group.read())
     }
-    at.settling ??= refreshing(pool.name, run()).finally(() => {
-      at.settling = undefined
+    at.reconciling ??= refreshing(pool.name, run()).finally(() => {
+      at.reconciling = undefined
     })
   }
 
@@ -114,7 +114,7 @@ export function sharedDiskType(
       const group = await at.group.read({ maxAgeMs: 0 })
       await at.group.requireNamed(group)
       at.disks = group.disks.map(({ path }) => path)
-      await at.volumes.settle()
+      await at.volumes.reconcile()
     },
 
     async detach(pool, source) {
@@ -156,7 +156,7 @@ export function sharedDiskType(
         await refuseUnreachable(at.disks)
         const group = await at.group.read({ maxAgeMs: SPACE_MS })
         await at.group.requireNamed(group)
-        settle(pool, at)
+        reconcile(pool, at)
         return await at.volumes.space({ maxAgeMs: SPACE_MS })
       })
     },

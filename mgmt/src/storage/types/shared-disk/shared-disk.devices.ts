@@ -26,7 +26,7 @@ export interface SharedDevices {
   /** Runs `work` while no device is activated or removed. It must not wait for the lock of the group. */
   inTurn<T>(work: () => Promise<T>): Promise<T>
   /** Activates the devices that this host needs, and deactivates the others. */
-  settle(): Promise<void>
+  reconcile(): Promise<void>
 }
 
 export function sharedDevices(group: SharedGroup, hostId: string): SharedDevices {
@@ -115,7 +115,7 @@ export function sharedDevices(group: SharedGroup, hostId: string): SharedDevices
       signal.addEventListener('abort', () => admissions.delete(admission), { once: true })
     },
 
-    async settle() {
+    async reconcile() {
       const cached = await group.read()
       const due = await plan(cached)
       const orphans = orphansAmong(await mappedVolumes(group.name), cached)

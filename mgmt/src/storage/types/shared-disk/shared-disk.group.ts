@@ -42,7 +42,7 @@ export interface SharedGroup {
   /** Throws `in_use` while hosts outside of the cluster use the group. */
   requireOwn(): Promise<void>
   /** Updates the host tags of the group to match the cluster, and releases a stale lock. */
-  settle(): Promise<void>
+  reconcile(): Promise<void>
   /** The host that a volume belongs to, by its record. */
   ownerOf(volumeId: string): Promise<string | undefined>
 }
@@ -110,7 +110,7 @@ export function sharedGroup(name: string, poolId: string, membership: Membership
       const found = await review(await read({ maxAgeMs: 0 }))
       if (typeof found === 'string') throw new ApiError('in_use', found)
     },
-    async settle() {
+    async reconcile() {
       await lock.tidy()
       const found = await review(await read())
       if (typeof found !== 'string' && !isEmptyChange(found)) await change(async () => {})

@@ -15,7 +15,7 @@ const ADVICE = 'Free up space, or expand the disk on the storage system.'
 
 export interface SharedVolumes extends Volumes {
   /** Activates the devices that this host needs, and deactivates the others. */
-  settle(): Promise<void>
+  reconcile(): Promise<void>
 }
 
 /**
@@ -24,7 +24,7 @@ export interface SharedVolumes extends Volumes {
  */
 export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes {
   const plain = volumesIn({ group: group.name, thinPool: undefined })
-  const { connect, admit, refuseOthers, inTurn, settle } = sharedDevices(group, hostId)
+  const { connect, admit, refuseOthers, inTurn, reconcile } = sharedDevices(group, hostId)
 
   const list = async () => {
     const found = await plain.list()
@@ -60,7 +60,7 @@ export function sharedVolumes(group: SharedGroup, hostId: string): SharedVolumes
     find,
     connect,
     admit,
-    settle,
+    reconcile,
     virtualSizeIn,
     virtualSizeOf: async ({ path }) => await virtualSizeIn(await need(path)),
 

@@ -95,7 +95,7 @@ it('after a crash, the files that the record does not name are deleted, before a
   expect([await s.own.listVolumeIds(), await s.other.listVolumeIds()]).toEqual([[s.volumeId], []])
 
   await s.other.createVolume(s.volumeId, 8 * MIB, new AbortController().signal)
-  const file = await s.other.layers.settle({ id: s.volumeId })
+  const file = await s.other.layers.ensurePermanentName({ id: s.volumeId })
   const leftIn = { poolId: config.poolId, file: s.own.currentFile({ id: s.volumeId, config }) }
   await volumes.update(s.volumeId, { config: { ...config, poolId: s.otherId, file, leftIn } })
   // A VM that was started in the meantime may use either.

@@ -4,7 +4,7 @@ const STEP_MS = 250
  * Calls `late` when another host has had `ms` to respond; returns a function that cancels that. Time in which this
  * process did not run hardly counts: after such a pause, timers fire before the responses that arrived in it are read.
  */
-export function afterWaiting(ms: number, late: () => void): () => void {
+export function responseTimeout(ms: number, late: () => void): () => void {
   let steps = Math.ceil(ms / STEP_MS)
   const timer = setInterval(() => {
     if (--steps > 0) return
