@@ -27,6 +27,8 @@ export interface ExternalUser {
   readonly groups: readonly string[]
   /** Set when the service could not report the groups, which is not the same as being in none. */
   readonly whyGroupsUnknown?: string | undefined
+  /** When no groups were reported: what was received instead, as a sentence. */
+  readonly whyNoGroups?: string | undefined
 }
 
 /**
@@ -90,5 +92,6 @@ export function noRole(user: ExternalUser, settings: string): string {
   const more = user.groups.length > SHOWN_GROUPS ? ', …' : ''
   const groups = user.groups.slice(0, SHOWN_GROUPS).join(', ')
   const why = groups === '' ? 'no groups were reported for you' : `your groups are ${groups}${more}`
-  return `You have not been assigned a role: ${why}. An administrator can assign a role to a group in ${settings}.`
+  const hint = user.whyNoGroups === undefined ? '' : ` ${user.whyNoGroups}`
+  return `You have not been assigned a role: ${why}.${hint} An administrator can assign a role to a group in ${settings}.`
 }

@@ -1,9 +1,10 @@
+import { X509Certificate } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
-import type { ExternalUser } from '../external.rules.ts'
-import { readAssertion, readMetadata } from './saml.parse.ts'
+import { type Assertion, readAssertion, readMetadata, usesSha1 } from './saml.parse.ts'
 import type { SamlSettings } from './saml.schema.ts'
 
 const CLOCK_SKEW_MS = 120_000
+export const MIN_KEY_BITS = 2048
 
 /** One login. */
 export interface Exchange {
@@ -13,7 +14,18 @@ export interface Exchange {
   acsUrl: string
 }
 
-async function serviceProvider({ settings, requestId, acsUrl }: Exchange) {
+/** A response whose signature was verified. */
+export interface VerifiedResponse extends Assertion {
+  /** It is signed with SHA-1, or with a key that is too short. */
+  readonly hasWeakSignature: boolean
+}
+
+const isShort = (certificate: string): boolean => {
+  const { publicKey } = new X509Certificate(Buffer.from(certificate, 'base64'))
+  return (publicKey.asymmetricKeyDetails?.modulusLength ?? 0) < MIN_KEY_BITS
+}
+
+async function serviceProvider({ settings, requestId, acsUrl }: Exchange, trusted?: string[]) {
   // Loaded on first use, so that a host without SAML does not spend memory on it.
   const { SAML, ValidateInResponseTo } = await import('@node-saml/node-saml')
   const { issuer, loginUrl, certificates } = readMetadata(settings.metadata)
@@ -22,7 +34,7 @@ async function serviceProvider({ settings, requestId, acsUrl }: Exchange) {
     audience: settings.entityId,
     callbackUrl: acsUrl,
     idpIssuer: issuer,
-    idpCert: certificates,
+    idpCert: trusted ?? certificates,
     entryPoint: loginUrl,
     // Providers sign the response or the assertion, and the library requires one of the two.
     wantAuthnResponseSigned: false,
@@ -53,14 +65,28 @@ const REMEDIES: [RegExp, string][] = [
   [/InResponseTo/, 'Log in again from this page.'],
 ]
 
+const validate = async (response: string, exchange: Exchange, trusted: string[]) =>
+  await (await serviceProvider(exchange, trusted)).validatePostResponseAsync({ SAMLResponse: response })
+
+/** The library does not say which key has signed, so the response is verified again without the short ones. */
+async function hasWeakSignature(response: string, exchange: Exchange, certificates: string[]): Promise<boolean> {
+  const strong = certificates.filter(each => !isShort(each))
+  if (strong.length === 0 || usesSha1(Buffer.from(response, 'base64').toString())) return true
+  if (strong.length === certificates.length) return false
+  return (await validate(response, exchange, strong).catch(() => undefined)) === undefined
+}
+
 /** Throws `forbidden` with the reason. */
-export async function userIn(response: string, exchange: Exchange): Promise<ExternalUser> {
-  const provider = await serviceProvider(exchange)
+export async function userIn(response: string, exchange: Exchange): Promise<VerifiedResponse> {
+  const { certificates } = readMetadata(exchange.settings.metadata)
   try {
-    const { profile } = await provider.validatePostResponseAsync({ SAMLResponse: response })
+    const { profile } = await validate(response, exchange, certificates)
     const assertion = profile?.getAssertionXml?.()
     if (assertion === undefined) throw new Error('it contains no assertion')
-    return readAssertion(assertion, { groupsAttribute: exchange.settings.groupsAttribute, recipient: exchange.acsUrl })
+    return {
+      ...readAssertion(assertion, { groupsAttribute: exchange.settings.groupsAttribute, recipient: exchange.acsUrl }),
+      hasWeakSignature: await hasWeakSignature(response, exchange, certificates),
+    }
   } catch (error) {
     const reason = (error instanceof Error ? error.message : String(error)).slice(0, 300)
     const remedy = REMEDIES.find(([pattern]) => pattern.test(reason))?.[1] ?? ''

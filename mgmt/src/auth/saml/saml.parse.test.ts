@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { readAssertion, readMetadata } from './saml.parse.ts'
+import { readAssertion, readMetadata, usesSha1 } from './saml.parse.ts'
 
 const key = (use: string, text: string) =>
   `<md:KeyDescriptor ${use}><ds:KeyInfo><ds:X509Data><ds:X509Certificate>${text}</ds:X509Certificate></ds:X509Data></ds:KeyInfo></md:KeyDescriptor>`
@@ -41,4 +41,36 @@ it('reads groups from repeated attributes, and keeps a numeric NameID as text', 
     subject: '007',
     groups: ['a', 'b'],
   })
+})
+
+const assertionWith = (content: string) =>
+  readAssertion(
+    `<Assertion><Subject><NameID>opaque</NameID>
+      <SubjectConfirmation><SubjectConfirmationData Recipient="acs"/></SubjectConfirmation></Subject>${content}</Assertion>`,
+    { groupsAttribute: 'groups', recipient: 'acs' },
+  )
+
+it('names a user of Entra ID without a mailbox, and lists the attributes when there are no groups', () => {
+  const claim = 'http://schemas.xmlsoap.org/ws/2005/05/identity/claims/name'
+  const attribute = `<Attribute Name="${claim}"><AttributeValue>jdoe@corp.example</AttributeValue></Attribute>`
+  const user = assertionWith(`<AttributeStatement>${attribute}</AttributeStatement>`)
+  expect(user.names).toEqual(['jdoe@corp.example', 'opaque'])
+  expect(user.whyNoGroups).toContain(claim)
+  expect(user.sessionEndsAt).toBeNull()
+})
+
+it('reads the earliest end of the session, and refuses one that is no time', () => {
+  const until = (...times: string[]) =>
+    assertionWith(times.map(time => `<AuthnStatement SessionNotOnOrAfter="${time}"/>`).join('')).sessionEndsAt
+  expect(until('2030-01-02T00:00:00.1234567Z', '2030-01-01T08:00:00')).toBe(Date.parse('2030-01-01T08:00:00Z'))
+  expect(() => until('soon')).toThrow('not a time')
+})
+
+it.each([
+  ['http://www.w3.org/2000/09/xmldsig#rsa-sha1', true],
+  ['http://www.w3.org/2000/09/xmldsig#sha1', true],
+  ['http://www.w3.org/2000/09/xmldsig&#35;rsa-sh&#x61;1', true],
+  ['http://www.w3.org/2001/04/xmldsig-more#rsa-sha256', false],
+])('recognises whether %s is SHA-1', (algorithm, expected) => {
+  expect(usesSha1(`<SignatureMethod Algorithm="${algorithm}"/>`)).toBe(expected)
 })

@@ -8,6 +8,7 @@ const CLAIMS = 'http://schemas.xmlsoap.org/ws/2005/05/identity/claims'
 const NAMES = [
   ...['username', 'uid', 'urn:oid:0.9.2342.19200300.100.1.1', `${CLAIMS}/upn`],
   ...['email', 'mail', 'urn:oid:0.9.2342.19200300.100.1.3', `${CLAIMS}/emailaddress`],
+  `${CLAIMS}/name`,
 ]
 const FULL_NAMES = [
   'displayName',
@@ -17,6 +18,9 @@ const FULL_NAMES = [
 ]
 /** Entra ID sends it in place of too many groups. */
 const GROUPS_LINK = 'http://schemas.microsoft.com/claims/groups.link'
+/** Entra ID and AD FS list there how the user has authenticated. */
+const METHODS = 'http://schemas.microsoft.com/claims/authnmethodsreferences'
+const SHOWN_ATTRIBUTES = 20
 
 interface Element {
   [name: string]: Element[] | string | undefined
@@ -71,10 +75,41 @@ export function readMetadata(xml: string): IdentityProvider {
 }
 
 /**
+ * Whether a signature or a digest of the document uses SHA-1. It searches the text, so that no structure can hide from
+ * it what the verifier reads.
+ */
+export function usesSha1(xml: string): boolean {
+  const text = xml.replace(/&#(x?)([\da-f]+);/gi, (_, x, digits) => String.fromCharCode(Number(`0${x}${digits}`)))
+  return /xmldsig#(\w+-)?sha1/.test(text)
+}
+
+export interface Assertion extends ExternalUser {
+  /** When the provider wants the session to end, in Unix milliseconds. */
+  readonly sessionEndsAt: number | null
+  /** How the user has authenticated at the provider. */
+  readonly methods: readonly string[]
+}
+
+/** The earliest `SessionNotOnOrAfter` (SAML Core 2.7.2). A time without a zone is in UTC. */
+function sessionEndIn(statements: Element[]): number | null {
+  const times = statements.map(each => textOf(each, '@SessionNotOnOrAfter')).filter(time => time !== '')
+  if (times.length === 0) return null
+  const end = Math.min(...times.map(time => Date.parse(/(Z|[+-]\d\d:\d\d)$/.test(time) ? time : `${time}Z`)))
+  if (Number.isNaN(end)) throw new Error('its SessionNotOnOrAfter is not a time')
+  return end
+}
+
+function withoutGroups(attributes: Element[], groupsAttribute: string): string {
+  const names = [...new Set(attributes.map(each => textOf(each, '@Name').slice(0, 128)))]
+  const received = names.slice(0, SHOWN_ATTRIBUTES).join(', ') || 'none'
+  return `Groups are read from the attribute "${groupsAttribute}", and the provider sent these attributes: ${received}.`
+}
+
+/**
  * The user of an assertion whose signature was verified. Throws a readable message. The library's own profile keeps only
  * the last of several attributes with one name, which is how Keycloak sends groups.
  */
-export function readAssertion(xml: string, expected: { groupsAttribute: string; recipient: string }): ExternalUser {
+export function readAssertion(xml: string, expected: { groupsAttribute: string; recipient: string }): Assertion {
   const [assertion = {}] = below(parse(xml), 'Assertion')
   const confirmations = below(assertion, 'Subject', 'SubjectConfirmation', 'SubjectConfirmationData')
   if (!confirmations.some(each => each['@Recipient'] === expected.recipient))
@@ -90,12 +125,18 @@ export function readAssertion(xml: string, expected: { groupsAttribute: string; 
       .flatMap(each => below(each, 'AttributeValue').map(value => textOf(value)))
       .filter(value => value !== '')
   const hasTooMany = valuesOf(GROUPS_LINK).length > 0
+  const groups = valuesOf(expected.groupsAttribute)
+  const statements = below(assertion, 'AuthnStatement')
+  const contexts = statements.flatMap(each => below(each, 'AuthnContext', 'AuthnContextClassRef'))
   return {
     issuer: textOf(below(assertion, 'Issuer')[0]),
     subject,
     names: [...NAMES.flatMap(valuesOf), subject],
     fullName: FULL_NAMES.flatMap(valuesOf)[0] ?? '',
-    groups: valuesOf(expected.groupsAttribute),
+    groups,
+    sessionEndsAt: sessionEndIn(statements),
+    methods: [...contexts.map(each => textOf(each)), ...valuesOf(METHODS)],
+    whyNoGroups: groups.length === 0 ? withoutGroups(attributes, expected.groupsAttribute) : undefined,
     whyGroupsUnknown: hasTooMany
       ? 'You are in too many groups. Have the provider send only those assigned to the application.'
       : undefined,
