@@ -45,7 +45,7 @@ import { createDriveService } from './usb/drive.service.ts'
 import { createRotation } from './usb/rotation.ts'
 
 export interface Backups extends RepositoryPort {
-  /** Those of the whole installation, from the store alone. */
+  /** The problems of the whole installation, from the store alone. */
   problems(): Promise<Problem[]>
   /** Starts the tasks that are due. */
   tick(): Promise<void>

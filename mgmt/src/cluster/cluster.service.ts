@@ -98,7 +98,7 @@ export function createClusterService(
     if (found === undefined) return
     const { id: _, ...record } = found.member
     const self = local.self()
-    // They are unknown in the first seconds of the service. Other hosts would drop their routes to this one.
+    // Addresses are unknown in the first seconds of the service. Other hosts would drop their routes to this one.
     const next = { ...record, ...self, addresses: self.addresses.length > 0 ? self.addresses : record.addresses }
     if (!isDeepStrictEqual(next, record)) await records.put(core.hostId, next, found.revision)
   }

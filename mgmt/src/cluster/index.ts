@@ -74,7 +74,7 @@ export function clusterFeature(
       const own = { addresses, ...(cpuLevel !== undefined && { cpuLevel }) }
       known = { createdAt, model: `${vendor} ${product}`.trim(), own }
     } catch {
-      // It has not responded yet, in the first seconds.
+      // The host has not been read yet, in the first seconds.
     }
     return known
   }

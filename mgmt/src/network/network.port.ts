@@ -6,7 +6,7 @@ export interface Attachment {
   name: string
   bridge: string
   vlan: PortVlan
-  /** It reaches the bridge of its network through OVN, which enforces its security groups. */
+  /** The adapter reaches the bridge of its network through OVN, which enforces its security groups. */
   isFiltered?: true
   /** Of an overlay network that does not have the default. */
   mtu?: number

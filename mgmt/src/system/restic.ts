@@ -48,7 +48,7 @@ export function resticCommand({ repository, from, s3, caFile, bytesPerSecond, te
   if (isRemote && !(s3?.accessKeyId && s3.secretAccessKey)) throw new Error('S3 needs an access key and a secret key')
   const kib = Math.ceil((bytesPerSecond ?? 0) / 1024)
   const args = [
-    // Its cache would keep the chunk lists of all backups on local storage.
+    // restic's cache would keep the chunk lists of all backups on local storage.
     '--no-cache',
     ...(s3 ? ['--option=s3.bucket-lookup=path'] : []),
     ...(caFile ? [`--cacert=${caFile}`] : []),

@@ -38,7 +38,7 @@ export interface Repository {
   passphrase: string
   /** Nothing but a reader's lock is written, and that only if the target accepts it. */
   readOnly?: boolean | undefined
-  /** Those that are known, and not yet repaired. New backups do not rely on them, and copies are refused. */
+  /** The damaged packs that are not yet repaired. New backups do not rely on them, and copies are refused. */
   damagedPacks?: string[] | undefined
 }
 
@@ -142,7 +142,7 @@ export interface CheckResult {
   damagedPacks: string[]
   /** All snapshots that were checked. A backup that ends during the check is not among them. */
   backupIds: string[]
-  /** They may stay damaged after `repair` has solved the problems. */
+  /** Backups may stay damaged after `repair` has solved the problems. */
   damagedBackups: DamagedBackup[]
   /** An interrupted backup has left packs. */
   hasUnusedData: boolean

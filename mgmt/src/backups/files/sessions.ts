@@ -19,7 +19,7 @@ export interface Session {
   reader?: Reader
   idle?: NodeJS.Timeout
   downloads: number
-  /** It ends with its last download. */
+  /** A closed session ends with its last download. */
   isClosed: boolean
 }
 

@@ -9,7 +9,7 @@ import type { LedgerEntry } from './ledger.kind.ts'
 const DELETED_KEPT_MS = 86_400_000
 
 export interface Listing {
-  /** Those of one VM that the repository has. */
+  /** The backups of one VM in the repository. */
   backups: readonly Backup[]
   /** The entries that existed before the repository was read. The others may be newer than the list. */
   knownBefore: ReadonlySet<string>
@@ -69,7 +69,7 @@ export function afterListing(entries: readonly LedgerEntry[], listing: Listing):
 export interface Check extends Pick<CheckResult, 'damagedBackups'> {
   checked: ReadonlySet<string>
   startedAt: string
-  /** It follows a repair. */
+  /** The check follows a repair. */
   isRepaired: boolean
   /** It has not read all the packs that are known to be damaged, so it cannot tell that a backup has healed. */
   isPartial: boolean

@@ -36,7 +36,7 @@ async function mount(drive: string): Promise<string> {
   if (device === undefined) throw new ApiError('unavailable', 'The USB drive is not connected. Plug it in.')
   const from = await mountedFrom(path)
   if (from === device && (await responds(path))) return path
-  // It was pulled out, and is back.
+  // The drive was pulled out, and is back.
   if (from !== undefined) await unmountAt(path)
   await mountAt(path, device, { type: 'xfs', options: OPTIONS, timeoutMs: SLOW_MS }).catch(cause => {
     throw new ApiError('unavailable', 'The USB drive cannot be mounted. Plug it in again, or replace it.', { cause })

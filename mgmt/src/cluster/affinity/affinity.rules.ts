@@ -16,7 +16,7 @@ export interface LocatedVm {
   readonly hostId: string
   /** Also false while its host is not responding. */
   readonly isOn: boolean
-  /** It is being migrated to another host, for which there is a second entry. */
+  /** The VM is being migrated to another host, for which there is a second entry. */
   readonly isLeaving?: boolean
 }
 

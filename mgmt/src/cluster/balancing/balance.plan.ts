@@ -25,9 +25,9 @@ export interface LoadedVm extends LocatedVm {
   readonly memoryMiB: number
   readonly cpuUse: number
   readonly memoryUse: number
-  /** It was migrated or started recently, so it is not migrated now. */
+  /** The VM was migrated or started recently, so it is not migrated now. */
   readonly isResting: boolean
-  /** It is locked by a task, which may be migrating it. */
+  /** The VM is locked by a task, which may be migrating it. */
   readonly isBusy: boolean
 }
 
@@ -105,7 +105,7 @@ interface Candidate {
   rules: number
   /** The load of the busier of the two hosts afterwards. */
   after: number
-  /** It is recommended already, and does not overload its target. */
+  /** The migration is recommended already, and does not overload its target. */
   isKept: boolean
 }
 

@@ -39,7 +39,7 @@ export function watchEarlierVoter(options: {
   }
 
   return {
-    /** Its id, from the start of its shutdown until it responds again. */
+    /** The id of the voting host, from the start of its shutdown until it responds again. */
     shuttingDown: () => shuttingDown,
     async run(changed: () => void, signal: AbortSignal): Promise<void> {
       while (!signal.aborted) {

@@ -48,7 +48,7 @@ export const Lease = z.strictObject({
   generation: z.number().int(),
   /** Whether the host pauses or ends these VMs when it cannot renew the lease. Only then may other hosts restart them. */
   yields: z.boolean(),
-  /** Its running protected VMs, in start order. */
+  /** The running protected VMs of the host, in start order. */
   vmIds: z.array(Id),
   /** Why it protects no VMs. */
   problem: z.string().nullable(),

@@ -3,7 +3,7 @@ import type { Member } from '../membership/member.store.ts'
 /** What gossip knows about a host. */
 export interface GossipHost {
   isAlive: boolean
-  /** Its current addresses. */
+  /** The current addresses of the host. */
   addresses: readonly string[]
   /** Port of etcd. Earlier versions do not report it. */
   storePort?: number | undefined

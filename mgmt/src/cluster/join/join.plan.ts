@@ -28,7 +28,7 @@ export interface JoiningHost {
 export interface RecordPlan {
   /** The resources that a host brings into the cluster. */
   records: RawRecord[]
-  /** Its name there. */
+  /** The name of the joining host in the cluster. */
   hostName: string
   isWitness?: boolean
   changes: string[]

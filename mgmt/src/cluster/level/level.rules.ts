@@ -8,7 +8,7 @@ export interface HostLevels {
   readonly name: string
   /** The highest level that its version supports. */
   readonly level: number
-  /** It does not roll back below this level. */
+  /** The host does not roll back below this level. */
   readonly confirmedLevel?: number | undefined
   readonly state?: string
 }

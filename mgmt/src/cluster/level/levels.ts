@@ -168,7 +168,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
         const { record, revision } = await read()
         if (record.level !== expected)
           throw new ApiError('illegal_state', `The cluster has just reached feature level ${record.level}. Try again.`)
-        // It cannot rise before this host was updated, which takes longer than a join.
+        // The level cannot rise before this host was updated, which takes longer than a join.
         if (record.level >= SUPPORTED_LEVEL) return
         const until = new Date(Date.now() + forMs).toISOString()
         const admitted = [...record.admitted.filter(each => each.id !== id), { id, name, until }]

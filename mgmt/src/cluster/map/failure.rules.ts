@@ -7,7 +7,7 @@ import type { AffectedVm } from './map.schema.ts'
 export interface Situation {
   /** Undefined for a standalone host. */
   readonly members: readonly Pick<ClusterMember, 'id' | 'status' | 'voter' | 'silentVoter'>[] | undefined
-  /** Those of the current generation; undefined while high availability is disabled. */
+  /** The leases of the current generation; undefined while high availability is disabled. */
   readonly leases: readonly Pick<Lease, 'hostId' | 'yields' | 'vmIds' | 'problem'>[] | undefined
   readonly vms: readonly {
     readonly id: string

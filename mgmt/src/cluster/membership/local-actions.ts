@@ -172,7 +172,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
     },
     async removeHost(id) {
       const { removed, forwardedBy } = await removeGoneHost(store, id, hostId).finally(() => {
-        // This one may be interrupted, or one of the host that is gone.
+        // This removal may be interrupted, and so may one that the lost host had begun.
         mayBeUnfinished = true
       })
       const nameOf = ({ value }: RawRecord) => Named.parse(value).name
@@ -188,14 +188,14 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       return status?.hasLeader === true && !status.isLearner
     },
     async resume(members) {
-      // It may have been removed while it was off.
+      // This host may have been removed while it was off.
       await keepOwn().catch(error => log.warn({ err: error }, 'own records cannot be copied to the local store'))
       const { current } = local
       if (current === undefined) return
       // A recreated copy contains no members. A member of etcd without data ends on its own.
       const known = members.length > 0 ? members : [{ id: hostId, ...self(), voter: true }]
       const own = known.find(({ id }) => id === hostId)
-      // It may have become a voter just before it was switched off. Without it there is no quorum, so no record would
+      // This host may have become a voter just before a power loss. Without it there is no quorum, so no record would
       // contain that.
       if (own !== undefined && (own.voter || voter.hasData())) {
         await startVoter(known, current.membership.clusterId)

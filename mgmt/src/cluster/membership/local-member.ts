@@ -30,7 +30,7 @@ export interface LocalMemberOptions {
   hostStore: SqliteStore
   /** The member of etcd on this host. */
   voter: MemberRunner
-  /** It is a separate unit, and continues while this service restarts. */
+  /** etcd is a separate unit, and continues while this service restarts. */
   votesAlone: boolean
   log: Logger
 }

@@ -19,13 +19,13 @@ export const MemberRecord = z.strictObject({
   version: z.string(),
   /** The highest feature level that its version supports. */
   level: z.number().int(),
-  /** It does not roll back below this level. Absent means 1. */
+  /** The host does not roll back below this level. Absent means 1. */
   confirmedLevel: z.number().int().optional(),
   state: z.enum(['joining', 'active', 'leaving']),
   voter: z.boolean(),
-  /** It is a voter, and its member of etcd does not respond. */
+  /** The host is a voter, and its member of etcd does not respond. */
   isSilent: z.boolean().optional(),
-  /** It only votes. Requires feature level 2: earlier versions would place VMs on it. */
+  /** The host only votes. Requires feature level 2: earlier versions would place VMs on it. */
   isWitness: z.boolean().optional(),
   joinedAt: Timestamp,
   /** Highest x86-64 level that its VMs can have. Earlier versions do not report it. */

@@ -30,7 +30,7 @@ async function remove(store: Store, hostId: string, volumeOwnerId?: string): Pro
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const { entries } = await readShared(store)
     const all = recordsIn(entries)
-    // It has joined again, with all that it has.
+    // The host has joined again, with all that it has.
     const isBack = volumeOwnerId !== undefined && entries.some(({ key }) => key === member)
     const heirId = heirOf(all, hostId) ?? all.find(({ kind, id }) => kind === 'members' && id !== hostId)?.id
     const isForWitness = all.some(record => record.id === volumeOwnerId && isWitnessRecord(record))

@@ -29,7 +29,7 @@ export function successorSearch(local: LocalMember, client: EtcdClient) {
   return async (members: readonly Member[], contactOf: (hostId: string) => Contact): Promise<Successor | undefined> => {
     const { current, hostId } = local
     const cluster = current?.store.cluster()
-    // Their API does not respond to a host that they no longer know. Then etcd provides the information.
+    // Hosts refuse API requests from a host that they no longer know. Then etcd provides the information.
     const isCutOff = local.writable() !== true
     // Including its own member: this service may have been interrupted just after it had continued the cluster, and
     // others may follow that already.
@@ -80,7 +80,7 @@ export async function followSuccessor(
       return await leaveCluster(local)
     }
     await store.exchange(async () => {
-      // Its own store is complete, also when the other hosts have removed this one.
+      // This host's own store is complete, also when the other hosts have removed this one.
       await keepOwnRecords(local, current.store)
       await bringRecords(copy, { id: hostId, name }, recordsIn((await readShared(hostStore)).entries))
       await becomeMember(local, membership, copy)
@@ -93,7 +93,7 @@ export async function followSuccessor(
   log.warn({ generation: membership.generation }, 'the cluster was continued, and this host has followed it')
   await current.store.close()
   await removeCopy(files, current.membership.generation)
-  // Its own member of etcd has started that cluster.
+  // This host's member of etcd has started that cluster.
   if (endpoint.hostId === hostId) return
   await voter.stop()
   await voter.erase()

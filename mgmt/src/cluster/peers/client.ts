@@ -201,7 +201,7 @@ export function createPeerClient(options: {
   }, signal)
   contacts.onChange((hostId, { responds }) => {
     if (responds) return
-    // They may lead to an address that it no longer has, and a request on one would wait for minutes.
+    // Idle connections may lead to a former address of the host, where a request would wait for minutes.
     for (const [name, idle] of Object.entries(agent.freeSockets))
       if (name.startsWith(`${hostId}:`)) for (const socket of [...(idle ?? [])]) socket.destroy()
     underWay.endStuck(hostId, () => !contacts.of(hostId).responds).catch(() => {})

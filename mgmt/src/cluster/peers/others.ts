@@ -116,7 +116,7 @@ export function followOthers(options: {
   }
   const ask = async (path: string) => (await Promise.all(followAll().map(({ id }) => askOne(path, id)))).flat()
 
-  // Their state is unknown now. When it is known again, that is published too.
+  // The state of a lost host's resources is unknown. When it is known again, that is published too.
   peers.contacts.onChange((hostId, { responds }) => {
     if (!responds) followed.get(hostId)?.views.publishAll()
   })

@@ -8,7 +8,7 @@ export interface NeededImage {
   name: string
   /** The hosts that have a copy of it. */
   hostIds: ReadonlySet<string>
-  /** It is in a pool that all hosts have. */
+  /** The image is in a pool that all hosts have. */
   isShared: boolean
 }
 

@@ -16,7 +16,7 @@ const RETRY_MS = 1_000
 export function recordsToTake(records: readonly RawRecord[], hostId: string): RawRecord[] {
   const isWitness = records.some(record => record.id === hostId && isWitnessRecord(record))
   const taken = records.flatMap(record => {
-    // It would try to connect to them after it has left.
+    // A witness would try to connect to shared pools after it has left.
     if (isWitness && isSharedPool(record)) return []
     const scope = scopeOf(record)
     if (scope === 'installation' || scope === 'shared' || ownerOf(record) === hostId) return record
@@ -61,7 +61,7 @@ export function concernsOwnStore({ type, key, value }: Change, hostId: string): 
   const record = recordIn({ key, value })
   if (record === undefined || scopeOf(record) === 'cluster') return false
   const owner = type === 'put' ? ownerOf(record) : undefined
-  // It may have been shared until now.
+  // The record may have been shared until now.
   return owner === undefined || owner === hostId || kindOf(record)?.sharedIf !== undefined
 }
 
@@ -89,7 +89,7 @@ export function watchForOwnStore(store: Store, hostId: string, signal: AbortSign
       isStale = false
       return was
     },
-    /** They could not be stored. */
+    /** Keeps the changes, because they could not be stored. */
     again() {
       isStale = true
     },

@@ -52,7 +52,7 @@ export const failPlan = (plan: Plan, hostId: string, message: string): Plan => (
   error: { hostId, message },
 })
 
-/** It stops when the current host is done. */
+/** The plan stops when the current host is done. */
 export const stopPlan = (plan: Plan): Plan => (plan.status === 'running' ? { ...plan, status: 'stopping' } : plan)
 
 export const continuePlan = (plan: Plan): Plan => ({ ...plan, status: 'running', error: null })

@@ -42,9 +42,9 @@ const Turn = HostOfAll.extend({
   bootId: z.string().nullable(),
   /** The version that was selected for the restart. */
   nextVersion: z.string().nullable(),
-  /** It was put into maintenance mode for this, which has to be ended. */
+  /** The host has entered maintenance mode for this plan, and has to exit it. */
   isInMaintenance: z.boolean(),
-  /** It has begun, and has to be returned to normal, also after a failure. */
+  /** The host has begun, and has to be returned to normal, also after a failure. */
   hasBegun: z.boolean(),
 })
 export type Turn = z.infer<typeof Turn>

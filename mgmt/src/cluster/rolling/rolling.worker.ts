@@ -75,7 +75,7 @@ export function createRollingWorker(
     try {
       return core.tasks.get(taskId).error?.code === 'interrupted'
     } catch {
-      // It was stopped between storing the plan and the task.
+      // The service stopped between storing the plan and the task.
       return true
     }
   }

@@ -42,7 +42,7 @@ export function hostNetworkObstacles(own: readonly RawRecord[], cluster: Invento
   ]
 }
 
-/** Those that it has in an uplink of this name already, otherwise those that all other hosts use. */
+/** The interfaces that the host has in an uplink of this name, otherwise those that all other hosts use. */
 function interfacesFor(uplink: Uplink, observed: Observed): string[] {
   const own = observed.interfaces.filter(({ bridge }) => bridge === uplinkBridgeOf(uplink.name))
   if (own.length > 0) return own.map(({ name }) => name)

@@ -20,7 +20,7 @@ export interface Observed {
     hasLacpPartner: boolean | null
   })[]
   management: Omit<ManagementUplink, 'status' | 'problem'>
-  /** Its interfaces in host networks. */
+  /** The interfaces of the host in host networks. */
   ports: { name: string; cidr: string | null; mtu: number }[]
 }
 

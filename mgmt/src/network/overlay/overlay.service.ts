@@ -45,7 +45,7 @@ export interface OverlayService extends Service {
   isFiltered(vm: Candidate): boolean
   /** As of the last `sync`; undefined before the first. */
   routers(): readonly PlannedRouter[] | undefined
-  /** Those of all hosts, as of the last `sync`; none while there is neither an overlay network nor a security group. */
+  /** The adapters of all hosts, as of the last `sync`; none without overlay networks and security groups. */
   adapters(): readonly Adapter[]
   /** By host id, whether the tunnel to that host works. Hosts that have not been tested yet are missing. */
   tunnels(): Readonly<Record<string, boolean>>

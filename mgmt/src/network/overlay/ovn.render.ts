@@ -48,7 +48,7 @@ const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
   return { table: 'DHCP_Options', key: `dhcp ${id}`, columns: { cidr: config.subnet, options: { map: options } } }
 }
 
-/** Those that DHCP gives an adapter, IPv4 first. */
+/** The addresses that DHCP gives an adapter, IPv4 first. */
 export const assignedTo = (config: OverlayConfig, port: OverlayPort): string[] => [
   addressAt(config.subnet, port.number),
   ...addresses6Of(config, port),
@@ -66,7 +66,7 @@ export const namesOf = ({ config, ports }: OverlayNetwork): NameClaim[] =>
 export const publishedIn = (network: OverlayNetwork, foreign: readonly NameClaim[]): Named[] =>
   namesIn(network, [...foreign, ...namesOf(network)])
 
-/** Those that are valid in DNS, in lower case. */
+/** The names that are valid in DNS, in lower case. */
 export const resolvable = (names: readonly Named[]): Named[] =>
   names
     .map(({ name, addresses }) => ({ name: name.toLowerCase(), addresses }))

@@ -48,7 +48,7 @@ export function onlyPingsAt(link: string, { networks }: PlannedRouter): Row[] {
   ]
 }
 
-/** Those in the subnets that exactly one adapter has, each with the assigned address of that adapter. */
+/** The addresses in the subnets that exactly one adapter has, each with the assigned address of that adapter. */
 function addressesIn(networks: readonly OverlayNetwork[]) {
   const all = networks.flatMap(({ config, ports }) =>
     ports.flatMap(port =>

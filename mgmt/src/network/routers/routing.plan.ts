@@ -52,7 +52,7 @@ export interface PlannedRouter {
   readonly uplink: PlannedUplink | undefined
   readonly floatingIps: Resolved<'floatingIps'>
   readonly portForwards: Resolved<'portForwards'>
-  /** Those through VMs. */
+  /** The static routes, whose next hops are VMs. */
   readonly routes: Resolved<'routes'>
   /** The most specific first. */
   readonly uplinkRoutes: RouterConfig['routes']

@@ -5,7 +5,7 @@ import { vpnProblem } from './vpn/state.rules.ts'
 /** What the API says about a router. Pure. */
 
 export interface Circumstances {
-  /** It was created or changed a moment ago. */
+  /** The router was created or changed a moment ago. */
   readonly isNew: boolean
   /** What is wrong with one of its networks. */
   readonly networkProblem: string | undefined

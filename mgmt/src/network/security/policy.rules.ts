@@ -36,11 +36,11 @@ export interface Surroundings {
   /** Ids of the adapters that are plugged into OVN's bridge. One that has left its groups needs its port until it is moved. */
   readonly plugged: ReadonlySet<string>
   isHere(hostId: string): boolean
-  /** Those that DHCP has assigned. */
+  /** The addresses that DHCP has assigned. */
   leasedTo(adapter: Adapter): readonly string[]
 }
 
-/** Those by which rules recognise it. */
+/** The addresses by which rules recognise an adapter. */
 export function addressesOf(adapter: Adapter, leasedTo: Surroundings['leasedTo']): string[] {
   const declared = (adapter.addresses ?? []).filter(each => !adapter.ignored?.some(({ address }) => address === each))
   return [...new Set([...leasedTo(adapter), ...declared])]

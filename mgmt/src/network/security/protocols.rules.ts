@@ -18,5 +18,5 @@ export const protocolNumber = (protocol: string): number =>
 
 export const hasPorts = (protocol: string): protocol is 'tcp' | 'udp' => protocol === 'tcp' || protocol === 'udp'
 
-/** Those that versions of feature level 2 know. */
+/** The protocols that versions of feature level 2 know. */
 export const isBasicProtocol = (protocol: string): boolean => ['any', 'tcp', 'udp', 'icmp'].includes(protocol)

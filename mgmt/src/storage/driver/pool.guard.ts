@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 
-/** These do not access the pool. */
+/** Methods that do not access the pool. */
 const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set([
   'volumePath',
   'currentFile',

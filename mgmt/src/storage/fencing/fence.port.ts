@@ -19,7 +19,7 @@ export interface PoolFence {
   readonly reservations?: Reservations
   /** Throws when the storage does not support or allow it. */
   check(): Promise<void>
-  /** Those with which this host writes. Does not access the storage. */
+  /** The keys with which this host writes. Does not access the storage. */
   keys(): Promise<AccessKey[]>
   /** Resolves only when the storage has confirmed that it rejects writes with these keys. */
   revoke(keys: readonly string[]): Promise<void>

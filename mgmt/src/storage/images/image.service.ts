@@ -67,7 +67,7 @@ export function createImageService(context: StorageContext): ImageService {
   const forget = async ({ id, config }: StoredImage) => {
     for (const copy of copiesOf(images, id))
       await images.update(copy.id, { phase: 'deleting' }, undefined, { ofAnyHost: true }).catch(error => {
-        // Its host may have deleted it at the same moment.
+        // The image's host may have deleted it at the same moment.
         if (!(error instanceof ApiError && error.code === 'not_found')) throw error
       })
     await pools.filesOf(config.poolId).deleteImage(id)

@@ -39,7 +39,7 @@ export async function deleteLeftovers(context: StorageContext): Promise<void> {
   for (const { id, value } of await leftovers.list()) {
     const { poolId, file } = value
     const volume = await records.volumes.get(id)
-    // Its deletion continues.
+    // The volume is still being deleted.
     if (volume !== undefined && volume.phase !== 'ready') continue
     const isHere = pools.ids().includes(poolId)
     // An earlier version has recovered it, or the pool was removed.

@@ -226,7 +226,7 @@ export function createPoolService(
       const pools = await mine()
       // Another host may have added a shared pool since, or this host has joined a cluster.
       opened.follow(pools)
-      // Its own pool takes nothing, so it is no capacity either.
+      // The pool of a witness stores nothing, so it does not count as capacity.
       if (isWitness()) return []
       const sizes = await provisioned()
       return await Promise.all(pools.map(pool => view(pool, sizes)))

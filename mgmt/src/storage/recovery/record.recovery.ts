@@ -105,7 +105,7 @@ export async function recreateVolumeRecords(
       `${kept.length} files in the pool cannot be used as volumes, and were left in place. Restore the missing files, then reboot the host.`,
     )
   })
-  // It locks the pool.
+  // The task locks the pool.
   await core.tasks.wait(id)
 }
 

@@ -45,7 +45,7 @@ export async function recoverStorage(context: StorageContext, images: ImageServi
     if (file !== undefined && (info === undefined || !volumeIds.includes(record.id)))
       return await setActiveFile(context, record, file)
     if (info === undefined || info.virtualSizeBytes <= record.config.sizeBytes) return
-    // It was enlarged, and the service ended before the record was updated.
+    // The volume was enlarged, and the service ended before the record was updated.
     await records.volumes.update(record.id, { config: { ...config, sizeBytes: info.virtualSizeBytes } })
   }
 

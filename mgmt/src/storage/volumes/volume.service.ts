@@ -304,7 +304,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       return await core.tasks.start(
         { kind: 'volume.delete', title: `Delete volume ${existing.name}`, targets: [ref], requestor: requestor.name },
         async () => {
-          // It may have been attached between the check and the lock.
+          // The volume may have been attached between the check and the lock.
           refuseUsed(existing.name, context.usage().usersOfVolume(id), 'Detach it first.')
           await deleteNow(id)
         },

@@ -55,7 +55,7 @@ async function fcLink(root: string, number: string) {
 }
 
 async function sasLink(root: string, number: string) {
-  // Those of expanders have three numbers.
+  // The phys of expanders have three numbers.
   const phys = (await names(join(root, 'sas_phy'))).filter(name => /^phy-(\d+):\d+$/.exec(name)?.[1] === number)
   const read = (name: string) => Promise.all(phys.map(phy => value(root, 'sas_phy', phy, name)))
   const speed = (await read('negotiated_linkrate')).find(isRate)

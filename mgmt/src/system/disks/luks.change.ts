@@ -32,7 +32,7 @@ function unlessWrong(error: unknown): undefined {
 export interface LuksFormat {
   uuid: string
   label: string
-  /** That of the disk. cryptsetup may choose a larger one, and LVM does not mix sizes in a group. */
+  /** The sector size of the disk. cryptsetup may choose a larger one, and LVM does not mix sizes in a group. */
   sectorBytes: number
 }
 

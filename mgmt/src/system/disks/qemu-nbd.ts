@@ -18,7 +18,7 @@ export async function serveDisk(
   { socket, exportName, bitmap }: { socket: string; exportName: string; bitmap?: string | undefined },
 ): Promise<NbdServer> {
   const stopping = new AbortController()
-  // It is written when the export is ready; the socket exists earlier.
+  // The file is written when the export is ready; the socket exists earlier.
   const pidFile = `${socket}.pid`
   const args = [
     // Another host may have written to the disk since this one cached it.

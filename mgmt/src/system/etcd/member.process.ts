@@ -44,7 +44,7 @@ export function processMember(program: string, place: MemberPlace): MemberProces
       const file = join(place.dataDir, 'config.json')
       await writeFile(file, memberConfig(settings, { ...place, dataDir }))
       const ending = new AbortController()
-      // It is killed with this process, however that ends.
+      // The program is killed with this process, however that ends.
       const args = ['--pdeathsig', 'KILL', program, '--config-file', file]
       const child = start('setpriv', args, { signal: ending.signal })
       child.stdout.on('data', keep)

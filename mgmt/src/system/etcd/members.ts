@@ -29,7 +29,7 @@ const Status = z.object({
 })
 
 export interface Member {
-  /** Its number in etcd. */
+  /** The number of the member in etcd. */
   id: string
   peerUrl: string
   isStarted: boolean

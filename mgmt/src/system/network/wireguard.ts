@@ -18,7 +18,7 @@ export function newKeys(): WireguardKeys {
 
 export interface WireguardPeer {
   publicKey: string
-  /** Its only address in the tunnel. */
+  /** The only address of the peer in the tunnel. */
   address: string
   /** `192.0.2.1:51820` */
   endpoint: string

@@ -24,7 +24,7 @@ export function processAgent(program: string, directory: string, listen: string)
       await makeDirectory(directory, 0o700)
       await writeFile(file, config, { mode: 0o600 })
       const ending = new AbortController()
-      // It is killed with this process, however that ends.
+      // The program is killed with this process, however that ends.
       const args = ['--pdeathsig', 'KILL', program, 'agent', `-config-file=${file}`]
       // As in the unit.
       const child = start('setpriv', args, { signal: ending.signal, env: { GOMAXPROCS: '1' } })

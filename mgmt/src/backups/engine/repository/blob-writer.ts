@@ -115,7 +115,7 @@ export class BlobWriter implements AsyncDisposable {
   private async nextPack(): Promise<void> {
     const { buffer, length, blobs } = this.pack
     const upload = this.store([buffer.subarray(0, length)], blobs).then(() => buffer)
-    // Its failure is thrown where it is awaited.
+    // A failure of the upload is thrown where it is awaited.
     upload.catch(() => {})
     this.uploads.push(upload)
     const free = this.uploads.length >= UPLOADS ? await this.uploads.shift() : undefined

@@ -82,7 +82,7 @@ export async function requireAccess(
     let isComplete = true
     for (const file of await repository.files('locks')) {
       const holder = await holderOf(repository, file, ended)
-      // It may have been renewed, under a name that this listing lacks.
+      // The lock may have been renewed, under a name that this listing lacks.
       if (holder === undefined) isComplete = false
       else if (holder.expiresAt < Date.now()) {
         await repository.backend.remove(file.name).catch(error => {

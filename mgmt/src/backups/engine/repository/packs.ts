@@ -12,7 +12,7 @@ const READ_BYTES = 8 * 1024 ** 2
 /** restic's limit. */
 const MAX_HEADER_BYTES = 16 * 1024 ** 2 + 4
 
-/** Their sizes by id. */
+/** The sizes of the packs, by id. */
 export async function listPacks(backend: Backend): Promise<Map<string, number>> {
   const sizes = new Map<string, number>()
   for await (const file of backend.list('data'))

@@ -30,7 +30,7 @@ async function openFor(context: WorkerContext, access: 'shared' | 'exclusive'): 
   return repository
 }
 
-/** Those of the ids that are in the repository, in groups that fit a command line. */
+/** The ids that are in the repository, in groups that fit a command line. */
 async function* existing(repository: OpenRepository, backupIds: string[]): AsyncGenerator<string[]> {
   const ids = [...new Set(backupIds).intersection(new Set(await repository.ids('snapshots')))]
   while (ids.length > 0) yield ids.splice(0, IDS_PER_COMMAND)

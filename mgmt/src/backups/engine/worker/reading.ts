@@ -29,7 +29,7 @@ async function backupsIn(context: WorkerContext, repository: OpenRepository): Pr
       const snapshot = known.get(id) ?? (await repository.load<Snapshot>('snapshots', id))
       if (snapshot !== undefined) found.set(id, snapshot)
     } catch (error) {
-      // It must not hide the others.
+      // A damaged backup must not hide the others.
       if (failureOf(error) !== 'damaged') throw error
       context.log(`The backup ${id} is damaged. Verify the target.`)
     }

@@ -87,7 +87,7 @@ export function createPowerOff(context: BmcContext) {
     await leases.put(lease.hostId, { ...lease, fenced: true }, revision)
   }
 
-  /** Its commit shows that this host has quorum and a current view, and takes the job from any other host. */
+  /** The commit shows that this host has quorum and a current view, and takes the job from any other host. */
   const mark = async (target: Target): Promise<Target | undefined> => {
     if (target.lease.poweringOffBy === core.hostId) return target
     const lease = { ...target.lease, poweringOffBy: core.hostId }
@@ -100,7 +100,7 @@ export function createPowerOff(context: BmcContext) {
     const target = (await context.isPlannedDown(hostId)) ? undefined : await mark(found)
     if (target === undefined) return
     const opening = openSaved(driver, target.bmc.value)
-    // Its failure is only reported if the host stays silent.
+    // A failure of the BMC is only reported if the host stays silent.
     opening.catch(() => {})
     const [responds] = await Promise.all([
       context.responds(hostId, AbortSignal.timeout(BMC_TIMES.graceMs)),

@@ -27,7 +27,7 @@ export interface GuardedHost {
   resume(vmIds: readonly string[]): void
   /** Kills those that `pause` has found at rest. They get no chance to write what they have cached. */
   kill(vmIds: readonly string[]): void
-  /** Those at rest whose disk another host has touched since. The only call that may wait for storage. */
+  /** The paused VMs whose disk another host has touched since. The only call that may wait for storage. */
   modified(vmIds: readonly string[]): Promise<string[]>
   readonly watchdog: { readonly timeoutMs: number; readonly isHardware: boolean; feed(): void }
   reset(): void

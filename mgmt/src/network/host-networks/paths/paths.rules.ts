@@ -13,7 +13,7 @@ export const STABLE_AFTER = 20
 export interface Peer {
   readonly hostId: string
   readonly hostName: string
-  /** Its IPv4 addresses in the management network. */
+  /** The IPv4 addresses of the host in the management network. */
   readonly addresses: readonly string[]
 }
 

@@ -12,7 +12,7 @@ const Report = z.strictObject({
   networkIds: z.array(Id),
   /** The routers whose gates are open on it. */
   routerIds: z.array(Id),
-  /** Its backends that pass their checks, by `backendKey`. */
+  /** The backends of the host that pass their checks, by `backendKey`. */
   healthy: z.array(z.string()),
   /** By host id, whether its tunnel to that host works, as far as it has tested that. Requires level 3. */
   tunnels: z.record(Id, z.boolean()).optional(),

@@ -24,7 +24,7 @@ export interface Translation {
   readonly gatewayOf?: string
   /** The connections that it translates. They end when it is removed. */
   readonly own: readonly ConnectionMatch[]
-  /** Those that it would have translated, had it existed when they began. They start anew when it is added. */
+  /** The connections that began before this translation existed. They start anew when it is added. */
   readonly missed: readonly ConnectionMatch[]
 }
 

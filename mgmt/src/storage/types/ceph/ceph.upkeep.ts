@@ -61,7 +61,7 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     checked = { at: Date.now(), monitors }
     const here = await daemons.daemonsHere()
     const has = (kind: string) => here.some(each => each.startsWith(`${kind}.`))
-    // It had the only monitor when its last disk was removed.
+    // This host had the only monitor when its last disk was removed.
     if (!has('osd')) return has('mon') ? await leaveHost(hostId, next => keepMonitors(poolId, next)) : undefined
     const address = await localAddress()
     const isKnown = access.monitors.some(each => each.replace(/^\[|\]$/g, '') === address)

@@ -83,7 +83,7 @@ export function createDiskType(hostId: string): PoolType<DiskSource> {
       const isUnclaimed = await needsClaim(device, source.disk)
       const wasMounted = await isMounted(path)
       if (!wasMounted || !(await responds(path))) {
-        // It was unplugged, and is back under another name.
+        // The disk was unplugged, and is back under another name.
         if (wasMounted) await unmountAt(path)
         await mountAt(path, device, { type: 'xfs', options: OPTIONS, signal })
       }

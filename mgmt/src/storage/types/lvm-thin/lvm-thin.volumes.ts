@@ -83,7 +83,7 @@ export interface Volumes {
   noteBase?(file: DiskFile): Promise<void>
 }
 
-/** Those in a thin pool, or directly in the group. */
+/** The volumes in a thin pool, or directly in the group. */
 export function volumesIn({ group, thinPool }: { group: string; thinPool: string | undefined }): Volumes {
   const pathOf = (name: string) => lvm.devicePath(group, name)
   const nameIn = (path: string) => {

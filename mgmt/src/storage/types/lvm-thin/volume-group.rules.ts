@@ -7,7 +7,7 @@ import type { HostVolumeGroup } from './volume-group.schema.ts'
 /** The other hosts and pools that this host knows. */
 export interface Known {
   hosts: readonly { id: string; name: string; isRunning: boolean; isMember: boolean }[]
-  /** Those of all hosts of the cluster. */
+  /** The pools of all hosts of the cluster. */
   pools: readonly { id: string }[]
 }
 

@@ -8,7 +8,7 @@ import { describeGroup, isOffered } from './volume-group.rules.ts'
 import type { HostVolumeGroup, ReleaseVolumeGroup } from './volume-group.schema.ts'
 
 export interface VolumeGroupService {
-  /** Those that pools can be made in. Throws `not_found`. */
+  /** The volume groups that pools can be created in. Throws `not_found`. */
   list(hostId: string): Promise<HostVolumeGroup[]>
   /**
    * Releases a group of a host that no longer exists. Throws `not_found`, `in_use` while that host responds,

@@ -31,7 +31,7 @@ const findGroup = async (wanted: string) => (await lvm.readAllGroups()).find(({ 
 interface Opened {
   group: SharedGroup
   volumes: SharedVolumes
-  /** Its disk, to check it when LVM hangs. */
+  /** The disks of the group, which are checked when LVM hangs. */
   disks: readonly string[]
   reconciling?: Promise<void> | undefined
 }
