@@ -31,11 +31,7 @@ export function taskOn(context: StorageContext, id: string): string | null {
 
 /** Throws `locked` when a task uses the resource, and names the task. */
 export function refuseLocked(context: StorageContext, ref: ResourceRef): void {
-  const holder = context.core.tasks.holder(ref.id)
-  if (holder === undefined) return
-  throw new ApiError('locked', `"${ref.name}" is locked by a task: ${holder.title}. Wait for it to finish.`, {
-    details: { taskId: holder.id },
-  })
+  context.core.tasks.assertFree(ref)
 }
 
 /** Throws `in_use` when there are users, and names them. */

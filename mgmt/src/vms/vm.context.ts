@@ -8,7 +8,6 @@ import { readKind } from '../core/kinds/kind-reader.ts'
 import { assertOwn } from '../core/store/own.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { TaskControl } from '../core/tasks/task-engine.ts'
-import { busy } from '../core/tasks/task-locks.ts'
 import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
@@ -23,7 +22,14 @@ import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/clus
 import { whyHostCannotRun } from './hardware/presets.rules.ts'
 import type { Layouts } from './layout/layouts.ts'
 import type { Checks } from './lifecycle/vm.checks.ts'
-import { type VmLocks, vmLocks } from './lifecycle/vm.locks.ts'
+import {
+  AWAITING_REPAIR,
+  NOT_RESTORED,
+  RESTORING,
+  SWITCHING_FILES,
+  type VmLocks,
+  vmLocks,
+} from './lifecycle/vm.locks.ts'
 import { type SpecOf, specResolver } from './lifecycle/vm.spec.ts'
 import type { StepTools } from './lifecycle/vm.steps.ts'
 import type { Sampler } from './metrics/sampler.ts'
@@ -56,12 +62,6 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   readonly observer: VmObserver
   readonly checks: Checks
   readonly tools: StepTools
-  /**
-   * VMs whose disks are being moved to other files: until that is over, their definitions do not show the current ones.
-   */
-  readonly moving: Set<string>
-  /** VMs that were started from a backup which has not been copied completely. */
-  readonly restoring: Set<string>
   /** The newest request for each CD drive that waits until its image is copied to this host. */
   readonly pendingInserts: Map<string, symbol>
   /** VMs whose guest was asked to shut down and has not done so yet. */
@@ -106,9 +106,6 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   ): Promise<Task>
 }
 
-export const NOT_RESTORED = 'Its restore from a backup is incomplete. Start it to continue, or delete it.'
-const WHILE_RESTORING: readonly VmVerb[] = ['console', 'start', 'stop', 'delete', 'editHardware']
-
 /** Null for unknown values. */
 const rounded = (value = Number.NaN, parts: number): number | null =>
   Number.isNaN(value) ? null : Math.round(value * parts) / parts
@@ -136,12 +133,10 @@ export function createContext(
   const specs = new Map<string, VmSpec>()
   const { assertFree, ...locks } = vmLocks(core, records)
   const shuttingDown = new Set<string>()
-  const moving = new Set<string>()
-  const restoring = new Set<string>()
   const resolve = specResolver(storage, networks)
   /** Another tool may have taken a snapshot: the files in the definition are the volumes' current ones. */
   const noteFiles = async ({ id: vmId, config }: Pick<StoredVm, 'id' | 'config'>, observed: ObservedVm | undefined) => {
-    if (moving.has(vmId)) return
+    if (core.tasks.hasHold(vmId, SWITCHING_FILES) || core.tasks.hasHold(vmId, AWAITING_REPAIR)) return
     for (const { id, volumeId, removal } of config.disks) {
       const disk = observed?.hardware.disks.find(each => each.id === id)
       if (disk === undefined) continue
@@ -185,6 +180,7 @@ export function createContext(
 
   const view = (record: StoredVm): Vm => {
     const [observed, point] = [observer.get(record.id), sampler.latest(record.id)]
+    const taskId = core.tasks.holder(record.id)?.id ?? null
     return viewOf(shownMedia(record, storage), {
       observed,
       volumeOf: volumeId => storage.describeVolume(volumeId),
@@ -192,10 +188,10 @@ export function createContext(
       hostName: ports.hosts.hostName(record.hostId),
       hostRefusal: whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId)),
       addresses: addressesOf(record, observed),
-      taskId: core.tasks.holder(record.id)?.id ?? null,
+      taskId,
       isShuttingDown: shuttingDown.has(record.id),
       drift: drift(record.id),
-      restoreProblem: restoring.has(record.id) && !core.tasks.holder(record.id) ? NOT_RESTORED : undefined,
+      restoreProblem: taskId === null && core.tasks.hasHold(record.id, RESTORING) ? NOT_RESTORED : undefined,
       customisationProblem: parts.customisationProblem(record.id),
       hasAgent: parts.hasAgent(record.id),
       highAvailability: ports.protection.protectionOf(record.id),
@@ -236,8 +232,6 @@ export function createContext(
       invalidateDefinition: id => void specs.delete(id),
     },
     shuttingDown,
-    moving,
-    restoring,
     pendingInserts: new Map(),
     view,
     powerOf: ({ id }) =>
@@ -278,9 +272,7 @@ export function createContext(
     require: records.known,
 
     assertCan(verb, record) {
-      if (verb !== 'console') assertFree(record.id)
-      if (verb !== 'console' && moving.has(record.id)) throw busy(record.name, 'a snapshot is being finished')
-      if (restoring.has(record.id) && !WHILE_RESTORING.includes(verb)) throw new ApiError('illegal_state', NOT_RESTORED)
+      if (verb !== 'console') assertFree(record.id, verb)
       const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
       const vm = view(record)
       const reason = whyNot(verb, vm) ?? (verb === 'start' ? hostRefusal() : undefined)

@@ -31,6 +31,7 @@ import { createVm, deleteVm, previewVm } from './lifecycle/vm.create.ts'
 import { finishChanges } from './lifecycle/vm.defining.ts'
 import { adjust, previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
 import { requireLevelFor } from './lifecycle/vm.level.ts'
+import { RESTORING } from './lifecycle/vm.locks.ts'
 import { repairInterrupted } from './lifecycle/vm.recovery.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler, type Sampler } from './metrics/sampler.ts'
@@ -359,7 +360,7 @@ export function createVmService(
     remove: async (id, deleteVolumes, by) => await deleteVm(context, context.require(id), deleteVolumes, by),
     async power(id, action, by) {
       const record = context.require(id)
-      if (action === 'start' && context.restoring.has(id)) return await backups.resume(id, by)
+      if (action === 'start' && core.tasks.hasHold(id, RESTORING)) return await backups.resume(id, by)
       if (action === 'start') return await startForUser(context, record, by, migration.startElsewhere)
       return await actOnVm(context, record, action, by, options.shutdownMs)
     },

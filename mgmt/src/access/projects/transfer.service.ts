@@ -90,14 +90,8 @@ export function createTransferService(core: Core, inventory: Inventory) {
     const target = await projects.require(projectId)
     if ((await inventory.read(id))?.projectId === projectId) return
     const moves = await plans[collection](id, target)
-    for (const { resource } of moves) {
-      const task = core.tasks.holder(resource.id)
-      if (task !== undefined)
-        throw new ApiError(
-          'locked',
-          `"${resource.name}" is in use by the task "${task.title}". Try again when it has finished.`,
-        )
-    }
+    for (const { kind, resource } of moves)
+      core.tasks.assertFree({ kind: kind.name, id: resource.id, name: resource.name })
     const steps = moves.map(({ kind, resource, config }) =>
       openKind(core, kind).transferring(resource, projectId, config),
     )

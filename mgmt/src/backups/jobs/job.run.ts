@@ -4,6 +4,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { dueAround } from '../../core/lib/schedule.rules.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import { unlessLocked } from '../../core/tasks/when-unlocked.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { Attempt, StoredJob } from '../backup.kind.ts'
 import type { BootTestService } from '../boot-tests/boot-test.service.ts'
@@ -26,8 +27,6 @@ export interface RunParts {
   bootTests: BootTestService
   settings: SettingsService
 }
-
-const isLocked = (error: unknown) => error instanceof ApiError && error.code === 'locked'
 
 /** A full or damaged target, a refusal and a cancellation need a user, and would only happen again. */
 const mayPass = (error: unknown) => !(error instanceof ApiError) || ['unavailable', 'internal'].includes(error.code)
@@ -107,12 +106,12 @@ export async function runJob(
     for (const vm of waiting) {
       task.signal.throwIfAborted()
       try {
-        await backUp(vm)
+        const done = backUp(vm).then(() => true)
+        // The other VMs go first. The lock may be that of a backup tool in libvirt, so the next round asks again.
+        if (!(await (Date.now() < waitUntil ? unlessLocked(done) : done))) continue
       } catch (error) {
         task.signal.throwIfAborted()
-        const mayWait = Date.now() < waitUntil
-        if (mayWait && failureOf(error) === 'busy') return
-        if (mayWait && isLocked(error)) continue
+        if (Date.now() < waitUntil && failureOf(error) === 'busy') return
         const message = messageOf(context, error)
         if (mayRetry && (mayPass(error) || (await isOutdatedPassphrase(error)))) {
           retrying.set(vm, message)

@@ -105,16 +105,7 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
     )
 
   /** An update may wait for a lost target for ever, and a failover or a deletion cannot. */
-  const interrupt = async (id: string) => {
-    const holder = core.tasks.holder(id)
-    if (holder?.kind !== UPDATE && holder?.kind !== TEST) return
-    try {
-      core.tasks.cancel(holder.id)
-    } catch {
-      // It is ending already.
-    }
-    await core.tasks.wait(holder.id)
-  }
+  const interrupt = (id: string) => core.tasks.preempt(id, UPDATE, TEST)
 
   /** A cancelled task does not wait for a target that hangs. */
   const listBackups = async (standby: StoredStandby, { signal }: TaskContext) => {

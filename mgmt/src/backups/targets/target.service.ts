@@ -142,9 +142,7 @@ export function createTargetService(context: BackupContext) {
 
     /** The repository and its backups stay. */
     async delete({ id, name, revision }: StoredTarget): Promise<void> {
-      const task = core.tasks.holder(id)
-      if (task !== undefined)
-        throw new ApiError('locked', `"${name}" is busy with the task "${task.title}". Wait for it, or cancel it.`)
+      core.tasks.assertFree(targetRef({ id, name }))
       if ((await context.ports.vmBackups.neededBackups()).some(({ targetId }) => targetId === id))
         throw new ApiError('in_use', `A VM still runs from a backup on "${name}". Wait until its restore has finished.`)
       await targets.delete(id, revision)

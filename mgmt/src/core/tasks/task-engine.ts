@@ -1,5 +1,6 @@
 import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
+import type { Locks } from './locks.ts'
 import type { Task } from './task.schema.ts'
 
 /** The context of a running task. All calls are cheap; progress is persisted and published at a limited rate. */
@@ -17,6 +18,8 @@ export interface TaskContext {
 export interface TaskControl extends TaskContext {
   /** Shows the task as `pending` while it waits in a queue. It keeps its locks, and can be cancelled. */
   setQueued(isQueued: boolean): void
+  /** Waits for the locks that `unlock` has released, and takes them again. The targets may have changed meanwhile. */
+  relock(): Promise<void>
 }
 
 /** Abort reason of a cancelled task; when the service stops, the reason is a different one. */
@@ -41,21 +44,12 @@ export interface TaskSpec {
  * was interrupted by a crash becomes `failed` with the code `interrupted` on the next start, and its feature then
  * cleans up (records in the phase `creating` are removed, `deleting` is completed).
  */
-export interface TaskEngine {
+export interface TaskEngine extends Locks {
   start(spec: TaskSpec, run: (context: TaskControl) => Promise<void>): Promise<Task>
-  /** Runs a short change without a task, under the same lock. */
-  edit<T>(target: ResourceRef, run: () => Promise<T>): Promise<T>
-  /**
-   * Runs a short change that nobody has requested, and that alters neither the config nor the power state. Clients
-   * cannot see it coming, so their tasks and edits wait for it instead of failing.
-   */
-  reconcile(target: ResourceRef, run: () => Promise<void>): Promise<void>
-  /** Throws `locked` during a task or an edit. */
-  assertFree(target: ResourceRef): void
-  /** The task that currently holds a lock on this resource, if any. */
-  holder(targetId: string): Task | undefined
-  /** Resolves with the ended task. */
-  wait(taskId: string): Promise<Task>
+  /** Resolves with the ended task. `signal` ends the wait, not the task. */
+  wait(taskId: string, signal?: AbortSignal): Promise<Task>
+  /** Cancels the task that has locked a resource, if it is of one of these kinds, and waits for its end. */
+  preempt(targetId: string, ...kinds: string[]): Promise<void>
   /** Cancels a task. Throws `not_found`, `illegal_state`. */
   cancel(id: string): Task
 }

@@ -143,6 +143,33 @@ describe('task runner', () => {
     expect((await tasks.wait(task.id)).status).toBe('succeeded')
   })
 
+  it('takes its targets again after the task that got them meanwhile', async () => {
+    const first = gate()
+    const second = gate()
+    let holderAfterwards: string | undefined
+    const task = await tasks.start(spec(), async context => {
+      context.unlock()
+      await first.run(context)
+      await context.relock()
+      holderAfterwards = tasks.holder('id-web-1')?.id
+    })
+    const other = await tasks.whenFree('id-web-1', new AbortController().signal, () => tasks.start(spec(), second.run))
+    first.open()
+    await new Promise(setImmediate)
+    expect(tasks.holder('id-web-1')?.id).toBe(other.id)
+    second.open()
+    await tasks.wait(task.id)
+    expect(holderAfterwards).toBe(task.id)
+  })
+
+  it('preempts only tasks of the given kinds, and a wait can be aborted', async () => {
+    const task = await tasks.start(spec('web-1', { cancellable: true }), gate().run)
+    await tasks.preempt('id-web-1', 'vm.backup')
+    await expect(tasks.wait(task.id, AbortSignal.abort(new Error('stopping')))).rejects.toThrow('stopping')
+    await tasks.preempt('id-web-1', 'vm.backup', 'vm.create')
+    expect(tasks.get(task.id).status).toBe('cancelled')
+  })
+
   it('reports why a task failed', async () => {
     const known = await tasks.start(spec(), async () => {
       throw new ApiError('no_space', 'The pool is full')

@@ -1,13 +1,14 @@
+import { addAbortListener } from 'node:events'
 import type { Logger } from 'pino'
 import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError, notFound } from '../api/errors.ts'
 import type { EventHub } from '../events/event-hub.ts'
 import type { SqlDatabase } from '../store/database.ts'
+import { createLocks } from './locks.ts'
 import { failed, interrupted, newTask, now, succeeded, withLine } from './running-task.ts'
 import type { Task } from './task.schema.ts'
 import { KEEP_TASKS, type TaskStore, taskStore } from './task.store.ts'
 import { CANCELLED, type TaskControl, type TaskEngine, type TaskSpec } from './task-engine.ts'
-import { taskLocks } from './task-locks.ts'
 
 /** Minimum time between two updates of a task's progress, in milliseconds. */
 const PUBLISH_EVERY_MS = 500
@@ -43,7 +44,12 @@ export function createTaskRunner(
   const store = taskStore(db)
   const running = new Map<string, Running>()
   const notify = ({ kind, id }: ResourceRef) => events.resource(kind, id, 'updated')
-  const locks = taskLocks(id => running.get(id)?.task, notify)
+  const get = (id: string): Task => {
+    const task = running.get(id)?.task ?? store.get(id)
+    if (task === undefined) throw notFound('task', id)
+    return task
+  }
+  const { locks, ...taskLocks } = createLocks(get, notify)
   let closing = false
   let sincePrune = 0
 
@@ -97,14 +103,18 @@ export function createTaskRunner(
       entry.task = { ...entry.task, status, startedAt: isQueued ? null : now() }
       publish(entry.task)
     },
-    unlock: () => locks.release(entry.task),
+    unlock: () => taskLocks.release(entry.task),
+    async relock() {
+      await taskLocks.takeAgain(entry.task, entry.abort.signal)
+      notifyTargets(entry.task)
+    },
   })
 
   const finish = (entry: Running, ended: Task): Task => {
     clearTimeout(entry.timer)
     entry.task = ended
+    taskLocks.release(ended)
     running.delete(ended.id)
-    locks.release(ended)
     publish(ended)
     notifyTargets(ended)
     return ended
@@ -121,12 +131,6 @@ export function createTaskRunner(
     }
   }
 
-  const get = (id: string): Task => {
-    const task = running.get(id)?.task ?? store.get(id)
-    if (task === undefined) throw notFound('task', id)
-    return task
-  }
-
   const begin = (spec: TaskSpec, run: (context: TaskControl) => Promise<void>): Task => {
     if (closing) throw new ApiError('unavailable', 'The service is stopping. Try again in a moment.')
     const before = spec.continues === undefined ? undefined : store.get(spec.continues)
@@ -135,7 +139,7 @@ export function createTaskRunner(
     else store.update(task)
     const entry: Running = { task, abort: new AbortController(), ended: Promise.resolve(task) }
     running.set(task.id, entry)
-    locks.take(task)
+    taskLocks.take(task)
     events.task(task)
     notifyTargets(task)
     entry.ended = Promise.resolve().then(() => execute(entry, run))
@@ -147,15 +151,28 @@ export function createTaskRunner(
     return task
   }
 
-  return {
-    start: (spec, run) => locks.whenFree(spec.targets, () => begin(spec, run)),
-    edit: locks.edit,
-    reconcile: locks.reconcile,
-    assertFree: locks.assertFree,
-    holder: locks.holder,
+  const cancel = (entry: Running) => {
+    entry.why ??= 'cancel'
+    entry.abort.abort(CANCELLED)
+  }
 
-    async wait(taskId) {
-      return (await running.get(taskId)?.ended) ?? get(taskId)
+  return {
+    ...locks,
+    start: (spec, run) => taskLocks.admit(spec.targets, () => begin(spec, run)),
+
+    async wait(taskId, signal) {
+      const ended = running.get(taskId)?.ended
+      if (ended === undefined || signal === undefined) return (await ended) ?? get(taskId)
+      const aborted = Promise.withResolvers<never>()
+      using _listener = addAbortListener(signal, () => aborted.reject(signal.reason))
+      return await Promise.race([ended, aborted.promise])
+    },
+
+    async preempt(targetId, ...kinds) {
+      const entry = running.get(locks.holder(targetId)?.id ?? '')
+      if (entry === undefined || !kinds.includes(entry.task.kind)) return
+      if (entry.task.cancellable) cancel(entry)
+      await entry.ended
     },
 
     get,
@@ -170,8 +187,7 @@ export function createTaskRunner(
       const entry = running.get(id)
       if (entry === undefined) throw new ApiError('illegal_state', 'Not possible: the task has already finished')
       if (!task.cancellable) throw new ApiError('illegal_state', 'Not possible: this task cannot be cancelled')
-      entry.why ??= 'cancel'
-      entry.abort.abort(CANCELLED)
+      cancel(entry)
       return entry.task
     },
 

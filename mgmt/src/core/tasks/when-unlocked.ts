@@ -4,9 +4,22 @@ import type { TaskContext } from './task-engine.ts'
 
 const POLL_MS = 500
 
+const isLocked = (error: unknown) => error instanceof ApiError && error.code === 'locked'
+
+/** Resolves with undefined when a lock refuses `step`, for a caller that has other work to do, and comes back later. */
+export async function unlessLocked<T>(step: Promise<T>): Promise<T | undefined> {
+  try {
+    return await step
+  } catch (error) {
+    if (isLocked(error)) return undefined
+    throw error
+  }
+}
+
 /**
  * Runs a step of a task, and repeats it while another task has locked the resource `name`. A client can wait when its
- * request is refused with `locked`, but not once it has been accepted. Polls, because the lock may be on another host.
+ * request is refused with `locked`, but not once it has been accepted. This polls, and is meant for locks on other hosts:
+ * `Locks.whenFree` waits for those of this one.
  */
 export async function whenUnlocked<T>(
   name: string,
@@ -19,7 +32,7 @@ export async function whenUnlocked<T>(
     try {
       return await step()
     } catch (error) {
-      if (!(error instanceof ApiError) || error.code !== 'locked' || performance.now() > end) throw error
+      if (!isLocked(error) || performance.now() > end) throw error
     }
     if (attempt === 0) log(`Waiting for another task on ${name}`)
     await delay(POLL_MS, undefined, { signal }).catch(() => signal.throwIfAborted())

@@ -4,6 +4,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
+import { RESTORING } from '../lifecycle/vm.locks.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import { backUp, releaseCapture } from './back-up.ts'
@@ -42,7 +43,7 @@ export function createVmBackups(
   repositories: (() => RepositoryPort) | undefined,
 ): VmBackups {
   const context: BackupContext = { ...parts, repositories: repositories ?? noTargets }
-  const { core, records, restoring } = context
+  const { core, records } = context
   const links = linksOf(context)
   const recovered = Promise.withResolvers<void>()
 
@@ -160,16 +161,16 @@ export function createVmBackups(
     async forget(vmId) {
       await checkpointStore(core).forget(vmId)
       if (await links.has(vmId)) await links.delete(vmId)
-      restoring.delete(vmId)
+      core.tasks.setHold(vmId, RESTORING, false)
     },
 
     async recover(signal) {
       const withExports = async () => {
-        await links.follow((id, link) => void (link ? restoring.add(id) : restoring.delete(id)), {
+        await links.follow((id, link) => core.tasks.setHold(id, RESTORING, link !== undefined), {
           signal,
           log: core.log,
         })
-        const running = [...restoring].filter(id => !isOff(context.observer.get(id)))
+        const running = (await links.ids()).filter(id => !isOff(context.observer.get(id)))
         return [...new Set([...(await exportedVms(context)), ...running])]
       }
       if (repositories !== undefined) {

@@ -1,11 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import type { Ask } from '../guest/agent.ts'
 import { runInGuest } from '../guest/guest.run.ts'
-import { isOff, SHUTDOWN_MS, shutDown, startVm } from '../power/vm.power.ts'
-import { notingReboot } from '../power/vm.reboot.ts'
+import { isOff, powerCycle, SHUTDOWN_MS } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { customisationScript } from './script.rules.ts'
@@ -65,7 +64,7 @@ export function createCustomiser(
     }
   }
 
-  const customise = async (id: string, attempt: object, task: TaskContext) => {
+  const customise = async (id: string, attempt: object, task: TaskControl) => {
     // The VM can be switched off while this waits for its guest.
     task.unlock()
     const pending = () => {
@@ -97,9 +96,7 @@ export function createCustomiser(
       }))
     }
     task.log('Restarting the guest')
-    await notingReboot(context, id, task, async () => {
-      if (await shutDown(context, id, task, shutdownMs)) await startVm(context, id)
-    })
+    await powerCycle(context, id, task, shutdownMs)
     await observer.refresh(id).catch(() => {})
   }
 
@@ -110,7 +107,7 @@ export function createCustomiser(
     const vm = records.find(id)
     if (vm === undefined || attempts.get(id) !== attempt) return
     const title = `Customise the guest OS of ${vm.name}`
-    const run = (task: TaskContext) => customise(id, attempt, task)
+    const run = (task: TaskControl) => customise(id, attempt, task)
     const { error } = await core.tasks.wait((await context.task('vm.customise', title, vm, BY_THE_SERVICE, run)).id)
     if (error === null) return
     attempt.problem = error.message

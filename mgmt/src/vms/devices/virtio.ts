@@ -99,7 +99,7 @@ export async function undoVirtio(
   const then = snapshots.stateOf(vm.id, snapshotId).vm
   const next = withDevicesOf(vm.config, then)
   context.checks.disks(next, next.disks.map(busOf))
-  await context.exclusively(vm.id, () =>
+  await context.edit(vm.id, 'the switch to VirtIO is being undone', () =>
     redefine(context, vm, ({ config }) => ({ config: withDevicesOf(config, then) })),
   )
 }

@@ -104,7 +104,7 @@ async function updateDevices(
   await checkChangedDevices(context, record, next)
   // The store skips an unchanged record only when it is given the revision.
   const revision = isDeepStrictEqual(next, record.config) ? record.revision : undefined
-  return await context.exclusively(record.id, () =>
+  return await context.edit(record.id, 'a device is being changed', () =>
     redefine(context, record, ({ config }) => ({ config: change(config) }), revision),
   )
 }
@@ -117,7 +117,7 @@ export async function growDisk(context: VmContext, volumeId: string, sizeBytes: 
   context.assertCan('growDisk', record)
   if (record.config.disks.some(disk => disk.volumeId === volumeId && busOf(disk) === 'nvme'))
     throw new ApiError('illegal_state', 'An NVMe disk cannot grow while its VM is on. Shut it down first.')
-  await context.exclusively(record.id, async () => {
+  await context.edit(record.id, 'a disk is being enlarged', async () => {
     await tools.noteFiles(record)
     const { path } = await tools.storage.volumeForVm(volumeId)
     await driver.growDisk(record.id, path, sizeBytes)
@@ -132,7 +132,7 @@ export async function addNic(context: VmContext, record: StoredVm, wanted: NewNi
   requireLevelFor(context.core.level, { nics: [wanted] })
   checkNames(context, 'network adapter', [...record.config.nics, wanted], record.config.nics)
   const nic = await newNic(context, { projectId: record.projectId, nics: record.config.nics }, wanted)
-  return await context.exclusively(record.id, () =>
+  return await context.edit(record.id, 'a network adapter is being added', () =>
     redefine(context, record, current => ({ config: { ...current.config, nics: [...current.config.nics, nic] } })),
   )
 }
@@ -168,7 +168,7 @@ function withoutNic(config: VmConfig, nicId: string): VmConfig {
 export async function removeNic(context: VmContext, record: StoredVm, nicId: string): Promise<StoredVm> {
   if (!record.config.nics.some(nic => nic.id === nicId)) throw notFound('network adapter', nicId)
   context.assertCan('editHardware', record)
-  return await context.exclusively(record.id, () =>
+  return await context.edit(record.id, 'a network adapter is being removed', () =>
     redefine(context, record, current => ({ config: withoutNic(current.config, nicId) })),
   )
 }

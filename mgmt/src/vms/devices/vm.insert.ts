@@ -30,15 +30,15 @@ export async function insertLater(context: VmContext, vm: StoredVm, media: Remot
     try {
       const here: RemoteMedia = {}
       for (const { drive, imageId } of wanted) here[drive] = await tools.storage.bringImage(imageId, task)
-      for (let holder = core.tasks.holder(vm.id); holder !== undefined; holder = core.tasks.holder(vm.id))
-        await core.tasks.wait(holder.id)
-      task.signal.throwIfAborted()
-      for (const { drive, key } of wanted) {
-        if (pendingInserts.get(key) === request) continue
-        delete here[drive]
-        task.log('Another medium was chosen in the meantime')
-      }
-      await insert(context, vm.id, here)
+      await core.tasks.whenFree(vm.id, task.signal, () => {
+        task.signal.throwIfAborted()
+        for (const { drive, key } of wanted) {
+          if (pendingInserts.get(key) === request) continue
+          delete here[drive]
+          task.log('Another medium was chosen in the meantime')
+        }
+        return insert(context, vm.id, here)
+      })
     } finally {
       for (const { key } of wanted) if (pendingInserts.get(key) === request) pendingInserts.delete(key)
     }
@@ -50,7 +50,7 @@ async function insert(context: VmContext, vmId: string, media: RemoteMedia): Pro
   const record = context.require(vmId)
   if (media.cdromImageId !== undefined) context.assertCan('changeMedia', record)
   if (media.driversImageId !== undefined) context.assertCan('editHardware', record)
-  await context.exclusively(vmId, () =>
+  await context.edit(vmId, 'a CD is being inserted', () =>
     redefine(
       context,
       record,

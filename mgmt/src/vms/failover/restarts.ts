@@ -2,7 +2,6 @@ import { ApiError } from '../../core/api/errors.ts'
 import { openRecords, type Revised } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import { cancelBackup } from '../backup/cancel.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff, startVm } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -75,8 +74,8 @@ export function createRestarter(context: FailoverContext, migrate: (vm: StoredVm
     const stored = await records.get(id)
     const state = stored?.value.state
     if (state === 'abandoned' || (await migrations.get(id)) !== undefined) return
-    await cancelBackup(core, id)
-    if ((await context.whyNotHere(id)) !== undefined || core.tasks.holder(id) !== undefined) return
+    await core.tasks.preempt(id, 'vm.backup')
+    if ((await context.whyNotHere(id)) !== undefined || core.tasks.isLocked(id)) return
     const observed = await observer.refresh(id)
     if (!isOff(observed) || (state !== 'due' && observed?.power !== 'crashed')) return
     const attempts = recent(stored?.value.attempts ?? [], Date.now())

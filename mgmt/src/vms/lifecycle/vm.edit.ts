@@ -143,7 +143,7 @@ export async function updateVm(
   const changes = await checkedChanges(context, record, update)
   const { config, name, changed } = changes
   const remote = await insertAvailable(context, record.config, changes)
-  await context.exclusively(record.id, async () => {
+  await context.edit(record.id, 'its settings are being changed', async () => {
     if (verbsFor(changed).length === 0 && !changed.has('cloudInit'))
       return await context.records.update(record.id, { config }, revision)
     if (removesCloudInit(changes)) await removeSeed(context, record)

@@ -1,16 +1,36 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { assertOwn } from '../../core/store/own.ts'
+import type { Hold } from '../../core/tasks/locks.ts'
+import type { VmVerb } from '../vm.rules.ts'
 import type { VmRecords } from '../vm.store.ts'
 
-/** The locks of the task engine, for VMs. All throw `illegal_state` for a VM that belongs to another host. */
+type VmHold = Hold & { allows: readonly (VmVerb | 'background')[] }
+
+/** While a task switches the disks of a VM to other files, its definition does not show the current ones. */
+export const SWITCHING_FILES: VmHold = { operation: 'its disks are being switched to other files', allows: [] }
+
+/** Such a switch was interrupted. If the repair keeps failing, users can still remove its cause, or the VM. */
+export const AWAITING_REPAIR: VmHold = {
+  operation: 'an interrupted snapshot or restore is being repaired',
+  allows: ['stop', 'editHardware', 'delete'],
+}
+
+export const NOT_RESTORED = 'Its restore from a backup is incomplete. Start it to continue, or delete it.'
+
+/** The VM was started from a backup that has not been copied completely. */
+export const RESTORING: VmHold = {
+  operation: 'it is being restored from a backup',
+  allows: ['start', 'stop', 'editHardware', 'delete', 'background'],
+  refusal: () => new ApiError('illegal_state', NOT_RESTORED),
+}
+
+/** See `Locks`. These throw `illegal_state` for a VM that belongs to another host. */
 export interface VmLocks {
-  /** Throws `locked` during a task or an edit. */
-  assertFree(id: string): void
-  /** See `TaskEngine.edit`. */
-  exclusively<T>(id: string, run: () => Promise<T>): Promise<T>
-  /** See `TaskEngine.reconcile`. */
-  reconcile(id: string, run: () => Promise<void>): Promise<void>
+  assertFree(id: string, verb?: VmVerb): void
+  edit<T>(id: string, operation: string, run: () => Promise<T>): Promise<T>
+  reconcile<T>(id: string, operation: string, signal: AbortSignal, run: () => Promise<T>): Promise<T>
 }
 
 export function vmLocks(core: Core, records: Pick<VmRecords, 'find'>): VmLocks {
@@ -21,8 +41,14 @@ export function vmLocks(core: Core, records: Pick<VmRecords, 'find'>): VmLocks {
   }
 
   return {
-    assertFree: id => core.tasks.assertFree(ownVm(id)),
-    exclusively: async (id, run) => await core.tasks.edit(ownVm(id), run),
-    reconcile: async (id, run) => await core.tasks.reconcile(ownVm(id), run),
+    assertFree: (id, verb) => core.tasks.assertFree(ownVm(id), verb),
+    edit: async (id, ...how) => await core.tasks.edit(ownVm(id), ...how),
+    reconcile: async (id, ...how) => await core.tasks.reconcile(ownVm(id), ...how),
   }
+}
+
+/** Places `SWITCHING_FILES` on a locked VM until the end of the block. */
+export function switchFiles({ tasks }: Pick<Core, 'tasks'>, id: string): Disposable {
+  tasks.setHold(id, SWITCHING_FILES, true)
+  return { [Symbol.dispose]: () => tasks.setHold(id, SWITCHING_FILES, false) }
 }

@@ -73,7 +73,7 @@ export function createSnapshotStates(
         const owner = await ownerOf(store, 'vms', vmId)
         const isOurs = owner === undefined || core.owns(owner)
         const isWanted = hostStateOf(await migrationStore(core).get(vmId))?.snapshots?.includes(snapshotId) === true
-        if (isOurs && !isWanted && core.tasks.holder(vmId) === undefined) await attached.delete(snapshotId, revision)
+        if (isOurs && !isWanted && !core.tasks.isLocked(vmId)) await attached.delete(snapshotId, revision)
       }
     },
   }

@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
-import { cancelBackup } from '../backup/cancel.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from './vm.power.ts'
@@ -62,7 +61,7 @@ async function startAll(context: VmContext, vms: readonly StoredVm[], waitsForPo
       continue
     }
     try {
-      await cancelBackup(core, record.id)
+      await core.tasks.preempt(record.id, 'vm.backup')
       const task = await actOnVm(context, record, 'start', BY_THE_SERVICE)
       const { error } = await core.tasks.wait(task.id)
       if (error?.code === 'interrupted') throw new ApiError('unavailable', 'The service is stopping.')

@@ -2,9 +2,10 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
+import { NOT_RESTORED, RESTORING } from '../lifecycle/vm.locks.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
-import { NOT_RESTORED, type VmContext } from '../vm.context.ts'
+import type { VmContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { VmAction } from '../vm.schema.ts'
@@ -78,7 +79,7 @@ async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
 /** Starts a VM; first defines it when its definition is missing or does not match the config. */
 export async function startVm(context: VmContext, id: string): Promise<void> {
   const { driver, observer, tools } = context
-  if (context.restoring.has(id)) throw new ApiError('illegal_state', NOT_RESTORED)
+  if (context.core.tasks.hasHold(id, RESTORING)) throw new ApiError('illegal_state', NOT_RESTORED)
   await refuseElsewhere(context, id)
   await context.settle(id)
   await tools.finishRemovals(id)
@@ -123,16 +124,20 @@ const REBOOT_TIMEOUT_FACTOR = 5
  * A guest that reboots keeps its hardware: when changes are pending, it is shut down and started again. It may take its
  * time, and the VM can be stopped meanwhile.
  */
-async function reboot(context: VmContext, id: string, task: TaskContext, ms: number): Promise<void> {
-  if (context.observer.get(id)?.restartRequired) {
-    return await notingReboot(context, id, task, async () => {
-      if (!(await shutDown(context, id, task, ms * REBOOT_TIMEOUT_FACTOR))) return
-      task.log('Starting it with the changed hardware')
-      await startVm(context, id)
-    })
-  }
+async function reboot(context: VmContext, id: string, task: TaskControl, ms: number): Promise<void> {
+  if (context.observer.get(id)?.restartRequired) return await powerCycle(context, id, task, ms * REBOOT_TIMEOUT_FACTOR)
   task.unlock()
   await context.driver.act(id, 'reboot')
+}
+
+/** Shuts a VM down and starts it again. It is unlocked while its guest shuts down, and stays off if a user stops it. */
+export async function powerCycle(context: VmContext, id: string, task: TaskControl, ms: number): Promise<void> {
+  await notingReboot(context, id, task, async () => {
+    if (!(await shutDown(context, id, task, ms))) return
+    await task.relock()
+    task.log('Starting it with the changed hardware')
+    if (isOff(context.observer.get(id))) await startVm(context, id)
+  })
 }
 
 /** True when the guest shut down, false when the VM was stopped in the meantime. */

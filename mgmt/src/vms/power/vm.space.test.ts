@@ -21,7 +21,6 @@ function paused(pausedFor: ObservedVm['pausedFor'], holder?: { kind: string }) {
       },
       isReadable: async (path: string) => path === 'a' || around.responds,
     },
-    moving: new Set(),
     tools: {
       storage: {
         volumeForVm: async (id: string) => ({ path: id }),
@@ -29,7 +28,8 @@ function paused(pausedFor: ObservedVm['pausedFor'], holder?: { kind: string }) {
       },
     },
     whyNotHere: async () => around.whyNotHere,
-    exclusively: (_id: string, run: () => Promise<void>) => (holder ? Promise.reject(new Error('locked')) : run()),
+    edit: (_id: string, _operation: string, run: () => Promise<void>) =>
+      holder ? Promise.reject(new Error('locked')) : run(),
   }
   const watch = createSpaceWatch(context as unknown as VmContext, () => around.now)
   const resumesAfter = async (change: Partial<typeof around>) => {

@@ -38,7 +38,7 @@ export function createSpaceWatch(context: VmContext, now = () => performance.now
     for (const [id, time] of notBefore) if (time <= now()) notBefore.delete(id)
     for (const vm of [...records.all()].filter(core.owns)) {
       const pausedFor = observer.get(vm.id)?.pausedFor
-      if (pausedFor === undefined || context.moving.has(vm.id)) continue
+      if (pausedFor === undefined) continue
       try {
         // Storage and cluster often fail together, and another host may be running the VM by now.
         if ((await context.whyNotHere(vm.id)) !== undefined || !(await canWrite(vm, pausedFor))) continue
@@ -52,7 +52,9 @@ export function createSpaceWatch(context: VmContext, now = () => performance.now
           core.log.info({ vm: vm.name, pausedFor }, 'the VM was resumed: it can write to its disks again')
         }
         // A backup locks it for long, and does not mind.
-        await (core.tasks.holder(vm.id)?.kind === 'vm.backup' ? resume() : context.exclusively(vm.id, resume))
+        await (core.tasks.holder(vm.id)?.kind === 'vm.backup'
+          ? resume()
+          : context.edit(vm.id, 'it is being resumed', resume))
       } catch (error) {
         // A task uses it, or its pool is offline: the next check tries again.
         core.log.debug({ err: error, vm: vm.name }, 'a VM that an I/O error has paused still waits')

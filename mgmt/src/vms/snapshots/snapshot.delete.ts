@@ -2,6 +2,7 @@ import type { DiskFile } from '../../storage/storage.port.ts'
 import { checkpointStore } from '../backup/checkpoint.store.ts'
 import { beforeMergingIntoRaw } from '../backup/layer-changes.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
+import { switchFiles } from '../lifecycle/vm.locks.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
 import { shrinkSnapshots } from './snapshot.shrink.ts'
@@ -15,8 +16,8 @@ export async function deleteSnapshot(context: SnapshotContext, id: string, task:
   const { snapshots, vms } = context
   const marked = await snapshots.update(id, { phase: 'deleting' })
   const { vmId, disks, merge } = marked.config
-  vms.moving.add(vmId)
   try {
+    using _hold = switchFiles(vms.core, vmId)
     if (merge !== undefined) await mergeInto(context, marked, merge, task)
     for (const { volumeId, file } of disks) await release(context, marked, volumeId, file, task)
     await context.storage.layers.removeState(id)
@@ -26,7 +27,6 @@ export async function deleteSnapshot(context: SnapshotContext, id: string, task:
     await snapshots.delete(id)
     await shrinkSnapshots(context, vmId, task)
   } finally {
-    vms.moving.delete(vmId)
     await vms.observer
       .refresh(vmId)
       .then(() => vms.learn(vmId))

@@ -6,6 +6,7 @@ import { imageKind } from '../../storage/storage.kind.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
+import { switchFiles } from '../lifecycle/vm.locks.ts'
 import { startVm } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -127,17 +128,13 @@ async function takeBack(
   before: readonly Omit<Move, 'next'>[],
 ): Promise<void> {
   const { vms, storage } = context
-  vms.moving.add(vm.id)
-  try {
-    for (const { volumeId, file } of before) await storage.layers.use(volumeId, file)
-    await vms.records.update(vm.id, current => ({ config: replacing(current.config, vm.config) }), undefined, {
-      ignoresLimits: true,
-    })
-    await dropRevert(context, snapshot)
-    if (!isOn(await vms.driver.get(vm.id))) await redefineVm(context, vms.require(vm.id))
-  } finally {
-    vms.moving.delete(vm.id)
-  }
+  using _hold = switchFiles(vms.core, vm.id)
+  for (const { volumeId, file } of before) await storage.layers.use(volumeId, file)
+  await vms.records.update(vm.id, current => ({ config: replacing(current.config, vm.config) }), undefined, {
+    ignoresLimits: true,
+  })
+  await dropRevert(context, snapshot)
+  if (!isOn(await vms.driver.get(vm.id))) await redefineVm(context, vms.require(vm.id))
 }
 
 async function dropRevert(context: SnapshotContext, { id, config }: StoredSnapshot): Promise<void> {
@@ -169,8 +166,8 @@ async function finishRevert(
   const { vmId, revert, memory } = snapshot.config
   if (revert === undefined) return
   const startNote = rebootNote(vms, vmId)
-  vms.moving.add(vmId)
-  try {
+  {
+    using _hold = switchFiles(vms.core, vmId)
     // A full pool fails here, before anything is lost.
     for (const { volumeId, file, next } of revert.moves) await storage.layers.add(volumeId, file, next)
     if (isOn(await vms.driver.get(vmId))) {
@@ -202,8 +199,6 @@ async function finishRevert(
     if (revert.start && !memory) await startNote.write()
     // Before the guest writes: after that, the disks no longer match the memory, and none of this may be repeated.
     await context.note(snapshot.id, { revert: undefined })
-  } finally {
-    vms.moving.delete(vmId)
   }
   if (!revert.start) return
   task.log(memory ? 'Restoring the memory' : 'Starting the VM')

@@ -6,6 +6,7 @@ import type { StoragePort } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
+import { AWAITING_REPAIR } from '../lifecycle/vm.locks.ts'
 import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -178,7 +179,7 @@ export function createSnapshotService(
       // Clones of it are being created right now.
       if (vms.core.tasks.holder(vmId) !== undefined) continue
       try {
-        await vms.exclusively(vmId, async () => {
+        await vms.edit(vmId, 'a snapshot for clones is being deleted', async () => {
           await refuseBase(snapshot)
           await snapshots.update(snapshot.id, { phase: 'deleting' })
         })
@@ -210,7 +211,7 @@ export function createSnapshotService(
         vms.core.log.error({ err: error, snapshot: snapshot.id }, 'a snapshot could not be finished')
       }
       // While merges wait for their turn, other tasks may use the VM.
-      if (!isMerging(snapshot)) vms.moving.delete(vmId)
+      if (!isMerging(snapshot)) vms.core.tasks.setHold(vmId, AWAITING_REPAIR, false)
     }
   }
 
@@ -334,7 +335,8 @@ export function createSnapshotService(
 
     lockUnfinished() {
       for (const snapshot of snapshots.all())
-        if (isUnfinished(snapshot) && !isMerging(snapshot)) vms.moving.add(snapshot.config.vmId)
+        if (isUnfinished(snapshot) && !isMerging(snapshot))
+          vms.core.tasks.setHold(snapshot.config.vmId, AWAITING_REPAIR, true)
     },
     recover: async () => await finish(snapshot => isUnfinished(snapshot) && !isMerging(snapshot)),
     async finishMerges(vmId) {

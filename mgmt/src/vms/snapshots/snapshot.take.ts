@@ -1,3 +1,4 @@
+import { switchFiles } from '../lifecycle/vm.locks.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
@@ -37,8 +38,8 @@ export async function takeSnapshot(
     moves.push({ volumeId, file: { path, format }, next: await storage.layers.nextFile(volumeId) })
   }
   const memory = wanted.memory && isOn(observed)
-  vms.moving.add(vm.id)
   try {
+    using _hold = switchFiles(vms.core, vm.id)
     const snapshot = await snapshots.create({
       name: 'snapshot',
       phase: 'creating',
@@ -69,7 +70,6 @@ export async function takeSnapshot(
     await shrinkSnapshots(context, vm.id, task)
     return taken
   } finally {
-    vms.moving.delete(vm.id)
     await vms.observer
       .refresh(vm.id)
       .then(() => vms.learn(vm.id))

@@ -53,7 +53,7 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
     while (!signal.aborted && (await isOpen(id))) {
       let pause = BUSY_MS
       try {
-        if (!context.moving.has(id)) return await context.reconcile(id, () => close(id))
+        return await context.reconcile(id, 'its network adapters are being updated', signal, () => close(id))
       } catch (error) {
         // This host must not change a VM that is still migrating to it.
         const isBusy = error instanceof ApiError && (error.code === 'locked' || !core.owns(context.require(id)))

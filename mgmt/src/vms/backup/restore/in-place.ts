@@ -9,6 +9,7 @@ import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { busOf } from '../../devices/devices.rules.ts'
 import { newGeneration } from '../../devices/identity.ts'
 import { LIMITS } from '../../hardware/limits.rules.ts'
+import { switchFiles } from '../../lifecycle/vm.locks.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
 import { isOff, startVm } from '../../power/vm.power.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
@@ -46,14 +47,10 @@ export async function settleReplacement(context: BackupContext, vmId: string, lo
   const vm = found && core.owns(found) ? await records.update(vmId, {}) : undefined
   const isCommitted = vm !== undefined && vm.config.generationId === entry.generationId
   if (isCommitted && isOff(await driver.get(vmId))) {
-    context.moving.add(vmId)
-    try {
-      await driver.define(await tools.specOf(vm))
-      if (entry.firmware) await unpackFirmware({ driver, layers: tools.storage.layers }, vmId, entry.firmware)
-      await observer.refresh(vmId)
-    } finally {
-      context.moving.delete(vmId)
-    }
+    using _hold = switchFiles(core, vmId)
+    await driver.define(await tools.specOf(vm))
+    if (entry.firmware) await unpackFirmware({ driver, layers: tools.storage.layers }, vmId, entry.firmware)
+    await observer.refresh(vmId)
   }
   const used = new Set([...records.complete()].flatMap(({ config }) => config.disks.map(disk => disk.volumeId)))
   for (const id of isCommitted ? entry.oldVolumeIds : entry.newVolumeIds) {

@@ -7,6 +7,7 @@ import { openRecords } from '../../../core/kinds/record-store.ts'
 import { assertOwn } from '../../../core/store/own.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../../core/tasks/task-engine.ts'
+import { RESTORING } from '../../lifecycle/vm.locks.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import { type BackupContext, disksOf, messageOf } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
@@ -70,7 +71,7 @@ async function pullAll(context: BackupContext, vm: StoredVm, backup: BackupRef, 
       const disks = (await disksOf(context, vm)).map((disk, at) => ({ ...disk, sizeBytes: sizes[at] ?? 0 }))
       await forEachDisk(disks, task, (disk, part) => driver.backups.pull(vm.id, disk, part))
       await linksOf(context).delete(vm.id)
-      context.restoring.delete(vm.id)
+      context.core.tasks.setHold(vm.id, RESTORING, false)
       return
     } catch (error) {
       task.signal.throwIfAborted()
@@ -125,7 +126,7 @@ export async function restoreInstantly(
       const socket = await startExport(context, id, backup, task)
       await createLinkedVm(context, plan, socket, task)
       await linksOf(context).put(id, { targetId: backup.targetId, backupId: backup.backupId })
-      context.restoring.add(id)
+      context.core.tasks.setHold(id, RESTORING, true)
       // Before the guest writes: an interrupted creation is undone.
       const vm = await context.records.update(id, { phase: 'ready' })
       await start(context, vm, socket, task)

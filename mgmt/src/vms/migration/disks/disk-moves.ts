@@ -216,15 +216,7 @@ export function createDiskMoves(
 
     async move(id, to, by) {
       const { volume } = await moves.status(id)
-      const holder = core.tasks.holder(id)
-      if (holder !== undefined)
-        throw new ApiError(
-          'locked',
-          `"${volume.name}" is locked by a task: ${holder.title}. Wait until it has ended.`,
-          {
-            details: { taskId: holder.id },
-          },
-        )
+      core.tasks.assertFree(volume)
       await check(id, to)
       return await startMove(volume, by.name, task => moveWithin(id, to, task))
     },

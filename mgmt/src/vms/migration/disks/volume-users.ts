@@ -3,6 +3,7 @@ import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../../../storage/storage.port.ts'
 import type { CopyTask } from '../../../storage/volumes/layer.port.ts'
 import { type Handover, handoverOf } from '../../backup/handover.ts'
+import { switchFiles } from '../../lifecycle/vm.locks.ts'
 import type { VmContext } from '../../vm.context.ts'
 import type { UsedFile } from '../../vm.driver.ts'
 import type { StorageUsagePort } from '../../vm.port.ts'
@@ -45,7 +46,7 @@ export interface VolumeUsers extends Usage {
 const isOff = (power: PowerState | undefined) => power === undefined || power === 'off' || power === 'crashed'
 
 export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
-  const { core, driver, records, observer, moving, tools } = context
+  const { core, driver, records, observer, tools } = context
   const usersOf = (volumeId: string) =>
     [...records.complete()].filter(({ config }) => config.disks.some(disk => disk.volumeId === volumeId))
   const requireUser = (volumeId: string) => {
@@ -87,8 +88,8 @@ export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
       const vm = requireUser(volumeId)
       await tools.noteFiles(vm)
       const { path: from } = await tools.storage.volumeForVm(volumeId)
-      moving.add(vm.id)
       try {
+        using _hold = switchFiles(core, vm.id)
         await driver.moveDisk(vm.id, { from, to, bytesPerSecond, onReady, onMoved }, task)
       } catch (error) {
         task.signal.throwIfAborted()
@@ -99,7 +100,6 @@ export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
           { cause: error },
         )
       } finally {
-        moving.delete(vm.id)
         if (resume && (await driver.get(vm.id))?.power === 'paused') await driver.act(vm.id, 'resume')
         await observer
           .refresh(vm.id)
