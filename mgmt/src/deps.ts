@@ -168,13 +168,14 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   setupCode = (await accounts.exists()) ? undefined : await codeFile.readOrCreate()
 
   const background = Object.fromEntries(all.flatMap(({ background = {} }) => Object.entries(background)))
-  const services = startServices(background, log)
+  const services = startServices(background, core)
   const checks = {
     store: async () => await checkStore(store),
     services: async () => services.check(),
     ...Object.fromEntries(all.flatMap(({ checks = {} }) => Object.entries(checks))),
   }
   const health = createHealth(version, checks, {
+    workers: workers.states,
     onChange(check, err) {
       if (err === null) log.info({ check }, 'health check recovered')
       else log.warn({ check, err }, 'health check failed')

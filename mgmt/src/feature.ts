@@ -23,7 +23,7 @@ import type { CertificatePort, IdentityPort } from './host/certificate/certifica
 import type { ChangeExecutor, ChangePort } from './host/changes/change.port.ts'
 import type { ExtensionPort } from './host/extensions/extension.port.ts'
 import type { GuestShutdownPort } from './host/guest-shutdown/guest-shutdown.port.ts'
-import type { HealthReport } from './host/health/health.port.ts'
+import type { HealthReport } from './host/health/health.schema.ts'
 import type { HealthCheck } from './host/health/index.ts'
 import type { MaintenanceModePort, MaintenancePort } from './host/maintenance/maintenance.port.ts'
 import type { HostNamePort, HostPort, HostPowerPort, HostStatePort, PlatformPort } from './host/overview/host.port.ts'

@@ -9,6 +9,7 @@ import type { Config } from './config.ts'
 import { createRedirectServer } from './core/http/redirect.ts'
 import { checkStore } from './core/kinds/raw-records.ts'
 import { createLog } from './core/lib/log.ts'
+import { pollUntil } from './core/lib/retry.ts'
 import { stopInOrder } from './core/lib/stop-in-order.ts'
 import { createDeps, type Deps } from './deps.ts'
 import { createSupervisor } from './host/health/index.ts'
@@ -23,9 +24,9 @@ import { runUnit, stopWaitingForJobs } from './system/systemd/systemctl.ts'
 import { notify, readSupervision } from './system/systemd/systemd-notify.ts'
 
 /** Milliseconds after which the service accepts requests although a feature is still starting. */
-const START_PATIENCE_MS = 30_000
+const START_WAIT_MS = 30_000
 /** Milliseconds after which the process exits although something is still stopping. */
-const STOP_PATIENCE_MS = 30_000
+const STOP_TIMEOUT_MS = 30_000
 
 /** The current content of the console. `phase` is the state of the service only. */
 export function consoleFacts(deps: Deps, phase: () => ConsoleFacts['state']): () => ConsoleFacts {
@@ -108,10 +109,7 @@ const HEALTH_POLL_MS = 2_000
  * Waits until all health checks succeed, and then tells `limiquantix-healthy.service`, which confirms a new version.
  */
 async function reportHealthy(deps: Deps, signal: AbortSignal): Promise<void> {
-  while ((await deps.health.report()).status !== 'ok') {
-    if (signal.aborted) return
-    await delay(HEALTH_POLL_MS, undefined, { ref: false })
-  }
+  await pollUntil(async () => (await deps.health.summary()).status === 'ok', { everyMs: HEALTH_POLL_MS, signal })
   await writeFile(join(deps.config.runDir, 'healthy'), '')
 }
 
@@ -127,6 +125,8 @@ const untilNetwork = async (log: Logger): Promise<void> =>
 /** Runs the service until it gets a signal to stop. */
 export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?: string | undefined }): Promise<void> {
   const log = createLog(config.logLevel)
+  // A stray rejection is a bug, but ending the process for it could keep a host from ever starting.
+  process.on('unhandledRejection', err => log.error({ err }, 'a failure was not handled'))
   const ended = endSignal()
   const deps = await createDeps(config, log)
   const supervision = readSupervision(process.env, process.pid)
@@ -140,13 +140,17 @@ export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?:
 
   const app = await buildApp(deps, await deps.certificate.load())
   const facts = consoleFacts(deps, () => state)
-  const consoleWriter = startConsoleWriter({ path: join(config.runDir, 'console.txt'), facts, log })
+  const consoleWriter = startConsoleWriter({
+    path: join(config.runDir, 'console.txt'),
+    facts,
+    workers: deps.core.workers,
+  })
   const closeConsole = await listenForConsole(join(config.runDir, 'console.sock'), consoleService(deps, facts), err =>
     log.error({ err }, 'a console request failed'),
   )
   // Nothing before this needs the network.
   if (config.mode === 'appliance') await untilNetwork(log)
-  await Promise.race([deps.start(), delay(START_PATIENCE_MS, undefined, { ref: false })])
+  await Promise.race([deps.start(), delay(START_WAIT_MS, undefined, { ref: false })])
 
   await deps.certificate.complete()
 
@@ -166,14 +170,16 @@ export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?:
   await supervisor.ready('answering')
   announce(deps, log)
   const proving = new AbortController()
-  reportHealthy(deps, proving.signal).catch(error => log.warn({ err: error }, 'health was not announced'))
+  reportHealthy(deps, proving.signal).catch(error => {
+    if (!proving.signal.aborted) log.warn({ err: error }, 'health was not announced')
+  })
 
   const signal = await ended
   log.info({ signal }, 'stopping')
   stopWaitingForJobs()
   proving.abort()
   state = 'stopping'
-  setTimeout(() => process.exit(1), STOP_PATIENCE_MS).unref()
+  setTimeout(() => process.exit(1), STOP_TIMEOUT_MS).unref()
   await Promise.all([supervisor.stopping(), consoleWriter.refresh()])
   redirect?.close()
   await stopInOrder({ console: closeConsole, https: () => app.close(), banner: () => consoleWriter.close() }, log)

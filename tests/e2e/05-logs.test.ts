@@ -61,6 +61,17 @@ describe('the logs of a host', () => {
     expect(await at.visitor.accessibilityFindings()).toEqual([])
   })
 
+  it('lead to the health of the service, with its background work', async () => {
+    const { page } = at.visitor
+    await page.getByRole('button', { name: 'Service health' }).click()
+    const dialog = page.getByRole('dialog', { name: 'Service health' })
+    await dialog.getByText('All health checks pass.').waitFor()
+    await dialog.getByRole('row', { name: /^Starting the service Finished/ }).waitFor()
+    await at.visitor.screenshot('service-health')
+    await page.keyboard.press('Escape')
+    await dialog.waitFor({ state: 'detached' })
+  })
+
   it('do not follow a time range in the past, and say why', async () => {
     const { page } = at.visitor
     await page.getByRole('combobox', { name: 'Boot' }).selectOption({ label: 'Previous boot' })

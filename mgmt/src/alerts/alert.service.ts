@@ -10,7 +10,7 @@ import type { StoppedHosts } from './stopped-hosts.ts'
 import type { StoredAlert } from './stored-alert.schema.ts'
 
 export interface AlertTimes {
-  lookMs: number
+  everyMs: number
   /** Tests shorten all times. */
   scale: number
 }
@@ -27,20 +27,19 @@ const view = ({ format: _, hostId: __, ...alert }: StoredAlert): Alert => alert
 
 /** Maintains the list of active and resolved alerts. */
 export function createAlertService(
-  core: Pick<Core, 'log'>,
+  core: Pick<Core, 'workers' | 'log'>,
   parts: {
     store: AlertStore
     observer: ReturnType<typeof createObserver>
     stopped: StoppedHosts
     isInCluster(): Promise<boolean>
   },
-  { lookMs, scale }: AlertTimes,
+  { everyMs, scale }: AlertTimes,
 ): AlertService {
   const { store, observer, stopped, isInCluster } = parts
-  const closing = new AbortController()
-  const { signal } = closing
+  const workers = core.workers.group()
+  const { signal } = workers
   let since: ReadonlyMap<string, number> = new Map()
-  let working: Promise<void> = Promise.resolve()
   let hasReturned = false
 
   /** Retries until it succeeds: a host may start before the cluster has quorum. */
@@ -49,9 +48,9 @@ export function createAlertService(
     await stopped.note(false)
     hasReturned = true
   }
-  const look = async () => {
+  const update = async () => {
     await store.catchUp()
-    const { seen, isObserved, isReporter } = await observer.look()
+    const { seen, isObserved, isReporter } = await observer.observe()
     if (signal.aborted) return
     const plan = planAlerts({ stored: store.all(), seen, isObserved, since, now: Date.now(), scale })
     since = plan.since
@@ -62,19 +61,6 @@ export function createAlertService(
     }
     if (isReporter) for (const id of plan.removals) await store.remove(id)
     await noteReturn()
-  }
-  const run = async () => {
-    let failure = ''
-    while (!signal.aborted) {
-      try {
-        await look()
-        failure = ''
-      } catch (error) {
-        if (!signal.aborted && String(error) !== failure) core.log.warn({ err: error }, 'alerts are not up to date')
-        failure = String(error)
-      }
-      await delay(lookMs, undefined, { signal }).catch(() => {})
-    }
   }
 
   return {
@@ -91,12 +77,18 @@ export function createAlertService(
     },
     async start() {
       await store.start(signal)
-      working = run()
+      workers.add('alerts', {
+        title: 'Checking for problems',
+        everyMs,
+        retryMs: everyMs,
+        maxRetryMs: everyMs,
+        atOnce: true,
+        run: update,
+      })
     },
     async close() {
-      closing.abort()
       const last = async () => {
-        await working
+        await workers.close()
         if (await isInCluster()) await stopped.note(true)
       }
       await Promise.race([last().catch(() => {}), delay(LAST_MS, undefined, { ref: false })])

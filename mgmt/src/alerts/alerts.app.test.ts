@@ -54,3 +54,32 @@ it('Prometheus reads the metrics with the token of a viewer', async () => {
     )
   }
 })
+
+it('background work that keeps failing raises one alert, and is in the health report but not in /healthz', async () => {
+  const { workers, hostId } = server.deps.core
+  let isBroken = true
+  const run = () => (isBroken ? Promise.reject(new Error('nas.example refused')) : undefined)
+  // The failures begin long enough ago.
+  vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 600_000)
+  const broken = ['Growing pools', 'Checking pools'].map(title => workers.add(title, { title, maxRetryMs: 100, run }))
+  await Promise.allSettled(broken.map(worker => worker.run()))
+  vi.mocked(Date.now).mockRestore()
+
+  const raised = async () => (await list('&present=true')).filter(({ title }) => title.startsWith('Background work'))
+  await vi.waitFor(async () => expect(await raised()).toHaveLength(1), soon)
+  expect((await raised())[0]?.message).toMatch(/^Checking pools\. Growing pools\. The host keeps trying/)
+  expect((await server.send('GET', '/healthz')).statusCode).toBe(200)
+  const path = `/api/v1/hosts/${hostId}/health`
+  expect((await server.send('GET', path, viewer)).statusCode).toBe(403)
+  const report = (await server.send('GET', path, await server.token('administrator'))).json()
+  expect(report.workers).toContainEqual(
+    expect.objectContaining({
+      title: 'Growing pools',
+      status: 'failing',
+      lastError: { at: expect.any(String), message: 'nas.example refused' },
+    }),
+  )
+
+  isBroken = false
+  await vi.waitFor(async () => expect(await raised()).toEqual([]), soon)
+})

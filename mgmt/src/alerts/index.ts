@@ -6,9 +6,9 @@ import { alertRulesFeature } from './custom/index.ts'
 import { createObserver } from './observer.ts'
 import { stoppedHosts } from './stopped-hosts.ts'
 
-const TIMES = { lookMs: 15_000, scale: 1 }
+const TIMES = { everyMs: 15_000, scale: 1 }
 /** Tests do not wait for minutes. */
-const SIM_TIMES = { lookMs: 1_000, scale: 0.05 }
+const SIM_TIMES = { everyMs: 1_000, scale: 0.05 }
 
 export function alertsFeature(
   { core, sim, health }: FeatureContext,

@@ -22,8 +22,8 @@ it('a source that hangs is asked once, and does not hold back the others', async
     diskHealth: () => new Promise(() => asked++),
     time: async () => ({ synchronised: false, problem: null }),
   })
-  await observer.look()
-  const { seen, isObserved } = await observer.look()
+  await observer.observe()
+  const { seen, isObserved } = await observer.observe()
   expect(seen.map(({ problem }) => problem.kind)).toEqual(['time'])
   expect(isObserved({ kind: 'disk', hostId: 'alpha' })).toBe(false)
   expect(asked).toBe(1)
@@ -41,7 +41,7 @@ it('sources that keep failing or hanging are a problem, until they respond or mo
   })
   const messagesAfter = async (ms: number) => {
     vi.advanceTimersByTime(ms)
-    return (await observer.look()).seen.map(({ problem }) => problem.message).join()
+    return (await observer.observe()).seen.map(({ problem }) => problem.message).join()
   }
   expect([await messagesAfter(0), await messagesAfter(FAILING_MS - 1)]).toEqual(['', ''])
   expect(await messagesAfter(1)).toMatch(/backups, boot mirror, .*disk health/)
@@ -53,7 +53,7 @@ it('sources that keep failing or hanging are a problem, until they respond or mo
 })
 
 it('a host that cannot fence itself is a problem', async () => {
-  const { seen } = await observerOn('alpha', { fencingProblem: () => 'It cannot fence itself: no watchdog' }).look()
+  const { seen } = await observerOn('alpha', { fencingProblem: () => 'It cannot fence itself: no watchdog' }).observe()
   expect(seen.map(({ problem }) => problem)).toMatchObject([
     { title: 'High availability does not protect the VMs of alpha', message: expect.stringContaining('no watchdog') },
   ])
@@ -64,14 +64,14 @@ it('a BMC that has failed its check is a problem, which one host reports', async
     { hostId: 'alpha', hostName: 'alpha', problem: null },
     { hostId: 'bravo', hostName: 'bravo', problem: 'It is not responding.' },
   ]
-  expect((await observerOn('alpha', { bmcs }).look()).seen.map(({ problem }) => problem)).toMatchObject([
+  expect((await observerOn('alpha', { bmcs }).observe()).seen.map(({ problem }) => problem)).toMatchObject([
     { title: 'bravo cannot be fenced through its BMC', message: expect.stringContaining('It is not responding.') },
   ])
-  expect((await observerOn('bravo', { bmcs }).look()).seen).toEqual([])
+  expect((await observerOn('bravo', { bmcs }).observe()).seen).toEqual([])
 })
 
 it('one host ends the alerts of a host that was removed, but not those of a member', async () => {
-  const [first, second] = [await observerOn('alpha').look(), await observerOn('bravo').look()]
+  const [first, second] = [await observerOn('alpha').observe(), await observerOn('bravo').observe()]
   expect(first.isObserved({ kind: 'pool-unreachable', hostId: 'removed' })).toBe(true)
   expect(first.isObserved({ kind: 'pool-unreachable', hostId: 'bravo' })).toBe(false)
   expect(second.isObserved({ kind: 'pool-unreachable', hostId: 'removed' })).toBe(false)
@@ -84,7 +84,7 @@ it('a witness reports the problems of the cluster only when no other host can', 
       { ...online('bravo'), role: 'compute', status },
     ]
     const cluster = async () => ({ id: 'cluster', hostId, members, readOnlyReason: null })
-    return (await observerOn(hostId, { cluster }).look()).isReporter
+    return (await observerOn(hostId, { cluster }).observe()).isReporter
   }
   expect([await reports('alpha', 'online'), await reports('bravo', 'online')]).toEqual([false, true])
   expect(await reports('alpha', 'unreachable')).toBe(true)
@@ -94,6 +94,6 @@ it('a task that fails again and again is one problem a day', async () => {
   const createdAt = new Date().toISOString()
   const task = (id: string, vm: string) => ({ id, kind: 'vm.snapshot', title: id, targets: [{ id: vm }], createdAt })
   const failedTasks = () => [task('newest', 'web'), task('older', 'web'), task('other', 'db')]
-  const { seen } = await observerOn('alpha', { failedTasks, takeOvers: () => [], restarts: () => [] }).look()
+  const { seen } = await observerOn('alpha', { failedTasks, takeOvers: () => [], restarts: () => [] }).observe()
   expect(seen.map(({ problem }) => problem.page)).toEqual(['/tasks?task=newest', '/tasks?task=other'])
 })

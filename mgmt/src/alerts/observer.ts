@@ -3,7 +3,7 @@ import type { Cluster } from '../cluster/cluster.schema.ts'
 import { runsVms } from '../cluster/roles/role.rules.ts'
 import type { Core } from '../core/api/ports.ts'
 import { idFromName } from '../core/lib/id.ts'
-import type { HealthReport } from '../host/health/health.port.ts'
+import type { HealthReport } from '../host/health/health.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { Seen, Situation } from './alert.plan.ts'
 import type { AlertKind } from './alert.schema.ts'
@@ -13,7 +13,7 @@ import { ownSources, type Source, sharedSources, sourcesOfHost } from './sources
 import type { StoppedHosts } from './stopped-hosts.ts'
 
 /** A source that hangs, such as a disk that is failing, must not keep the others from being reported. */
-const PATIENCE_MS = 10_000
+const SOURCE_TIMEOUT_MS = 10_000
 
 /** A stable id, so that two hosts that see the same problem write the same record. */
 const alertId = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>) => idFromName(`${kind} ${subject}`)
@@ -48,11 +48,11 @@ export function createObserver(
   const failing = failingChecks(core.log)
   const running = new Set<string>()
 
-  const look = async ({ key, name, hostId, kinds, every, look }: Check): Promise<void> => {
+  const poll = async ({ key, name, hostId, kinds, every, check }: Check): Promise<void> => {
     const before = results.get(key)
     if (running.has(key) || (before !== undefined && performance.now() - before.at < every * 1000 * scale)) return
     running.add(key)
-    const found = await failing.attempt(key, name, look)
+    const found = await failing.attempt(key, name, check)
     running.delete(key)
     // Its last result applies until it responds again.
     if (found !== undefined) results.set(key, { hostId, kinds, at: performance.now(), seen: seenOn(hostId, found) })
@@ -60,7 +60,7 @@ export function createObserver(
 
   return {
     /** Resolves with all current problems, and with whether this host reports those of the cluster. */
-    async look(): Promise<Pick<Situation, 'seen' | 'isObserved'> & { isReporter: boolean }> {
+    async observe(): Promise<Pick<Situation, 'seen' | 'isObserved'> & { isReporter: boolean }> {
       const cluster = await port.cluster()
       const isFirst = isReporter(cluster)
       const hosts = port.hosts().filter(({ state }) => state.status === 'online')
@@ -71,8 +71,8 @@ export function createObserver(
         ...(isFirst ? checksOf(null, sharedSources(port, cluster, stopped)) : []),
       ]
       if (!isFirst) for (const [key, { hostId }] of results) if (hostId === null) results.delete(key)
-      const looks = Promise.all(checks.map(look))
-      await Promise.race([looks, delay(PATIENCE_MS * scale, undefined, { ref: false })])
+      const polled = Promise.all(checks.map(poll))
+      await Promise.race([polled, delay(SOURCE_TIMEOUT_MS * scale, undefined, { ref: false })])
       const overdue = failing.overdue(checks.map(({ key }) => key))
       const gaps = own ? seenOn(own.id, monitoringProblems(own, overdue)) : []
       const known = [...results.values()]

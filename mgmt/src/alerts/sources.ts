@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster/cluster.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { HealthReport } from '../host/health/health.port.ts'
+import type { HealthReport } from '../host/health/health.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { AlertKind } from './alert.schema.ts'
@@ -21,13 +21,14 @@ import { resourcePoolProblems } from './resource-pools.rules.ts'
 import { routerProblems } from './router.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
+import { workerProblems } from './workers.rules.ts'
 
 /** A source of problems, which is polled. Users see its name when it keeps failing. */
 export interface Source {
   kinds: readonly AlertKind[]
   /** In seconds: some sources start programs or wake hardware. */
   every: number
-  look(): Promise<problems.Problem[]> | problems.Problem[]
+  check(): Promise<problems.Problem[]> | problems.Problem[]
 }
 
 const MINUTE = 60
@@ -44,28 +45,28 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
     load: {
       kinds: ['processor', 'memory'],
       every: MINUTE,
-      look: () => problems.loadProblems(host, port.load(id, LOAD_SECONDS)),
+      check: () => problems.loadProblems(host, port.load(id, LOAD_SECONDS)),
     },
     'host rules': hostRules(host, port),
     'boot mirror': {
       kinds: ['mirror'],
       every: MINUTE / 2,
-      look: async () => problems.mirrorProblems(host, await port.mirror(id)),
+      check: async () => problems.mirrorProblems(host, await port.mirror(id)),
     },
     'disk health': {
       kinds: ['disk'],
       every: 60 * MINUTE,
-      look: async () => problems.diskProblems(host, await port.diskHealth(id)),
+      check: async () => problems.diskProblems(host, await port.diskHealth(id)),
     },
     time: {
       kinds: ['time'],
       every: 5 * MINUTE,
-      look: async () => problems.timeProblems(host, await port.time(id)),
+      check: async () => problems.timeProblems(host, await port.time(id)),
     },
     updates: {
       kinds: ['update'],
       every: 5 * MINUTE,
-      look: async () => problems.updateProblems(host, await port.update(id)),
+      check: async () => problems.updateProblems(host, await port.update(id)),
     },
   }
 }
@@ -86,53 +87,58 @@ export function ownSources(
     cluster: {
       kinds: ['cut-off'],
       every: 0,
-      look: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
+      check: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
     },
     'cluster database': {
       kinds: ['service'],
       every: MINUTE / 2,
-      look: async () => commitProblems(host, await port.slowCommits()),
+      check: async () => commitProblems(host, await port.slowCommits()),
     },
     'resource pools': {
       kinds: ['service'],
       every: MINUTE / 2,
-      look: async () => resourcePoolProblems(host, port.resourcePoolProblem()),
+      check: async () => resourcePoolProblems(host, port.resourcePoolProblem()),
     },
-    keys: { kinds: ['service'], every: MINUTE, look: async () => keyProblems(host, await port.keys()) },
+    keys: { kinds: ['service'], every: MINUTE, check: async () => keyProblems(host, await port.keys()) },
     'VM rules': vmRules(port),
     'pool rules': poolRules(port, { shared: false }),
     witness: {
       kinds: ['service'],
       every: MINUTE,
-      look: async () => (host.state.role === 'witness' ? problems.witnessProblems(host, await port.vmsByMac()) : []),
+      check: async () => (host.state.role === 'witness' ? problems.witnessProblems(host, await port.vmsByMac()) : []),
     },
-    health: { kinds: ['service'], every: MINUTE / 2, look: async () => failed((await health()).checks) },
-    fencing: { kinds: ['service'], every: 0, look: () => problems.fencingProblems(host, port.fencingProblem()) },
+    health: { kinds: ['service'], every: MINUTE / 2, check: async () => failed((await health()).checks) },
+    'background work': {
+      kinds: ['service'],
+      every: MINUTE / 2,
+      check: async () => workerProblems(host, (await health()).workers, Date.now()),
+    },
+    fencing: { kinds: ['service'], every: 0, check: () => problems.fencingProblems(host, port.fencingProblem()) },
     networks: {
       kinds: ['service'],
       every: 0,
-      look: async () => problems.networkProblems(host, await port.networks()),
+      check: async () => problems.networkProblems(host, await port.networks()),
     },
     'host networks': {
       kinds: ['service'],
       every: 0,
-      look: async () => problems.hostNetworkProblems(host, await port.hostNetworks(host.id)),
+      check: async () => problems.hostNetworkProblems(host, await port.hostNetworks(host.id)),
     },
     'network paths': {
       kinds: ['service'],
       every: 0,
-      look: async () => pathProblems(host, (await port.hostNetworks(host.id))?.paths ?? []),
+      check: async () => pathProblems(host, (await port.hostNetworks(host.id))?.paths ?? []),
     },
-    NVMe: { kinds: ['service'], every: MINUTE / 4, look: async () => nvmeProblems(host, await port.nvme(host.id)) },
+    NVMe: { kinds: ['service'], every: MINUTE / 4, check: async () => nvmeProblems(host, await port.nvme(host.id)) },
     certificate: {
       kinds: ['certificate'],
       every: 5 * MINUTE,
-      look: () => problems.certificateProblems(host, port.certificate(), Date.now()),
+      check: () => problems.certificateProblems(host, port.certificate(), Date.now()),
     },
     VMs: {
       kinds: ['vm'],
       every: MINUTE / 4,
-      look: async () => [
+      check: async () => [
         ...port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems),
         ...(await port.vmsAtRisk()).map(riskProblem),
       ],
@@ -140,7 +146,7 @@ export function ownSources(
     pools: {
       kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service'],
       every: MINUTE / 4,
-      look: async () =>
+      check: async () =>
         (await port.pools()).flatMap(pool => [
           ...problems.reachProblems(host, pool),
           ...problems.growthProblems(host, pool),
@@ -150,7 +156,7 @@ export function ownSources(
     tasks: {
       kinds: ['task', 'vms-restarted'],
       every: MINUTE,
-      look: () => [
+      check: () => [
         ...problems.failedTaskProblems(port.failedTasks().filter(isRecent), host),
         ...restartProblems(port.restarts().filter(isRecent)),
         ...port
@@ -175,11 +181,15 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
   }
   return {
     'pool rules': poolRules(port, { shared: true }),
-    notifications: { kinds: ['service'], every: 0, look: async () => (await port.channels()).flatMap(channelProblems) },
+    notifications: {
+      kinds: ['service'],
+      every: 0,
+      check: async () => (await port.channels()).flatMap(channelProblems),
+    },
     members: {
       kinds: ['host-unreachable', 'host-off'],
       every: 0,
-      async look() {
+      async check() {
         const missing = cluster.members.filter(({ status }) => status === 'unreachable')
         const since = missing.length === 0 ? undefined : await stopped.all()
         return missing.map(member => problems.absence(member, since?.get(member.id)))
@@ -188,24 +198,24 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
     pools: {
       kinds: ['pool-space', 'pool-overcommitted'],
       every: MINUTE / 4,
-      look: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
+      check: async () => (await port.pools()).filter(({ config }) => config.shared).flatMap(problems.spaceProblems),
     },
     routers: {
       kinds: ['service'],
       every: MINUTE / 4,
-      look: async () => (await port.routers()).flatMap(routerProblems),
+      check: async () => (await port.routers()).flatMap(routerProblems),
     },
-    BMCs: { kinds: ['service'], every: MINUTE / 4, look: async () => (await port.bmcs()).flatMap(bmcProblems) },
+    BMCs: { kinds: ['service'], every: MINUTE / 4, check: async () => (await port.bmcs()).flatMap(bmcProblems) },
     'storage fencing': {
       kinds: ['service'],
       every: MINUTE / 2,
-      look: async () => (await port.storageFencing()).flatMap(storageFencingProblems),
+      check: async () => (await port.storageFencing()).flatMap(storageFencingProblems),
     },
-    backups: { kinds: ['backup'], every: MINUTE / 2, look: () => port.backupProblems() },
+    backups: { kinds: ['backup'], every: MINUTE / 2, check: () => port.backupProblems() },
     'failover capacity': {
       kinds: ['memory'],
       every: MINUTE / 2,
-      async look() {
+      async check() {
         const capacity = await port.failoverCapacity()
         return capacity === undefined ? [] : capacityProblems(capacity)
       },
@@ -213,7 +223,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
     Ceph: {
       kinds: ['pool-copies'],
       every: MINUTE,
-      async look() {
+      async check() {
         const pools = (await port.pools()).filter(
           ({ config, state }) => config.type === 'ceph' && state.status === 'online',
         )

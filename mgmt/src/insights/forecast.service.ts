@@ -22,14 +22,14 @@ export interface ForecastService extends Service {
 
 /** Records the used space of pools. The archive writes it with the other metrics, once an hour. */
 export function createForecastService(
-  { metrics, log }: Pick<Core, 'metrics' | 'log'>,
+  core: Pick<Core, 'metrics' | 'workers'>,
   port: Pick<MonitoringPort, 'pools'>,
 ): ForecastService {
   const trends = new Map<string, Trend>()
-  let timer: NodeJS.Timeout | undefined
+  const workers = core.workers.group()
 
   const read = (poolId: string, seconds: number, end = Date.now() / 1000) =>
-    metrics.read(poolSubject(poolId), POOL_SERIES, end - seconds, end)
+    core.metrics.read(poolSubject(poolId), POOL_SERIES, end - seconds, end)
   const trend = (poolId: string) => {
     const known = trends.get(poolId) ?? trendOf(read(poolId, HISTORY_SECONDS))
     trends.set(poolId, known)
@@ -37,8 +37,8 @@ export function createForecastService(
   }
   const sample = async () => {
     const online = (await port.pools()).filter(({ state }) => state.status === 'online')
-    if (timer === undefined) return
-    for (const { id, state } of online) metrics.add(poolSubject(id), Math.round(Date.now() / 1000), [state.usedBytes])
+    for (const { id, state } of online)
+      core.metrics.add(poolSubject(id), Math.round(Date.now() / 1000), [state.usedBytes])
     trends.clear()
   }
 
@@ -50,12 +50,8 @@ export function createForecastService(
       return read(poolId, seconds, end)
     },
     async start() {
-      const tick = () => void sample().catch(error => log.warn({ err: error }, 'pools could not be sampled'))
-      timer = setInterval(tick, SAMPLE_MS).unref()
+      workers.add('pool-samples', { title: 'Recording the used space of pools', everyMs: SAMPLE_MS, run: sample })
     },
-    async close() {
-      clearInterval(timer)
-      timer = undefined
-    },
+    close: workers.close,
   }
 }

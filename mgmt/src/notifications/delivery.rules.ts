@@ -35,7 +35,7 @@ function covers({ alertIds, hostIds, vmIds, tags }: SilenceConfig, alert: Tagged
 
 export interface DeliverySituation {
   channel: { id: string; config: Pick<ChannelConfig, 'type' | 'minSeverity' | 'tags' | 'sendResolved'> }
-  told: Ledger['alerts']
+  notified: Ledger['alerts']
   alerts: readonly TaggedAlert[]
   silences: readonly SilenceConfig[]
   now: number
@@ -44,7 +44,7 @@ export interface DeliverySituation {
 }
 
 /** The alerts that a channel is owed, the most urgent first, and the entries of its ledger that need no message. */
-export function owedTo({ channel, told, alerts, silences, now, scale }: DeliverySituation) {
+export function owedTo({ channel, notified, alerts, silences, now, scale }: DeliverySituation) {
   const { type, minSeverity, tags, sendResolved } = channel.config
   const inEffect = silences.filter(silence => silenceStatus(silence, now) === 'active')
   const isRouted = (alert: TaggedAlert) =>
@@ -60,7 +60,7 @@ export function owedTo({ channel, told, alerts, silences, now, scale }: Delivery
   const due: TaggedAlert[] = []
   const obsolete: string[] = []
   for (const alert of alerts) {
-    const entry = told[alert.id]
+    const entry = notified[alert.id]
     if (alert.endedAt === null) {
       const isNew = entry === undefined || entry.raisedAt < alert.raisedAt
       if ((isNew || rankOf(alert.severity) > rankOf(entry.severity)) && isRouted(alert)) due.push(alert)
@@ -88,8 +88,8 @@ export const deliveredEntries = (alerts: readonly Alert[]): Record<string, Ledge
   Object.fromEntries(alerts.map(alert => [alert.id, alert.endedAt === null ? entryOf(alert) : null]))
 
 /** With these entries, an alert that ends while the channel is down is still reported. */
-export const missedEntries = (alerts: readonly Alert[], told: Ledger['alerts']): Record<string, LedgerEntry> =>
-  Object.fromEntries(alerts.map(alert => [alert.id, told[alert.id] ?? { ...entryOf(alert), severity: null }]))
+export const missedEntries = (alerts: readonly Alert[], notified: Ledger['alerts']): Record<string, LedgerEntry> =>
+  Object.fromEntries(alerts.map(alert => [alert.id, notified[alert.id] ?? { ...entryOf(alert), severity: null }]))
 
 /** An alert that was deleted with its host, as resolved; undefined if only a newer version can read it. */
 export function vanishedAlert(id: string, entry: LedgerEntry, endedAt: string): Alert | undefined {

@@ -36,7 +36,7 @@ const channel = (config = {}): DeliverySituation['channel'] => ({
   id: 'channel',
   config: { type: 'email', minSeverity: 'warning', tags: [], sendResolved: true, ...config },
 })
-const told = { [ALERT.id]: ALERT }
+const notified = { [ALERT.id]: ALERT }
 const silenced = (config = {}) => ({
   silences: [{ alertIds: [], hostIds: [], vmIds: [], tags: [], startsAt: null, endsAt: minute(20), ...config }],
 })
@@ -44,9 +44,9 @@ const ended = { endedAt: minute(5) }
 
 it.each<[string, 'sent' | 'not sent' | 'dropped', Partial<TaggedAlert>, Partial<DeliverySituation>]>([
   ['a new alert', 'sent', {}, {}],
-  ['a delivered alert', 'not sent', {}, { told }],
-  ['an escalation', 'sent', { severity: 'critical' }, { told }],
-  ['a new occurrence', 'sent', { raisedAt: minute(9) }, { told }],
+  ['a delivered alert', 'not sent', {}, { notified }],
+  ['an escalation', 'sent', { severity: 'critical' }, { notified }],
+  ['a new occurrence', 'sent', { raisedAt: minute(9) }, { notified }],
   ['a lower severity', 'not sent', { severity: 'info' }, {}],
   ['another tag', 'not sent', {}, { channel: channel({ tags: ['web'] }) }],
   ['an acknowledged alert', 'not sent', { acknowledged: { by: 'ada', at: minute(3), comment: '' } }, {}],
@@ -56,16 +56,16 @@ it.each<[string, 'sent' | 'not sent' | 'dropped', Partial<TaggedAlert>, Partial<
   ['an alert while another host is silenced', 'sent', {}, silenced({ hostIds: ['bravo'] })],
   ['an alert before a silence', 'sent', {}, silenced({ startsAt: minute(11) })],
   ['an alert after a silence', 'sent', {}, silenced({ endsAt: minute(9) })],
-  ['a resolution, even in a silence,', 'sent', ended, { told, ...silenced() }],
-  ['a resolution that may not last', 'not sent', { endedAt: minute(9.5) }, { told }],
+  ['a resolution, even in a silence,', 'sent', ended, { notified, ...silenced() }],
+  ['a resolution that may not last', 'not sent', { endedAt: minute(9.5) }, { notified }],
   ['the resolution of an unreported alert', 'not sent', ended, {}],
-  ['the resolution of an earlier occurrence', 'not sent', { raisedAt: minute(0), endedAt: minute(1) }, { told }],
-  ['an unwanted resolution', 'dropped', ended, { told, channel: channel({ sendResolved: false }) }],
-  ['the end of an event', 'dropped', { ...ended, kind: 'task' }, { told }],
-  ['the same for PagerDuty', 'sent', { ...ended, kind: 'task' }, { told, channel: channel({ type: 'pagerduty' }) }],
-  ['an alert that ended while the channel was down', 'sent', ended, { told: missedEntries([ALERT], {}) }],
+  ['the resolution of an earlier occurrence', 'not sent', { raisedAt: minute(0), endedAt: minute(1) }, { notified }],
+  ['an unwanted resolution', 'dropped', ended, { notified, channel: channel({ sendResolved: false }) }],
+  ['the end of an event', 'dropped', { ...ended, kind: 'task' }, { notified }],
+  ['the same for PagerDuty', 'sent', { ...ended, kind: 'task' }, { notified, channel: channel({ type: 'pagerduty' }) }],
+  ['an alert that ended while the channel was down', 'sent', ended, { notified: missedEntries([ALERT], {}) }],
 ])('%s is %s', (_, outcome, alert, situation) => {
-  const usual = { channel: channel(), told: {}, silences: [], now: 600_000, scale: 1 }
+  const usual = { channel: channel(), notified: {}, silences: [], now: 600_000, scale: 1 }
   const { due, obsolete } = owedTo({ ...usual, alerts: [{ ...ALERT, ...alert }], ...situation })
   expect([due.length, obsolete.length]).toEqual([Number(outcome === 'sent'), Number(outcome === 'dropped')])
 })
@@ -109,8 +109,8 @@ describe('the sender', () => {
       () => expect.fail(),
     )
     const alone = (readOnlyReason: string | null) => ({ members: [], readOnlyReason }) as unknown as Cluster
-    expect(await known(alone('no quorum'), told)).toEqual([])
-    expect(await known(alone(null), told)).toMatchObject([{ title: ALERT.title, endedAt: expect.any(String) }])
+    expect(await known(alone('no quorum'), notified)).toEqual([])
+    expect(await known(alone(null), notified)).toMatchObject([{ title: ALERT.title, endedAt: expect.any(String) }])
   })
 })
 

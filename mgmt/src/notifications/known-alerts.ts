@@ -9,7 +9,7 @@ import { vmKind } from '../vms/vm.kind.ts'
 import { type TaggedAlert, vanishedAlert } from './delivery.rules.ts'
 import type { Ledger } from './ledger.schema.ts'
 
-const PATIENCE_MS = 5_000
+const TIMEOUT_MS = 5_000
 /** Once quorum is back, every host has stored its alerts within this time. */
 const REMEMBER_MS = 120_000
 
@@ -29,7 +29,7 @@ export function knownAlerts(store: Store, own: () => Alert[], peers: () => Membe
     if (asking.has(hostId)) return
     asking.add(hostId)
     try {
-      const request = { path: '/api/v1/alerts?limit=1000', signal: AbortSignal.timeout(PATIENCE_MS) }
+      const request = { path: '/api/v1/alerts?limit=1000', signal: AbortSignal.timeout(TIMEOUT_MS) }
       keepLatest(heard, parseStored(AlertList, await askPeer(peers(), hostId, request)).items)
       heardAt = performance.now()
     } catch {
@@ -38,9 +38,9 @@ export function knownAlerts(store: Store, own: () => Alert[], peers: () => Membe
       asking.delete(hostId)
     }
   }
-  const addVanished = (all: Map<string, Alert>, told: Ledger['alerts']) => {
+  const addVanished = (all: Map<string, Alert>, notified: Ledger['alerts']) => {
     for (const id of missingSince.keys()) if (all.has(id)) missingSince.delete(id)
-    for (const [id, entry] of Object.entries(told)) {
+    for (const [id, entry] of Object.entries(notified)) {
       if (all.has(id)) continue
       const since = missingSince.get(id) ?? new Date().toISOString()
       missingSince.set(id, since)
@@ -54,13 +54,15 @@ export function knownAlerts(store: Store, own: () => Alert[], peers: () => Membe
   }
 
   /** The active ones, and those in a ledger. It does not wait for other hosts: their responses count next time. */
-  return async ({ hostId, members, readOnlyReason }: Cluster, told: Ledger['alerts']): Promise<TaggedAlert[]> => {
+  return async ({ hostId, members, readOnlyReason }: Cluster, notified: Ledger['alerts']): Promise<TaggedAlert[]> => {
     if (readOnlyReason !== null) {
       for (const { id, status } of members) if (id !== hostId && status === 'online') void ask(id)
     } else if (performance.now() - heardAt > REMEMBER_MS) heard.clear()
     const all = new Map(heard)
     keepLatest(all, own())
-    if (readOnlyReason === null) addVanished(all, told)
-    return await Promise.all([...all.values()].filter(({ id, endedAt }) => endedAt === null || id in told).map(tagged))
+    if (readOnlyReason === null) addVanished(all, notified)
+    return await Promise.all(
+      [...all.values()].filter(({ id, endedAt }) => endedAt === null || id in notified).map(tagged),
+    )
   }
 }

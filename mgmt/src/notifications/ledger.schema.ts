@@ -14,7 +14,7 @@ const LedgerEntry = z.strictObject({
 })
 export type LedgerEntry = z.infer<typeof LedgerEntry>
 
-/** What a channel has been told, so that any host can continue where another has stopped. */
+/** What a channel has been sent, so that any host can continue where another has stopped. */
 export const Ledger = z.strictObject({
   format: z.literal(1),
   senderId: Id.nullable(),

@@ -152,10 +152,10 @@ it('alerts are routed by tag, grouped, retried and resolved, and a failing chann
     threshold: 0,
     minutes: 0,
   })
-  const told = (path: string) =>
+  const received = (path: string) =>
     web.webhooks(path).map(({ alerts }) => alerts.map(each => `${each.status}: ${each.title}`).sort())
-  await vi.waitFor(() => expect(told('/all').flat()).toHaveLength(4), soon)
-  expect(told('/all').flat()).toContain('active: Notifications to DBA are failing')
+  await vi.waitFor(() => expect(received('/all').flat()).toHaveLength(4), soon)
+  expect(received('/all').flat()).toContain('active: Notifications to DBA are failing')
   expect((await api.get(channel)).state).toMatchObject({
     status: 'failing',
     failure: { message: expect.stringContaining('503') },
@@ -164,8 +164,8 @@ it('alerts are routed by tag, grouped, retried and resolved, and a failing chann
   web.accepts = () => true
   await vi.waitFor(async () => expect((await api.get(channel)).state.status).toBe('healthy'), soon)
   await api.send('PATCH', rule, { enabled: false })
-  await vi.waitFor(() => expect(told('/db')).toHaveLength(2), soon)
-  expect(told('/db')).toEqual([
+  await vi.waitFor(() => expect(received('/db')).toHaveLength(2), soon)
+  expect(received('/db')).toEqual([
     ['active: Memory on db-1', 'active: Memory on db-2'],
     ['resolved: Memory on db-1', 'resolved: Memory on db-2'],
   ])

@@ -29,7 +29,7 @@ export interface SenderParts {
   ledgers: LedgerStore
   transport: Transport
   cluster(): Promise<Cluster>
-  alerts(cluster: Cluster, told: Ledger['alerts']): Promise<TaggedAlert[]>
+  alerts(cluster: Cluster, notified: Ledger['alerts']): Promise<TaggedAlert[]>
   uiPort: number
   /** Tests shorten all times except that of a round. */
   scale: number
@@ -43,24 +43,20 @@ export interface Sender extends Service {
 }
 
 /** Sends each channel the difference between the alerts and its ledger (adr/0067). Idle without channels. */
-export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts: SenderParts): Sender {
+export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, parts: SenderParts): Sender {
   const { ledgers, transport, uiPort, scale } = parts
-  const [channels, silences] = [readKind(store, channelKind), readKind(store, silenceKind)]
-  const closing = new AbortController()
-  const { signal } = closing
-  /** By channel id. A server that hangs delays only its own channel. */
-  const running = new Map<string, Promise<void>>()
+  const { store, log } = core
+  const channels = readKind(store, channelKind)
+  const silences = readKind(store, silenceKind)
+  const workers = core.workers.group()
+  const { signal } = workers
   const gathering = new Set<string>()
   const beatAt = new Map<string, number>()
-  let timer: NodeJS.Timeout | undefined
   let quietUntil = performance.now() + CATCH_UP_MS * scale
   let isCaughtUp = false
-  let lastError = ''
 
-  const report = (error: unknown) => {
-    if (!signal.aborted && String(error) !== lastError) log.warn({ err: error }, 'notifications are delayed')
-    lastError = String(error)
-  }
+  /** Notifications matter most when the store is failing. */
+  const sendAnyway = (error: unknown) => log.debug({ err: error }, 'the record of sent notifications is not current')
 
   const noteFailure = async (channel: Channel, cluster: Cluster, message: string, unsent: TaggedAlert[]) => {
     if (signal.aborted) return
@@ -102,37 +98,42 @@ export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts:
     }
   }
 
-  const serve = async (channel: Channel, cluster: Cluster) => {
+  const serve = async (channel: Channel) => {
     const { id, config } = channel
+    const cluster = await parts.cluster()
     const hasGathered = gathering.delete(id)
-    if (cluster.readOnlyReason === null) await ledgers.flush(id).catch(report)
+    if (cluster.readOnlyReason === null) await ledgers.flush(id).catch(sendAnyway)
     const ledger = await ledgers.get(id)
     if (!config.enabled || senderOf(cluster, ledger) !== cluster.hostId) return
     if (config.type === 'heartbeat') return await beat(channel, cluster, ledger)
     if (performance.now() < quietUntil) return
-    const told = ledger.alerts
-    const alerts = await parts.alerts(cluster, told)
+    const notified = ledger.alerts
+    const alerts = await parts.alerts(cluster, notified)
     const silenced = (await silences.list()).map(each => each.config)
-    const { due, obsolete } = owedTo({ channel, told, alerts, silences: silenced, now: Date.now(), scale })
+    const { due, obsolete } = owedTo({ channel, notified, alerts, silences: silenced, now: Date.now(), scale })
     if (obsolete.length > 0)
       await ledgers.change(id, { alerts: Object.fromEntries(obsolete.map(each => [each, null])) })
     if (due.length === 0) {
       // No retry would ever end this failure.
       if (ledger.failure !== null) await ledgers.change(id, { failure: null })
     } else if (isBackingOff(channel, ledger)) {
-      if (due.some(alert => !(alert.id in told))) await ledgers.change(id, { alerts: missedEntries(due, told) })
+      if (due.some(alert => !(alert.id in notified))) await ledgers.change(id, { alerts: missedEntries(due, notified) })
     } else if (hasGathered || ledger.failure !== null) await deliver(channel, cluster, due)
     else gathering.add(id)
   }
 
-  const launch = (id: string, work: () => Promise<void>) => {
-    if (running.has(id) || signal.aborted) return
-    const ended = work().catch(report)
-    running.set(
-      id,
-      ended.finally(() => running.delete(id)),
-    )
-  }
+  /** A server that hangs delays only its own channel. */
+  const delivery = workers.addKeyed('notification-delivery', {
+    title: 'Sending notifications',
+    // A round that was requested during a delivery must not cut short the time in which alerts gather.
+    pauseMs: ROUND_MS / 2,
+    maxRetryMs: ROUND_MS,
+    async run(id) {
+      const channel = await channels.get(id)
+      if (channel !== undefined) await serve(channel)
+      else if (!(await channels.ids()).includes(id)) await ledgers.delete(id)
+    },
+  })
   /** A host believes in its quorum for the first seconds, and its copy lags for a moment when the quorum returns. */
   const catchUp = async ({ readOnlyReason }: Cluster, channelId: string | undefined) => {
     if (readOnlyReason !== null) isCaughtUp = false
@@ -142,21 +143,17 @@ export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts:
       quietUntil = 0
     }
   }
-  /** Resolves with whether another round is needed. */
-  const round = async (): Promise<boolean> => {
-    await catchUp(await parts.cluster(), (await channels.ids())[0]).catch(report)
-    const [withLedger, ids, cluster] = [await ledgers.ids(), await channels.ids(), await parts.cluster()]
-    for (const channel of await channels.list()) launch(channel.id, () => serve(channel, cluster))
-    for (const id of withLedger) if (!ids.includes(id)) launch(id, () => ledgers.delete(id))
-    return ids.length + withLedger.length + running.size > 0
-  }
-  const schedule = () => {
-    if (signal.aborted) return
-    timer ??= setTimeout(async () => {
-      timer = undefined
-      if ((await round().catch(report)) !== false) schedule()
-    }, ROUND_MS)
-  }
+  const rounds = workers.add('notification-rounds', {
+    title: 'Finding notifications that are due',
+    pauseMs: ROUND_MS,
+    maxRetryMs: ROUND_MS,
+    async run({ again }) {
+      await catchUp(await parts.cluster(), (await channels.ids())[0]).catch(sendAnyway)
+      const ids = new Set([...(await channels.ids()), ...(await ledgers.ids())])
+      for (const id of ids) delivery.wake(id)
+      if (ids.size > 0) again(ROUND_MS)
+    },
+  })
 
   return {
     async test(channel) {
@@ -168,13 +165,13 @@ export function createSender({ store, log }: Pick<Core, 'store' | 'log'>, parts:
       return await transport(channel.config, { ...message, id: content.id, report: content }, signal)
     },
     async start() {
-      await channels.follow(schedule, { signal, log })
-      if ((await ledgers.ids()).length > 0) schedule()
+      await channels.follow(rounds.wake, { signal, log })
+      if ((await ledgers.ids()).length > 0) rounds.wake()
     },
     async close() {
-      closing.abort()
-      clearTimeout(timer)
-      await withDeadline(Promise.all(running.values()), CLOSE_MS, 'the store is not responding').catch(report)
+      await withDeadline(workers.close(), CLOSE_MS, 'the store is not responding').catch(error =>
+        log.warn({ err: error }, 'notifications are delayed'),
+      )
     },
   }
 }

@@ -1,7 +1,7 @@
 import { withDeadline } from '../core/lib/deadline.ts'
 
 /** Prometheus gives up on a scrape after ten seconds. */
-const PATIENCE_MS = 2_000
+const TIMEOUT_MS = 2_000
 /** A value whose refresh hangs for this long is no longer reported. */
 const HANG_MS = 60_000
 
@@ -21,7 +21,7 @@ export function slowReadings<T>(seconds: number, read: (id: string) => Promise<T
       entry.value = await read(id).catch(() => undefined)
       entry.isReading = false
     }
-    await withDeadline(refresh(), PATIENCE_MS, 'still reading').catch(() => {})
+    await withDeadline(refresh(), TIMEOUT_MS, 'still reading').catch(() => {})
     return entry.value
   }
 }

@@ -53,3 +53,6 @@ export function testCore(shared?: Store, directory?: string): TestCore {
     },
   }
 }
+
+/** For parts that need nothing else of the core. */
+export const testWorkers = (log = pino({ level: 'silent' })) => createWorkers(createEventHub(), log)

@@ -1,5 +1,7 @@
 import type { MemberPort } from '../core/api/peers.ts'
 import type { Core } from '../core/api/ports.ts'
+import { backoffMs } from '../core/workers/timing.rules.ts'
+import type { RunContext } from '../core/workers/workers.ts'
 import { askHost } from './ask-host.ts'
 import { ChainHead, type ChainLink } from './chain.schema.ts'
 import type { Chain, ChainStore } from './chain.store.ts'
@@ -8,9 +10,9 @@ import { COPIED } from './retention.store.ts'
 const KEEPERS = 2
 const BATCH = 100
 const GATHER_MS = 250
-const PATIENCE_MS = 10_000
+const TIMEOUT_MS = 10_000
 /** While there are too few copies, a host that failed is asked again after this time, which doubles up to the limit. */
-const RETRY_MS = { first: 5_000, limit: 600_000 }
+const RETRY = { retryMs: 5_000, maxRetryMs: 600_000 }
 
 /** The other hosts, beginning with the next in the order of ids, so that copies are spread evenly. */
 export function successors(hostId: string, hostIds: readonly string[]): string[] {
@@ -20,17 +22,14 @@ export function successors(hostId: string, hostIds: readonly string[]): string[]
 
 /** Sends this host's chains to the next two hosts that respond. It does nothing while they have everything. */
 export function createCopier(
-  core: Pick<Core, 'hostId' | 'log'>,
-  parts: { chains: ChainStore; peers: MemberPort; contradicted(): void; signal: AbortSignal },
+  core: Pick<Core, 'hostId' | 'workers'>,
+  parts: { chains: ChainStore; peers: MemberPort; contradicted(): void },
 ) {
-  const { chains, peers, contradicted, signal } = parts
+  const { chains, peers, contradicted } = parts
+  const { signal } = core.workers
   /** Where the copies end, by host and chain. */
   const heads = new Map<string, Map<string, ChainHead>>()
-  let timer: NodeJS.Timeout | undefined
-  let retry: NodeJS.Timeout | undefined
-  let retryMs = RETRY_MS.first
-  let working: Promise<void> = Promise.resolve()
-  let isQueued = false
+  let shortRounds = 0
 
   /** Resolves with whether the host has the chain now. */
   const sendChain = async (hostId: string, { id: chainId, stream, seq }: Chain, known: Map<string, ChainHead>) => {
@@ -39,7 +38,7 @@ export function createCopier(
         path: 'copies',
         body: { chainId, stream, links },
         schema: ChainHead,
-        signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]),
+        signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
       })
     let head = known.get(chainId) ?? (await send([]))
     while (typeof head !== 'string' && !signal.aborted) {
@@ -66,10 +65,7 @@ export function createCopier(
     return true
   }
 
-  const round = async () => {
-    isQueued = false
-    clearTimeout(retry)
-    if (signal.aborted) return
+  const round = async ({ again }: RunContext) => {
     const candidates = successors(core.hostId, peers.hostIds())
     // Side by side, so that a host that hangs does not delay the other copy.
     const keeper = async (): Promise<boolean> => {
@@ -77,20 +73,16 @@ export function createCopier(
       return hostId !== undefined && !signal.aborted && ((await sendAll(hostId)) || (await keeper()))
     }
     const kept = await Promise.all(Array.from({ length: Math.min(KEEPERS, candidates.length) }, keeper))
-    const isShort = kept.includes(false)
-    if (isShort && !signal.aborted) retry = setTimeout(now, retryMs).unref()
-    retryMs = isShort ? Math.min(retryMs * 2, RETRY_MS.limit) : RETRY_MS.first
+    // A host that is not responding is no failure of this worker, and new records must reach the other one at once.
+    shortRounds = kept.includes(false) ? shortRounds + 1 : 0
+    if (shortRounds > 0) again(backoffMs(RETRY, shortRounds))
   }
-  const now = (): Promise<void> => {
-    clearTimeout(timer)
-    timer = undefined
-    if (!isQueued) working = working.then(round).catch(err => core.log.warn({ err }, 'the timeline was not copied'))
-    isQueued = true
-    return working
-  }
-  const soon = () => {
-    timer ??= setTimeout(now, GATHER_MS).unref()
-  }
+  const { run: now, wake: soon } = core.workers.add('timeline-copies', {
+    title: 'Copying the audit log to other hosts',
+    pauseMs: GATHER_MS,
+    when: () => peers.hostIds().some(id => id !== core.hostId),
+    run: round,
+  })
 
   return {
     now,

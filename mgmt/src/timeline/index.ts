@@ -3,6 +3,7 @@ import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.
 import { readKind } from '../core/kinds/kind-reader.ts'
 import { kindsNamed } from '../core/kinds/registry.ts'
 import { withDeadline } from '../core/lib/deadline.ts'
+import { inTurns } from '../core/lib/in-turn.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { backlogStore } from './backlog.store.ts'
 import { type ChainPort, chainRoutes } from './chain.routes.ts'
@@ -24,6 +25,8 @@ export { observeRequests } from './request-details.ts'
 const PRUNE_EVERY = 1_000
 /** How long a host that stops waits for the copies of its last records. */
 const LAST_COPY_MS = 1_000
+/** A chore may be a task, which is listed each time. */
+const CHORE_RETRY_MS = 60_000
 
 export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureContext, ports: Ports) {
   const { monitoring } = ports
@@ -34,8 +37,7 @@ export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureCont
     request: (id, request) => ports.peers.request(id, request),
   }
   const { hostId, log } = core
-  const closing = new AbortController()
-  const { signal } = closing
+  const workers = core.workers.group()
   const host = () => ({ kind: 'hosts', id: hostId, name: ownName() })
   const hostName = (id: string) => (id === hostId ? ownName() : peers.hostName(id))
 
@@ -54,12 +56,16 @@ export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureCont
   const retention = createRetention(core, limits, host)
   const verification = createVerification(core, { chains, backlog, retention, peers, hostName })
 
-  let chores: Promise<unknown> = Promise.resolve()
-  const later = (chore: () => Promise<unknown>) => {
-    chores = chores.then(() => signal.aborted || chore()).catch(err => log.error({ err }, 'the timeline failed'))
-  }
-  const contradicted = () => later(() => verification.verify({ name: 'system' }))
-  const copier = createCopier(core, { chains, peers, contradicted, signal })
+  // Pruning must not remove what a verification is reading.
+  const inTurn = inTurns()
+  const chore = (name: string, title: string, work: () => Promise<unknown>) =>
+    workers.add(name, { title, retryMs: CHORE_RETRY_MS, maxRetryMs: DAY_MS, run: () => inTurn(work) }).wake
+  const contradicted = chore('timeline-verification', 'Verifying the audit log', () =>
+    verification.verify({ name: 'system' }),
+  )
+  const watch = chore('timeline-daily-check', 'Checking the audit log daily', verification.watch)
+  const prune = chore('timeline-pruning', 'Deleting old records of the audit log', retention.prune)
+  const copier = createCopier({ hostId, workers }, { chains, peers, contradicted })
 
   let sincePrune = 0
   let watchedAt = performance.now()
@@ -70,7 +76,8 @@ export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureCont
     if (!isDue && sincePrune < PRUNE_EVERY) return
     sincePrune = 0
     if (isDue) watchedAt = performance.now()
-    later(isDue ? verification.watch : retention.prune)
+    if (isDue) watch()
+    else prune()
   }
   const recorded = (count: number) => {
     grown(count)
@@ -102,16 +109,18 @@ export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureCont
         event => event.type === 'resource' && event.kind === 'members' && copier.reconsider(event.id),
         () => log.error('the timeline no longer follows the members'),
       )
-      later(async () => await recorder.catchUp(Date.parse(await retention.cutoff()), signal))
-      later(retention.prune)
+      workers.recover('timeline-backlog', {
+        title: 'Adding earlier records to the audit log',
+        run: ({ signal }) => inTurn(async () => await recorder.catchUp(Date.parse(await retention.cutoff()), signal)),
+      })
+      prune()
       copier.soon()
     },
     async close() {
       unsubscribe()
       recorder.close()
       await withDeadline(copier.now(), LAST_COPY_MS, 'the other hosts did not respond').catch(() => {})
-      closing.abort()
-      await chores
+      await workers.close()
     },
   }
 

@@ -100,10 +100,9 @@ export function createRecorder(
         chainTasks(taskIds.splice(0, BATCH).map(tasks.get))
         await breathe()
       }
-      while (!signal.aborted) {
-        const records = backlog.records(BATCH)
+      for (let records = backlog.records(BATCH); records.length > 0; records = backlog.records(BATCH)) {
         const named = await Promise.all(records.map(async record => [record, await namesIn(record)] as const))
-        if (records.length === 0 || signal.aborted) return
+        if (signal.aborted) return
         const sealedAt = new Date().toISOString()
         backlog.atOnce(() => {
           for (const [record, details] of named) chain(record, details, { sealedAt })

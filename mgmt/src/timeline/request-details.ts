@@ -9,7 +9,7 @@ import { changesOf, isFields, leavesOf, recordable, settingsOf } from './changes
 import { objectsIn, type RequestDetails } from './entries.rules.ts'
 
 /** A change does not wait longer for its old values. */
-const PATIENCE_MS = 2_000
+const TIMEOUT_MS = 2_000
 const MAX_REFERENCES = 50
 /** Messages of other errors may quote the body of the request. */
 const QUOTABLE = new Set([403, 404, 409, 412, 423, 503, 507])
@@ -76,7 +76,7 @@ export function observeRequests(
     return item && { value: settingsOf(item), route }
   }
 
-  const look = async (request: FastifyRequest, seen: Observed, isValid: boolean) => {
+  const describe = async (request: FastifyRequest, seen: Observed, isValid: boolean) => {
     for (const object of seen.objects) object.name ||= (await nameOf(object.kind, object.id)) ?? ''
     if (!isValid || request.principal?.name === 'system') return
     const last = seen.objects.at(-1)
@@ -108,7 +108,7 @@ export function observeRequests(
       if (seen.objects.length === 0 && name !== undefined && name === (request.params as { id?: string }).id)
         seen.objects.push({ kind, id: name, name })
       observed.set(request, seen)
-      await withDeadline(look(request, seen, isValid), PATIENCE_MS, 'it took too long').catch(error =>
+      await withDeadline(describe(request, seen, isValid), TIMEOUT_MS, 'it took too long').catch(error =>
         request.log.debug({ err: error }, 'the audit record lacks names or old values'),
       )
     },

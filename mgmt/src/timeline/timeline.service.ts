@@ -10,7 +10,7 @@ import { DETAIL, detailFor, type Filter, filterOf, matches, newestFirst, readabl
 import { type Found, gapOf, merge } from './merge.rules.ts'
 import type { AuditExportQuery, Timeline, TimelineGap, TimelineQuery } from './timeline.schema.ts'
 
-const PATIENCE_MS = 4_000
+const TIMEOUT_MS = 4_000
 const EXPORT_PAGE = 500
 
 interface Parts {
@@ -34,7 +34,7 @@ export function createTimelineService({ hostId, peers, search, alerts }: Parts) 
   const gather = async (query: HeldQuery, extra: readonly Found[] = []) => {
     const responses = new Map([[hostId, held(query)]])
     const silent = new Map<string, TimelineGap['reason']>()
-    const signal = AbortSignal.timeout(PATIENCE_MS)
+    const signal = AbortSignal.timeout(TIMEOUT_MS)
     const ask = async (id: string) => {
       const response = await askHost(peers, id, { path: 'records', query, schema: HeldRecords, signal })
       if (typeof response === 'string') silent.set(id, response)

@@ -9,7 +9,7 @@ import type { ChainStore } from './chain.store.ts'
 import { checkChain } from './chain-check.ts'
 import type { Retention } from './retention.ts'
 
-const PATIENCE_MS = 300_000
+const TIMEOUT_MS = 300_000
 
 const counted = (records: number) => `${records.toLocaleString('en')} ${records === 1 ? 'record' : 'records'}`
 const sum = (chains: ChainReport['chains']) => chains.reduce((total, { records }) => total + records, 0)
@@ -40,7 +40,7 @@ export function createVerification(core: Pick<Core, 'hostId' | 'tasks'>, parts: 
   }
 
   const run = async (task: TaskContext) => {
-    const signal = AbortSignal.any([task.signal, AbortSignal.timeout(PATIENCE_MS)])
+    const signal = AbortSignal.any([task.signal, AbortSignal.timeout(TIMEOUT_MS)])
     const hostIds = peers.hostIds()
     const problems: string[] = []
     const reports = new Map<string, ChainReport>()

@@ -43,7 +43,7 @@ it('follows a VM that grows and migrates', async () => {
   for (const change of [() => here.fill(vm({ cpus: 4 })), () => there.push(...here.splice(0)), () => there.pop()]) {
     hours += 1
     change()
-    for (const each of hosts) each.look()
+    for (const each of hosts) each.update()
   }
   hours = 9
   await Promise.all(hosts.map(each => each.bookCompute()))

@@ -25,7 +25,7 @@ export function createMeters(
   let closed: Reading[] = []
 
   /** Notes which VMs have started, stopped or changed. */
-  const look = (beginOf = (_vm: RunningVm) => now()) => {
+  const update = (beginOf = (_vm: RunningVm) => now()) => {
     const vms = new Map(running().map(vm => [vm.id, vm]))
     for (const [id, reading] of open) {
       const [vm, { projectId, held }] = [vms.get(id), reading]
@@ -44,7 +44,7 @@ export function createMeters(
   }
 
   const compute = (): Batch => {
-    look()
+    update()
     const until = now()
     return { meter: hostId, until, readings: [...closed, ...[...open.values()].map(each => ({ ...each, to: until }))] }
   }
@@ -66,12 +66,12 @@ export function createMeters(
   }
 
   return {
-    look: () => look(),
+    update: () => update(),
 
     /** Guests run on without the service. One whose record is newer than the last booking may have run on another host. */
     async resume(): Promise<void> {
       const { revision = 0 } = (await ledger.cursor(hostId)) ?? {}
-      look(vm => (vm.revision < revision ? (vm.startedAt ?? now()) : now()))
+      update(vm => (vm.revision < revision ? (vm.startedAt ?? now()) : now()))
     },
 
     /** After a failure, the readings are kept for the next call. */

@@ -260,6 +260,7 @@ export const queries = {
     readAll(['hosts', 'one', id, 'network-boot', 'machines'], '/hosts/{id}/network-boot/machines', { params: { id } }),
   supportBundles: (id: string) =>
     readItems(['hosts', 'one', id, 'support'], '/hosts/{id}/support-bundles', { params: { id } }),
+  hostHealth: (id: string) => read(['hosts', 'one', id, 'health'], '/hosts/{id}/health', { params: { id } }),
   logSources: (id: string) => read(['logs', id, 'sources'], '/hosts/{id}/logs/sources', { params: { id } }),
   /** The load of a host or VM in the `seconds` before `end`, by default now. */
   metrics: (kind: 'hosts' | 'vms', id: string, { seconds, end }: { seconds: number; end?: number }) =>

@@ -1938,6 +1938,15 @@ export type Health = {
   version: string
 }
 
+export type HealthReport = {
+  /** follows the checks alone */
+  status: 'ok' | 'degraded'
+  version: string
+  /** why each check fails; null if it passes */
+  checks: Record<string, string | null>
+  workers: WorkerState[]
+}
+
 export type HeatMap = {
   /** of the first step, in Unix seconds */
   start: number
@@ -7004,6 +7013,21 @@ export type WipeDisk = {
   confirm: string
 }
 
+export type WorkerState = {
+  name: string
+  title: string
+  status: 'waiting' | 'running' | 'failing' | 'unused' | 'done'
+  runs: number
+  runningSince: string | null
+  lastSuccessAt: string | null
+  lastError: {
+    at: string
+    message: string
+  } | null
+  failingSince: string | null
+  raisesAlert: boolean
+}
+
 /** By method, and by path below `/api/v1`. */
 export interface Operations {
   GET: {
@@ -7590,6 +7614,14 @@ export interface Operations {
         }
       }
       response: Inventory
+    }
+    '/hosts/{id}/health': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HealthReport
     }
     '/hosts/{id}/host-networks': {
       request: {

@@ -10,7 +10,7 @@ const AVERAGE_SECONDS = 60
 const source = (port: MonitoringPort, resources: () => Promise<Watched[]>): Source => ({
   kinds: ['rule'],
   every: 0,
-  async look() {
+  async check() {
     const rules = await port.alertRules()
     return rules.length === 0 ? [] : (await resources()).flatMap(each => ruleProblems(rules, each))
   },

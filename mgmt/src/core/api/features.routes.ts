@@ -66,6 +66,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'backup-salvage': 1,
   'backup-verification-status': 3,
   'declared-subnets': 3,
+  'host-health': 1,
   'ip-protocol-rules': 3,
   'vpn-endpoint-names': 3,
   'vpn-preshared-keys': 3,

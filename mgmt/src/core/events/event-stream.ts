@@ -1,18 +1,13 @@
-import { Readable } from 'node:stream'
-import { ACCESS_CHECK_MS } from '../api/access.ts'
+import type { Readable } from 'node:stream'
 import type { ApiEvent } from './event.schema.ts'
 import type { NumberedEventHub } from './hub.ts'
+import { type ServerSentOptions, serverSentEvents } from './server-sent.ts'
 
-export interface EventStreamOptions {
+export interface EventStreamOptions extends ServerSentOptions {
   /** `Last-Event-ID` of the client: later events are replayed. */
   after: number | undefined
   /** An event as this client may see it, if at all. */
   shown: (event: ApiEvent) => ApiEvent | undefined
-  /** The stream ends with the client's session, token or grants. */
-  stillAllowed: () => boolean
-  heartbeatMs: number
-  /** Maximum number of buffered bytes; a slower client is disconnected and reconnects with a replay. */
-  maxBuffered: number
 }
 
 const frame = (id: number, event: string, data: unknown): string =>
@@ -24,12 +19,7 @@ const frame = (id: number, event: string, data: unknown): string =>
  * continues.
  */
 export function eventStream(hub: NumberedEventHub, options: EventStreamOptions): Readable {
-  const stream = new Readable({ read() {} })
-  const send = (text: string) => {
-    if (stream.destroyed) return
-    stream.push(text)
-    if (stream.readableLength > options.maxBuffered) stream.destroy(new Error('client is too slow'))
-  }
+  const { stream, send, ended } = serverSentEvents(options)
   const listener = (event: ApiEvent) => {
     const shown = options.shown(event)
     if (shown !== undefined) send(frame(shown.seq, shown.type, shown))
@@ -58,18 +48,6 @@ export function eventStream(hub: NumberedEventHub, options: EventStreamOptions):
       : [frame(ready, 'ready', { unchangedMs: hub.unchangedMs }), ...frames]
   for (const text of begin) send(text)
   live = true
-
-  const heartbeat = setInterval(() => send(': heartbeat\n\n'), options.heartbeatMs).unref()
-  const check = setInterval(() => {
-    if (options.stillAllowed()) return
-    stop()
-    stream.push(null)
-  }, ACCESS_CHECK_MS).unref()
-  const stop = () => {
-    clearInterval(heartbeat)
-    clearInterval(check)
-    unsubscribe()
-  }
-  stream.once('close', stop)
+  ended.addEventListener('abort', unsubscribe)
   return stream
 }

@@ -1,5 +1,4 @@
-import type { Logger } from 'pino'
-import type { Service } from '../api/ports.ts'
+import type { Core, Service } from '../api/ports.ts'
 import { stopInOrder } from './stop-in-order.ts'
 
 const RETRY_MS = 10_000
@@ -8,39 +7,40 @@ const RETRY_MS = 10_000
  * Starts services in the order of `services`. One that fails is retried every ten seconds and does not block the
  * others: a host with a broken pool or hypervisor must still be reachable for repairs.
  */
-export function startServices(services: Readonly<Record<string, Service>>, log: Logger) {
-  const failed = new Map<string, unknown>()
+export function startServices(services: Readonly<Record<string, Service>>, core: Pick<Core, 'workers' | 'log'>) {
   const started: [name: string, stop: () => unknown][] = []
-  const missing = new Set(Object.keys(services))
-  let timer: NodeJS.Timeout | undefined
-  let closed = false
+  const missing = new Map(Object.entries(services))
+  const workers = core.workers.group()
 
-  const attempt = async (only: (name: string) => boolean) => {
-    for (const [name, service] of Object.entries(services)) {
-      if (closed || !only(name)) continue
+  const startMissing = async () => {
+    const errors: Error[] = []
+    for (const [name, service] of missing) {
+      if (workers.signal.aborted) return
       try {
         await service.start()
         started.push([name, () => service.close()])
         missing.delete(name)
-        if (failed.delete(name)) log.info({ service: name }, 'service started after a retry')
-      } catch (error) {
-        if (!failed.has(name)) log.error({ err: error, service: name }, 'service could not be started, retrying')
-        failed.set(name, error)
+      } catch (cause) {
+        errors.push(new Error(`${name}: ${cause instanceof Error ? cause.message : cause}`, { cause }))
       }
     }
-    if (failed.size > 0 && !closed) timer = setTimeout(() => void attempt(name => failed.has(name)), RETRY_MS).unref()
+    if (errors.length > 0) throw new AggregateError(errors, errors.map(({ message }) => message).join('; '))
   }
 
   return {
-    start: () => attempt(() => true),
+    start(): Promise<void> {
+      // The health check `services` raises the alert.
+      const options = { title: 'Starting the service', retryMs: RETRY_MS, maxRetryMs: RETRY_MS, alert: false } as const
+      return workers.recover('start', { ...options, run: startMissing }).attempted
+    },
     /** Throws while any service has not started, whether it failed or is still waiting for its turn. */
     check(): void {
-      if (missing.size > 0) throw new Error(`not started: ${[...missing].join(', ')}`)
+      if (missing.size > 0) throw new Error(`not started: ${[...missing.keys()].join(', ')}`)
     },
     async close(): Promise<void> {
-      closed = true
-      clearTimeout(timer)
-      await stopInOrder(Object.fromEntries(started.reverse()), log)
+      // A start that hangs must not keep the others from stopping.
+      void workers.close()
+      await stopInOrder(Object.fromEntries(started.reverse()), core.log)
     },
   }
 }

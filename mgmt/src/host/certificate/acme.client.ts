@@ -33,7 +33,7 @@ const STEP_MS = 180_000
 const [FIRST_PAUSE_MS, LONGEST_PAUSE_MS] = [500, 10_000]
 
 /** Polls until the resource is no longer pending or processing. */
-async function settled<T extends { status: string }>(
+async function untilFinished<T extends { status: string }>(
   session: AcmeSession,
   url: string,
   schema: z.ZodType<T>,
@@ -82,7 +82,7 @@ async function prove(
   try {
     await session.post(challenge.url, {})
     const what = `checking ${identifier.value}`
-    end = await settled(session, url, Authorization, { waiting: ['pending', 'processing'], what, signal })
+    end = await untilFinished(session, url, Authorization, { waiting: ['pending', 'processing'], what, signal })
   } finally {
     retryAfterMs = challenges.remove(token)
   }
@@ -119,9 +119,9 @@ export async function orderCertificate(
   }
   hooks.step(total - 2, total, 'All names are validated; the CA is issuing the certificate')
   const wait = { what: 'the order', signal }
-  const ready = await settled(session, location, Order, { waiting: ['pending'], ...wait })
+  const ready = await untilFinished(session, location, Order, { waiting: ['pending'], ...wait })
   if (ready.status === 'ready') await session.post(order.finalize, { csr: csr.toString('base64url') })
-  const done = await settled(session, location, Order, { waiting: ['ready', 'processing'], ...wait })
+  const done = await untilFinished(session, location, Order, { waiting: ['ready', 'processing'], ...wait })
   if (done.status !== 'valid' || done.certificate === undefined) {
     throw new AcmeRefusal('The CA did not issue a certificate', done.error ?? Problem.parse({ type: done.status }))
   }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -16,7 +17,6 @@ export interface OrderContext {
   challenges: Challenges
   records: ReturnType<typeof acmeStore>
   now: () => Date
-  pause: (ms: number, signal: AbortSignal) => Promise<unknown>
   /** Called when an order has ended, successful or not. */
   onEnd: () => void
 }
@@ -38,7 +38,7 @@ const TARGET = { kind: 'settings', id: 'certificate', name: 'TLS certificate' } 
  * Orders a certificate as a task, which succeeds when the certificate is in use, even if it still has to be confirmed.
  */
 export function startOrder(context: OrderContext, request: CertificateRequest): Promise<Task> {
-  const { core, driver, certificates, challenges, records, now, pause, onEnd } = context
+  const { core, driver, certificates, challenges, records, now, onEnd } = context
   const { config, requestor, confirmSeconds } = request
   const { directory, contact, ca } = config
   const names = namesToOrder(config, request.hostName)
@@ -76,7 +76,7 @@ export function startOrder(context: OrderContext, request: CertificateRequest): 
       const early = millisecondsUntilValid(pair.certificate, now())
       if (early > 0 && early <= CLOCK_DIFFERENCE_MS) {
         task.log(`The clock of the CA is ${Math.ceil(early / 1000)} s ahead: waiting until the certificate is valid`)
-        await pause(early + 1000, task.signal)
+        await delay(early + 1000, undefined, { signal: task.signal })
       }
       const { fingerprint256, subjectAltNames } = certificates.inspect(pair)
       const missing = missingNames(names, subjectAltNames)

@@ -10,6 +10,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { DnsServer } from '../../../../tests/lib/dns.ts'
 import { Pebble, type PebbleOptions } from '../../../../tests/lib/pebble.ts'
 import { createRedirectServer } from '../../core/http/redirect.ts'
+import type { WorkerSpec } from '../../core/workers/workers.ts'
 import * as openssl from '../../system/openssl.ts'
 import { testCore } from '../../testing/core.ts'
 import { createChangeService } from '../changes/change.service.ts'
@@ -63,21 +64,23 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
   const pebble = await Pebble.start({ dnsPort: dns.port, httpPort: portOf(plain), ...pebbleOptions })
 
   const clock = { aheadMs: 0 }
-  /** Pauses that the service is in; ended by the test instead of by time. */
-  const pauses: { ms: number; end: () => void }[] = []
+  /** The renewal is run by the test instead of by time. */
+  const renewals = new Map<string, WorkerSpec>()
+  const add = (name: string, spec: WorkerSpec) => {
+    renewals.set(name, spec)
+    return { wake() {}, async run() {} }
+  }
+  /** Resolves with the time until the next check. */
+  const checkRenewal = async () => {
+    const again = vi.fn()
+    await renewals.get('acme-renewal')?.run({ signal: core.workers.signal, again })
+    return again.mock.lastCall?.[0]
+  }
   const service = createAcmeService(
-    core,
+    { ...core, workers: { ...core.workers, group: () => ({ ...core.workers.group(), add }) } },
     createHttpAcmeDriver({ directory: join(directory, 'acme') }),
     { hostName: () => 'host', certificates, challenges },
-    {
-      now: () => new Date(Date.now() + clock.aheadMs),
-      pause: (ms, signal) =>
-        new Promise((resolve, reject) => {
-          pauses.push({ ms, end: () => resolve(undefined) })
-          signal.addEventListener('abort', () => reject(signal.reason))
-          if (signal.aborted) reject(signal.reason)
-        }),
-    },
+    { now: () => new Date(Date.now() + clock.aheadMs) },
   )
   const settings: AcmeUpdate = {
     enabled: true,
@@ -99,7 +102,7 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
     plain,
     pebble,
     clock,
-    pauses,
+    checkRenewal,
     service,
     settings,
     order,
@@ -199,27 +202,17 @@ describe('a CA', () => {
   })
   afterEach(() => at.close())
 
-  /** The current delay of the service, after its check. */
-  const pauseAfter = async (count: number) =>
-    await vi.waitFor(() => at.pauses[count] ?? Promise.reject(new Error('it does not wait yet')), 30_000)
-
   it('is contacted again automatically when a third of the lifetime is left', { timeout: 90_000 }, async () => {
     await at.service.set(at.settings, anyRevision)
     await at.orderAndKeep()
     const first = await at.shown()
     const lifetime = first.validToDate.getTime() - first.validFromDate.getTime()
     await at.service.start()
-    const look = async (aheadMs: number) => {
-      at.clock.aheadMs = aheadMs
-      const count = at.pauses.length
-      at.pauses.at(-1)?.end()
-      return await pauseAfter(count)
-    }
-    await pauseAfter(0)
-    const early = await look(lifetime * 0.6)
-    expect(early.ms).toBeLessThan(13.3 * HOUR)
+    at.clock.aheadMs = lifetime * 0.6
+    expect(await at.checkRenewal()).toBeLessThan(13.3 * HOUR)
     expect((await at.shown()).fingerprint256).toBe(first.fingerprint256)
-    await look(lifetime * 0.67)
+    at.clock.aheadMs = lifetime * 0.67
+    await at.checkRenewal()
     await vi.waitFor(async () => expect((await at.shown()).fingerprint256).not.toBe(first.fingerprint256), 30_000)
     expect((await at.shown()).subjectAltName).toBe(`DNS:${NAME}`)
     expect(await at.state()).toMatchObject({ inPlace: true, lastOrder: { outcome: 'issued', requestor: 'system' } })
@@ -234,7 +227,8 @@ describe('a CA', () => {
     await at.pebble.stop()
     at.clock.aheadMs = (first.validToDate.getTime() - first.validFromDate.getTime()) * 0.7
     await at.service.start()
-    ;(await pauseAfter(0)).end()
+    await at.checkRenewal()
+    await at.checkRenewal()
     await vi.waitFor(async () => expect((await at.state()).problem).not.toBeNull(), 30_000)
     const { problem, nextRenewal } = await at.state()
     expect(problem?.message).toMatch(

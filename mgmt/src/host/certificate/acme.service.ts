@@ -1,9 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { Worker } from '../../core/workers/workers.ts'
 import type { Challenges } from './acme.challenges.ts'
 import type { AcmeDriver } from './acme.driver.ts'
 import { startOrder } from './acme.order.ts'
@@ -38,8 +38,6 @@ export interface AcmePorts {
 
 export interface AcmeTimes {
   now?: () => Date
-  /** Resolves after `ms`, rejects when aborted. */
-  pause?: (ms: number, signal: AbortSignal) => Promise<unknown>
 }
 
 /** Delay after the start of the service, until plain HTTP is served, and after a failed check. */
@@ -55,17 +53,15 @@ export function createAcmeService(
   core: Core,
   driver: AcmeDriver,
   { hostName, certificates, challenges }: AcmePorts,
-  { now = () => new Date(), pause = (ms, signal) => delay(ms, undefined, { signal, ref: false }) }: AcmeTimes = {},
+  { now = () => new Date() }: AcmeTimes = {},
 ): AcmeService {
   const records = acmeStore(core.hostStore, core.hostId)
-  const closing = new AbortController()
-  /** Aborted to run the next check earlier. */
-  let wakeUp = new AbortController()
-  let following: Promise<void> | undefined
+  const workers = core.workers.group()
+  let renewal: Worker | undefined
   let triedAt = Number.NEGATIVE_INFINITY
   const inTurn = inTurns()
-  const checkAgain = () => wakeUp.abort()
-  const context = { core, driver, certificates, challenges, records, now, pause, onEnd: checkAgain }
+  const checkAgain = () => renewal?.wake()
+  const context = { core, driver, certificates, challenges, records, now, onEnd: checkAgain }
 
   const inPlace = (config: AcmeConfig, record: AcmeRecord) =>
     isOfTheseSettings(issuedAs(record, certificates.describe().fingerprint256), config, hostName())
@@ -75,7 +71,8 @@ export function createAcmeService(
     config.enabled && inPlace(config, record) ? nextOrderAt(certificates.describe(), record.problem) : undefined
 
   const get = async () => {
-    const [{ config, revision }, record] = [await records.config(), await records.record()]
+    const { config, revision } = await records.config()
+    const record = await records.record()
     const at = orderAt(config, record)
     const state = {
       names: namesToOrder(config, hostName()),
@@ -113,8 +110,8 @@ export function createAcmeService(
 
   /** Renews the certificate if it is due, and returns the milliseconds until the next check. */
   const renewIfDue = async (): Promise<number> => {
-    const [{ config }, before] = [await records.config(), await records.record()]
-    const due = orderAt(config, before)
+    const { config } = await records.config()
+    const due = orderAt(config, await records.record())
     // Limits the orders even if their results cannot be stored.
     const isTooSoon = now().getTime() - triedAt < retryMs(1, certificates.describe())
     if (due !== undefined && due <= now().getTime() && !isTooSoon) {
@@ -127,26 +124,16 @@ export function createAcmeService(
     return nextCheckMs(now().getTime(), orderAt(config, await records.record()), Math.random())
   }
 
-  const follow = async () => {
-    await pause(SOON_MS, AbortSignal.any([closing.signal, wakeUp.signal])).catch(() => {})
-    while (!closing.signal.aborted) {
-      wakeUp = new AbortController()
-      const ms = await renewIfDue().catch((error: unknown) => {
-        core.log.info({ err: error }, 'the certificate will be checked again soon')
-        return SOON_MS
-      })
-      await pause(ms, AbortSignal.any([closing.signal, wakeUp.signal])).catch(() => {})
-    }
-  }
-
   return {
     async start() {
-      following = follow()
+      renewal = workers.add('acme-renewal', {
+        title: 'Renewing the certificate from a CA',
+        everyMs: SOON_MS,
+        retryMs: SOON_MS,
+        run: async ({ again }) => again(await renewIfDue()),
+      })
     },
-    async close() {
-      closing.abort()
-      await following
-    },
+    close: workers.close,
     get,
 
     async set(update, ifRevision) {

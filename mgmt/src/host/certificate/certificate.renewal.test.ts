@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { pino } from 'pino'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
+import { testWorkers } from '../../testing/core.ts'
 import type { ChangePort } from '../changes/change.port.ts'
 import { certificateRenewal } from './certificate.renewal.ts'
 import { createCertificateService } from './certificate.service.ts'
@@ -44,18 +45,18 @@ async function setUp(pem: string, requireNone: ChangePort['requireNone'] = () =>
   store.onChange(({ cert }) => shown.push(cert))
   const changes: ChangePort = { requireNone, propose: () => Promise.reject(new Error('nobody is to be asked')) }
   const service = createCertificateService(store, changes, 'host-1')
-  const looks = vi.spyOn(service, 'renewInTime')
-  const renewal = certificateRenewal(service, log, { checkMs: 10, retryMs: 0 })
+  const checks = vi.spyOn(service, 'renewInTime')
+  const renewal = certificateRenewal(service, { workers: testWorkers() }, { checkMs: 10, retryMs: 10 })
   await renewal.start()
-  const twoLooks = () => vi.waitFor(() => expect(looks.mock.calls.length).toBeGreaterThan(2), 30_000)
-  return { store, shown, renewal, twoLooks }
+  const twoChecks = () => vi.waitFor(() => expect(checks.mock.calls.length).toBeGreaterThan(2), 30_000)
+  return { store, shown, renewal, twoChecks }
 }
 
 describe('the certificate of a service that runs for long', () => {
   it('is replaced before it expires, permanently and for new connections, and keeps its key', async () => {
     const first = selfSigned(29)
-    const { store, shown, renewal, twoLooks } = await setUp(first)
-    await twoLooks()
+    const { store, shown, renewal, twoChecks } = await setUp(first)
+    await twoChecks()
     await renewal.close()
     expect(shown).toHaveLength(1)
     const keyOf = (pem = '') => new X509Certificate(pem).publicKey.export({ type: 'spki', format: 'pem' })
@@ -68,18 +69,18 @@ describe('the certificate of a service that runs for long', () => {
     ['lasts long enough', selfSigned(31)],
     ['another tool created', selfSigned(2, 'Somebody')],
   ])('stays when it is one that %s', async (_, pem) => {
-    const { shown, renewal, twoLooks } = await setUp(pem)
-    await twoLooks()
+    const { shown, renewal, twoChecks } = await setUp(pem)
+    await twoChecks()
     await renewal.close()
     expect(shown).toEqual([])
   })
 
   it('is not replaced during a pending change', async () => {
     let onTrial = true
-    const { shown, renewal, twoLooks } = await setUp(selfSigned(2), () => {
+    const { shown, renewal, twoChecks } = await setUp(selfSigned(2), () => {
       if (onTrial) throw new ApiError('illegal_state', 'a change waits')
     })
-    await twoLooks()
+    await twoChecks()
     expect(shown).toEqual([])
     onTrial = false
     await vi.waitFor(() => expect(shown).toHaveLength(1), 30_000)

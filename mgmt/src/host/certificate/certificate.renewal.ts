@@ -1,4 +1,3 @@
-import { setInterval } from 'node:timers/promises'
 import type { Core, Service } from '../../core/api/ports.ts'
 import type { CertificateService } from './certificate.service.ts'
 
@@ -13,29 +12,15 @@ const RETRY_MS = 3_600_000
  */
 export function certificateRenewal(
   certificates: Pick<CertificateService, 'renewInTime'>,
-  log: Core['log'],
+  core: Pick<Core, 'workers'>,
   { checkMs = CHECK_MS, retryMs = RETRY_MS } = {},
 ): Service {
-  const closing = new AbortController()
-  let following: Promise<void> | undefined
-  const follow = async () => {
-    let failedAt = Number.NEGATIVE_INFINITY
-    for await (const _ of setInterval(checkMs, undefined, { signal: closing.signal, ref: false })) {
-      if (performance.now() - failedAt < retryMs) continue
-      await certificates.renewInTime().catch((error: unknown) => {
-        failedAt = performance.now()
-        log.warn({ err: error }, 'the self-signed certificate could not be renewed, trying again in an hour')
-      })
-    }
-  }
+  const workers = core.workers.group()
+  const title = 'Renewing the self-signed certificate'
   return {
     async start() {
-      // Only ends by being aborted.
-      following = follow().catch(() => {})
+      workers.add('certificate-renewal', { title, everyMs: checkMs, retryMs, run: () => certificates.renewInTime() })
     },
-    async close() {
-      closing.abort()
-      await following
-    },
+    close: workers.close,
   }
 }

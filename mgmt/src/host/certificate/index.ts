@@ -43,7 +43,7 @@ export function certificateFeature(context: FeatureContext, { changes }: Ports):
     routes: [certificateRoutes(service), acmeRoutes(acme)],
     executor: certificateExecutor(store),
     background: {
-      'renewal of the own certificate': certificateRenewal(service, core.log),
+      'renewal of the own certificate': certificateRenewal(service, core),
       'certificate renewal': acme,
     },
   }

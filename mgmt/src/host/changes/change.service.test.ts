@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Core } from '../../core/api/ports.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Store } from '../../core/store/store.ts'
+import { testWorkers } from '../../testing/core.ts'
 import type { ChangeExecutor, NewChange } from './change.port.ts'
 import type { ChangeStatus } from './change.schema.ts'
 import { type ChangeService, createChangeService } from './change.service.ts'
@@ -50,7 +51,14 @@ async function service(
   { bootId = 'boot-1', retryMs = 5, now = () => performance.now() } = {},
 ) {
   const log = pino({ level: 'silent' })
-  const core = { store, hostStore: store, log, hostId: HOST, events: { resource: () => {} } } as unknown as Core
+  const core = {
+    store,
+    hostStore: store,
+    log,
+    workers: testWorkers(log),
+    hostId: HOST,
+    events: { resource: () => {} },
+  } as unknown as Core
   const executors = {
     'management-network': executor,
     certificate: executor,

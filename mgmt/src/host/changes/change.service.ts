@@ -57,7 +57,7 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
   const { bootId, hostIds, executors, graceMs = 500, retryMs = 5_000, now = () => performance.now() } = options
   const records = changeStore(core.hostStore)
   const slots = new Map<string, Slot>()
-  const closing = new AbortController()
+  const workers = core.workers.group()
   const working = new Set<Promise<void>>()
 
   const view = ({ change, appliedAtMs }: Slot): Change => {
@@ -94,35 +94,26 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
   const inBackground = (work: () => Promise<void>) => {
     const promise = work()
       .catch(error => {
-        if (!closing.signal.aborted) core.log.error({ err: error }, 'a pending change is stuck')
+        if (!workers.signal.aborted) core.log.error({ err: error }, 'a pending change is stuck')
       })
       .finally(() => working.delete(promise))
     working.add(promise)
   }
-  const wait = (ms: number) => delay(ms, undefined, { signal: closing.signal })
-
-  /** Retries `step` until it succeeds. The same error is only logged once. */
-  const retryUntilDone = async ({ change }: Slot, step: () => Promise<void>, problem: string) => {
-    let logged: string | undefined
-    for (;;) {
-      try {
-        return await step()
-      } catch (error) {
-        if (reasonOf(error) !== logged) core.log.error({ err: error, change: change.id }, `${problem}, trying again`)
-        logged = reasonOf(error)
-        await wait(retryMs)
-      }
-    }
-  }
+  const wait = (ms: number) => delay(ms, undefined, { signal: workers.signal })
 
   /**
    * Restores the previous settings, which may be the only way to reach the host again. Afterwards only the record is
    * retried: every revert reconfigures the network, and the disk may be full for long.
    */
   const restore = async (slot: Slot) => {
-    const revert = () => executors[slot.change.kind].revert(slot.change)
-    await retryUntilDone(slot, revert, 'a change could not be reverted')
-    await retryUntilDone(slot, () => advance(slot, 'undone'), 'could not record that a change was reverted')
+    let isReverted = false
+    const run = async () => {
+      if (!isReverted) await executors[slot.change.kind].revert(slot.change)
+      isReverted = true
+      await advance(slot, 'undone')
+    }
+    const title = 'Reverting a change to the host'
+    await workers.recover(`revert-change ${slot.change.hostId}`, { title, retryMs, maxRetryMs: retryMs, run }).done
   }
 
   /** Starts to revert a change. A full disk must not leave a host unreachable: then it is reverted without a record. */
@@ -200,9 +191,9 @@ export function createChangeService(core: Core, options: ChangeServiceOptions): 
     },
 
     async close() {
-      closing.abort()
+      const stopped = workers.close()
       for (const slot of slots.values()) clearTimeout(slot.timer)
-      await Promise.all(working)
+      await Promise.all([stopped, ...working])
     },
 
     list: () => [...slots.values()].map(view),

@@ -1,5 +1,5 @@
 import { withDeadline } from '../../core/lib/deadline.ts'
-import type { HealthReport } from './health.port.ts'
+import type { HealthReport } from './health.schema.ts'
 
 /** Rejects when something is wrong; the message is for the log and for administrators. */
 export type HealthCheck = () => Promise<void>
@@ -14,11 +14,14 @@ export interface Health {
 }
 
 export interface HealthOptions {
+  workers?: () => HealthReport['workers']
   maxAgeMs?: number
   deadlineMs?: number
   /** Called once when a check fails, and once without an error when it recovers. */
   onChange?: (check: string, error: Error | null) => void
 }
+
+type Checked = Omit<HealthReport, 'workers'>
 
 const MAX_AGE_MS = 5_000
 /** A slower check counts as failed, because clients have timeouts of their own. */
@@ -37,13 +40,13 @@ async function run(check: HealthCheck, deadlineMs: number): Promise<Error | null
 export function createHealth(
   version: string,
   checks: Record<string, HealthCheck>,
-  { maxAgeMs = MAX_AGE_MS, deadlineMs = DEADLINE_MS, onChange = () => {} }: HealthOptions = {},
+  { maxAgeMs = MAX_AGE_MS, deadlineMs = DEADLINE_MS, onChange = () => {}, workers = () => [] }: HealthOptions = {},
 ): Health {
-  let latest: { at: number; report: Promise<HealthReport> } | undefined
+  let latest: { at: number; report: Promise<Checked> } | undefined
   const failing = new Set<string>()
   const statusNow = () => (failing.size === 0 ? 'ok' : 'degraded')
 
-  const runChecks = async (): Promise<HealthReport> => {
+  const runChecks = async (): Promise<Checked> => {
     const results = await Promise.all(
       Object.entries(checks).map(async ([name, check]) => ({ name, error: await run(check, deadlineMs) })),
     )
@@ -59,20 +62,20 @@ export function createHealth(
     }
   }
 
-  const report = async () => {
+  const checked = async () => {
     if (latest === undefined || Date.now() - latest.at >= maxAgeMs) latest = { at: Date.now(), report: runChecks() }
     return await latest.report
   }
 
   return {
-    report,
+    report: async () => ({ ...(await checked()), workers: workers() }),
     async summary() {
-      const { status } = await report()
+      const { status } = await checked()
       return { status, version }
     },
     lastStatus() {
       const status = statusNow()
-      if (status === 'degraded') void report()
+      if (status === 'degraded') void checked()
       return status
     },
   }

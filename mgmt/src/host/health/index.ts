@@ -1,2 +1,3 @@
+export { hostHealthRoutes } from './health.routes.ts'
 export { createHealth, type Health, type HealthCheck } from './health.ts'
 export { createSupervisor, type Supervisor } from './supervisor.ts'

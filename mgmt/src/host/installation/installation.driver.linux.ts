@@ -1,6 +1,6 @@
-import { setInterval } from 'node:timers/promises'
 import type { BrowserFacts, BrowserStatus } from '../../../../installer/browser.schema.ts'
 import { BrowserFiles, inspectDisks, isClaimed } from '../../../../installer/execute/serving.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { readLive } from '../../system/machine/proc.ts'
 import { isUnderWay, runUnit, stopUnit } from '../../system/systemd/systemctl.ts'
 import type { InstallationDriver, RunContext } from './installation.driver.ts'
@@ -71,14 +71,14 @@ export function createLinuxInstallationDriver(options: LinuxInstallationOptions)
   }
 
   const follow = async ({ progress }: RunContext, over: AbortSignal) => {
-    try {
-      for await (const _ of setInterval(everyMs, undefined, { signal: over })) {
-        const reported = await files.status()
-        if (reported?.phase === 'running') progress(reported)
-      }
-    } catch (error) {
-      if (!over.aborted) throw error
+    const report = async () => {
+      const reported = await files.status()
+      if (reported?.phase === 'running') progress(reported)
+      return false
     }
+    await pollUntil(report, { everyMs, signal: over }).catch(error => {
+      if (!over.aborted) throw error
+    })
   }
 
   return {

@@ -1,4 +1,5 @@
 import type { Core, Service } from '../../core/api/ports.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { IscsiDriver } from './iscsi.driver.ts'
 import { parsePortal, portalText } from './iscsi.rules.ts'
@@ -16,25 +17,23 @@ const REVIVE_MS = 5_000
 
 /** Connects the hosts to their targets, after a restart and whenever a storage system is back. */
 export function keepConnected(
-  { log }: Pick<Core, 'log'>,
+  core: Pick<Core, 'workers' | 'log'>,
   driver: IscsiDriver,
   store: ReturnType<typeof iscsiStore>,
   hosts: HostPort,
   retryMs: number,
 ): Connections {
   const problems = new Map<string, string>()
-  const closing = new AbortController()
-  let timer: NodeJS.Timeout | undefined
+  const workers = core.workers.group()
   /** One at a time: the initiator's files are shared by all targets. */
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const next = last.then(work, work)
-    last = next.catch(() => {})
-    return next
-  }
+  const inTurn = inTurns()
+  /** Without targets, one run removes what an interrupted discovery has left. */
+  let isUsed = false
+  let hasRevived = false
 
   const connectNow = async (stored: StoredTarget, signal: AbortSignal) => {
     const { id, hostId, config } = stored
+    isUsed = true
     const sessions = await driver.sessions(hostId)
     const login = await store.loginOf(stored)
     const failed: Error[] = []
@@ -52,7 +51,7 @@ export function keepConnected(
     }
     const problem = failed.map(({ message }) => message).join(' ')
     if (problem !== '' && problem !== problems.get(id))
-      log.warn({ target: config.target, problem }, 'iSCSI path missing')
+      core.log.warn({ target: config.target, problem }, 'iSCSI path missing')
     if (problem === '') problems.delete(id)
     else problems.set(id, problem)
     return failed
@@ -61,45 +60,40 @@ export function keepConnected(
   /** Reads the record again: the target may have been disconnected while this waited for its turn. */
   const reconnect = async (hostId: string, id: string) => {
     const stored = (await store.list(hostId)).find(each => each.id === id)
-    if (stored !== undefined) await connectNow(stored, closing.signal)
+    if (stored !== undefined) await connectNow(stored, workers.signal)
   }
   const connectAll = async () => {
     for (const hostId of hosts.hostIds()) {
       for (const { id } of await store.list(hostId)) await inTurn(() => reconnect(hostId, id))
     }
   }
-  const again = async () => {
-    await connectAll().catch(error => {
-      if (!closing.signal.aborted) log.error({ err: error }, 'iSCSI targets could not be connected')
-    })
-    if (!closing.signal.aborted) timer = setTimeout(() => void again(), retryMs)
-  }
-
-  /** Guests wait for these disks. */
-  let reviving: Promise<void> | undefined
-  const revive = () => {
-    reviving ??= driver
-      .revive()
-      .catch(error => log.warn({ err: error }, 'iSCSI paths cannot be monitored'))
-      .finally(() => {
-        reviving = undefined
-      })
-  }
-  let reviver: NodeJS.Timeout | undefined
 
   return {
     // Not awaited: a storage system that does not respond must not delay the start.
     async start() {
-      void again()
-      reviver = setInterval(revive, REVIVE_MS).unref()
+      workers.add('iscsi-sessions', {
+        title: 'Connecting to iSCSI targets',
+        everyMs: retryMs,
+        atOnce: true,
+        run: connectAll,
+      })
+      workers.add('iscsi-paths', {
+        title: 'Restoring failed iSCSI paths',
+        // Guests wait for these disks.
+        everyMs: REVIVE_MS,
+        maxRetryMs: REVIVE_MS,
+        when: () => isUsed || !hasRevived,
+        async run() {
+          await driver.revive()
+          hasRevived = true
+        },
+      })
     },
     async close() {
-      closing.abort()
-      clearTimeout(timer)
-      clearInterval(reviver)
-      await Promise.all([last, reviving])
+      await workers.close()
+      await inTurn(async () => {})
     },
-    connect: (target, signal) => inTurn(() => connectNow(target, AbortSignal.any([signal, closing.signal]))),
+    connect: (target, signal) => inTurn(() => connectNow(target, AbortSignal.any([signal, workers.signal]))),
     forget: ({ id, hostId, config }) =>
       inTurn(async () => {
         await driver.disconnect(hostId, config.target)

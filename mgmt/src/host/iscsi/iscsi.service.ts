@@ -64,7 +64,7 @@ function viewOf({ id, config }: StoredTarget, sessions: readonly Session[], prob
 }
 
 export function createIscsiService(
-  core: Pick<Core, 'hostStore' | 'level' | 'tasks' | 'log'>,
+  core: Pick<Core, 'hostStore' | 'level' | 'tasks' | 'workers' | 'log'>,
   driver: IscsiDriver,
   hosts: HostPort,
   storage: () => Pick<PoolPort, 'poolsOnDisks'>,

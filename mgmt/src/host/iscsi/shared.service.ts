@@ -29,7 +29,6 @@ interface Connected {
 }
 
 const POLL_MS = 500
-const RETRY_MS = 10_000
 const ATTEMPTS = 10
 
 /** Throws the error of a task that failed. */
@@ -39,7 +38,7 @@ async function succeeded(core: Pick<Core, 'tasks'>, { id }: Task): Promise<void>
 }
 
 export function createSharedTargets(
-  core: Pick<Core, 'store' | 'hostStore' | 'level' | 'roles' | 'tasks' | 'log' | 'hostId'>,
+  core: Pick<Core, 'store' | 'hostStore' | 'level' | 'roles' | 'tasks' | 'workers' | 'log' | 'hostId'>,
   own: Pick<IscsiService, 'get' | 'connect' | 'disconnect' | 'whyInUse'>,
   hosts: HostPort,
   peers: () => MemberPort,
@@ -47,7 +46,7 @@ export function createSharedTargets(
 ): SharedTargets {
   const store = sharedStore(core.store)
   const followed = followedStore(core.hostStore)
-  const closing = new AbortController()
+  const workers = core.workers.group()
   const isHere = (hostId: string) => hosts.hostIds().includes(hostId)
   const hostIds = () => [...new Set([...hosts.hostIds(), ...peers().hostIds()])].filter(id => !core.roles.isWitness(id))
   const nameOf = (hostId: string) => (isHere(hostId) ? hosts.hostName(hostId) : peers().hostName(hostId))
@@ -109,16 +108,6 @@ export function createSharedTargets(
         await followed.note(hostId, id, config)
       }
     }
-  }
-  let last: Promise<void> = Promise.resolve()
-  let retry: NodeJS.Timeout | undefined
-  const catchUpSoon = () => {
-    last = last.then(catchUp).catch(error => {
-      if (closing.signal.aborted) return
-      // Another task may work on this host.
-      core.log.warn({ err: error }, 'a target for all hosts is not connected yet')
-      retry = setTimeout(catchUpSoon, RETRY_MS).unref()
-    })
   }
 
   const stored = async (target: string) => (await store.list()).find(({ config }) => config.target === target)
@@ -205,14 +194,15 @@ export function createSharedTargets(
   return {
     get,
     async start() {
-      closing.signal.addEventListener('abort', core.roles.onChange(catchUpSoon))
-      await store.follow(catchUpSoon, { signal: closing.signal, log: core.log })
+      const { signal } = workers
+      const { wake } = workers.add('iscsi-shared-targets', {
+        title: 'Connecting to the iSCSI targets of all hosts',
+        run: catchUp,
+      })
+      signal.addEventListener('abort', core.roles.onChange(wake))
+      await store.follow(wake, { signal, log: core.log })
     },
-    async close() {
-      closing.abort()
-      clearTimeout(retry)
-      await last
-    },
+    close: workers.close,
 
     async connect(wanted, requestor) {
       const { target, chap } = wanted

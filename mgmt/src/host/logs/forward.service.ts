@@ -24,7 +24,7 @@ const invalid = (details: Record<string, string>) =>
 
 /** Forwards the journals of the hosts. */
 export function createForwardService(
-  core: Pick<Core, 'hostStore' | 'events' | 'log'>,
+  core: Pick<Core, 'hostStore' | 'workers' | 'events' | 'log'>,
   logs: LogDriver,
   driver: ForwardDriver,
   hosts: HostPort,
@@ -50,7 +50,10 @@ export function createForwardService(
     if (!config.enabled) return
     const onChange = () => core.events.resource('hosts', hostId, 'updated')
     const hostName = () => hosts.hostName(hostId)
-    running.set(hostId, startForwarder({ hostId, hostName, config, logs, driver, onChange, ...times }))
+    running.set(
+      hostId,
+      startForwarder({ workers: core.workers, hostId, hostName, config, logs, driver, onChange, ...times }),
+    )
   }
   const end = async (hostId: string) => {
     await running.get(hostId)?.close()

@@ -6,6 +6,7 @@ import { createServer } from 'node:tls'
 import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { selfSigned } from '../../system/openssl.ts'
+import { testWorkers } from '../../testing/core.ts'
 import { createSimForwardDriver } from './forward.driver.sim.ts'
 import { createTlsForwardDriver } from './forward.driver.tls.ts'
 import type { ForwardDriver } from './forward.driver.ts'
@@ -69,6 +70,7 @@ const configOf = (change: object = {}) => ({
 const logs = createSimLogDriver({ stepMs: 20, pastMs: 60_000 })
 const begin = (change: object = {}) => {
   forwarder = startForwarder({
+    workers: testWorkers(),
     hostId,
     hostName: () => 'alpha',
     config: configOf(change),
@@ -135,6 +137,7 @@ it('stores no position that the receiver did not acknowledge: the entries are se
     return connections > 1 ? connection : { ...connection, send, confirmed: async () => false }
   }
   forwarder = startForwarder({
+    workers: testWorkers(),
     hostId,
     hostName: () => 'alpha',
     config: configOf(),

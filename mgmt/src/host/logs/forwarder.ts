@@ -1,10 +1,11 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import type { Workers } from '../../core/workers/workers.ts'
 import type { ForwardConnection, ForwardDriver } from './forward.driver.ts'
 import type { ForwardConfig, ForwardState } from './forward.schema.ts'
 import type { LogDriver } from './log.driver.ts'
 import { syslogFrame } from './syslog.rules.ts'
 
 export interface ForwarderOptions {
+  workers: Workers
   hostId: string
   hostName: () => string
   config: ForwardConfig
@@ -34,7 +35,7 @@ const now = (): string => new Date().toISOString()
 export function startForwarder(options: ForwarderOptions) {
   const { hostId, hostName, config, logs, driver, onChange } = options
   const { firstPauseMs = 1_000, longestPauseMs = 60_000, keepMs = 30_000, confirmMs = 60_000 } = options
-  const closing = new AbortController()
+  const workers = options.workers.group()
   let state: Omit<ForwardState, 'behindSeconds'> = {
     status: 'connecting',
     since: now(),
@@ -60,12 +61,12 @@ export function startForwarder(options: ForwarderOptions) {
   const begin = async () => {
     kept = await driver.readCursor(hostId)
     if (kept !== undefined) return
-    const { entries } = await logs.search(hostId, { limit: 1 }, closing.signal)
+    const { entries } = await logs.search(hostId, { limit: 1 }, workers.signal)
     if (entries[0] !== undefined) await keep(entries[0].cursor)
   }
 
   const pump = async (connection: ForwardConnection) => {
-    const signal = AbortSignal.any([closing.signal, connection.lost])
+    const signal = AbortSignal.any([workers.signal, connection.lost])
     let cursor = kept
     try {
       for await (const entry of logs.follow(hostId, { priority: config.priority }, kept, signal)) {
@@ -79,51 +80,46 @@ export function startForwarder(options: ForwarderOptions) {
         if (await connection.confirmed(idle)) await keep(cursor)
         else if (!signal.aborted) throw new Error(`The server did not acknowledge anything for ${confirmMs / 1000} s.`)
       }
-      if (!closing.signal.aborted) {
+      if (!workers.signal.aborted) {
         throw connection.lost.aborted ? connection.lost.reason : new Error('The journal can no longer be read.')
       }
     } finally {
-      if (closing.signal.aborted && cursor !== undefined && cursor !== kept) {
+      if (workers.signal.aborted && cursor !== undefined && cursor !== kept) {
         if (await connection.confirmed(AbortSignal.timeout(LAST_CONFIRM_MS))) await keep(cursor)
       }
       connection.close()
     }
   }
 
-  const run = async () => {
-    let pause = firstPauseMs
-    while (!closing.signal.aborted) {
+  workers.addStream('log-forwarding', {
+    title: 'Forwarding the journal',
+    retryMs: firstPauseMs,
+    maxRetryMs: longestPauseMs,
+    async run({ signal, connected }) {
       try {
         if (kept === undefined) await begin()
-        const connection = await driver.connect(config, closing.signal)
-        pause = firstPauseMs
+        const connection = await driver.connect(config, signal)
+        connected()
         set({ status: 'connected' })
         await pump(connection)
       } catch (error) {
-        if (closing.signal.aborted) return
-        set({ status: 'waiting', lastError: { at: now(), message: message(error) } })
+        if (!signal.aborted) set({ status: 'waiting', lastError: { at: now(), message: message(error) } })
+        throw error
       }
-      if (closing.signal.aborted) return
-      await delay(pause, undefined, { signal: closing.signal }).catch(() => {})
-      pause = Math.min(pause * 2, longestPauseMs)
-    }
-  }
-  const running = run()
+    },
+  })
 
   return {
     async state(): Promise<ForwardState> {
       const { entries } = await logs
-        .search(hostId, { limit: 1, priority: config.priority }, closing.signal)
+        .search(hostId, { limit: 1, priority: config.priority }, workers.signal)
         .catch(() => ({ entries: [] }))
       const newest = entries[0]?.at
       const since = lastSent ?? state.since
       const behind = newest === undefined ? null : Math.max(0, (Date.parse(newest) - Date.parse(since)) / 1000)
       return { ...state, behindSeconds: behind === null ? null : Math.round(behind) }
     },
-    async close(): Promise<void> {
-      closing.abort()
-      await running
-    },
+    close: workers.close,
   }
 }
 

@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { testWorkers } from '../../testing/core.ts'
 import type { ConsoleFacts } from './console-text.ts'
 import { startConsoleWriter } from './console-writer.ts'
 
@@ -9,7 +10,7 @@ async function writer(options: { usageMs?: number; blocked?: boolean } = {}) {
   const directory = await mkdtemp(join(tmpdir(), 'lqx-console-'))
   const path = join(directory, 'run', 'console.txt')
   if (options.blocked) await writeFile(join(directory, 'run'), 'a file where a directory has to be')
-  const warnings: string[] = []
+  const workers = testWorkers()
   const facts: ConsoleFacts = {
     version: '1',
     hostName: 'alpha',
@@ -25,14 +26,13 @@ async function writer(options: { usageMs?: number; blocked?: boolean } = {}) {
     memoryUsedBytes: 0,
     memoryBytes: 2 ** 30,
   }
-  const log = { warn: (_: object, message?: string) => void warnings.push(message ?? '') }
-  const console = startConsoleWriter({ ...options, path, facts: () => facts, log, intervalMs: 3_600_000 })
+  const console = startConsoleWriter({ ...options, path, facts: () => facts, workers, intervalMs: 3_600_000 })
   onTestFinished(async () => {
     await console.close()
     await rm(directory, { recursive: true })
   })
   await console.refresh()
-  return { console, facts, path, warnings, text: () => readFile(path, 'utf8') }
+  return { console, facts, path, workers, text: () => readFile(path, 'utf8') }
 }
 
 test('changes are on the screen after a refresh', async () => {
@@ -77,8 +77,8 @@ test('when the service ends, the screen says that it is not running', async () =
   expect(await text()).toContain('State: not running')
 })
 
-test('a file that cannot be written is logged once', async () => {
-  const { console, warnings } = await writer({ blocked: true })
+test('a file that cannot be written is reported by its worker', async () => {
+  const { console, workers } = await writer({ blocked: true })
   await console.refresh()
-  expect(warnings).toEqual(['console text could not be written'])
+  expect(workers.states()).toMatchObject([{ status: 'failing' }])
 })

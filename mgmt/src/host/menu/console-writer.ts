@@ -1,6 +1,6 @@
 import { mkdir, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import type { Logger } from 'pino'
+import type { Workers } from '../../core/workers/workers.ts'
 import { type ConsoleFacts, consoleText } from './console-text.ts'
 
 export interface ConsoleWriterOptions {
@@ -8,7 +8,7 @@ export interface ConsoleWriterOptions {
   path: string
   /** The current facts; cheap, called every few seconds. */
   facts(): ConsoleFacts
-  log: Pick<Logger, 'warn'>
+  workers: Workers
   /** Milliseconds between two checks. */
   intervalMs?: number
   /** Minimum time between updates of CPU and memory usage alone: serial consoles are slow, and often logged. */
@@ -22,14 +22,12 @@ export interface ConsoleWriter {
   close(): Promise<void>
 }
 
-/** Keeps the console file up to date. Errors are logged once and ignored. */
+/** Keeps the console file up to date. The service works without it, so neither method rejects. */
 export function startConsoleWriter(options: ConsoleWriterOptions): ConsoleWriter {
-  const { path, facts, log, intervalMs = 5000, usageMs = 300_000 } = options
+  const { path, facts, intervalMs = 5000, usageMs = 300_000 } = options
   let written = ''
   let writtenCore = ''
   let usageAt = 0
-  let failed = false
-  let queue = Promise.resolve()
 
   /** Atomic, so that readers never see half of a text and the unit that watches the file starts once. */
   const replace = async (text: string) => {
@@ -42,32 +40,25 @@ export function startConsoleWriter(options: ConsoleWriterOptions): ConsoleWriter
     const text = consoleText(now)
     const core = consoleText({ ...now, cpuPercent: 0, memoryUsedBytes: 0 })
     if (text === written || (core === writtenCore && Date.now() - usageAt < usageMs)) return
-    try {
-      await replace(text)
-      written = text
-      writtenCore = core
-      usageAt = Date.now()
-      failed = false
-    } catch (error) {
-      if (!failed) log.warn({ err: error, path }, 'console text could not be written')
-      failed = true
-    }
+    await replace(text)
+    written = text
+    writtenCore = core
+    usageAt = Date.now()
   }
 
-  const refresh = () => {
-    queue = queue.then(() => writeIfDifferent(facts()))
-    return queue
-  }
-
-  const timer = setInterval(() => void refresh(), intervalMs).unref()
-  void refresh()
+  const workers = options.workers.group()
+  const { run } = workers.add('console-text', {
+    title: 'Updating the console screen',
+    everyMs: intervalMs,
+    atOnce: true,
+    run: () => writeIfDifferent(facts()),
+  })
 
   return {
-    refresh,
+    refresh: () => run().catch(() => {}),
     async close() {
-      clearInterval(timer)
-      await queue
-      await writeIfDifferent({ ...facts(), state: 'stopped' })
+      await workers.close()
+      await writeIfDifferent({ ...facts(), state: 'stopped' }).catch(() => {})
     },
   }
 }

@@ -86,7 +86,7 @@ function choose(candidates: readonly MirrorCandidate[], { disk, confirmName }: R
 }
 
 export function createMirrorService(
-  core: Pick<Core, 'hostStore' | 'tasks' | 'events' | 'log'>,
+  core: Pick<Core, 'hostStore' | 'tasks' | 'workers' | 'events' | 'log'>,
   driver: MirrorDriver,
   hosts: HostPort,
   { watchMs = 15_000, followMs = 2_000 }: MirrorServiceOptions = {},
@@ -95,19 +95,11 @@ export function createMirrorService(
   const watch = watchMirrors(core, driver, hosts, records)
   /** Hosts with a replacement in progress, and its task once it exists. */
   const busy = new Map<string, string | null>()
-  let timer: NodeJS.Timeout | undefined
-  let round: Promise<void> | undefined
-
-  const tick = (): Promise<void> => {
-    round ??= watch.checkAll().finally(() => {
-      round = undefined
-    })
-    return round
-  }
+  const workers = core.workers.group()
 
   const get = async (hostId: string): Promise<HostMirror> => {
     if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-    const array = await watch.look(hostId)
+    const array = await watch.read(hostId)
     const state = stateOf(array)
     if (array === null || state === 'none') return NONE
     const members = await watch.membersOf(hostId, array)
@@ -135,7 +127,7 @@ export function createMirrorService(
     // The kernel continues on its own, even after a reboot.
     context.unlock()
     context.log('Rebuilding the mirror. You can keep using the host.')
-    await followRebuild(() => watch.look(hostId), context, followMs)
+    await followRebuild(() => watch.read(hostId), context, followMs)
     context.log('Both disks are healthy')
     // The mirror is complete anyway, and growing it is retried on every boot.
     await driver.grow(hostId).catch((error: unknown) => {
@@ -169,14 +161,16 @@ export function createMirrorService(
 
   return {
     async start() {
-      await tick()
-      if (watchMs > 0) timer = setInterval(() => void tick(), watchMs)
+      const { run } = workers.add('boot-mirror', {
+        title: 'Checking the boot mirror',
+        everyMs: watchMs || undefined,
+        when: watch.mayHaveMirror,
+        run: () => Promise.all(hosts.hostIds().map(watch.read)),
+      })
+      // The worker reports a failure, and tries again.
+      await run().catch(() => {})
     },
-
-    async close() {
-      clearInterval(timer)
-      await round
-    },
+    close: workers.close,
 
     stateOf: watch.stateOf,
     get,

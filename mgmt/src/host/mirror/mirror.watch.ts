@@ -18,7 +18,6 @@ export function watchMirrors(
   records: ReturnType<typeof mirrorStore>,
 ) {
   const seen = new Map<string, { visible: string; state: HostMirror['state'] }>()
-  const silent = new Set<string>()
   /** Cached models and serial numbers, valid while the array has the same members. */
   const names = new Map<string, { members: string; disks: Promise<MirrorDisk[]> }>()
 
@@ -71,22 +70,11 @@ export function watchMirrors(
   }
 
   return {
-    look: readArray,
+    read: readArray,
     /** The last known state; `none` before the first check. */
     stateOf: (hostId: string): HostMirror['state'] => seen.get(hostId)?.state ?? 'none',
     membersOf,
-    /** Checks all hosts. A failure is only logged once. */
-    async checkAll(): Promise<void> {
-      for (const hostId of hosts.hostIds()) {
-        try {
-          await readArray(hostId)
-          silent.delete(hostId)
-        } catch (error) {
-          if (!silent.has(hostId))
-            core.log.warn({ err: error, host: hosts.hostName(hostId) }, 'the boot mirror could not be read')
-          silent.add(hostId)
-        }
-      }
-    },
+    /** Only the installer creates a mirror. */
+    mayHaveMirror: () => hosts.hostIds().some(hostId => seen.get(hostId)?.state !== 'none'),
   }
 }

@@ -1,6 +1,7 @@
 import { passwordIn, withPasswordHash } from '../../../../installer/answers.fill.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
+import { cachedByKey } from '../../core/lib/cached.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { type MachineList, machineList } from './machines.ts'
@@ -28,47 +29,37 @@ export interface PxeService extends Service {
 
 /** Boots other machines over the network, and installs those with an answer file. */
 export function createPxeService(
-  core: Pick<Core, 'hostStore' | 'events' | 'log'>,
+  core: Pick<Core, 'hostStore' | 'workers' | 'events' | 'log'>,
   driver: PxeDriver,
   hosts: HostPort,
   hash: (password: string) => Promise<string>,
 ): PxeService {
   const records = pxeStore(core.hostStore)
-  const lists = new Map<string, Promise<MachineList>>()
   const running = new Map<string, Serving>()
-  const timers = new Map<string, NodeJS.Timeout>()
+  const workers = core.workers.group()
   const inTurn = inTurns()
 
   const requireHost = (hostId: string) => {
     if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
   }
-  const changed = (hostId: string) => {
-    if (timers.has(hostId)) return
-    const publish = () => {
-      timers.delete(hostId)
-      core.events.resource('hosts', hostId, 'updated')
-    }
-    timers.set(hostId, setTimeout(publish, PUBLISH_MS).unref())
-  }
-  const listOf = (hostId: string): Promise<MachineList> => {
-    const known = lists.get(hostId)
-    if (known !== undefined) return known
+  const { wake: changed } = workers.addKeyed('network-boot-events', {
+    title: 'Publishing the state of network boot',
+    pauseMs: PUBLISH_MS,
+    run: hostId => core.events.resource('hosts', hostId, 'updated'),
+  })
+  const listOf = cachedByKey(async (hostId): Promise<MachineList> => {
     const list = machineList(hostId, records, { onChange: () => changed(hostId) })
-    const loaded = list.load().then(
-      () => list,
-      error => {
-        lists.delete(hostId)
-        throw error
-      },
-    )
-    lists.set(hostId, loaded)
-    return loaded
-  }
+    await list.load()
+    return list
+  }, Number.POSITIVE_INFINITY)
   const begin = async (hostId: string, config: PxeConfig) => {
     if (!config.enabled) return
     const onError = (error: unknown) => core.log.error({ err: error, host: hosts.hostName(hostId) }, 'network boot')
     const machines = await listOf(hostId)
-    running.set(hostId, startServing({ hostId, config, driver, machines, onChange: () => changed(hostId), onError }))
+    running.set(
+      hostId,
+      startServing({ workers, hostId, config, driver, machines, onChange: () => changed(hostId), onError }),
+    )
   }
   const end = async (hostId: string) => {
     await running.get(hostId)?.close()
@@ -96,7 +87,7 @@ export function createPxeService(
     },
     async close() {
       await Promise.all([...running.keys()].map(end))
-      for (const timer of timers.values()) clearTimeout(timer)
+      await workers.close()
     },
     get,
     async set(hostId, config, ifRevision) {

@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { Workers } from '../../core/workers/workers.ts'
 import { bootHandlers } from './boot.handlers.ts'
 import { listenForBoot } from './boot.server.ts'
 import type { MachineList } from './machines.ts'
@@ -10,6 +11,7 @@ import type { PxeConfig, PxeState } from './pxe.schema.ts'
 const CHECK_MS = 20_000
 
 export interface ServingOptions {
+  workers: Workers
   hostId: string
   config: PxeConfig
   driver: PxeDriver
@@ -22,13 +24,12 @@ export interface ServingOptions {
 const OFF: PxeState = { status: 'off', problem: null, uplink: null, url: null, version: null }
 export const notServing = (): PxeState => OFF
 
-/** Serves network boot on one host until it is closed; restarts when the host's address changes. Never rejects. */
+/** Serves network boot on one host until it is closed; restarts when the host's address changes. */
 export function startServing(options: ServingOptions) {
   const { hostId, config, driver, machines, onChange, onError } = options
   let state: PxeState = { ...OFF, status: 'starting' }
   let server: { port: number; close(): Promise<void> } | undefined
   let current: string | undefined
-  let isClosed = false
 
   const setState = (next: PxeState) => {
     if (JSON.stringify(next) === JSON.stringify(state)) return
@@ -85,25 +86,20 @@ export function startServing(options: ServingOptions) {
       setState(await begin(uplink))
     } catch (error) {
       await stop().catch(onError)
-      if (!(error instanceof ApiError)) onError(error)
       const problem =
         error instanceof ApiError ? error.message : 'It could not be started; retrying. See the logs of the host.'
       setState({ ...OFF, status: 'failed', problem })
+      throw error
     }
   }
-  let checking: Promise<void> = check()
-  const timer = setInterval(() => {
-    checking = checking.then(async () => {
-      if (!isClosed) await check()
-    })
-  }, options.checkMs ?? CHECK_MS).unref()
+  const workers = options.workers.group()
+  const everyMs = options.checkMs ?? CHECK_MS
+  workers.add('network-boot', { title: 'Serving network boot', everyMs, retryMs: everyMs, atOnce: true, run: check })
 
   return {
     state: (): PxeState => state,
     async close(): Promise<void> {
-      isClosed = true
-      clearInterval(timer)
-      await checking
+      await workers.close()
       await stop()
     },
   }

@@ -10,24 +10,23 @@ import { connectionOf, keyOf, missingPaths, type Path, pathsOf, surplusControlle
 import { DISCOVERY_PORT, hostNqnOf, IO_PORT } from './nvme.rules.ts'
 import type { HostNvme, NvmeDiscovery } from './nvme.schema.ts'
 
-const RETRY_MS = 15_000
+const CHECK_MS = 15_000
 
 export type Initiator = ReturnType<typeof createInitiator>
 
 /** Keeps one host connected to all configured subsystems, and to no others. */
 export function createInitiator(
-  { store, roles, log }: Pick<Core, 'store' | 'roles' | 'log'>,
+  core: Pick<Core, 'store' | 'roles' | 'workers' | 'log'>,
   driver: NvmeDriver,
   host: { id: string; whyInUse(disks: readonly string[]): Promise<string | undefined> },
 ) {
+  const { store, roles, log } = core
   const subsystems = readKind(store, nvmeSubsystemKind)
-  const closing = new AbortController()
-  const { signal } = closing
+  const workers = core.workers.group()
+  const { signal } = workers
   // A discovery takes a turn too: its temporary controller would be removed as surplus.
   const inTurn = inTurns()
   const failures = new Map<string, string>()
-  let retry: NodeJS.Timeout | undefined
-  let isQueued = false
 
   const configured = async () => (roles.isWitness(host.id) ? [] : await subsystems.list())
 
@@ -55,21 +54,6 @@ export function createInitiator(
     return wanted.length + surplus.length > 0
   }
 
-  const reconcileSoon = () => {
-    if (isQueued) return
-    isQueued = true
-    void inTurn(async () => {
-      isQueued = false
-      clearTimeout(retry)
-      if (signal.aborted) return
-      const isActive = await reconcile().catch(error => {
-        if (!signal.aborted) log.error({ err: error }, 'NVMe/TCP connections could not be updated')
-        return true
-      })
-      if (isActive) retry = setTimeout(reconcileSoon, RETRY_MS).unref()
-    })
-  }
-
   const discoverAt = async (address: string, port: number): Promise<NvmeDiscovery> => {
     const found = await inTurn(() => driver.discover(host.id, { address, port }, signal))
     const items = [...Map.groupBy(found, ({ nqn }) => nqn)].map(([nqn, entries]) => {
@@ -81,15 +65,18 @@ export function createInitiator(
 
   return {
     async start() {
-      signal.addEventListener('abort', roles.onChange(reconcileSoon))
-      await subsystems.follow(reconcileSoon, { signal, log })
-      // The last subsystem may have been removed while the service was stopped.
-      reconcileSoon()
+      const { wake } = workers.add('nvme-connections', {
+        title: 'Connecting to NVMe/TCP subsystems',
+        // The last subsystem may have been removed while the service was stopped.
+        atOnce: true,
+        async run({ again }) {
+          if (await inTurn(reconcile)) again(CHECK_MS)
+        },
+      })
+      signal.addEventListener('abort', roles.onChange(wake))
+      await subsystems.follow(wake, { signal, log })
     },
-    async close() {
-      closing.abort()
-      await inTurn(async () => clearTimeout(retry))
-    },
+    close: workers.close,
 
     async state(): Promise<HostNvme> {
       const all = await configured()

@@ -23,7 +23,7 @@ export type NvmeService = ReturnType<typeof createNvmeService>
 
 /** The connections of all hosts to NVMe/TCP subsystems. */
 export function createNvmeService(
-  core: Pick<Core, 'store' | 'roles' | 'log'>,
+  core: Pick<Core, 'store' | 'roles' | 'workers' | 'log'>,
   driver: NvmeDriver,
   ports: { readonly hosts: HostPort; readonly peers: MemberPort },
   ownDisks: (hostId: string) => Promise<HostDisk[]>,

@@ -4,6 +4,7 @@ import type { Metrics } from '../../core/api/common.schema.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { SilentHost } from '../../core/api/silent-host.ts'
+import { cachedByKey } from '../../core/lib/cached.ts'
 import { FINE_SECONDS } from '../../core/metrics/history.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -16,7 +17,7 @@ import { HostMonitor } from './host.monitor.ts'
 import { offlineView } from './host.offline.ts'
 import type { HostPort, PlatformPort } from './host.port.ts'
 import { actionTitle, countersOf, virtualisationOf, visibleState, whyNotAct, whyNotConfirmed } from './host.rules.ts'
-import type { GuestCpu, Host, HostAction } from './host.schema.ts'
+import type { Host, HostAction } from './host.schema.ts'
 import { type HostRecord, hostStore, validHostName } from './host.store.ts'
 
 export interface HostPorts {
@@ -78,10 +79,16 @@ export function createHostService(
   const records = hostStore(core)
   const hosts = new Map<string, KnownHost>()
   const listeners = new Set<() => void>()
-  const closing = new AbortController()
-  const guestCpus = new Map<string, Promise<GuestCpu | undefined>>()
-  let timer: NodeJS.Timeout | undefined
-  let ticking: Promise<void> | undefined
+  const workers = core.workers.group()
+  const guestCpu = cachedByKey(
+    id =>
+      driver.guestCpu(id).catch(error => {
+        core.log.warn({ err: error }, 'the CPU features for guests could not be read')
+        setTimeout(() => guestCpu.forget(id), GUEST_CPU_RETRY_MS).unref()
+        return undefined
+      }),
+    Number.POSITIVE_INFINITY,
+  )
 
   const require = (id: string): KnownHost => {
     const known = hosts.get(id)
@@ -150,15 +157,11 @@ export function createHostService(
     }
   }
 
-  /** One round at a time, so that slow hosts do not get more and more requests. */
-  const tick = (): Promise<void> => {
-    ticking ??= Promise.all([...hosts.values()].flatMap(known => [observe(known), followName(known)]))
-      .then(() => undefined)
-      .finally(() => {
-        ticking = undefined
-      })
-    return ticking
-  }
+  const { run: tick } = workers.add('host-samples', {
+    title: 'Reading the load and state of the host',
+    everyMs: sampleMs || undefined,
+    run: () => Promise.all([...hosts.values()].flatMap(known => [observe(known), followName(known)])),
+  })
 
   /** A failure is only logged: the record is authoritative, and is applied again on every start. */
   const applyName = async ({ id, config }: HostRecord) => {
@@ -172,11 +175,11 @@ export function createHostService(
     try {
       const { status } = await core.tasks.wait(taskId)
       if (status !== 'succeeded') return setStatus(known, 'online')
-      await delay(graceMs, undefined, { signal: closing.signal })
+      await delay(graceMs, undefined, { signal: workers.signal })
       core.log.info({ host: known.record.name, action }, 'host is shutting down')
       await driver.act(known.record.id, action)
     } catch (error) {
-      if (closing.signal.aborted) return
+      if (workers.signal.aborted) return
       core.log.error({ err: error, host: known.record.name, action }, 'host did not shut down')
       setStatus(known, 'online')
     }
@@ -194,14 +197,8 @@ export function createHostService(
         hosts.set(id, { record, monitor: new HostMonitor(id, driver, core.metrics), isEmulated, stored, published: '' })
       }
       await tick()
-      if (sampleMs > 0) timer = setInterval(() => void tick(), sampleMs)
     },
-
-    async close() {
-      clearInterval(timer)
-      closing.abort()
-      await ticking
-    },
+    close: workers.close,
 
     tick,
     list: () => [...hosts.values()].map(view).filter(host => host !== undefined),
@@ -256,17 +253,7 @@ export function createHostService(
     hostName: id => hosts.get(id)?.record.name ?? '',
     virtualisation: id => virtualisation(hosts.get(id)),
     cpuNodes: id => hosts.get(id)?.monitor.state()?.cpu.nodes,
-    guestCpu(id) {
-      const reading =
-        guestCpus.get(id) ??
-        driver.guestCpu(id).catch(error => {
-          core.log.warn({ err: error }, 'the CPU features for guests could not be read')
-          setTimeout(() => guestCpus.delete(id), GUEST_CPU_RETRY_MS).unref()
-          return undefined
-        })
-      guestCpus.set(id, reading)
-      return reading
-    },
+    guestCpu,
     hostIds: () => (hosts.size === 0 ? [core.hostId] : [...hosts.keys()]),
 
     onChange(listener) {

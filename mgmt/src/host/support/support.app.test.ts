@@ -33,6 +33,7 @@ const DATA = [
   'images',
   'pools',
   'tasks',
+  'health',
   'high-availability',
   'alerts',
   'proxy',

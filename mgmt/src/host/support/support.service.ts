@@ -31,13 +31,13 @@ export interface SupportService extends Service {
 }
 
 export function createSupportService(
-  core: Pick<Core, 'tasks' | 'events' | 'log'>,
+  core: Pick<Core, 'tasks' | 'workers' | 'events' | 'log'>,
   driver: SupportDriver,
   hosts: HostPort,
   supportData: () => SupportData,
   { keepMs = KEEP_MS, now = Date.now } = {},
 ): SupportService {
-  let timer: NodeJS.Timeout | undefined
+  const workers = core.workers.group()
   const requireHost = (hostId: string) => {
     if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
   }
@@ -66,14 +66,13 @@ export function createSupportService(
     async start() {
       await driver.cleanUp()
       await removeOld()
-      const cleanUp = () =>
-        removeOld().catch(error => core.log.warn({ err: error }, 'old support bundles could not be deleted'))
-      timer = setInterval(cleanUp, CLEANUP_EVERY_MS).unref()
+      workers.add('support-bundles', {
+        title: 'Deleting old support bundles',
+        everyMs: CLEANUP_EVERY_MS,
+        run: removeOld,
+      })
     },
-
-    async close() {
-      clearInterval(timer)
-    },
+    close: workers.close,
 
     async list(hostId) {
       requireHost(hostId)

@@ -6,7 +6,7 @@ import { memberStatus } from '../../../system/etcd/members.ts'
 import type { ReplicatedStoreOptions } from './replicated.ts'
 import { maintainDatabase } from './upkeep.ts'
 
-const LOOK_EVERY_MS = 2_000
+const CHECK_EVERY_MS = 2_000
 /** For this long, a loss of quorum may only be a leader election, so commits wait. */
 const ELECTION_MS = 4_000
 /** How often the file of this host's own member is checked. */
@@ -47,7 +47,7 @@ export function connection(
   let used = new AbortController()
   /** Streams to a machine that lost power stay open, but deliver nothing. */
   let isCutOff = false
-  let looking: Promise<void> | undefined
+  let checking: Promise<void> | undefined
 
   const examine = async (endpoint: Endpoint): Promise<Finding> => {
     try {
@@ -74,7 +74,7 @@ export function connection(
     writable = now
     options.onWritable?.(now)
   }
-  const look = async () => {
+  const examineMembers = async () => {
     // The nearest member is enough while it is healthy.
     const known = endpoints
     const [nearest, ...others] = known
@@ -90,16 +90,16 @@ export function connection(
   }
   /** Checks now, or joins the check in progress. */
   const check = async (): Promise<true | string> => {
-    looking ??= look().finally(() => {
-      looking = undefined
+    checking ??= examineMembers().finally(() => {
+      checking = undefined
     })
-    await looking
+    await checking
     return writable
   }
   const watch = async () => {
     while (!closed.signal.aborted) {
       await check()
-      await delay(LOOK_EVERY_MS, undefined, { signal: closed.signal }).catch(() => {})
+      await delay(CHECK_EVERY_MS, undefined, { signal: closed.signal }).catch(() => {})
     }
   }
   const watching = watch()

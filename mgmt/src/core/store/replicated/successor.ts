@@ -1,7 +1,7 @@
 import { type Endpoint, type EtcdClient, toBase64 } from '../../../system/etcd/client.ts'
 import { GENERATION, RangeResponse } from './messages.ts'
 
-const PATIENCE_MS = 2_000
+const TIMEOUT_MS = 2_000
 
 /**
  * The generation of an etcd member's cluster, if it supersedes this host's own: an administrator has recovered the
@@ -14,7 +14,7 @@ export async function findSuccessor(
 ): Promise<number | undefined> {
   // Only a voter with quorum responds, so hosts never follow a cluster without it.
   const request = { key: toBase64(GENERATION) }
-  const { header, kvs } = await client.call(endpoint, 'kv/range', request, RangeResponse, { timeoutMs: PATIENCE_MS })
+  const { header, kvs } = await client.call(endpoint, 'kv/range', request, RangeResponse, { timeoutMs: TIMEOUT_MS })
   const [found] = kvs
   // A cluster that is still being filled has none.
   if (found === undefined || header.cluster_id === own.cluster) return undefined

@@ -1,5 +1,5 @@
 import { useInfiniteQuery } from '@tanstack/react-query'
-import { PackagePlus, Pause, Play, RotateCw, ScrollText, Send } from 'lucide-react'
+import { HeartPulse, PackagePlus, Pause, Play, RotateCw, ScrollText, Send } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { logPages } from '../../../api/queries.ts'
 import type { Host, LogEntry } from '../../../api/types.ts'
@@ -9,6 +9,7 @@ import { EmptyState } from '../../../ui/EmptyState.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { plural } from '../../../util/units.ts'
 import { ForwardDialog } from './ForwardDialog.tsx'
+import { HealthDialog } from './HealthDialog.tsx'
 import { LogFilters } from './LogFilters.tsx'
 import { LogList } from './LogList.tsx'
 import { type LiveState, useLiveLogs } from './live.ts'
@@ -48,8 +49,8 @@ export function LogsTab({ host }: { host: Host }) {
   const [search, change] = useLogSearch()
   const filter = useMemo(() => toLogFilter(search), [search])
   const [wanted, setWanted] = useState(true)
-  const [sending, setSending] = useState(false)
-  const [packing, setPacking] = useState(false)
+  const [dialog, setDialog] = useState<'health' | 'support' | 'forward'>()
+  const close = () => setDialog(undefined)
   const reason = whyNotFollow(search)
   const pages = useInfiniteQuery(logPages(host.id, filter))
   const found = useMemo(() => pages.data?.pages.flatMap(page => page.items) ?? [], [pages.data])
@@ -80,10 +81,13 @@ export function LogsTab({ host }: { host: Host }) {
           </span>
           <span className="ml-auto flex flex-wrap items-center gap-3">
             <Following state={live.state} on={following} reason={reason} onToggle={() => setWanted(!wanted)} />
-            <Button icon={<PackagePlus />} onClick={() => setPacking(true)}>
+            <Button icon={<HeartPulse />} onClick={() => setDialog('health')}>
+              Service health
+            </Button>
+            <Button icon={<PackagePlus />} onClick={() => setDialog('support')}>
               Support bundle
             </Button>
-            <Button icon={<Send />} onClick={() => setSending(true)}>
+            <Button icon={<Send />} onClick={() => setDialog('forward')}>
               Forward logs
             </Button>
             <Button icon={<RotateCw />} busy={pages.isFetching} onClick={() => void pages.refetch()}>
@@ -108,8 +112,9 @@ export function LogsTab({ host }: { host: Host }) {
           )
         }
       </QueryState>
-      {packing && <SupportDialog host={host} onClose={() => setPacking(false)} />}
-      {sending && <ForwardDialog host={host} onClose={() => setSending(false)} />}
+      {dialog === 'health' && <HealthDialog host={host} onClose={close} />}
+      {dialog === 'support' && <SupportDialog host={host} onClose={close} />}
+      {dialog === 'forward' && <ForwardDialog host={host} onClose={close} />}
     </div>
   )
 }
