@@ -64,6 +64,7 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
       return { kind: kind.name, id, name, projectId, config, ...linksOf(config) }
     }
     return {
+      collection: kind.name,
       follow: () => followKind(store, kind, (id, resource) => keep(id, itemOf(resource)), { signal, log: core.log }),
       read: async (id: string) => itemOf(await readKind(store, kind).get(id)),
     }
@@ -107,6 +108,7 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
     async read(id: string): Promise<Item | undefined> {
       return original(items.get(id) ?? (await Promise.all(sources.map(({ read }) => read(id)))).find(Boolean))
     },
+    covers: (collection: string) => sources.some(each => each.collection === collection),
     existing: () => items.values(),
     deleted: () => deleted.values(),
     pathOf,

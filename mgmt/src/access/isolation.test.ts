@@ -180,7 +180,7 @@ it('keeps hardware and the physical network for administrators of the installati
   const office = { name: 'a', config: { type: 'overlay', subnet: '10.1.0.0/24' } }
   expect(await refusal(acme.api, 'POST', '/networks', office)).toContain('within 10.64.0.0/12')
   const foreign = { name: 'a', config: { type: 'overlay', subnet: '10.73.0.0/24', subnet6: '2001:db8::/64' } }
-  expect(await refusal(acme.api, 'POST', '/networks', foreign)).toContain('Ask an administrator')
+  expect(await refusal(acme.api, 'POST', '/networks', foreign)).toMatch(/^403 .*subnet6/)
   expect(await refusal(acme.api, 'PATCH', '/networks/uplink', { name: 'mine' })).toMatch(/^403/)
   const { config } = await acme.api.get('/vms/acme-vm')
   expect((await acme.api.send('PATCH', '/vms/acme-vm', config)).statusCode).toBe(200)

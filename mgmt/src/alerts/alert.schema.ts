@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open } from '../core/api/field-marks.ts'
 import { Id, ListQuery, listOf, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 
 /** In the order of their importance. */
@@ -51,7 +52,7 @@ export type Alert = z.infer<typeof Alert>
 export const AlertList = listOf(Alert)
 
 export const AlertQuery = ListQuery.extend({
-  present: z.enum(['true', 'false']).optional().meta({ description: 'only active alerts, or only resolved ones' }),
+  present: open(z.enum(['true', 'false']).optional()).meta({ description: 'only active alerts, or only resolved ones' }),
 })
 
 export const AlertAcknowledge = z.strictObject({ comment: z.string().trim().max(500).default('') })

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, refersTo } from '../core/api/field-marks.ts'
 import { Id } from '../core/api/common.schema.ts'
 import { CAUSE_NAMES } from './pressure.rules.ts'
 
@@ -29,6 +30,6 @@ export type VmLoad = z.infer<typeof VmLoad>
 export const VmLoadList = z.strictObject({ items: z.array(VmLoad) })
 
 export const VmLoadQuery = z.strictObject({
-  poolId: Id.optional().meta({ description: 'only VMs with disks in this pool, and only the I/O of those disks' }),
-  slow: z.enum(['true', 'false']).optional().meta({ description: 'only slow VMs, or only the others' }),
+  poolId: refersTo('pools', Id).optional().meta({ description: 'only VMs with disks in this pool, and only the I/O of those disks' }),
+  slow: open(z.enum(['true', 'false']).optional()).meta({ description: 'only slow VMs, or only the others' }),
 })

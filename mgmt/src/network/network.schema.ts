@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { adminOnly, open } from '../core/api/field-marks.ts'
 import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject } from '../core/api/common.schema.ts'
 import { normalSubnet6 } from './overlay/ipv6/ipv6.rules.ts'
@@ -10,7 +11,7 @@ export const Cidr4 = z.cidrv4()
 
 /** VMs are connected to the physical network of an uplink, untagged, in a VLAN, or by a trunk. */
 export const BridgedConfig = z.strictObject({
-  type: z.literal('bridged'),
+  type: adminOnly(z.literal('bridged')),
   description: Description,
   vlan: z.number().int().min(1).max(4094).nullable().meta({ description: 'null for untagged traffic, and in a trunk' }),
   trunk: z.string().optional().meta({
@@ -24,12 +25,12 @@ const VlanList = z.string().max(12_000)
 
 /** Accepts VLANs in the notations of other products, and converts them to the stored form. */
 const BridgedInput = BridgedConfig.extend({
-  description: Description.default(''),
-  vlan: z.union([z.number().int(), VlanList]).nullable().default(null).meta({
+  description: adminOnly(Description).default(''),
+  vlan: adminOnly(z.union([z.number().int(), VlanList]).nullable().default(null)).meta({
     description: '1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk`',
   }),
-  trunk: VlanList.nullish().meta(BridgedConfig.shape.trunk.meta() ?? {}),
-  uplink: Name.nullish().meta(BridgedConfig.shape.uplink.meta() ?? {}),
+  trunk: adminOnly(VlanList).nullish().meta(BridgedConfig.shape.trunk.meta() ?? {}),
+  uplink: adminOnly(Name).nullish().meta(BridgedConfig.shape.uplink.meta() ?? {}),
 }).transform(({ vlan, trunk, uplink, ...others }, context): z.infer<typeof BridgedConfig> => {
   const rest = uplink ? { ...others, uplink } : others
   const refuse = (field: string, message: string) => {
@@ -46,19 +47,20 @@ const BridgedInput = BridgedConfig.extend({
 
 /** A private network behind the host, with DHCP and address translation. */
 export const NatConfig = z.strictObject({
-  type: z.literal('nat'),
+  type: adminOnly(z.literal('nat')),
   description: Description,
-  subnet: Cidr4.meta({ description: 'for example 10.77.0.0/24; the first address is the gateway' }),
-  dhcp: z.strictObject({ rangeStart: Ipv4, rangeEnd: Ipv4 }).nullable(),
-  dnsServers: z.array(NameServer4).max(4).meta({ description: 'sent by DHCP; the host itself when empty' }),
+  subnet: adminOnly(Cidr4).meta({ description: 'for example 10.77.0.0/24; the first address is the gateway' }),
+  dhcp: adminOnly(z.strictObject({ rangeStart: Ipv4, rangeEnd: Ipv4 }).nullable()),
+  dnsServers: adminOnly(z.array(NameServer4).max(4)).meta({ description: 'sent by DHCP; the host itself when empty' }),
 })
 
 /** A private network on all hosts of the cluster. VMs keep their addresses when they are migrated. */
 export const OverlayConfig = z.strictObject({
-  type: z.literal('overlay'),
+  type: open(z.literal('overlay')),
   description: Description,
-  subnet: Cidr4.meta({ description: 'between /17 and /29; the first address is the gateway, on each host' }),
-  subnet6: z
+  subnet: open(Cidr4).meta({ description: 'between /17 and /29; the first address is the gateway, on each host' }),
+  // Projects have no range of prefixes, and a router would send the traffic for any that they chose to their VMs.
+  subnet6: adminOnly(z
     .string()
     .max(64)
     .overwrite(text => normalSubnet6(text) ?? text)
@@ -66,15 +68,15 @@ export const OverlayConfig = z.strictObject({
       text => normalSubnet6(text) !== undefined,
       'enter a global or unique local /64 prefix, such as fd12:3456:789a:1::/64',
     )
-    .optional()
+    .optional())
     .meta({ description: 'a /64 prefix, from which DHCPv6 assigns an address to each adapter' }),
-  dnsServers: z.array(NameServer4).max(4).meta({ description: 'sent by DHCP; the host of the VM when empty' }),
-  mtu: z
+  dnsServers: open(z.array(NameServer4).max(4)).meta({ description: 'sent by DHCP; the host of the VM when empty' }),
+  mtu: open(z
     .number()
     .int()
     .min(MTU_RANGE.min)
     .max(MTU_RANGE.max)
-    .optional()
+    .optional())
     .meta({ description: `${GUEST_MTU} when absent; cannot be changed` }),
 })
 
@@ -83,9 +85,9 @@ export type NetworkConfig = z.infer<typeof NetworkConfig>
 
 const NetworkInput = z.discriminatedUnion('type', [
   BridgedInput,
-  NatConfig.extend({ description: Description.default(''), dnsServers: NatConfig.shape.dnsServers.default([]) }),
+  NatConfig.extend({ description: adminOnly(Description).default(''), dnsServers: NatConfig.shape.dnsServers.default([]) }),
   OverlayConfig.extend({
-    description: Description.default(''),
+    description: open(Description).default(''),
     dnsServers: OverlayConfig.shape.dnsServers.default([]),
   }),
 ])
@@ -109,9 +111,9 @@ export const Network = z.strictObject({
   updatedAt: Timestamp,
 })
 export type Network = z.infer<typeof Network>
-export const NetworkCreate = z.strictObject({ name: Name, ...wantedProject, config: NetworkInput })
+export const NetworkCreate = z.strictObject({ name: open(Name), ...wantedProject, config: open(NetworkInput) })
 export type NetworkCreate = z.infer<typeof NetworkCreate>
-export const NetworkUpdate = z.strictObject({ name: Name.optional(), config: NetworkInput.optional() })
+export const NetworkUpdate = z.strictObject({ name: open(Name).optional(), config: open(NetworkInput).optional() })
 export type NetworkUpdate = z.infer<typeof NetworkUpdate>
 export const NetworkList = listOf(Network)
 

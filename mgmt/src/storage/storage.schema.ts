@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, refersTo } from '../core/api/field-marks.ts'
 import {
   Description,
   Id,
@@ -164,7 +165,7 @@ export const Image = z.strictObject({
   updatedAt: Timestamp,
 })
 export type Image = z.infer<typeof Image>
-export const ImageUpdate = z.strictObject({ name: Name.optional(), description: Description.optional() })
+export const ImageUpdate = z.strictObject({ name: open(Name).optional(), description: open(Description).optional() })
 export const ImageList = listOf(Image)
 export const ImageCopy = z.strictObject({ poolId: Id })
 
@@ -199,55 +200,55 @@ export const Volume = z.strictObject({
 export type Volume = z.infer<typeof Volume>
 
 /** The pool for a new resource. */
-export const PoolChoice = Id.optional().meta({ description: 'by default, the pool "local" of the responding host' })
+export const PoolChoice = refersTo('pools', Id).optional().meta({ description: 'by default, the pool "local" of the responding host' })
 
 /** With `imageId`, it is a full copy of a disk image, enlarged to `sizeBytes`. */
 export const VolumeCreate = z.strictObject({
-  name: Name,
+  name: open(Name),
   ...wantedProject,
   poolId: PoolChoice,
-  sizeBytes: z
+  sizeBytes: open(z
     .number()
     .int()
     .min(1_048_576)
     .max(2 ** 46)
-    .multipleOf(512),
-  imageId: Id.nullable().default(null),
-  description: Description.default(''),
-  provisioning: Provisioning.default('thin'),
+    .multipleOf(512)),
+  imageId: refersTo('images', Id).nullable().default(null),
+  description: open(Description).default(''),
+  provisioning: open(Provisioning).default('thin'),
 })
 export type VolumeCreate = z.infer<typeof VolumeCreate>
 /** A volume can only grow: shrinking would destroy guest data. */
 export const VolumeUpdate = z.strictObject({
-  name: Name.optional(),
-  description: Description.optional(),
-  sizeBytes: z
+  name: open(Name).optional(),
+  description: open(Description).optional(),
+  sizeBytes: open(z
     .number()
     .int()
     .min(1_048_576)
     .max(2 ** 46)
     .multipleOf(512)
-    .optional(),
+    .optional()),
 })
 export type VolumeUpdate = z.infer<typeof VolumeUpdate>
 export const VolumeMove = z.strictObject({
-  poolId: Id,
-  provisioning: Provisioning.optional().meta({ description: 'by default unchanged, if the other pool supports it' }),
+  poolId: refersTo('pools', Id),
+  provisioning: open(Provisioning).optional().meta({ description: 'by default unchanged, if the other pool supports it' }),
 })
 export type VolumeMove = z.infer<typeof VolumeMove>
 export const VolumeClone = z.strictObject({
-  name: Name,
-  poolId: Id.optional().meta({ description: 'by default, the pool of the source volume' }),
+  name: open(Name),
+  poolId: refersTo('pools', Id).optional().meta({ description: 'by default, the pool of the source volume' }),
   sizeBytes: VolumeCreate.shape.sizeBytes.optional().meta({ description: 'by default, the size of the source volume' }),
-  description: Description.default(''),
-  provisioning: Provisioning.optional().meta({
+  description: open(Description).default(''),
+  provisioning: open(Provisioning).optional().meta({
     description: 'by default, that of the source volume, if the pool supports it',
   }),
 })
 export type VolumeClone = z.infer<typeof VolumeClone>
 export const VolumeListQuery = ProjectListQuery.extend({
-  poolId: Id.optional(),
-  attached: z.enum(['true', 'false']).optional(),
+  poolId: refersTo('pools', Id).optional(),
+  attached: open(z.enum(['true', 'false']).optional()),
 })
 export const VolumeList = listOf(Volume)
 
@@ -255,19 +256,19 @@ const Sha256 = z.string().regex(/^[0-9a-f]{64}$/, 'use 64 lower-case hexadecimal
 
 /** Declares an upload; the bytes follow by PATCH, the end by `actions/complete`. */
 export const UploadCreate = z.strictObject({
-  name: Name,
+  name: open(Name),
   ...wantedProject,
-  kind: ImageKind.default('disk').meta({
+  kind: open(ImageKind).default('disk').meta({
     description: 'the expected type; the actual type is detected from the content',
   }),
-  sizeBytes: z
+  sizeBytes: open(z
     .number()
     .int()
     .min(1)
-    .max(2 ** 44),
-  sha256: Sha256.optional().meta({ description: 'if given, verified after the upload' }),
+    .max(2 ** 44)),
+  sha256: open(Sha256).optional().meta({ description: 'if given, verified after the upload' }),
   poolId: PoolChoice,
-  description: Description.default(''),
+  description: open(Description).default(''),
 })
 export type UploadCreate = z.infer<typeof UploadCreate>
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open } from '../core/api/field-marks.ts'
 import { Id } from '../core/api/common.schema.ts'
 
 const Month = z.string().regex(/^\d{4}-(0[1-9]|1[0-2])$/, 'must be a month, such as 2027-01')
@@ -42,7 +43,7 @@ export type MonthlyUsage = z.infer<typeof MonthlyUsage>
 export const UsageReport = z.strictObject({ items: z.array(MonthlyUsage) })
 
 export const UsageQuery = z.strictObject({
-  from: Month.optional().meta({ description: 'first month; by default the earliest' }),
-  to: Month.optional().meta({ description: 'last month; by default the current one' }),
+  from: open(Month).optional().meta({ description: 'first month; by default the earliest' }),
+  to: open(Month).optional().meta({ description: 'last month; by default the current one' }),
 })
 export type UsageQuery = z.infer<typeof UsageQuery>

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { adminOnly, open, readOnly, refersTo } from '../core/api/field-marks.ts'
 import {
   Description,
   Id,
@@ -41,9 +42,9 @@ const Tags = z.array(z.string().min(1).max(LIMITS.tags.length)).max(LIMITS.tags.
 /** Tags in a request: without outer spaces, each once. */
 export const TagsInput = Tags.overwrite(tags => [...new Set(tags.map(tag => tag.trim()))].filter(tag => tag !== ''))
 
-const FolderId = Id.nullable().optional().meta({ description: 'folder that it is kept in; null or absent at the top' })
+const FolderId = refersTo('folders', Id).nullable().optional().meta({ description: 'folder that it is kept in; null or absent at the top' })
 
-const ResourcePoolId = Id.nullable().optional().meta({
+const ResourcePoolId = adminOnly(Id, { restricts: () => true }).nullable().optional().meta({
   description: 'null or absent: that of its project, if any. Only administrators can change it',
 })
 
@@ -59,15 +60,15 @@ export const StartOrder = z.strictObject({
     .meta({ description: 'time that it gets before the next VM starts' }),
 })
 
-const DriversImageId = Id.nullable().optional().meta({
+const DriversImageId = refersTo('images', Id).nullable().optional().meta({
   description: 'ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs',
 })
 
-const RestartElsewhere = z.boolean().optional().meta({
+const RestartElsewhere = open(z.boolean().optional()).meta({
   description: 'false keeps it off when its host fails; by default, high availability starts it on another one',
 })
 
-const GenerationId = z.guid().optional().meta({
+const GenerationId = readOnly(z.guid().optional()).meta({
   description: 'VM generation ID; a revert and a clone get a new one',
   readOnly: true,
 })
@@ -94,7 +95,7 @@ export const VmConfig = z.strictObject({
   template: z.boolean().optional().meta({ description: 'cannot be started, only cloned' }),
   // Earlier versions drop both when they change a VM.
   protected: z.boolean().optional().meta({ description: 'cannot be deleted' }),
-  startOrder: StartOrder.nullable().optional(),
+  startOrder: adminOnly(StartOrder).nullable().optional(),
   // Earlier versions drop it when they change a VM, which other hosts then start.
   restartElsewhere: RestartElsewhere,
   // Earlier versions drop it when they change a VM, which is then at the top.
@@ -169,37 +170,37 @@ export const Vm = z.strictObject({
 export type Vm = z.infer<typeof Vm>
 
 export const VmCreate = z.strictObject({
-  name: Name,
+  name: open(Name),
   ...wantedProject,
-  description: Description.default(''),
-  guestType: GuestType.default('linux').meta({ description: 'sets the clock, and the defaults of disks and adapters' }),
-  cpus: Cpus.default(2),
-  memoryMiB: MemoryMiB.default(2048),
+  description: open(Description).default(''),
+  guestType: open(GuestType).default('linux').meta({ description: 'sets the clock, and the defaults of disks and adapters' }),
+  cpus: open(Cpus).default(2),
+  memoryMiB: open(MemoryMiB).default(2048),
   ...HardwareOptions.shape,
-  firmware: Firmware.optional().meta({ description: 'when absent, UEFI where the image and the host allow it' }),
-  hardwareVirtualisation: z.boolean().optional().meta({ description: 'when absent, true where the host allows it' }),
-  autostart: z.boolean().default(false),
-  bootOrder: z.array(BootDevice).min(1).max(3).default(['disk', 'cdrom']),
-  cdromImageId: Id.nullable().default(null),
+  firmware: open(Firmware).optional().meta({ description: 'when absent, UEFI where the image and the host allow it' }),
+  hardwareVirtualisation: open(z.boolean().optional()).meta({ description: 'when absent, true where the host allows it' }),
+  autostart: open(z.boolean().default(false)),
+  bootOrder: open(z.array(BootDevice).min(1).max(3).default(['disk', 'cdrom'])),
+  cdromImageId: refersTo('images', Id).nullable().default(null),
   driversImageId: DriversImageId,
-  disks: z.array(NewDisk).max(LIMITS.disks.max, `a VM has at most ${LIMITS.disks.max} disks`).default([]),
-  nics: z.array(NewNic).max(LIMITS.nics.max, `a VM has at most ${LIMITS.nics.max} network adapters`).default([]),
+  disks: open(z.array(NewDisk).max(LIMITS.disks.max, `a VM has at most ${LIMITS.disks.max} disks`).default([])),
+  nics: open(z.array(NewNic).max(LIMITS.nics.max, `a VM has at most ${LIMITS.nics.max} network adapters`).default([])),
   ...Identity.shape,
   generationId: GenerationId,
-  tags: TagsInput.default([]),
-  template: VmConfig.shape.template,
-  protected: VmConfig.shape.protected,
+  tags: open(TagsInput).default([]),
+  template: open(VmConfig.shape.template),
+  protected: open(VmConfig.shape.protected),
   startOrder: VmConfig.shape.startOrder,
   restartElsewhere: RestartElsewhere,
   folderId: FolderId,
   resourcePoolId: ResourcePoolId,
-  cloudInit: CloudInitInput.optional().meta({ description: 'sets up the guest of a cloud image at its first start' }),
-  hostId: Id.optional().meta({ description: 'host to run on; when absent, the cluster chooses one' }),
-  placement: z
+  cloudInit: open(CloudInitInput).optional().meta({ description: 'sets up the guest of a cloud image at its first start' }),
+  hostId: adminOnly(Id).optional().meta({ description: 'host to run on; when absent, the cluster chooses one' }),
+  placement: open(z
     .enum(['spread', 'pack'])
-    .optional()
+    .optional())
     .meta({ description: 'how a host is chosen: the least used one, or as few hosts as possible; spread when absent' }),
-  start: z.boolean().default(false).meta({ description: 'start it when it is created' }),
+  start: open(z.boolean().default(false)).meta({ description: 'start it when it is created' }),
 })
 export type VmCreate = z.infer<typeof VmCreate>
 
@@ -216,98 +217,98 @@ export type VmPreview = z.infer<typeof VmPreview>
 
 /** Any part of the config. `null` resets an optional setting; read-only fields are accepted while they are unchanged. */
 export const VmUpdate = z.strictObject({
-  name: Name.optional(),
-  description: Description.optional(),
-  guestType: GuestType.optional(),
-  cpus: Cpus.optional(),
-  memoryMiB: MemoryMiB.optional(),
+  name: open(Name).optional(),
+  description: open(Description).optional(),
+  guestType: open(GuestType).optional(),
+  cpus: open(Cpus).optional(),
+  memoryMiB: open(MemoryMiB).optional(),
   ...HardwareUpdate.shape,
-  firmware: Firmware.optional(),
-  hardwareVirtualisation: z.boolean().optional(),
-  autostart: z.boolean().optional(),
-  bootOrder: z.array(BootDevice).min(1).max(3).optional(),
-  cdromImageId: Id.nullable().optional(),
+  firmware: open(Firmware).optional(),
+  hardwareVirtualisation: open(z.boolean().optional()),
+  autostart: open(z.boolean().optional()),
+  bootOrder: open(z.array(BootDevice).min(1).max(3).optional()),
+  cdromImageId: refersTo('images', Id).nullable().optional(),
   driversImageId: DriversImageId,
-  disks: z.array(VmDiskEntry).max(LIMITS.disks.max).optional().meta({
+  disks: open(z.array(VmDiskEntry).max(LIMITS.disks.max).optional()).meta({
     description: 'all disks in their order, each with its id or name; changes their names, buses and limits',
   }),
-  nics: z.array(VmNicEntry).max(LIMITS.nics.max).optional().meta({
+  nics: open(z.array(VmNicEntry).max(LIMITS.nics.max).optional()).meta({
     description: 'all network adapters in their order, each with its id or name; their MAC addresses cannot change',
   }),
   ...Identity.shape,
   generationId: GenerationId,
-  tags: TagsInput.optional(),
+  tags: open(TagsInput).optional(),
   folderId: FolderId,
   resourcePoolId: ResourcePoolId,
-  template: z.boolean().nullish().meta({ description: 'only of a VM that is off' }),
-  protected: z.boolean().nullish(),
-  startOrder: StartOrder.nullable().optional().meta({
+  template: open(z.boolean().nullish()).meta({ description: 'only of a VM that is off' }),
+  protected: open(z.boolean().nullish()),
+  startOrder: adminOnly(StartOrder).nullable().optional().meta({
     description:
       'order in which the VMs with `autostart` start with their host; they are shut down in the opposite order',
   }),
-  restartElsewhere: z
+  restartElsewhere: open(z
     .boolean()
-    .nullish()
+    .nullish())
     .meta(RestartElsewhere.meta() ?? {}),
-  cloudInit: CloudInitInput.nullish().meta({
+  cloudInit: open(CloudInitInput).nullish().meta({
     description: 'applied when the VM is next started; null removes it from a VM that is off',
   }),
-  customisation: Customisation.nullish().meta({
+  customisation: open(Customisation).nullish().meta({
     description: 'null connects a clone to its networks with the identity of its original',
   }),
 })
 export type VmUpdate = z.infer<typeof VmUpdate>
 
 export const VmMoveDisks = z.strictObject({
-  poolId: Id.meta({ description: 'a pool that the host of the VM uses' }),
-  volumeIds: z
+  poolId: refersTo('pools', Id).meta({ description: 'a pool that the host of the VM uses' }),
+  volumeIds: refersTo('volumes', z
     .array(Id)
     .min(1)
     .max(LIMITS.disks.max)
-    .optional()
+    .optional())
     .meta({ description: 'volumes of the disks to move; all when absent' }),
 })
 export type VmMoveDisks = z.infer<typeof VmMoveDisks>
 
 /** Copies of a VM with ids, MAC addresses and, where it can be set, an identity of their own. */
 export const VmClone = z.strictObject({
-  name: Name.meta({ description: 'with a count above 1 it gets a number: web-1, web-2 …, db-1.example.org' }),
-  count: z.number().int().min(1).max(LIMITS.clones).default(1),
-  linked: z.boolean().default(false).meta({
+  name: open(Name).meta({ description: 'with a count above 1 it gets a number: web-1, web-2 …, db-1.example.org' }),
+  count: open(z.number().int().min(1).max(LIMITS.clones).default(1)),
+  linked: open(z.boolean().default(false)).meta({
     description: 'made at once and without space, but built on the disks of the original, which cannot be deleted',
   }),
-  snapshotId: Id.optional().meta({ description: 'the state to clone; the current one when absent' }),
-  poolId: Id.optional().meta({ description: 'pool for full copies; that of each original disk when absent' }),
-  hostId: Id.optional().meta({
+  snapshotId: refersTo('snapshots', Id).optional().meta({ description: 'the state to clone; the current one when absent' }),
+  poolId: refersTo('pools', Id).optional().meta({ description: 'pool for full copies; that of each original disk when absent' }),
+  hostId: adminOnly(Id).optional().meta({
     description: 'host for the clones; that of the original when absent. Another one needs a pool that it uses',
   }),
-  spread: z.boolean().optional().meta({
+  spread: open(z.boolean().optional()).meta({
     description: 'distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool',
   }),
-  addresses: z
+  addresses: open(z
     .union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)])
-    .optional()
+    .optional())
     .meta({
       description: 'needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp`',
     }),
-  otherAddresses: z
+  otherAddresses: open(z
     .array(z.union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)]))
     .max(LIMITS.nics.max - 1)
-    .optional()
+    .optional())
     .meta({ description: 'the same for the second adapter and those after it; all use DHCP when `addresses` says so' }),
-  customise: z.boolean().optional().meta({
+  customise: open(z.boolean().optional()).meta({
     description:
       'have the guest agent of a Linux VM without cloud-init set an own host name, machine ID and SSH host keys at the first start; by default, if the agent of the original has responded before',
   }),
-  access: GuestAccess.optional().meta({ description: 'without cloud-init, `user` is required' }),
-  start: z.boolean().default(false),
+  access: open(GuestAccess).optional().meta({ description: 'without cloud-init, `user` is required' }),
+  start: open(z.boolean().default(false)),
 })
 export type VmClone = z.infer<typeof VmClone>
 
 export const VmDeleteQuery = z.strictObject({
-  deleteVolumes: z
+  deleteVolumes: open(z
     .enum(['true', 'false'])
-    .default('true')
+    .default('true'))
     .meta({ description: 'also delete the volumes of its disks' }),
 })
 
@@ -316,11 +317,11 @@ const Repeatable = <T extends z.ZodArray>(list: T) =>
   z.preprocess(value => (typeof value === 'string' ? [value] : value), list)
 
 export const VmListQuery = ProjectListQuery.extend({
-  name: z.string().max(63).optional().meta({ description: 'part of the name' }),
-  power: PowerState.optional(),
-  hostId: Id.optional(),
-  folderId: Id.optional().meta({ description: 'in this folder, or in one that is in it' }),
-  tag: Repeatable(Tags).optional().meta({ description: 'with this tag; repeated, with all of them' }),
+  name: open(z.string().max(63).optional()).meta({ description: 'part of the name' }),
+  power: open(PowerState).optional(),
+  hostId: refersTo('hosts', Id).optional(),
+  folderId: refersTo('folders', Id).optional().meta({ description: 'in this folder, or in one that is in it' }),
+  tag: open(Repeatable(Tags).optional()).meta({ description: 'with this tag; repeated, with all of them' }),
 })
 export const VmList = listOf(Vm)
 

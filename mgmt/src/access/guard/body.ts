@@ -1,40 +1,56 @@
 import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID } from '../../core/api/project-id.ts'
-import type { SnapshotConfig } from '../../vms/snapshots/snapshot.kind.ts'
+import type { VmConfig } from '../../vms/vm.schema.ts'
 import type { Item } from '../inventory.ts'
 import { whyNotInRange } from '../projects/address-range.rules.ts'
 import { isAvailableIn } from '../projects/sharing.rules.ts'
 import { type Call, type GuardContext, lacks } from './context.ts'
-import { idsIn, restrictedField } from './fields.rules.ts'
+import { fieldsSetBy, needsAdministrator, PARTS, referencesIn, type SetField } from './fields.rules.ts'
 import { collectionOf, type Fields, fieldsOf, heldPath, isInPath, nounOf, paramsOf, projectOfNew } from './subject.ts'
 
 /** Keeps what a body refers to within one project. That also holds for administrators: it keeps guests apart. */
 
 const invalid = (field: string, message: string) => new ApiError('invalid_request', message, { details: { field } })
 
-/** Members cannot touch the physical network, nor the hardware of hosts. */
-function refuseHostSettings(request: FastifyRequest, body: Fields, subject: Item | undefined): void {
-  const current = subject?.config as Fields | undefined
-  const field = restrictedField(body, current)
+/** The fields of the query and of the body, each with the value that the resource in the path has. */
+function fieldsOfRequest(request: FastifyRequest, subject: Item | undefined) {
+  const { querystring, body } = request.routeOptions.schema ?? {}
+  const fieldsIn = (schema: unknown, value: unknown, current?: unknown) =>
+    schema instanceof z.ZodType ? fieldsSetBy(schema, value, current) : []
+  const current = currentOf(request, subject)
+  return {
+    query: fieldsIn(querystring, request.query),
+    body: fieldsIn(body, fieldsOf(request), current),
+    kept: () => (request.method === 'PATCH' ? fieldsIn(body, current) : []),
+  }
+}
+
+/** What a request changes, in the form of its body: that has the settings at its top, or in `config`. */
+function currentOf({ params }: FastifyRequest, subject: Item | undefined): object | undefined {
+  const config = subject?.config as Partial<VmConfig> | undefined
+  const { diskId, nicId } = params as Fields
+  if (diskId !== undefined) return config?.disks?.find(({ id }) => id === diskId)
+  if (nicId !== undefined) return config?.nics?.find(({ id }) => id === nicId)
+  return config && { ...config, config }
+}
+
+function refuseClosedFields(fields: readonly SetField[]): void {
+  const field = fields.find(needsAdministrator)?.name
   if (field !== undefined)
     throw new ApiError('forbidden', `Only administrators of the installation can set ${field}.`, { details: { field } })
+}
+
+/** Members cannot touch the physical network. */
+function refusePhysicalNetworks(request: FastifyRequest, body: Fields, subject: Item | undefined): void {
   if (collectionOf(request) !== 'networks' || request.method === 'GET') return
-  if ([current, body.config as Fields | undefined].some(config => config !== undefined && config.type !== 'overlay'))
+  const configs = [subject?.config, body.config] as (Fields | undefined)[]
+  if (configs.some(config => config !== undefined && config.type !== 'overlay'))
     throw new ApiError(
       'forbidden',
       'Only administrators of the installation can manage bridged and NAT networks. Use an overlay network.',
     )
-}
-
-/** Reverting would bring back a device that an administrator has taken away. */
-function refuseFormerDevices({ inventory }: GuardContext, request: FastifyRequest, vm: Item | undefined): void {
-  const { snapshotId = fieldsOf(request).snapshotId } = request.params as Fields
-  const snapshot = inventory.find(String(snapshotId))
-  if (request.method !== 'POST' || vm === undefined || snapshot?.parentId !== vm.id) return
-  const { pciDevices, usbDevices } = (snapshot.config as SnapshotConfig | undefined)?.vm ?? {}
-  if (restrictedField({ pciDevices, usbDevices }, vm.config as Fields) !== undefined)
-    throw new ApiError('forbidden', 'This snapshot has other passthrough devices than the VM. Ask an administrator.')
 }
 
 function checkReference(
@@ -73,9 +89,10 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
   const { caller, operation, permission, isMember } = call
   const body = fieldsOf(request)
   const subject = isInPath(call) ? await inventory.read(paramsOf(request).id) : undefined
+  const fields = fieldsOfRequest(request, subject)
   if (isMember) {
-    refuseHostSettings(request, body, subject)
-    refuseFormerDevices(context, request, subject)
+    refusePhysicalNetworks(request, body, subject)
+    refuseClosedFields([...fields.query, ...fields.body])
   }
 
   const isNew = operation?.on === 'new'
@@ -86,21 +103,21 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
     ? await projectOfRestore(context, request, call, body)
     : (subject?.projectId ?? (body.projectId as string | undefined))
 
-  // A change may repeat what the resource has. The `disks` of a change can only be those that exist.
-  const isChange = request.method === 'PATCH'
-  const kept = new Set(isChange ? idsIn(subject?.config).map(({ id }) => id) : [])
-  const query = isMember && subject ? request.query : undefined
-  for (const { field, id } of idsIn([query, isChange ? { ...body, disks: [] } : body])) {
-    const item = kept.has(id) ? undefined : await inventory.read(id)
-    if (item === undefined) continue
-    if (isMember && !caller.sees(item)) throw invalid(field, `There is no ${nounOf(item.kind)} with the id ${id}.`)
-    checkReference(context, call, projectId, field, item)
+  // The ids in the query of a list only filter what the caller can see anyway.
+  const references = referencesIn(isMember && subject ? [...fields.query, ...fields.body] : fields.body)
+  if (isNew) references.push({ field: 'projectId', collection: 'projects', id: String(projectId) })
+  // A change may repeat what the resource has.
+  const kept = new Set(references.length > 0 ? referencesIn(fields.kept()).map(({ id }) => id) : [])
+  for (const { field, collection, id } of references) {
+    if (kept.has(id) || PARTS.has(collection)) continue
+    const item = await inventory.read(id)
+    // The host that serves the request reports an id that nothing has.
+    if (item === undefined && inventory.covers(collection)) continue
+    if (item?.kind === collection && (!isMember || caller.sees(item))) checkReference(context, call, projectId, field, item)
+    else if (isMember) throw invalid(field, `There is no ${nounOf(collection)} with the id ${id}.`)
   }
 
-  const { subnet, subnet6 } = (body.config ?? {}) as Fields
-  // Projects have no range of prefixes, and a router would send the traffic for any that they chose to their VMs.
-  if (isMember && typeof subnet6 === 'string' && subnet6 !== (subject?.config as Fields | undefined)?.subnet6)
-    throw invalid('subnet6', 'Ask an administrator to give this network an IPv6 subnet.')
+  const { subnet } = (body.config ?? {}) as Fields
   if (isMember && typeof subnet === 'string' && subnet !== (subject?.config as Fields | undefined)?.subnet) {
     const problem = whyNotInRange(subnet, context.policy.projects.get(projectId ?? '')?.config.addressRange)
     if (problem !== undefined) throw invalid('subnet', problem)

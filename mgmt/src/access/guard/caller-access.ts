@@ -50,6 +50,7 @@ const NO_CAPACITY = 'No host can run this VM. Reduce its size, or ask an adminis
 
 export const accessOf = (context: GuardContext, request: FastifyRequest): CallerAccess => ({
   has: permission => callOf(context, request).caller.has(permission),
+  isMember: () => callOf(context, request).isMember,
 
   listFilter() {
     const { caller, operation, permission, isMember } = callOf(context, request)

@@ -1,32 +1,73 @@
-/** What the fields of a request mean for access. Pure. */
+import type { z } from 'zod'
+import { type Field, fieldOf, type Mark } from '../../core/api/field-marks.ts'
+
+/** What the fields of a request mean for access, according to the marks in its schema. Pure. */
 
 type Fields = Record<string, unknown>
 
-/** They take hardware from a host, or precedence over the VMs of others. */
-const OF_INSTALLATION = [
-  'hostId',
-  'pciDevices',
-  'usbDevices',
-  'pinnedCpus',
-  'hugePages',
-  'cpuPriority',
-  'startOrder',
-  'resourcePoolId',
-]
+/** Collections within one resource. Its service looks up their ids there, and nowhere else. */
+export const PARTS: ReadonlySet<string> = new Set(['disks', 'nics', 'rules'])
 
-const isUnset = (value: unknown) => !value || value === 'normal' || (Array.isArray(value) && value.length === 0)
-
-/** The first field that only a grant on the installation may set. Repeating its `current` value is no change. */
-export const restrictedField = (body: Fields, current: Fields = {}): string | undefined =>
-  OF_INSTALLATION.find(field => {
-    const [next, now] = [body[field], current[field]]
-    return next !== undefined && JSON.stringify(next) !== JSON.stringify(now) && !(isUnset(next) && isUnset(now))
-  })
-
-/** Every id in a body, with its field. `networks` maps the networks of an imported VM to ids. */
-export function idsIn(value: unknown, field = ''): { field: string; id: string }[] {
-  if (typeof value === 'string') return /Ids?$|^networks$/.test(field) ? [{ field, id: value }] : []
-  if (typeof value !== 'object' || value === null) return []
-  const keepsField = Array.isArray(value) || field === 'networks'
-  return Object.entries(value).flatMap(([key, each]) => idsIn(each, keepsField ? field : key))
+/** A field that a request sets. */
+export interface SetField {
+  readonly name: string
+  readonly mark: Mark | undefined
+  readonly value: unknown
+  /** The value in the same place of the resource. */
+  readonly current: unknown
+  /** The object that has the field. */
+  readonly holder: Fields
 }
+
+const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null
+
+function collect(shapes: Field['shapes'], holder: unknown, now: unknown, found: SetField[]): void {
+  if (!isObject(holder)) return
+  const before = isObject(now) ? now : {}
+  if (Array.isArray(holder)) {
+    for (const [index, each] of holder.entries()) collect(shapes, each, before[index], found)
+    return
+  }
+  const shape = shapes.find(({ when }) => when === undefined || when.values.has(holder[when.key]))
+  for (const [name, value] of Object.entries(holder)) {
+    if (value === undefined) continue
+    const field = shape?.fields.get(name)
+    found.push({ name, mark: field?.mark, value, current: before[name], holder })
+    if (field === undefined || !hasMarksInside(field)) continue
+    if (field.isRecord && isObject(value)) collect(field.shapes, Object.values(value), undefined, found)
+    else collect(field.shapes, value, before[name], found)
+  }
+}
+
+/** The other marks decide on the whole value of their field. */
+export const hasMarksInside = ({ mark }: Field): boolean =>
+  mark?.setBy === 'members' && !mark.isReadOnly && mark.lowest === undefined
+
+/** The fields that `value` sets, including nested ones. `current` is the resource in the form of the request. */
+export function fieldsSetBy(schema: z.ZodType, value: unknown, current?: unknown): SetField[] {
+  const found: SetField[] = []
+  collect(fieldOf(schema).shapes, value, current, found)
+  return found
+}
+
+const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b)
+
+const isUnset = (value: unknown, mark: Mark) =>
+  !value || value === mark.unset || (Array.isArray(value) && value.length === 0)
+
+/** Whether only an administrator of the installation may do this. Repeating the current value is no change. */
+export function needsAdministrator({ mark, value, current }: Pick<SetField, 'mark' | 'value' | 'current'>): boolean {
+  if (mark === undefined) return true
+  if (mark.setBy === 'members') return false
+  return !isSame(value, current) && !(isUnset(value, mark) && isUnset(current, mark))
+}
+
+const textsIn = (value: unknown): string[] =>
+  isObject(value) ? Object.values(value).flatMap(textsIn) : typeof value === 'string' ? [value] : []
+
+/** The ids in the fields that refer to resources. */
+export const referencesIn = (fields: readonly SetField[]): { field: string; collection: string; id: string }[] =>
+  fields.flatMap(({ name, mark, value }) => {
+    const collection = mark?.refersTo
+    return collection === undefined ? [] : textsIn(value).map(id => ({ field: name, collection, id }))
+  })

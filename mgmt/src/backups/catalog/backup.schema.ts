@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { refersTo } from '../../core/api/field-marks.ts'
 import { Id, ListQuery, listOf, shownProject, Timestamp } from '../../core/api/common.schema.ts'
 import { clockFields } from '../../core/lib/schedule.schema.ts'
 import { BackedUpVm } from '../../vms/backup/restore.schema.ts'
@@ -63,9 +64,9 @@ const problems = z.array(z.string()).meta({ description: 'why the backups of som
 
 export const BackupList = listOf(Backup).extend({ problems })
 export const BackupQuery = ListQuery.extend({
-  vmId: Id.optional(),
-  backupTargetId: Id.optional(),
-  backupJobId: Id.optional(),
+  vmId: refersTo('vms', Id).optional(),
+  backupTargetId: refersTo('backup-targets', Id).optional(),
+  backupJobId: refersTo('backup-jobs', Id).optional(),
 })
 export const BackupParams = z.strictObject({ id: Id, backupId: BackupId })
 export const BackupDetails = Backup.extend({ vm: BackedUpVm })

@@ -11,6 +11,8 @@ export const ACCESS_CHECK_MS = 1_000
 export interface CallerAccess {
   /** In the whole installation. */
   has(permission: Permission): boolean
+  /** The caller relies on a grant on a project, a folder or a VM. */
+  isMember(): boolean
   /** Which items of this route's list the caller may see; undefined for all. */
   listFilter(): ((item: object) => boolean) | undefined
   /** The resources on which the caller has the route's permission; undefined for all. */
@@ -32,6 +34,11 @@ declare module 'fastify' {
 /** Whether the caller has a permission in the whole installation. */
 export const callerMay = ({ principal, access }: FastifyRequest, permission: Permission): boolean =>
   access?.has(permission) ?? may(principal?.role, permission)
+
+export const requestorOf = ({ principal, access }: FastifyRequest): Requestor => ({
+  name: principal?.name ?? 'unknown',
+  isMember: access?.isMember() ?? false,
+})
 
 /** The filter of every list that members of projects can request. It also applies `?projectId`. */
 export function listedFor({ access, query }: FastifyRequest): (item: object) => boolean {

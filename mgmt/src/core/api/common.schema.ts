@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, refersTo } from './field-marks.ts'
 
 /** Identifier of every resource: a time-sortable UUID (version 7), lower case. */
 export const Id = z.uuid().meta({ description: 'Resource identifier (UUID)' })
@@ -35,7 +36,7 @@ export const HostChoice = z.strictObject({
 
 /** Query of a change that can be previewed. Other parameters are ignored, as they were before it had any. */
 export const DryRunQuery = z.object({
-  dryRun: z.enum(['true', 'false', '']).optional().meta({
+  dryRun: open(z.enum(['true', 'false', '']).optional()).meta({
     description: 'validate the request and return its result, but change nothing; an empty value means true',
   }),
 })
@@ -44,21 +45,21 @@ export const IdParams = z.strictObject({ id: Id })
 
 /** Query of every list: at most `limit` items, starting at the opaque `pageToken` of the previous page. */
 export const ListQuery = z.strictObject({
-  limit: z.coerce.number().int().min(1).max(1000).default(100),
-  pageToken: z.string().max(512).optional(),
+  limit: open(z.coerce.number().int().min(1).max(1000).default(100)),
+  pageToken: open(z.string().max(512).optional()),
 })
 
 /** Query of a list whose items have names. */
 export const NamedListQuery = ListQuery.extend({
-  exactName: z.string().max(253).optional().meta({ description: 'the whole name; case is ignored' }),
+  exactName: open(z.string().max(253).optional()).meta({ description: 'the whole name; case is ignored' }),
 })
 
-export const ProjectListQuery = NamedListQuery.extend({ projectId: Id.optional() })
+export const ProjectListQuery = NamedListQuery.extend({ projectId: refersTo('projects', Id).optional() })
 
 /** The field of a resource that belongs to a project, and that of the request that creates it. */
 export const shownProject = { projectId: Id.optional().meta({ description: 'absent in the default project' }) }
 export const wantedProject = {
-  projectId: Id.optional().meta({ description: "by default the caller's only project, or the default project" }),
+  projectId: refersTo('projects', Id).optional().meta({ description: "by default the caller's only project, or the default project" }),
 }
 
 /** A page of a list. `nextPage` is absent on the last page; `total` counts all items that match the filters. */
@@ -78,6 +79,6 @@ export type Metrics = z.infer<typeof Metrics>
 
 /** Time range of a metrics request: up to a year. */
 export const MetricsQuery = z.strictObject({
-  seconds: z.coerce.number().int().min(60).max(31_622_400).default(600),
-  end: z.coerce.number().min(0).max(1e11).optional().meta({ description: 'Unix seconds; by default now' }),
+  seconds: open(z.coerce.number().int().min(60).max(31_622_400).default(600)),
+  end: open(z.coerce.number().min(0).max(1e11).optional()).meta({ description: 'Unix seconds; by default now' }),
 })

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open } from '../api/field-marks.ts'
 import { Id, ListQuery, listOf, ResourceRef, Timestamp } from '../api/common.schema.ts'
 
 export const TaskStatus = z.enum(['pending', 'running', 'succeeded', 'failed', 'cancelled'])
@@ -23,10 +24,10 @@ export const Task = z.strictObject({
 export type Task = z.infer<typeof Task>
 
 export const TaskQuery = z.object({
-  wait: z.coerce.number().min(0).max(60).default(0).meta({
+  wait: open(z.coerce.number().min(0).max(60).default(0)).meta({
     description: 'seconds to wait for the task to end; the response has its state at that time, ended or not',
   }),
 })
 
-export const TaskListQuery = ListQuery.extend({ status: TaskStatus.optional(), target: z.string().max(64).optional() })
+export const TaskListQuery = ListQuery.extend({ status: open(TaskStatus).optional(), target: open(z.string().max(64).optional()) })
 export const TaskList = listOf(Task)

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { refersTo } from '../../core/api/field-marks.ts'
 import { Id, ListQuery, listOf, Name } from '../../core/api/common.schema.ts'
 import { isUnicast, normalAddress, writtenSubnet } from './address.rules.ts'
 
@@ -53,8 +54,8 @@ export const NetworkAdapter = z.strictObject({
 export type NetworkAdapter = z.infer<typeof NetworkAdapter>
 
 export const NetworkAdapterQuery = ListQuery.extend({
-  id: Id.optional(),
-  vmId: Id.optional(),
-  securityGroupId: Id.optional(),
+  id: refersTo('nics', Id).optional(),
+  vmId: refersTo('vms', Id).optional(),
+  securityGroupId: refersTo('security-groups', Id).optional(),
 })
 export const NetworkAdapterList = listOf(NetworkAdapter)

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { newId } from '../../core/lib/id.ts'
 import { cidrsOf } from './address.rules.ts'
@@ -22,21 +23,21 @@ function expandedPeer(peer: unknown): unknown {
 }
 
 const RuleInput = SecurityRule.extend({
-  id: Id.optional().meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
-  direction: inAnyCase(SecurityRule.shape.direction),
-  protocol: z
+  id: refersTo('rules', Id).optional().meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
+  direction: open(inAnyCase(SecurityRule.shape.direction)),
+  protocol: open(z
     .preprocess(value => (typeof value === 'number' ? String(value) : value), SecurityRule.shape.protocol)
-    .default('any'),
-  ports: z
+    .default('any')),
+  ports: open(z
     .preprocess(
       value => (Array.isArray(value) ? `[${value.join()}]` : value),
       z.union([z.number().int(), z.string().max(1000)]).nullable(),
     )
-    .default(null)
+    .default(null))
     .meta(SecurityRule.shape.ports.meta() ?? {}),
-  peer: z.preprocess(expandedPeer, SecurityPeer).default({ type: 'any' }),
-  description: SecurityRule.shape.description.default(''),
-  log: SecurityRule.shape.log.default(false),
+  peer: open(z.preprocess(expandedPeer, SecurityPeer).default({ type: 'any' })),
+  description: open(SecurityRule.shape.description.default('')),
+  log: open(SecurityRule.shape.log.default(false)),
 }).transform(({ id = newId(), ports, ...rule }, context): SecurityRule => {
   const parsed = parsePorts(ports)
   if ('ports' in parsed && (parsed.ports === null || hasPorts(rule.protocol))) return { id, ...rule, ...parsed }
@@ -51,15 +52,15 @@ const RulesInput = z
   .refine(rules => new Set(rules.map(({ id }) => id)).size === rules.length, 'two rules have the same id')
 
 export const SecurityGroupCreate = z.strictObject({
-  name: Name,
+  name: open(Name),
   ...wantedProject,
-  description: Description.default(''),
-  mode: Mode.default('enforce'),
-  vmIds: VmIds.default([]),
-  tags: Tags.default([]),
-  rules: RulesInput.default([]),
+  description: open(Description).default(''),
+  mode: open(Mode).default('enforce'),
+  vmIds: refersTo('vms', VmIds).default([]),
+  tags: open(Tags).default([]),
+  rules: open(RulesInput).default([]),
 })
 
 export const SecurityGroupUpdate = z
-  .strictObject({ name: Name, description: Description, mode: Mode, vmIds: VmIds, tags: Tags, rules: RulesInput })
+  .strictObject({ name: open(Name), description: open(Description), mode: open(Mode), vmIds: refersTo('vms', VmIds), tags: open(Tags), rules: open(RulesInput) })
   .partial()

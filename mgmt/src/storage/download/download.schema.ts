@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { parseChecksum } from './checksum.rules.ts'
 
@@ -17,17 +18,17 @@ export const Checksum = z
   .refine(text => parseChecksum(text) !== undefined, 'write a SHA-256 (64 digits) or SHA-512 (128 digits)')
 
 export const ImageImport = z.strictObject({
-  name: Name,
+  name: open(Name),
   ...wantedProject,
-  url: WebAddress.meta({ description: 'HTTPS or HTTP' }),
-  checksum: Checksum.optional().meta({
+  url: open(WebAddress).meta({ description: 'HTTPS or HTTP' }),
+  checksum: open(Checksum).optional().meta({
     description: 'SHA-256 or SHA-512; by default, a checksum published next to the file is used',
   }),
-  checksumUrl: WebAddress.optional().meta({
+  checksumUrl: open(WebAddress).optional().meta({
     description: 'URL of a checksum list that includes the file',
   }),
-  poolId: Id.optional().meta({ description: 'by default, the pool "local" of the responding host' }),
-  description: Description.default(''),
+  poolId: refersTo('pools', Id).optional().meta({ description: 'by default, the pool "local" of the responding host' }),
+  description: open(Description).default(''),
 })
 export type ImageImport = z.infer<typeof ImageImport>
 

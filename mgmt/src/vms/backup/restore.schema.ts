@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { adminOnly, open, refersTo } from '../../core/api/field-marks.ts'
 import { Id, Name } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { Firmware } from '../vm.schema.ts'
@@ -36,35 +37,35 @@ export const BackedUpVm = z.strictObject({
 export type BackedUpVm = z.infer<typeof BackedUpVm>
 
 export const VmRestore = z.strictObject({
-  replaceVmId: Id.optional().meta({
+  replaceVmId: refersTo('vms', Id).optional().meta({
     description: 'restores in place: the VM of the backup, which must be off. When absent, a new VM is created',
   }),
-  allowOtherInstallation: z.boolean().optional().meta({
+  allowOtherInstallation: open(z.boolean().optional()).meta({
     description: 'required to restore a backup with the lineage `other` in place',
   }),
-  identity: z.enum(['copy', 'takeover']).optional().meta({
+  identity: open(z.enum(['copy', 'takeover']).optional()).meta({
     description:
       'of a new VM. A copy has its own id, BIOS UUID and MAC addresses; a takeover has those of its source, which must stay off. When absent, a takeover unless the source is in this installation',
   }),
-  name: Name.optional().meta({ description: 'of a new VM; that in the backup when absent' }),
-  hostId: Id.optional().meta({ description: 'host of a new VM; the one that gets the request when absent' }),
-  poolId: Id.optional().meta({
+  name: open(Name).optional().meta({ description: 'of a new VM; that in the backup when absent' }),
+  hostId: adminOnly(Id).optional().meta({ description: 'host of a new VM; the one that gets the request when absent' }),
+  poolId: refersTo('pools', Id).optional().meta({
     description: 'pool for the disks; when absent, their former pools if the host uses them, else its local storage',
   }),
-  diskIds: z.array(Id).min(1).max(LIMITS.disks.max).optional().meta({
+  diskIds: refersTo('disks', z.array(Id).min(1).max(LIMITS.disks.max).optional()).meta({
     description: 'restores only these disks; in place, the other disks and the settings stay as they are',
   }),
-  nics: z
-    .array(z.strictObject({ id: Id, networkId: Id.nullable().meta({ description: 'null omits the adapter' }) }))
+  nics: open(z
+    .array(z.strictObject({ id: refersTo('nics', Id), networkId: refersTo('networks', Id).nullable().meta({ description: 'null omits the adapter' }) }))
     .max(LIMITS.nics.max)
-    .optional()
+    .optional())
     .meta({ description: 'other networks for adapters; required for those whose network does not exist' }),
-  disconnected: z.boolean().default(false).meta({ description: 'disconnects all network adapters' }),
-  start: z.boolean().default(false).meta({ description: 'starts the VM when it is restored' }),
-  salvage: z.boolean().optional().meta({
+  disconnected: open(z.boolean().default(false)).meta({ description: 'disconnects all network adapters' }),
+  start: open(z.boolean().default(false)).meta({ description: 'starts the VM when it is restored' }),
+  salvage: open(z.boolean().optional()).meta({
     description: 'restores what is readable of a damaged backup; the task logs the ranges that it fills with zeros',
   }),
-  instant: z.boolean().optional().meta({
+  instant: open(z.boolean().optional()).meta({
     description: 'starts a new VM at once, and copies its disks while it runs; needs a pool that stores files',
   }),
 })

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, readOnly } from '../../core/api/field-marks.ts'
 import { NameServer } from '../../core/api/address.schema.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { withPrefixLength } from '../../core/lib/ipv4.ts'
@@ -45,13 +46,13 @@ export const AddressWithPrefix = z
 
 /** Fixed addresses of a network adapter. */
 export const GuestNetwork = z.strictObject({
-  addresses: z.array(AddressWithPrefix).min(1).max(LIMITS.addresses),
-  gateways: z
+  addresses: open(z.array(AddressWithPrefix).min(1).max(LIMITS.addresses)),
+  gateways: open(z
     .array(z.union([z.ipv4(), z.ipv6()], 'write an IP address'))
     .max(2)
-    .default([])
+    .default([]))
     .meta({ description: 'one for each IP version' }),
-  nameServers: z.array(NameServer).max(LIMITS.nameServers).default([]),
+  nameServers: open(z.array(NameServer).max(LIMITS.nameServers).default([])),
 })
 
 const Form = z.strictObject({
@@ -73,40 +74,40 @@ const IGNORED = { description: 'ignored, so that settings that were read can be 
 
 /** Settings that users choose for cloud-init. */
 export const CloudInitInput = z.strictObject({
-  user: GuestUser.default('admin'),
-  password: GuestPassword.nullable()
+  user: open(GuestUser).default('admin'),
+  password: open(GuestPassword).nullable()
     .optional()
     .meta({ description: 'stored as a hash at once; null removes it, and when absent the current one stays' }),
-  sshKeys: SshKeys.default([]),
-  hostName: Form.shape.hostName.optional().meta({ description: "made from the VM's name when absent" }),
-  network: Form.shape.network.default(null),
-  otherNetworks: Form.shape.otherNetworks.meta({
+  sshKeys: open(SshKeys).default([]),
+  hostName: open(Form.shape.hostName.optional()).meta({ description: "made from the VM's name when absent" }),
+  network: open(Form.shape.network.default(null)),
+  otherNetworks: open(Form.shape.otherNetworks).meta({
     description: 'the same for the second adapter and those after it; when absent the current ones stay',
   }),
-  packages: Form.shape.packages.default([]),
-  guestAgent: Form.shape.guestAgent.default(true),
-  userData: z
+  packages: open(Form.shape.packages.default([])),
+  guestAgent: open(Form.shape.guestAgent.default(true)),
+  userData: open(z
     .string()
     .max(LIMITS.userData, { error: 'use 64 KiB or less', abort: true })
     .superRefine((text, context) => {
       const message = userDataProblem(text)
       if (message !== undefined) context.addIssue({ code: 'custom', message })
     })
-    .optional()
+    .optional())
     .meta({
       description: 'cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays',
     }),
-  hasPassword: z.boolean().optional().meta(IGNORED),
-  hasUserData: z.boolean().optional().meta(IGNORED),
-  changedAt: Timestamp.optional().meta(IGNORED),
+  hasPassword: readOnly(z.boolean().optional()).meta(IGNORED),
+  hasUserData: readOnly(z.boolean().optional()).meta(IGNORED),
+  changedAt: readOnly(Timestamp).optional().meta(IGNORED),
 })
 export type CloudInitInput = z.infer<typeof CloudInitInput>
 
 /** Who may log in to a clone. Absent fields are as in the original. */
 export const GuestAccess = z.strictObject({
-  user: GuestUser.optional(),
-  password: GuestPassword.nullable().optional().meta({ description: 'null for none' }),
-  sshKeys: SshKeys.optional(),
+  user: open(GuestUser).optional(),
+  password: open(GuestPassword).nullable().optional().meta({ description: 'null for none' }),
+  sshKeys: open(SshKeys).optional(),
 })
 export type GuestAccess = z.infer<typeof GuestAccess>
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { readOnly } from '../../core/api/field-marks.ts'
 import { UnicastMac } from '../../core/api/address.schema.ts'
 import { GuestUser, StoredSshKeys } from '../cloud-init/cloud-init.schema.ts'
 
@@ -15,7 +16,7 @@ export const StoredCustomisation = z.strictObject({
 export type StoredCustomisation = z.infer<typeof StoredCustomisation>
 
 /** The part that is visible to everyone who may view the VM. */
-export const Customisation = z.strictObject({ hostName: z.string(), user: GuestUser.optional() })
+export const Customisation = z.strictObject({ hostName: readOnly(z.string()), user: readOnly(GuestUser).optional() })
 export type Customisation = z.infer<typeof Customisation>
 
 export const shownCustomisation = ({ hostName, access }: StoredCustomisation): Customisation => ({

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, readOnly, refersTo } from '../../core/api/field-marks.ts'
 import { UnicastMac } from '../../core/api/address.schema.ts'
 import { Id, Name } from '../../core/api/common.schema.ts'
 import { AdapterAddress, DeclaredAddress } from '../../network/security/adapter.schema.ts'
@@ -10,23 +11,23 @@ import { DiskBus, NicModel, StoredBus, StoredModel } from './devices.schema.ts'
 const DeviceName = Name.refine(name => !Id.safeParse(name).success, 'use a name that is not a UUID').meta({
   description: 'unique among the disks, or the network adapters, of its VM; can be used instead of its id',
 })
-const NewName = DeviceName.nullable().optional().meta({ description: 'null removes the name' })
-const IgnoredId = Id.optional().meta({ description: 'ignored: a new device gets a new id', readOnly: true })
+const NewName = open(DeviceName).nullable().optional().meta({ description: 'null removes the name' })
+const IgnoredId = readOnly(Id).optional().meta({ description: 'ignored: a new device gets a new id', readOnly: true })
 
 /** What happens to the volume of a removed disk. */
 export const DiskRemoval = z.enum(['keep-volume', 'delete-volume'])
 
 /** A disk as it is stored. */
 export const VmDisk = z.strictObject({
-  id: Id,
+  id: refersTo('disks', Id),
   // Requires level 2.
   name: DeviceName.optional(),
-  volumeId: Id,
+  volumeId: readOnly(Id),
   ...StoredBus.shape,
   limits: DiskLimits.optional(),
   // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
-  temporary: z.boolean().optional().meta({ description: 'added to prepare the switch to VirtIO, which deletes it' }),
-  removal: DiskRemoval.optional().meta({
+  temporary: readOnly(z.boolean().optional()).meta({ description: 'added to prepare the switch to VirtIO, which deletes it' }),
+  removal: readOnly(DiskRemoval).optional().meta({
     description:
       'set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off',
   }),
@@ -36,10 +37,10 @@ export type VmDisk = z.infer<typeof VmDisk>
 /** A disk in a response, with the properties of its volume. */
 export const VmShownDisk = VmDisk.omit({ controller: true }).extend({
   bus: DiskBus,
-  sizeGiB: z.number().int().optional().meta({ description: 'size of the volume, rounded up' }),
-  poolId: Id.optional(),
-  provisioning: Provisioning.optional(),
-  sourceImageId: Id.optional().meta({ description: 'image that the volume was created from' }),
+  sizeGiB: readOnly(z.number().int().optional()).meta({ description: 'size of the volume, rounded up' }),
+  poolId: readOnly(Id).optional(),
+  provisioning: readOnly(Provisioning).optional(),
+  sourceImageId: readOnly(Id).optional().meta({ description: 'image that the volume was created from' }),
 })
 export type VmShownDisk = z.infer<typeof VmShownDisk>
 
@@ -47,19 +48,19 @@ export type VmShownDisk = z.infer<typeof VmShownDisk>
 export const NewDisk = z
   .strictObject({
     id: IgnoredId,
-    name: DeviceName.optional(),
-    volumeId: Id.optional().meta({
+    name: open(DeviceName).optional(),
+    volumeId: refersTo('volumes', Id).optional().meta({
       description: 'existing volume to attach; size, pool, provisioning and image must match it if they are given',
     }),
-    sizeGiB: z.number().int().min(LIMITS.diskGiB.min).max(LIMITS.diskGiB.max).optional().meta({
+    sizeGiB: open(z.number().int().min(LIMITS.diskGiB.min).max(LIMITS.diskGiB.max).optional()).meta({
       description: 'required for a new volume',
     }),
-    sourceImageId: Id.nullable().optional().meta({ description: 'disk image to copy into the new volume' }),
-    imageId: Id.nullable().optional().meta({ description: 'alias of `sourceImageId`' }),
-    poolId: Id.optional().meta({ description: 'pool for the new volume; the one of the host when absent' }),
-    provisioning: Provisioning.optional().meta({ description: 'how the new volume takes space; thin when absent' }),
-    bus: DiskBus.default('virtio'),
-    limits: DiskLimits.optional(),
+    sourceImageId: refersTo('images', Id).nullable().optional().meta({ description: 'disk image to copy into the new volume' }),
+    imageId: refersTo('images', Id).nullable().optional().meta({ description: 'alias of `sourceImageId`' }),
+    poolId: refersTo('pools', Id).optional().meta({ description: 'pool for the new volume; the one of the host when absent' }),
+    provisioning: open(Provisioning).optional().meta({ description: 'how the new volume takes space; thin when absent' }),
+    bus: open(DiskBus).default('virtio'),
+    limits: open(DiskLimits).optional(),
   })
   .refine(({ volumeId, sizeGiB }) => volumeId !== undefined || sizeGiB !== undefined, {
     path: ['sizeGiB'],
@@ -77,8 +78,8 @@ export type NewDisk = z.infer<typeof NewDisk>
 /** The settings of a disk that can be changed. */
 export const VmDiskUpdate = z.strictObject({
   name: NewName,
-  limits: DiskLimits.optional().meta({ description: 'replaces the current ones; an empty object removes all' }),
-  bus: DiskBus.optional().meta({ description: 'only while the VM is off; the guest needs a driver for it' }),
+  limits: open(DiskLimits).optional().meta({ description: 'replaces the current ones; an empty object removes all' }),
+  bus: open(DiskBus).optional().meta({ description: 'only while the VM is off; the guest needs a driver for it' }),
 })
 export type VmDiskUpdate = z.infer<typeof VmDiskUpdate>
 
@@ -103,17 +104,17 @@ const FixedAddress = AdapterAddress.meta({
 
 /** A network adapter as it is stored. */
 export const VmNic = z.strictObject({
-  id: Id,
+  id: refersTo('nics', Id),
   // Requires level 2.
   name: DeviceName.optional(),
   networkId: Id,
-  mac: UnicastMac,
+  mac: readOnly(UnicastMac),
   ...StoredModel.shape,
-  connected: z.boolean().optional().meta({ description: 'false when its cable is unplugged' }),
+  connected: open(z.boolean().optional()).meta({ description: 'false when its cable is unplugged' }),
   // Requires level 2.
-  addresses: Addresses.optional(),
+  addresses: open(Addresses).optional(),
   // Requires level 2.
-  fixedAddress: FixedAddress.optional(),
+  fixedAddress: open(FixedAddress).optional(),
 })
 export type VmNic = z.infer<typeof VmNic>
 
@@ -121,10 +122,10 @@ export const VmShownNic = VmNic.omit({ emulates: true }).extend({ model: NicMode
 
 export const NewNic = z.strictObject({
   id: IgnoredId,
-  name: DeviceName.optional(),
-  networkId: Id,
-  mac: UnicastMac.optional(),
-  model: NicModel.default('virtio'),
+  name: open(DeviceName).optional(),
+  networkId: refersTo('networks', Id),
+  mac: open(UnicastMac).optional(),
+  model: open(NicModel).default('virtio'),
   connected: VmNic.shape.connected,
   addresses: VmNic.shape.addresses,
   fixedAddress: VmNic.shape.fixedAddress,
@@ -134,11 +135,11 @@ export type NewNic = z.infer<typeof NewNic>
 /** The settings of a network adapter that can be changed, even while the VM runs. */
 export const VmNicUpdate = z.strictObject({
   name: NewName,
-  networkId: Id.optional(),
-  connected: z.boolean().optional(),
+  networkId: refersTo('networks', Id).optional(),
+  connected: open(z.boolean().optional()),
   addresses: VmNic.shape.addresses,
-  fixedAddress: FixedAddress.nullish(),
-  model: NicModel.optional().meta({ description: 'changed by the next start' }),
+  fixedAddress: open(FixedAddress).nullish(),
+  model: open(NicModel).optional().meta({ description: 'changed by the next start' }),
 })
 export type VmNicUpdate = z.infer<typeof VmNicUpdate>
 

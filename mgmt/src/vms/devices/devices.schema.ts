@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open } from '../../core/api/field-marks.ts'
 
 export const DiskBus = z.enum(['virtio', 'sata', 'scsi', 'pvscsi', 'lsi-sas', 'lsi-parallel', 'nvme']).meta({
   description: '`scsi` is VirtIO SCSI. UEFI firmware cannot boot from `pvscsi`, `lsi-sas` or `lsi-parallel`',
@@ -49,7 +50,7 @@ export const SerialNumber = z
 
 /** What a guest reads from SMBIOS, and licences are often bound to. Earlier versions drop both when they change a VM. */
 export const Identity = z.strictObject({
-  biosUuid: BiosUuid.optional().meta({ description: 'system UUID as the guest sees it; the id of the VM when absent' }),
-  serialNumber: SerialNumber.optional().meta({ description: 'system serial number as the guest sees it' }),
+  biosUuid: open(BiosUuid).optional().meta({ description: 'system UUID as the guest sees it; the id of the VM when absent' }),
+  serialNumber: open(SerialNumber).optional().meta({ description: 'system serial number as the guest sees it' }),
 })
 export type Identity = z.infer<typeof Identity>

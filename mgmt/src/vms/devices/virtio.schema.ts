@@ -1,14 +1,15 @@
 import { z } from 'zod'
+import { refersTo } from '../../core/api/field-marks.ts'
 import { Id } from '../../core/api/common.schema.ts'
 
 export const VirtioPrepare = z.strictObject({
-  driversImageId: Id.optional().meta({
+  driversImageId: refersTo('images', Id).optional().meta({
     description: 'ISO with the VirtIO drivers: for the driver CD drive, or for the first drive while the VM is on',
   }),
 })
 export type VirtioPrepare = z.infer<typeof VirtioPrepare>
 
 export const VirtioUndo = z.strictObject({
-  snapshotId: Id.meta({ description: 'the snapshot whose buses and adapter models the VM gets again' }),
+  snapshotId: refersTo('snapshots', Id).meta({ description: 'the snapshot whose buses and adapter models the VM gets again' }),
 })
 export type VirtioUndo = z.infer<typeof VirtioUndo>

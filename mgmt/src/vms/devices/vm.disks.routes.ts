@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { open } from '../../core/api/field-marks.ts'
 import { accepted } from '../../core/api/accepted.ts'
 import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf } from '../../core/api/etag.ts'
@@ -10,7 +11,7 @@ import { NewDisk, VmDiskUpdate } from './device-config.schema.ts'
 
 const DiskParams = z.strictObject({ id: Id, diskId: Id })
 const DiskDeleteQuery = z.strictObject({
-  deleteVolume: z.enum(['true', 'false']).default('false').meta({ description: 'also delete the volume' }),
+  deleteVolume: open(z.enum(['true', 'false']).default('false')).meta({ description: 'also delete the volume' }),
 })
 
 const by = (request: FastifyRequest) => ({ name: request.principal?.name ?? 'unknown' })

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open } from '../../core/api/field-marks.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
 import { SshKeys } from '../cloud-init/cloud-init.schema.ts'
 import { GUEST_LIMITS as LIMITS } from './guest.rules.ts'
@@ -34,22 +35,22 @@ export const Guest = z.strictObject({
 export type Guest = z.infer<typeof Guest>
 
 export const GuestFreeze = z.strictObject({
-  seconds: z
+  seconds: open(z
     .number()
     .int()
     .min(1)
     .max(60)
-    .default(30)
+    .default(30))
     .meta({ description: 'time after which they are thawed automatically' }),
 })
 
 const Argument = z.string().max(LIMITS.argument)
 export const GuestCommand = z.strictObject({
-  command: z.union([Argument.min(1), z.array(Argument).min(1).max(64)]).meta({
+  command: open(z.union([Argument.min(1), z.array(Argument).min(1).max(64)])).meta({
     description: "a command line for the guest's shell, or a program with its arguments; runs as root",
   }),
-  input: z.string().max(LIMITS.input).default('').meta({ description: 'standard input' }),
-  timeoutSeconds: z.number().int().min(1).max(LIMITS.seconds).default(30),
+  input: open(z.string().max(LIMITS.input).default('')).meta({ description: 'standard input' }),
+  timeoutSeconds: open(z.number().int().min(1).max(LIMITS.seconds).default(30)),
 })
 export type GuestCommand = z.infer<typeof GuestCommand>
 
@@ -63,7 +64,7 @@ export type GuestOutput = z.infer<typeof GuestOutput>
 
 /** Any existing account: Windows and directory services have names with capitals, dots and spaces. */
 const AnyUser = z.string().min(1).max(256)
-export const GuestPasswordChange = z.strictObject({ user: AnyUser, password: z.string().min(1).max(256) })
-export const GuestSshKeys = z.strictObject({ user: AnyUser, sshKeys: SshKeys.min(1) })
+export const GuestPasswordChange = z.strictObject({ user: open(AnyUser), password: open(z.string().min(1).max(256)) })
+export const GuestSshKeys = z.strictObject({ user: open(AnyUser), sshKeys: open(SshKeys.min(1)) })
 
-export const GuestFileQuery = z.strictObject({ path: z.string().min(1).max(4096).meta({ description: 'full path' }) })
+export const GuestFileQuery = z.strictObject({ path: open(z.string().min(1).max(4096)).meta({ description: 'full path' }) })

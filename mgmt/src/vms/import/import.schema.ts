@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { COMPRESSED_HEAD_BYTES, MAX_NAME } from '../../storage/content/exported-vm.rules.ts'
 import { MAX_DESCRIPTOR_BYTES } from '../../storage/content/text.rules.ts'
@@ -12,50 +13,50 @@ import { Firmware, GuestType } from '../vm.schema.ts'
  * Omitted options are derived from the source. They have no defaults, because earlier versions read stored downloads.
  */
 export const ImportChoices = z.strictObject({
-  name: Name.optional(),
-  deploymentOption: z
+  name: open(Name).optional(),
+  deploymentOption: open(z
     .string()
     .max(200)
-    .optional()
+    .optional())
     .meta({ description: 'deployment option (size) of an appliance; by default, its own default' }),
-  cpus: Cpus.optional(),
-  memoryMiB: MemoryMiB.optional(),
-  firmware: Firmware.optional(),
-  guestType: GuestType.optional(),
-  diskBus: DiskBus.optional().meta({
+  cpus: open(Cpus).optional(),
+  memoryMiB: open(MemoryMiB).optional(),
+  firmware: open(Firmware).optional(),
+  guestType: open(GuestType).optional(),
+  diskBus: open(DiskBus).optional().meta({
     description: 'bus of all disks; by default, one that the guest has a driver for',
   }),
-  nicModel: NicModel.optional().meta({
+  nicModel: open(NicModel).optional().meta({
     description: 'model of all adapters; by default, one that the guest has a driver for',
   }),
-  networks: z
+  networks: refersTo('networks', z
     .record(z.string(), Id)
-    .default({})
+    .default({}))
     .meta({ description: 'maps each source network to a network; adapters in unmapped networks are not imported' }),
-  keepMacAddresses: z
+  keepMacAddresses: open(z
     .boolean()
-    .optional()
+    .optional())
     .meta({ description: 'keep the MAC addresses; refused when another VM has one of them' }),
-  keepBiosUuid: z.boolean().optional().meta({ description: 'keep the BIOS UUID and the serial number' }),
+  keepBiosUuid: open(z.boolean().optional()).meta({ description: 'keep the BIOS UUID and the serial number' }),
 })
 export type ImportChoices = z.infer<typeof ImportChoices>
 
 export const VmImport = ImportChoices.extend({
   ...wantedProject,
-  uploadId: Id.meta({
+  uploadId: refersTo('uploads', Id).meta({
     description: 'a fully transferred upload that contains an OVA, a packed VMware folder or a Proxmox backup',
   }),
-  poolId: Id.optional().meta({ description: 'pool for the disks; by default, the local pool of the host' }),
-  verifyManifest: z.boolean().optional().meta({ description: 'false ignores the checksums in the OVA' }),
-  start: z.boolean().default(false).meta({ description: 'start the VM after the import' }),
+  poolId: refersTo('pools', Id).optional().meta({ description: 'pool for the disks; by default, the local pool of the host' }),
+  verifyManifest: open(z.boolean().optional()).meta({ description: 'false ignores the checksums in the OVA' }),
+  start: open(z.boolean().default(false)).meta({ description: 'start the VM after the import' }),
 })
 export type VmImport = z.infer<typeof VmImport>
 
 /** The same with an archive that the host downloads first. */
 export const VmImportRequest = VmImport.extend({
   uploadId: VmImport.shape.uploadId.optional(),
-  url: WebAddress.optional().meta({ description: 'HTTPS or HTTP URL of the archive, instead of an upload' }),
-  checksum: Checksum.optional().meta({ description: 'SHA-256 or SHA-512 of the file at `url`' }),
+  url: open(WebAddress).optional().meta({ description: 'HTTPS or HTTP URL of the archive, instead of an upload' }),
+  checksum: open(Checksum).optional().meta({ description: 'SHA-256 or SHA-512 of the file at `url`' }),
 }).refine(({ uploadId, url }) => (uploadId === undefined) !== (url === undefined), {
   path: ['uploadId'],
   message: 'specify either an upload or a URL',
@@ -67,34 +68,34 @@ const DescriptorText = z.string().max(MAX_DESCRIPTOR_BYTES)
 const Count = z.number().nonnegative()
 
 export const ImportFileDetails = z.strictObject({
-  name: z.string().max(MAX_NAME),
-  sizeBytes: Count,
-  descriptor: z.string().max(MAX_DISK_DESCRIPTOR_BYTES).optional().meta({ description: 'text of a VMDK descriptor' }),
-  sparse: z
+  name: open(z.string().max(MAX_NAME)),
+  sizeBytes: open(Count),
+  descriptor: open(z.string().max(MAX_DISK_DESCRIPTOR_BYTES).optional()).meta({ description: 'text of a VMDK descriptor' }),
+  sparse: open(z
     .strictObject({
-      format: z.enum(['sparse', 'vmfsSparse', 'seSparse']),
-      sectors: Count,
-      minBytes: Count,
-      isDirty: z.boolean(),
+      format: open(z.enum(['sparse', 'vmfsSparse', 'seSparse'])),
+      sectors: open(Count),
+      minBytes: open(Count),
+      isDirty: open(z.boolean()),
     })
-    .optional()
+    .optional())
     .meta({ description: 'header of a sparse VMDK extent' }),
-  isPartitioned: z.boolean().optional().meta({ description: 'its data begins with a partition table' }),
+  isPartitioned: open(z.boolean().optional()).meta({ description: 'its data begins with a partition table' }),
 })
 
 export const Descriptor = z.strictObject({
-  ovf: DescriptorText.optional().meta({ description: 'content of the .ovf file' }),
-  vmx: DescriptorText.optional().meta({ description: 'content of the .vmx file' }),
-  proxmoxConfig: DescriptorText.optional().meta({ description: 'content of qemu-server.conf' }),
-  files: z
+  ovf: open(DescriptorText).optional().meta({ description: 'content of the .ovf file' }),
+  vmx: open(DescriptorText).optional().meta({ description: 'content of the .vmx file' }),
+  proxmoxConfig: open(DescriptorText).optional().meta({ description: 'content of qemu-server.conf' }),
+  files: open(z
     .array(z.string().max(MAX_NAME))
     .max(4096)
-    .optional()
+    .optional())
     .meta({ description: 'names of the accompanying files, so that the report can list missing ones' }),
-  fileDetails: z
+  fileDetails: open(z
     .array(ImportFileDetails)
     .max(4096)
-    .optional()
+    .optional())
     .meta({ description: 'the same files in detail, so that snapshots and split disks can be checked' }),
 })
 export type Descriptor = z.infer<typeof Descriptor>
@@ -102,11 +103,11 @@ export type Descriptor = z.infer<typeof Descriptor>
 export const ImportPreviewRequest = ImportChoices.extend({
   ...Descriptor.shape,
   uploadId: VmImport.shape.uploadId.optional(),
-  url: WebAddress.optional().meta({ description: 'URL of an archive; it is only read up to its descriptor' }),
-  head: z
+  url: open(WebAddress).optional().meta({ description: 'URL of an archive; it is only read up to its descriptor' }),
+  head: open(z
     .base64()
     .max(Math.ceil(COMPRESSED_HEAD_BYTES / 3) * 4)
-    .optional()
+    .optional())
     .meta({ description: 'the first 2 MiB of an archive, which may be compressed' }),
 }).refine(
   ({ ovf, vmx, proxmoxConfig, uploadId, url, head }) =>

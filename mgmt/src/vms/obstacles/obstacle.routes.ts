@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { refersTo } from '../../core/api/field-marks.ts'
 import { Id, IdParams } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { HostFailoverPreview, VolumeMovePreview } from './obstacle.schema.ts'
@@ -32,7 +33,7 @@ export const obstacleRoutes =
           tags: ['volumes'],
           summary: 'Preview the move of a volume to another pool',
           params: IdParams,
-          querystring: z.strictObject({ poolId: Id }),
+          querystring: z.strictObject({ poolId: refersTo('pools', Id) }),
           response: { 200: VolumeMovePreview },
         },
       },

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { open } from '../../core/api/field-marks.ts'
 import { Description, Id, listOf, NamedListQuery, Timestamp } from '../../core/api/common.schema.ts'
 
 /** Users write sentences here: "before the update of the database". */
@@ -55,22 +56,22 @@ export const SnapshotOfVm = z.strictObject({
 export type SnapshotOfVm = z.infer<typeof SnapshotOfVm>
 export const SnapshotOfVmList = listOf(SnapshotOfVm)
 export const SnapshotOfVmQuery = NamedListQuery.extend({
-  name: z.string().max(100).optional().meta({ description: 'part of the name' }),
+  name: open(z.string().max(100).optional()).meta({ description: 'part of the name' }),
 })
 
 export const SnapshotCreate = z.strictObject({
-  name: SnapshotName,
-  description: Description.default(''),
-  memory: z.boolean().default(false).meta({ description: 'include the memory; only while the VM is on' }),
-  quiesce: z.boolean().default(false).meta({ description: 'quiesce the file systems through the guest agent' }),
+  name: open(SnapshotName),
+  description: open(Description).default(''),
+  memory: open(z.boolean().default(false)).meta({ description: 'include the memory; only while the VM is on' }),
+  quiesce: open(z.boolean().default(false)).meta({ description: 'quiesce the file systems through the guest agent' }),
 })
 export type SnapshotCreate = z.infer<typeof SnapshotCreate>
 
-export const SnapshotUpdate = z.strictObject({ name: SnapshotName.optional(), description: Description.optional() })
+export const SnapshotUpdate = z.strictObject({ name: open(SnapshotName).optional(), description: open(Description).optional() })
 export type SnapshotUpdate = z.infer<typeof SnapshotUpdate>
 
 export const SnapshotRevert = z.strictObject({
-  saveAs: SnapshotName.optional().meta({
+  saveAs: open(SnapshotName).optional().meta({
     description: 'take a snapshot of the current state first, with this name; without it, that state is lost',
   }),
 })
