@@ -67,7 +67,8 @@ describe('a grant', () => {
     )
     await api.completed(api.send('POST', '/vms/deep/snapshots', { name: 'with-key' }))
     await admin.send('PATCH', '/vms/deep', { usbDevices: [] })
-    expect(await status(api, 'POST', '/vms/deep/snapshots/with-key/actions/revert', {})).toBe(403)
+    await api.completed(api.send('POST', '/vms/deep/snapshots/with-key/actions/revert', {}))
+    expect((await api.get('/vms/deep')).config.usbDevices).toEqual([])
   })
 
   it('on several projects makes the caller name one', async () => {

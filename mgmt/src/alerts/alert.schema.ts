@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open } from '../core/api/field-marks.ts'
 import { Id, ListQuery, listOf, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
+import { open } from '../core/api/field-marks.ts'
 
 /** In the order of their importance. */
 export const Severity = z.enum(['info', 'warning', 'critical'])
@@ -52,7 +52,9 @@ export type Alert = z.infer<typeof Alert>
 export const AlertList = listOf(Alert)
 
 export const AlertQuery = ListQuery.extend({
-  present: open(z.enum(['true', 'false']).optional()).meta({ description: 'only active alerts, or only resolved ones' }),
+  present: open(z.enum(['true', 'false']).optional()).meta({
+    description: 'only active alerts, or only resolved ones',
+  }),
 })
 
 export const AlertAcknowledge = z.strictObject({ comment: z.string().trim().max(500).default('') })

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open, refersTo } from '../core/api/field-marks.ts'
 import { Id } from '../core/api/common.schema.ts'
+import { open, refersTo } from '../core/api/field-marks.ts'
 import { CAUSE_NAMES } from './pressure.rules.ts'
 
 export const SlowCause = z.enum(CAUSE_NAMES)
@@ -30,6 +30,8 @@ export type VmLoad = z.infer<typeof VmLoad>
 export const VmLoadList = z.strictObject({ items: z.array(VmLoad) })
 
 export const VmLoadQuery = z.strictObject({
-  poolId: refersTo('pools', Id).optional().meta({ description: 'only VMs with disks in this pool, and only the I/O of those disks' }),
+  poolId: refersTo('pools', Id)
+    .optional()
+    .meta({ description: 'only VMs with disks in this pool, and only the I/O of those disks' }),
   slow: open(z.enum(['true', 'false']).optional()).meta({ description: 'only slow VMs, or only the others' }),
 })

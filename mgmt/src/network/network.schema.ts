@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { adminOnly, open } from '../core/api/field-marks.ts'
 import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject } from '../core/api/common.schema.ts'
+import { adminOnly, open } from '../core/api/field-marks.ts'
 import { normalSubnet6 } from './overlay/ipv6/ipv6.rules.ts'
 import { GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
@@ -29,8 +29,12 @@ const BridgedInput = BridgedConfig.extend({
   vlan: adminOnly(z.union([z.number().int(), VlanList]).nullable().default(null)).meta({
     description: '1 to 4094; null or 0 for untagged. 4095 and lists such as `10,20` are taken as `trunk`',
   }),
-  trunk: adminOnly(VlanList).nullish().meta(BridgedConfig.shape.trunk.meta() ?? {}),
-  uplink: adminOnly(Name).nullish().meta(BridgedConfig.shape.uplink.meta() ?? {}),
+  trunk: adminOnly(VlanList)
+    .nullish()
+    .meta(BridgedConfig.shape.trunk.meta() ?? {}),
+  uplink: adminOnly(Name)
+    .nullish()
+    .meta(BridgedConfig.shape.uplink.meta() ?? {}),
 }).transform(({ vlan, trunk, uplink, ...others }, context): z.infer<typeof BridgedConfig> => {
   const rest = uplink ? { ...others, uplink } : others
   const refuse = (field: string, message: string) => {
@@ -60,24 +64,21 @@ export const OverlayConfig = z.strictObject({
   description: Description,
   subnet: open(Cidr4).meta({ description: 'between /17 and /29; the first address is the gateway, on each host' }),
   // Projects have no range of prefixes, and a router would send the traffic for any that they chose to their VMs.
-  subnet6: adminOnly(z
-    .string()
-    .max(64)
-    .overwrite(text => normalSubnet6(text) ?? text)
-    .refine(
-      text => normalSubnet6(text) !== undefined,
-      'enter a global or unique local /64 prefix, such as fd12:3456:789a:1::/64',
-    )
-    .optional())
-    .meta({ description: 'a /64 prefix, from which DHCPv6 assigns an address to each adapter' }),
+  subnet6: adminOnly(
+    z
+      .string()
+      .max(64)
+      .overwrite(text => normalSubnet6(text) ?? text)
+      .refine(
+        text => normalSubnet6(text) !== undefined,
+        'enter a global or unique local /64 prefix, such as fd12:3456:789a:1::/64',
+      )
+      .optional(),
+  ).meta({ description: 'a /64 prefix, from which DHCPv6 assigns an address to each adapter' }),
   dnsServers: open(z.array(NameServer4).max(4)).meta({ description: 'sent by DHCP; the host of the VM when empty' }),
-  mtu: open(z
-    .number()
-    .int()
-    .min(MTU_RANGE.min)
-    .max(MTU_RANGE.max)
-    .optional())
-    .meta({ description: `${GUEST_MTU} when absent; cannot be changed` }),
+  mtu: open(z.number().int().min(MTU_RANGE.min).max(MTU_RANGE.max).optional()).meta({
+    description: `${GUEST_MTU} when absent; cannot be changed`,
+  }),
 })
 
 export const NetworkConfig = z.discriminatedUnion('type', [BridgedConfig, NatConfig, OverlayConfig])
@@ -85,7 +86,10 @@ export type NetworkConfig = z.infer<typeof NetworkConfig>
 
 const NetworkInput = z.discriminatedUnion('type', [
   BridgedInput,
-  NatConfig.extend({ description: adminOnly(Description).default(''), dnsServers: NatConfig.shape.dnsServers.default([]) }),
+  NatConfig.extend({
+    description: adminOnly(Description).default(''),
+    dnsServers: NatConfig.shape.dnsServers.default([]),
+  }),
   OverlayConfig.extend({
     description: open(Description).default(''),
     dnsServers: OverlayConfig.shape.dnsServers.default([]),

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { open, refersTo } from '../core/api/field-marks.ts'
 import {
   Description,
   Id,
@@ -11,6 +10,7 @@ import {
   Timestamp,
   wantedProject,
 } from '../core/api/common.schema.ts'
+import { open, refersTo } from '../core/api/field-marks.ts'
 import { Firmware } from '../vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
 import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'
@@ -200,19 +200,23 @@ export const Volume = z.strictObject({
 export type Volume = z.infer<typeof Volume>
 
 /** The pool for a new resource. */
-export const PoolChoice = refersTo('pools', Id).optional().meta({ description: 'by default, the pool "local" of the responding host' })
+export const PoolChoice = refersTo('pools', Id)
+  .optional()
+  .meta({ description: 'by default, the pool "local" of the responding host' })
 
 /** With `imageId`, it is a full copy of a disk image, enlarged to `sizeBytes`. */
 export const VolumeCreate = z.strictObject({
   name: open(Name),
   ...wantedProject,
   poolId: PoolChoice,
-  sizeBytes: open(z
-    .number()
-    .int()
-    .min(1_048_576)
-    .max(2 ** 46)
-    .multipleOf(512)),
+  sizeBytes: open(
+    z
+      .number()
+      .int()
+      .min(1_048_576)
+      .max(2 ** 46)
+      .multipleOf(512),
+  ),
   imageId: refersTo('images', Id).nullable().default(null),
   description: open(Description).default(''),
   provisioning: open(Provisioning).default('thin'),
@@ -222,18 +226,22 @@ export type VolumeCreate = z.infer<typeof VolumeCreate>
 export const VolumeUpdate = z.strictObject({
   name: open(Name).optional(),
   description: open(Description).optional(),
-  sizeBytes: open(z
-    .number()
-    .int()
-    .min(1_048_576)
-    .max(2 ** 46)
-    .multipleOf(512)
-    .optional()),
+  sizeBytes: open(
+    z
+      .number()
+      .int()
+      .min(1_048_576)
+      .max(2 ** 46)
+      .multipleOf(512)
+      .optional(),
+  ),
 })
 export type VolumeUpdate = z.infer<typeof VolumeUpdate>
 export const VolumeMove = z.strictObject({
   poolId: refersTo('pools', Id),
-  provisioning: open(Provisioning).optional().meta({ description: 'by default unchanged, if the other pool supports it' }),
+  provisioning: open(Provisioning)
+    .optional()
+    .meta({ description: 'by default unchanged, if the other pool supports it' }),
 })
 export type VolumeMove = z.infer<typeof VolumeMove>
 export const VolumeClone = z.strictObject({
@@ -261,11 +269,13 @@ export const UploadCreate = z.strictObject({
   kind: open(ImageKind).default('disk').meta({
     description: 'the expected type; the actual type is detected from the content',
   }),
-  sizeBytes: open(z
-    .number()
-    .int()
-    .min(1)
-    .max(2 ** 44)),
+  sizeBytes: open(
+    z
+      .number()
+      .int()
+      .min(1)
+      .max(2 ** 44),
+  ),
   sha256: open(Sha256).optional().meta({ description: 'if given, verified after the upload' }),
   poolId: PoolChoice,
   description: open(Description).default(''),

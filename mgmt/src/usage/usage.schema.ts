@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open } from '../core/api/field-marks.ts'
 import { Id } from '../core/api/common.schema.ts'
+import { open } from '../core/api/field-marks.ts'
 
 const Month = z.string().regex(/^\d{4}-(0[1-9]|1[0-2])$/, 'must be a month, such as 2027-01')
 const price = (description: string) => z.number().min(0).max(1e9).default(0).meta({ description })

@@ -1,7 +1,6 @@
-import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
-import { listedFor } from '../core/api/access.ts'
+import { listedFor, requestorOf } from '../core/api/access.ts'
 import { DryRunQuery, Id, IdParams, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Api, Routes } from '../core/api/http.ts'
@@ -43,8 +42,6 @@ const ACTION_TEXT: Record<VmAction, string> = {
   pause: 'Pause a VM',
   resume: 'Resume a paused VM',
 }
-
-const by = (request: FastifyRequest) => ({ name: request.principal?.name ?? 'unknown' })
 
 /** `/vms`: virtual machines, their power, devices and consoles. */
 export function vmRoutes(service: VmService): Routes {
@@ -102,7 +99,7 @@ export function vmRoutes(service: VmService): Routes {
       async (request, reply) => {
         if (isDryRun(request)) return await service.previewCreate(request.body)
         const { task, vmId } = await service.create(request.body, {
-          ...by(request),
+          ...requestorOf(request),
           because: request.placedBecause,
         })
         return accepted(reply, task, vmId)
@@ -153,7 +150,7 @@ export function vmRoutes(service: VmService): Routes {
       async (request, reply) => {
         const { id } = request.params
         requireIfMatch(request, service.get(id).revision)
-        const task = await service.remove(id, request.query.deleteVolumes === 'true', by(request))
+        const task = await service.remove(id, request.query.deleteVolumes === 'true', requestorOf(request))
         return accepted(reply, task, id)
       },
     )
@@ -188,7 +185,7 @@ export function vmRoutes(service: VmService): Routes {
       },
       async (request, reply) => {
         const { id } = request.params
-        return accepted(reply, await service.migration.migrate(id, request.body, by(request)), id)
+        return accepted(reply, await service.migration.migrate(id, request.body, requestorOf(request)), id)
       },
     )
 
@@ -206,7 +203,7 @@ export function vmRoutes(service: VmService): Routes {
         config: { permission: 'vms:write', audit: 'vm.clone' },
       },
       async (request, reply) => {
-        const { task, vmId } = await service.clone(request.params.id, request.body, by(request))
+        const { task, vmId } = await service.clone(request.params.id, request.body, requestorOf(request))
         return accepted(reply, task, vmId)
       },
     )
@@ -226,7 +223,7 @@ export function vmRoutes(service: VmService): Routes {
         },
         async (request, reply) => {
           const { id } = request.params
-          return accepted(reply, await service.power(id, action, by(request)), id)
+          return accepted(reply, await service.power(id, action, requestorOf(request)), id)
         },
       )
     }

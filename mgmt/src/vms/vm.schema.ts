@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { adminOnly, open, readOnly, refersTo } from '../core/api/field-marks.ts'
 import {
   Description,
   Id,
@@ -10,6 +9,7 @@ import {
   Timestamp,
   wantedProject,
 } from '../core/api/common.schema.ts'
+import { adminOnly, open, readOnly, refersTo } from '../core/api/field-marks.ts'
 import {
   AddressWithPrefix,
   CloudInit,
@@ -42,11 +42,17 @@ const Tags = z.array(z.string().min(1).max(LIMITS.tags.length)).max(LIMITS.tags.
 /** Tags in a request: without outer spaces, each once. */
 export const TagsInput = Tags.overwrite(tags => [...new Set(tags.map(tag => tag.trim()))].filter(tag => tag !== ''))
 
-const FolderId = refersTo('folders', Id).nullable().optional().meta({ description: 'folder that it is kept in; null or absent at the top' })
+const FolderId = refersTo('folders', Id)
+  .nullable()
+  .optional()
+  .meta({ description: 'folder that it is kept in; null or absent at the top' })
 
-const ResourcePoolId = adminOnly(Id, { restricts: () => true }).nullable().optional().meta({
-  description: 'null or absent: that of its project, if any. Only administrators can change it',
-})
+const ResourcePoolId = adminOnly(Id, { restricts: () => true })
+  .nullable()
+  .optional()
+  .meta({
+    description: 'null or absent: that of its project, if any. Only administrators can change it',
+  })
 
 /** When a VM starts with its host. Those without a position start last, in the order of their creation. */
 export const StartOrder = z.strictObject({
@@ -173,12 +179,16 @@ export const VmCreate = z.strictObject({
   name: open(Name),
   ...wantedProject,
   description: open(Description).default(''),
-  guestType: open(GuestType).default('linux').meta({ description: 'sets the clock, and the defaults of disks and adapters' }),
+  guestType: open(GuestType)
+    .default('linux')
+    .meta({ description: 'sets the clock, and the defaults of disks and adapters' }),
   cpus: open(Cpus).default(2),
   memoryMiB: open(MemoryMiB).default(2048),
   ...HardwareOptions.shape,
   firmware: open(Firmware).optional().meta({ description: 'when absent, UEFI where the image and the host allow it' }),
-  hardwareVirtualisation: open(z.boolean().optional()).meta({ description: 'when absent, true where the host allows it' }),
+  hardwareVirtualisation: open(z.boolean().optional()).meta({
+    description: 'when absent, true where the host allows it',
+  }),
   autostart: open(z.boolean().default(false)),
   bootOrder: open(z.array(BootDevice).min(1).max(3).default(['disk', 'cdrom'])),
   cdromImageId: refersTo('images', Id).nullable().default(null),
@@ -194,12 +204,13 @@ export const VmCreate = z.strictObject({
   restartElsewhere: RestartElsewhere,
   folderId: FolderId,
   resourcePoolId: ResourcePoolId,
-  cloudInit: open(CloudInitInput).optional().meta({ description: 'sets up the guest of a cloud image at its first start' }),
+  cloudInit: open(CloudInitInput)
+    .optional()
+    .meta({ description: 'sets up the guest of a cloud image at its first start' }),
   hostId: adminOnly(Id).optional().meta({ description: 'host to run on; when absent, the cluster chooses one' }),
-  placement: open(z
-    .enum(['spread', 'pack'])
-    .optional())
-    .meta({ description: 'how a host is chosen: the least used one, or as few hosts as possible; spread when absent' }),
+  placement: open(z.enum(['spread', 'pack']).optional()).meta({
+    description: 'how a host is chosen: the least used one, or as few hosts as possible; spread when absent',
+  }),
   start: open(z.boolean().default(false)).meta({ description: 'start it when it is created' }),
 })
 export type VmCreate = z.infer<typeof VmCreate>
@@ -246,10 +257,7 @@ export const VmUpdate = z.strictObject({
     description:
       'order in which the VMs with `autostart` start with their host; they are shut down in the opposite order',
   }),
-  restartElsewhere: open(z
-    .boolean()
-    .nullish())
-    .meta(RestartElsewhere.meta() ?? {}),
+  restartElsewhere: open(z.boolean().nullish()).meta(RestartElsewhere.meta() ?? {}),
   cloudInit: open(CloudInitInput).nullish().meta({
     description: 'applied when the VM is next started; null removes it from a VM that is off',
   }),
@@ -261,12 +269,9 @@ export type VmUpdate = z.infer<typeof VmUpdate>
 
 export const VmMoveDisks = z.strictObject({
   poolId: refersTo('pools', Id).meta({ description: 'a pool that the host of the VM uses' }),
-  volumeIds: refersTo('volumes', z
-    .array(Id)
-    .min(1)
-    .max(LIMITS.disks.max)
-    .optional())
-    .meta({ description: 'volumes of the disks to move; all when absent' }),
+  volumeIds: refersTo('volumes', z.array(Id).min(1).max(LIMITS.disks.max).optional()).meta({
+    description: 'volumes of the disks to move; all when absent',
+  }),
 })
 export type VmMoveDisks = z.infer<typeof VmMoveDisks>
 
@@ -277,25 +282,27 @@ export const VmClone = z.strictObject({
   linked: open(z.boolean().default(false)).meta({
     description: 'made at once and without space, but built on the disks of the original, which cannot be deleted',
   }),
-  snapshotId: refersTo('snapshots', Id).optional().meta({ description: 'the state to clone; the current one when absent' }),
-  poolId: refersTo('pools', Id).optional().meta({ description: 'pool for full copies; that of each original disk when absent' }),
+  snapshotId: refersTo('snapshots', Id)
+    .optional()
+    .meta({ description: 'the state to clone; the current one when absent' }),
+  poolId: refersTo('pools', Id)
+    .optional()
+    .meta({ description: 'pool for full copies; that of each original disk when absent' }),
   hostId: adminOnly(Id).optional().meta({
     description: 'host for the clones; that of the original when absent. Another one needs a pool that it uses',
   }),
   spread: open(z.boolean().optional()).meta({
     description: 'distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool',
   }),
-  addresses: open(z
-    .union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)])
-    .optional())
-    .meta({
-      description: 'needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp`',
-    }),
-  otherAddresses: open(z
-    .array(z.union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)]))
-    .max(LIMITS.nics.max - 1)
-    .optional())
-    .meta({ description: 'the same for the second adapter and those after it; all use DHCP when `addresses` says so' }),
+  addresses: open(z.union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)]).optional()).meta({
+    description: 'needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp`',
+  }),
+  otherAddresses: open(
+    z
+      .array(z.union([z.literal('dhcp'), z.array(AddressWithPrefix).min(1).max(LIMITS.clones)]))
+      .max(LIMITS.nics.max - 1)
+      .optional(),
+  ).meta({ description: 'the same for the second adapter and those after it; all use DHCP when `addresses` says so' }),
   customise: open(z.boolean().optional()).meta({
     description:
       'have the guest agent of a Linux VM without cloud-init set an own host name, machine ID and SSH host keys at the first start; by default, if the agent of the original has responded before',
@@ -306,10 +313,9 @@ export const VmClone = z.strictObject({
 export type VmClone = z.infer<typeof VmClone>
 
 export const VmDeleteQuery = z.strictObject({
-  deleteVolumes: open(z
-    .enum(['true', 'false'])
-    .default('true'))
-    .meta({ description: 'also delete the volumes of its disks' }),
+  deleteVolumes: open(z.enum(['true', 'false']).default('true')).meta({
+    description: 'also delete the volumes of its disks',
+  }),
 })
 
 /** A parameter of a query that is given once arrives as text. */

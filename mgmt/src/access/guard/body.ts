@@ -113,7 +113,8 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
     const item = await inventory.read(id)
     // The host that serves the request reports an id that nothing has.
     if (item === undefined && inventory.covers(collection)) continue
-    if (item?.kind === collection && (!isMember || caller.sees(item))) checkReference(context, call, projectId, field, item)
+    if (item?.kind === collection && (!isMember || caller.sees(item)))
+      checkReference(context, call, projectId, field, item)
     else if (isMember) throw invalid(field, `There is no ${nounOf(collection)} with the id ${id}.`)
   }
 

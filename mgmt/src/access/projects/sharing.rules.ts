@@ -13,3 +13,9 @@ export const isAvailableIn = (
   resource: InProject & { id: string },
 ): boolean =>
   project !== undefined && (projectIdOf(resource) === project.id || sharedIdsOf(project.config).includes(resource.id))
+
+/** Every project can keep disks in the local storage of the hosts, which has no `source`. */
+export const isPoolAvailableIn = (
+  project: { id: string; config: ProjectConfig } | undefined,
+  pool: { id: string; config: { source?: unknown } },
+): boolean => pool.config.source === undefined || isAvailableIn(project, pool)

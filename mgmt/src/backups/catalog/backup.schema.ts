@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { refersTo } from '../../core/api/field-marks.ts'
 import { Id, ListQuery, listOf, shownProject, Timestamp } from '../../core/api/common.schema.ts'
+import { refersTo } from '../../core/api/field-marks.ts'
 import { clockFields } from '../../core/lib/schedule.schema.ts'
 import { BackedUpVm } from '../../vms/backup/restore.schema.ts'
 

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
+import { requestorOf } from '../../core/api/access.ts'
 import { IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
@@ -18,9 +19,7 @@ import {
 import type { TargetService } from './target.service.ts'
 
 export const tags = ['backups']
-export const requestorOf = ({ principal }: Pick<FastifyRequest, 'principal'>) => ({
-  name: principal?.name ?? 'unknown',
-})
+export { requestorOf }
 
 /** For a route below `/backup-targets/:id`: it is served by a host that reaches the target. */
 export const nearTarget = (targets: TargetService) =>

@@ -2,6 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import type { ApiEvent } from '../events/event.schema.ts'
 import type { ApiError } from './errors.ts'
 import { may, type Permission } from './permissions.ts'
+import type { Requestor } from './ports.ts'
 import { projectIdOf } from './project-id.ts'
 
 /** How often streams and consoles check `stillAllowed`. */
@@ -35,7 +36,7 @@ declare module 'fastify' {
 export const callerMay = ({ principal, access }: FastifyRequest, permission: Permission): boolean =>
   access?.has(permission) ?? may(principal?.role, permission)
 
-export const requestorOf = ({ principal, access }: FastifyRequest): Requestor => ({
+export const requestorOf = ({ principal, access }: Pick<FastifyRequest, 'principal' | 'access'>): Requestor => ({
   name: principal?.name ?? 'unknown',
   isMember: access?.isMember() ?? false,
 })

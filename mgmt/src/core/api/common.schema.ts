@@ -59,7 +59,9 @@ export const ProjectListQuery = NamedListQuery.extend({ projectId: refersTo('pro
 /** The field of a resource that belongs to a project, and that of the request that creates it. */
 export const shownProject = { projectId: Id.optional().meta({ description: 'absent in the default project' }) }
 export const wantedProject = {
-  projectId: refersTo('projects', Id).optional().meta({ description: "by default the caller's only project, or the default project" }),
+  projectId: refersTo('projects', Id)
+    .optional()
+    .meta({ description: "by default the caller's only project, or the default project" }),
 }
 
 /** A page of a list. `nextPage` is absent on the last page; `total` counts all items that match the filters. */

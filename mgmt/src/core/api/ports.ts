@@ -42,6 +42,8 @@ export interface Service {
 /** Who requested a change: shown in tasks and the audit log. */
 export interface Requestor {
   readonly name: string
+  /** The caller relies on a grant on a project, a folder or a VM. */
+  readonly isMember?: boolean
   /** Why this host was selected: the first line in the log of the task. */
   readonly because?: string | undefined
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open } from '../api/field-marks.ts'
 import { Id, ListQuery, listOf, ResourceRef, Timestamp } from '../api/common.schema.ts'
+import { open } from '../api/field-marks.ts'
 
 export const TaskStatus = z.enum(['pending', 'running', 'succeeded', 'failed', 'cancelled'])
 export type TaskStatus = z.infer<typeof TaskStatus>
@@ -29,5 +29,8 @@ export const TaskQuery = z.object({
   }),
 })
 
-export const TaskListQuery = ListQuery.extend({ status: open(TaskStatus).optional(), target: open(z.string().max(64).optional()) })
+export const TaskListQuery = ListQuery.extend({
+  status: open(TaskStatus).optional(),
+  target: open(z.string().max(64).optional()),
+})
 export const TaskList = listOf(Task)

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { refersTo } from '../../core/api/field-marks.ts'
 import { Id, ListQuery, listOf, Name } from '../../core/api/common.schema.ts'
+import { refersTo } from '../../core/api/field-marks.ts'
 import { isUnicast, normalAddress, writtenSubnet } from './address.rules.ts'
 
 /** Users copy addresses from a guest together with their prefix length. */

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Description, Id, listOf, Name, shownProject, Timestamp } from '../../core/api/common.schema.ts'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 import { normalCidr } from './address.rules.ts'
 import { normalProtocol, PROTOCOL_HINT } from './protocols.rules.ts'
@@ -27,7 +27,10 @@ export const IpProtocol = z
 /** The other end of the connections that a rule allows. */
 export const SecurityPeer = z.discriminatedUnion('type', [
   z.strictObject({ type: open(z.literal('any')) }),
-  z.strictObject({ type: open(z.literal('addresses')), cidrs: open(z.array(Cidr).min(1, 'enter an address').max(MAX_CIDRS)) }),
+  z.strictObject({
+    type: open(z.literal('addresses')),
+    cidrs: open(z.array(Cidr).min(1, 'enter an address').max(MAX_CIDRS)),
+  }),
   z.strictObject({ type: open(z.literal('group')), securityGroupId: refersTo('security-groups', Id) }),
   z.strictObject({ type: open(z.literal('self')) }).meta({ description: 'the members of the group that has the rule' }),
 ])

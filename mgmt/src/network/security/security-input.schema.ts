@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { newId } from '../../core/lib/id.ts'
 import { cidrsOf } from './address.rules.ts'
 import { parsePorts } from './ports.rules.ts'
@@ -23,18 +23,23 @@ function expandedPeer(peer: unknown): unknown {
 }
 
 const RuleInput = SecurityRule.extend({
-  id: refersTo('rules', Id).optional().meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
+  id: refersTo('rules', Id)
+    .optional()
+    .meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
   direction: open(inAnyCase(SecurityRule.shape.direction)),
-  protocol: open(z
-    .preprocess(value => (typeof value === 'number' ? String(value) : value), SecurityRule.shape.protocol)
-    .default('any')),
-  ports: open(z
-    .preprocess(
-      value => (Array.isArray(value) ? `[${value.join()}]` : value),
-      z.union([z.number().int(), z.string().max(1000)]).nullable(),
-    )
-    .default(null))
-    .meta(SecurityRule.shape.ports.meta() ?? {}),
+  protocol: open(
+    z
+      .preprocess(value => (typeof value === 'number' ? String(value) : value), SecurityRule.shape.protocol)
+      .default('any'),
+  ),
+  ports: open(
+    z
+      .preprocess(
+        value => (Array.isArray(value) ? `[${value.join()}]` : value),
+        z.union([z.number().int(), z.string().max(1000)]).nullable(),
+      )
+      .default(null),
+  ).meta(SecurityRule.shape.ports.meta() ?? {}),
   peer: open(z.preprocess(expandedPeer, SecurityPeer).default({ type: 'any' })),
   description: open(SecurityRule.shape.description.default('')),
   log: open(SecurityRule.shape.log.default(false)),
@@ -62,5 +67,12 @@ export const SecurityGroupCreate = z.strictObject({
 })
 
 export const SecurityGroupUpdate = z
-  .strictObject({ name: open(Name), description: open(Description), mode: open(Mode), vmIds: refersTo('vms', VmIds), tags: open(Tags), rules: open(RulesInput) })
+  .strictObject({
+    name: open(Name),
+    description: open(Description),
+    mode: open(Mode),
+    vmIds: refersTo('vms', VmIds),
+    tags: open(Tags),
+    rules: open(RulesInput),
+  })
   .partial()

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { parseChecksum } from './checksum.rules.ts'
 
 /** True for the URL of a file on a web server. */

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { adminOnly, open, refersTo } from '../../core/api/field-marks.ts'
 import { Id, Name } from '../../core/api/common.schema.ts'
+import { adminOnly, open, refersTo } from '../../core/api/field-marks.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { Firmware } from '../vm.schema.ts'
 
@@ -55,11 +55,17 @@ export const VmRestore = z.strictObject({
   diskIds: refersTo('disks', z.array(Id).min(1).max(LIMITS.disks.max).optional()).meta({
     description: 'restores only these disks; in place, the other disks and the settings stay as they are',
   }),
-  nics: open(z
-    .array(z.strictObject({ id: refersTo('nics', Id), networkId: refersTo('networks', Id).nullable().meta({ description: 'null omits the adapter' }) }))
-    .max(LIMITS.nics.max)
-    .optional())
-    .meta({ description: 'other networks for adapters; required for those whose network does not exist' }),
+  nics: open(
+    z
+      .array(
+        z.strictObject({
+          id: refersTo('nics', Id),
+          networkId: refersTo('networks', Id).nullable().meta({ description: 'null omits the adapter' }),
+        }),
+      )
+      .max(LIMITS.nics.max)
+      .optional(),
+  ).meta({ description: 'other networks for adapters; required for those whose network does not exist' }),
   disconnected: open(z.boolean().default(false)).meta({ description: 'disconnects all network adapters' }),
   start: open(z.boolean().default(false)).meta({ description: 'starts the VM when it is restored' }),
   salvage: open(z.boolean().optional()).meta({

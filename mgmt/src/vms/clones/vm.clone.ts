@@ -20,6 +20,7 @@ import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planClone } from '../lifecycle/vm.plan.ts'
 import { amountsOfVm } from '../lifecycle/vm.quota.ts'
 import { runAlike } from '../lifecycle/vm.steps.ts'
+import { settingsToCopy } from '../restrictions/restrictions.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmClone, VmConfig } from '../vm.schema.ts'
@@ -74,7 +75,8 @@ export async function cloneVm(
   } = wanted.snapshotId === undefined ? original.config : snapshots.stateOf(original.id, wanted.snapshotId).vm
   // The folder or resource pool that a snapshot names may have been deleted since.
   const { folderId, resourcePoolId } = original.config
-  const source = { ...settings, ...(folderId && { folderId }), ...(resourcePoolId && { resourcePoolId }) }
+  const config = { ...settings, ...(folderId && { folderId }), ...(resourcePoolId && { resourcePoolId }) }
+  const source = await settingsToCopy(core.store, { ...original, config }, original, by)
   if (source.disks.length === 0)
     throw new ApiError('illegal_state', `${original.name} has no disk to clone. Create a new VM instead.`)
   if (wanted.linked && wanted.poolId !== undefined)
@@ -112,7 +114,10 @@ export async function cloneVm(
       for (let done = 0; done < clones.length; done += size) {
         const group = clones.slice(done, done + size).map(({ id, name }) => {
           task.log(`Cloning to ${name}`)
-          return { id, steps: planClone(name, vm, files, { ...wanted, snapshotId }, newId) }
+          return {
+            id,
+            steps: planClone(name, wanted.snapshotId ? source : vm, files, { ...wanted, snapshotId }, newId),
+          }
         })
         await runAlike(tools, group, { ...task, progress: () => {}, log: count === 1 ? task.log : () => {} })
         task.progress(done + group.length, clones.length)

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { open, readOnly } from '../../core/api/field-marks.ts'
 import { NameServer } from '../../core/api/address.schema.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
+import { open, readOnly } from '../../core/api/field-marks.ts'
 import { withPrefixLength } from '../../core/lib/ipv4.ts'
 import { GUEST_USER, HOST_NAME, CLOUD_INIT_LIMITS as LIMITS, PACKAGE } from './cloud-init.rules.ts'
 import { MAX_KEY_LENGTH, readSshKeys } from './ssh-key.rules.ts'
@@ -47,11 +47,12 @@ export const AddressWithPrefix = z
 /** Fixed addresses of a network adapter. */
 export const GuestNetwork = z.strictObject({
   addresses: open(z.array(AddressWithPrefix).min(1).max(LIMITS.addresses)),
-  gateways: open(z
-    .array(z.union([z.ipv4(), z.ipv6()], 'write an IP address'))
-    .max(2)
-    .default([]))
-    .meta({ description: 'one for each IP version' }),
+  gateways: open(
+    z
+      .array(z.union([z.ipv4(), z.ipv6()], 'write an IP address'))
+      .max(2)
+      .default([]),
+  ).meta({ description: 'one for each IP version' }),
   nameServers: open(z.array(NameServer).max(LIMITS.nameServers).default([])),
 })
 
@@ -75,7 +76,8 @@ const IGNORED = { description: 'ignored, so that settings that were read can be 
 /** Settings that users choose for cloud-init. */
 export const CloudInitInput = z.strictObject({
   user: open(GuestUser).default('admin'),
-  password: open(GuestPassword).nullable()
+  password: open(GuestPassword)
+    .nullable()
     .optional()
     .meta({ description: 'stored as a hash at once; null removes it, and when absent the current one stays' }),
   sshKeys: open(SshKeys).default([]),
@@ -86,17 +88,18 @@ export const CloudInitInput = z.strictObject({
   }),
   packages: open(Form.shape.packages.default([])),
   guestAgent: open(Form.shape.guestAgent.default(true)),
-  userData: open(z
-    .string()
-    .max(LIMITS.userData, { error: 'use 64 KiB or less', abort: true })
-    .superRefine((text, context) => {
-      const message = userDataProblem(text)
-      if (message !== undefined) context.addIssue({ code: 'custom', message })
-    })
-    .optional())
-    .meta({
-      description: 'cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays',
-    }),
+  userData: open(
+    z
+      .string()
+      .max(LIMITS.userData, { error: 'use 64 KiB or less', abort: true })
+      .superRefine((text, context) => {
+        const message = userDataProblem(text)
+        if (message !== undefined) context.addIssue({ code: 'custom', message })
+      })
+      .optional(),
+  ).meta({
+    description: 'cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays',
+  }),
   hasPassword: readOnly(z.boolean().optional()).meta(IGNORED),
   hasUserData: readOnly(z.boolean().optional()).meta(IGNORED),
   changedAt: readOnly(Timestamp).optional().meta(IGNORED),

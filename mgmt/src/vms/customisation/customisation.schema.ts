@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { readOnly } from '../../core/api/field-marks.ts'
 import { UnicastMac } from '../../core/api/address.schema.ts'
+import { readOnly } from '../../core/api/field-marks.ts'
 import { GuestUser, StoredSshKeys } from '../cloud-init/cloud-init.schema.ts'
 
 /** Pending guest customisation of a clone. Internal: the API shows only `Customisation`. */

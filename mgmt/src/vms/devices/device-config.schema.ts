@@ -1,11 +1,12 @@
 import { z } from 'zod'
-import { open, readOnly, refersTo } from '../../core/api/field-marks.ts'
 import { UnicastMac } from '../../core/api/address.schema.ts'
 import { Id, Name } from '../../core/api/common.schema.ts'
+import { lowerOnly, open, readOnly, refersTo } from '../../core/api/field-marks.ts'
 import { AdapterAddress, DeclaredAddress } from '../../network/security/adapter.schema.ts'
 import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { DiskLimits } from '../hardware/hardware.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
+import { lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
 import { DiskBus, NicModel, StoredBus, StoredModel } from './devices.schema.ts'
 
 const DeviceName = Name.refine(name => !Id.safeParse(name).success, 'use a name that is not a UUID').meta({
@@ -26,7 +27,9 @@ export const VmDisk = z.strictObject({
   ...StoredBus.shape,
   limits: DiskLimits.optional(),
   // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
-  temporary: readOnly(z.boolean().optional()).meta({ description: 'added to prepare the switch to VirtIO, which deletes it' }),
+  temporary: readOnly(z.boolean().optional()).meta({
+    description: 'added to prepare the switch to VirtIO, which deletes it',
+  }),
   removal: readOnly(DiskRemoval).optional().meta({
     description:
       'set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off',
@@ -55,12 +58,19 @@ export const NewDisk = z
     sizeGiB: open(z.number().int().min(LIMITS.diskGiB.min).max(LIMITS.diskGiB.max).optional()).meta({
       description: 'required for a new volume',
     }),
-    sourceImageId: refersTo('images', Id).nullable().optional().meta({ description: 'disk image to copy into the new volume' }),
+    sourceImageId: refersTo('images', Id)
+      .nullable()
+      .optional()
+      .meta({ description: 'disk image to copy into the new volume' }),
     imageId: refersTo('images', Id).nullable().optional().meta({ description: 'alias of `sourceImageId`' }),
-    poolId: refersTo('pools', Id).optional().meta({ description: 'pool for the new volume; the one of the host when absent' }),
-    provisioning: open(Provisioning).optional().meta({ description: 'how the new volume takes space; thin when absent' }),
+    poolId: refersTo('pools', Id)
+      .optional()
+      .meta({ description: 'pool for the new volume; the one of the host when absent' }),
+    provisioning: open(Provisioning)
+      .optional()
+      .meta({ description: 'how the new volume takes space; thin when absent' }),
     bus: open(DiskBus).default('virtio'),
-    limits: open(DiskLimits).optional(),
+    limits: lowerOnly(DiskLimits, lowestDiskLimits).optional(),
   })
   .refine(({ volumeId, sizeGiB }) => volumeId !== undefined || sizeGiB !== undefined, {
     path: ['sizeGiB'],
@@ -78,7 +88,9 @@ export type NewDisk = z.infer<typeof NewDisk>
 /** The settings of a disk that can be changed. */
 export const VmDiskUpdate = z.strictObject({
   name: NewName,
-  limits: open(DiskLimits).optional().meta({ description: 'replaces the current ones; an empty object removes all' }),
+  limits: lowerOnly(DiskLimits, lowestDiskLimits)
+    .optional()
+    .meta({ description: 'replaces the current ones; an empty object removes all' }),
   bus: open(DiskBus).optional().meta({ description: 'only while the VM is off; the guest needs a driver for it' }),
 })
 export type VmDiskUpdate = z.infer<typeof VmDiskUpdate>

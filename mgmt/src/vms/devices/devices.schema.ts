@@ -50,7 +50,9 @@ export const SerialNumber = z
 
 /** What a guest reads from SMBIOS, and licences are often bound to. Earlier versions drop both when they change a VM. */
 export const Identity = z.strictObject({
-  biosUuid: open(BiosUuid).optional().meta({ description: 'system UUID as the guest sees it; the id of the VM when absent' }),
+  biosUuid: open(BiosUuid)
+    .optional()
+    .meta({ description: 'system UUID as the guest sees it; the id of the VM when absent' }),
   serialNumber: open(SerialNumber).optional().meta({ description: 'system serial number as the guest sees it' }),
 })
 export type Identity = z.infer<typeof Identity>

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { refersTo } from '../../core/api/field-marks.ts'
 import { Id } from '../../core/api/common.schema.ts'
+import { refersTo } from '../../core/api/field-marks.ts'
 
 export const VirtioPrepare = z.strictObject({
   driversImageId: refersTo('images', Id).optional().meta({
@@ -10,6 +10,8 @@ export const VirtioPrepare = z.strictObject({
 export type VirtioPrepare = z.infer<typeof VirtioPrepare>
 
 export const VirtioUndo = z.strictObject({
-  snapshotId: refersTo('snapshots', Id).meta({ description: 'the snapshot whose buses and adapter models the VM gets again' }),
+  snapshotId: refersTo('snapshots', Id).meta({
+    description: 'the snapshot whose buses and adapter models the VM gets again',
+  }),
 })
 export type VirtioUndo = z.infer<typeof VirtioUndo>

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Id, shownProject, Timestamp, wantedProject } from '../../core/api/common.schema.ts'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 
 /** Unlike the names of other resources, that of a folder may contain spaces: no tool uses it. */
 export const FolderName = z
@@ -10,7 +10,9 @@ export const FolderName = z
   .max(80)
   .regex(/^[^/\p{C}]+$/u, 'must not contain "/"')
 
-const ParentId = refersTo('folders', Id).nullable().meta({ 'x-reference': 'folders', description: 'parent folder; null at the top level' })
+const ParentId = refersTo('folders', Id)
+  .nullable()
+  .meta({ 'x-reference': 'folders', description: 'parent folder; null at the top level' })
 
 export const Folder = z.strictObject({
   id: Id,
@@ -22,7 +24,11 @@ export const Folder = z.strictObject({
 })
 export type Folder = z.infer<typeof Folder>
 
-export const FolderCreate = z.strictObject({ name: open(FolderName), ...wantedProject, parentId: ParentId.default(null) })
+export const FolderCreate = z.strictObject({
+  name: open(FolderName),
+  ...wantedProject,
+  parentId: ParentId.default(null),
+})
 export type FolderCreate = z.infer<typeof FolderCreate>
 
 export const FolderUpdate = z.strictObject({ name: open(FolderName).optional(), parentId: ParentId.optional() })

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open } from '../../core/api/field-marks.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
+import { open } from '../../core/api/field-marks.ts'
 import { SshKeys } from '../cloud-init/cloud-init.schema.ts'
 import { GUEST_LIMITS as LIMITS } from './guest.rules.ts'
 
@@ -35,13 +35,9 @@ export const Guest = z.strictObject({
 export type Guest = z.infer<typeof Guest>
 
 export const GuestFreeze = z.strictObject({
-  seconds: open(z
-    .number()
-    .int()
-    .min(1)
-    .max(60)
-    .default(30))
-    .meta({ description: 'time after which they are thawed automatically' }),
+  seconds: open(z.number().int().min(1).max(60).default(30)).meta({
+    description: 'time after which they are thawed automatically',
+  }),
 })
 
 const Argument = z.string().max(LIMITS.argument)
@@ -67,4 +63,6 @@ const AnyUser = z.string().min(1).max(256)
 export const GuestPasswordChange = z.strictObject({ user: open(AnyUser), password: open(z.string().min(1).max(256)) })
 export const GuestSshKeys = z.strictObject({ user: open(AnyUser), sshKeys: open(SshKeys.min(1)) })
 
-export const GuestFileQuery = z.strictObject({ path: open(z.string().min(1).max(4096)).meta({ description: 'full path' }) })
+export const GuestFileQuery = z.strictObject({
+  path: open(z.string().min(1).max(4096)).meta({ description: 'full path' }),
+})

@@ -1,7 +1,8 @@
 import { z } from 'zod'
-import { adminOnly, open } from '../../core/api/field-marks.ts'
+import { adminOnly, lowerOnly, open } from '../../core/api/field-marks.ts'
 import { parseCpuList } from './cpu-layout.rules.ts'
 import { LIMITS } from './limits.rules.ts'
+import { lowestCpuLimit } from './lowest-limits.rules.ts'
 
 export const Cpus = z.number().int().min(LIMITS.cpus.min).max(LIMITS.cpus.max)
 export const MemoryMiB = z.number().int().min(LIMITS.memoryMiB.min).max(LIMITS.memoryMiB.max)
@@ -26,10 +27,10 @@ const CpuList = z
 const Limit = (max: number) => z.number().int().min(1).max(max).optional()
 /** Reads and writes of a disk together. A burst above the limit is allowed for a second. */
 export const DiskLimits = z.strictObject({
-  iops: open(Limit(LIMITS.diskIops)),
-  mibPerSecond: open(Limit(LIMITS.diskMibPerSecond)),
-  burstIops: open(Limit(LIMITS.diskIops)),
-  burstMibPerSecond: open(Limit(LIMITS.diskMibPerSecond)),
+  iops: Limit(LIMITS.diskIops),
+  mibPerSecond: Limit(LIMITS.diskMibPerSecond),
+  burstIops: Limit(LIMITS.diskIops),
+  burstMibPerSecond: Limit(LIMITS.diskMibPerSecond),
 })
 export type DiskLimits = z.infer<typeof DiskLimits>
 
@@ -46,31 +47,41 @@ export const HardwareOptions = z.strictObject({
   }),
   sockets: open(z.number().int().min(1).max(LIMITS.sockets).optional()),
   threads: open(z.number().int().min(1).max(LIMITS.threads).optional()).meta({ description: 'per core' }),
-  numa: open(z.boolean().optional()).meta({ description: 'each socket is a NUMA node with an equal part of the memory' }),
+  numa: open(z.boolean().optional()).meta({
+    description: 'each socket is a NUMA node with an equal part of the memory',
+  }),
   pinnedCpus: adminOnly(CpuList).optional().meta({
     description: 'a host CPU for each of its CPUs, such as `4-7,20-23`; with `numa`, an equal part for each node',
   }),
-  hugePages: adminOnly(z.boolean().optional()).meta({ description: 'all memory is reserved in 2 MiB pages while it runs' }),
+  hugePages: adminOnly(z.boolean().optional()).meta({
+    description: 'all memory is reserved in 2 MiB pages while it runs',
+  }),
   nestedVirtualisation: open(z.enum(['auto', 'on', 'off']).optional()).meta({
     description: 'whether the guest can run a hypervisor; `auto` allows it only with the CPU model `host`',
   }),
   networkQueues: open(Limit(LIMITS.networkQueues)).meta({ description: 'queue pairs of each virtio adapter' }),
   ioThreads: open(Limit(LIMITS.ioThreads)).meta({ description: 'host threads that serve its virtio and scsi disks' }),
-  cpuPriority: adminOnly(CpuPriority, { unset: 'normal', restricts: value => value === 'low' }).optional().meta({ description: 'share of the processors when the host is busy' }),
-  cpuLimitPercent: open(z.number().int().min(1).max(100).optional()).meta({ description: 'of its CPUs; 100 is no limit' }),
+  cpuPriority: adminOnly(CpuPriority, { unset: 'normal', restricts: value => value === 'low' })
+    .optional()
+    .meta({ description: 'share of the processors when the host is busy' }),
+  cpuLimitPercent: lowerOnly(z.number().int().min(1).max(100).optional(), lowestCpuLimit).meta({
+    description: 'of its CPUs; 100 is no limit',
+  }),
   watchdog: open(Watchdog).optional().meta({ description: 'what happens when the guest stops feeding its watchdog' }),
   resolution: open(Resolution).optional().meta({ description: 'that the display asks the guest for' }),
   tpm: open(z.boolean().optional()).meta({ description: 'an emulated TPM 2.0' }),
-  secureBoot: open(z.boolean().optional()).meta({ description: 'with UEFI firmware; changing it resets the boot entries' }),
+  secureBoot: open(z.boolean().optional()).meta({
+    description: 'with UEFI firmware; changing it resets the boot entries',
+  }),
   clipboard: open(z.boolean().optional()).meta({
     description: 'its console and the guest have one clipboard for text; its memory cannot be saved then',
   }),
-  usbDevices: adminOnly(z.array(UsbDevice).max(LIMITS.usbDevices).optional()).meta({ description: 'devices of the host' }),
-  pciDevices: adminOnly(z
-    .array(PciAddress)
-    .max(LIMITS.pciDevices)
-    .optional())
-    .meta({ description: 'addresses of PCI devices of the host, which the VM has for itself' }),
+  usbDevices: adminOnly(z.array(UsbDevice).max(LIMITS.usbDevices).optional()).meta({
+    description: 'devices of the host',
+  }),
+  pciDevices: adminOnly(z.array(PciAddress).max(LIMITS.pciDevices).optional()).meta({
+    description: 'addresses of PCI devices of the host, which the VM has for itself',
+  }),
 })
 export type HardwareOptions = z.infer<typeof HardwareOptions>
 

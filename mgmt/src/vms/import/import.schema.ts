@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open, refersTo } from '../../core/api/field-marks.ts'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
+import { open, refersTo } from '../../core/api/field-marks.ts'
 import { COMPRESSED_HEAD_BYTES, MAX_NAME } from '../../storage/content/exported-vm.rules.ts'
 import { MAX_DESCRIPTOR_BYTES } from '../../storage/content/text.rules.ts'
 import { MAX_DISK_DESCRIPTOR_BYTES } from '../../storage/content/vmdk/details.rules.ts'
@@ -14,11 +14,9 @@ import { Firmware, GuestType } from '../vm.schema.ts'
  */
 export const ImportChoices = z.strictObject({
   name: open(Name).optional(),
-  deploymentOption: open(z
-    .string()
-    .max(200)
-    .optional())
-    .meta({ description: 'deployment option (size) of an appliance; by default, its own default' }),
+  deploymentOption: open(z.string().max(200).optional()).meta({
+    description: 'deployment option (size) of an appliance; by default, its own default',
+  }),
   cpus: open(Cpus).optional(),
   memoryMiB: open(MemoryMiB).optional(),
   firmware: open(Firmware).optional(),
@@ -29,14 +27,12 @@ export const ImportChoices = z.strictObject({
   nicModel: open(NicModel).optional().meta({
     description: 'model of all adapters; by default, one that the guest has a driver for',
   }),
-  networks: refersTo('networks', z
-    .record(z.string(), Id)
-    .default({}))
-    .meta({ description: 'maps each source network to a network; adapters in unmapped networks are not imported' }),
-  keepMacAddresses: open(z
-    .boolean()
-    .optional())
-    .meta({ description: 'keep the MAC addresses; refused when another VM has one of them' }),
+  networks: refersTo('networks', z.record(z.string(), Id).default({})).meta({
+    description: 'maps each source network to a network; adapters in unmapped networks are not imported',
+  }),
+  keepMacAddresses: open(z.boolean().optional()).meta({
+    description: 'keep the MAC addresses; refused when another VM has one of them',
+  }),
   keepBiosUuid: open(z.boolean().optional()).meta({ description: 'keep the BIOS UUID and the serial number' }),
 })
 export type ImportChoices = z.infer<typeof ImportChoices>
@@ -46,7 +42,9 @@ export const VmImport = ImportChoices.extend({
   uploadId: refersTo('uploads', Id).meta({
     description: 'a fully transferred upload that contains an OVA, a packed VMware folder or a Proxmox backup',
   }),
-  poolId: refersTo('pools', Id).optional().meta({ description: 'pool for the disks; by default, the local pool of the host' }),
+  poolId: refersTo('pools', Id)
+    .optional()
+    .meta({ description: 'pool for the disks; by default, the local pool of the host' }),
   verifyManifest: open(z.boolean().optional()).meta({ description: 'false ignores the checksums in the OVA' }),
   start: open(z.boolean().default(false)).meta({ description: 'start the VM after the import' }),
 })
@@ -70,16 +68,19 @@ const Count = z.number().nonnegative()
 export const ImportFileDetails = z.strictObject({
   name: open(z.string().max(MAX_NAME)),
   sizeBytes: open(Count),
-  descriptor: open(z.string().max(MAX_DISK_DESCRIPTOR_BYTES).optional()).meta({ description: 'text of a VMDK descriptor' }),
-  sparse: open(z
-    .strictObject({
-      format: open(z.enum(['sparse', 'vmfsSparse', 'seSparse'])),
-      sectors: open(Count),
-      minBytes: open(Count),
-      isDirty: open(z.boolean()),
-    })
-    .optional())
-    .meta({ description: 'header of a sparse VMDK extent' }),
+  descriptor: open(z.string().max(MAX_DISK_DESCRIPTOR_BYTES).optional()).meta({
+    description: 'text of a VMDK descriptor',
+  }),
+  sparse: open(
+    z
+      .strictObject({
+        format: open(z.enum(['sparse', 'vmfsSparse', 'seSparse'])),
+        sectors: open(Count),
+        minBytes: open(Count),
+        isDirty: open(z.boolean()),
+      })
+      .optional(),
+  ).meta({ description: 'header of a sparse VMDK extent' }),
   isPartitioned: open(z.boolean().optional()).meta({ description: 'its data begins with a partition table' }),
 })
 
@@ -87,16 +88,12 @@ export const Descriptor = z.strictObject({
   ovf: open(DescriptorText).optional().meta({ description: 'content of the .ovf file' }),
   vmx: open(DescriptorText).optional().meta({ description: 'content of the .vmx file' }),
   proxmoxConfig: open(DescriptorText).optional().meta({ description: 'content of qemu-server.conf' }),
-  files: open(z
-    .array(z.string().max(MAX_NAME))
-    .max(4096)
-    .optional())
-    .meta({ description: 'names of the accompanying files, so that the report can list missing ones' }),
-  fileDetails: open(z
-    .array(ImportFileDetails)
-    .max(4096)
-    .optional())
-    .meta({ description: 'the same files in detail, so that snapshots and split disks can be checked' }),
+  files: open(z.array(z.string().max(MAX_NAME)).max(4096).optional()).meta({
+    description: 'names of the accompanying files, so that the report can list missing ones',
+  }),
+  fileDetails: open(z.array(ImportFileDetails).max(4096).optional()).meta({
+    description: 'the same files in detail, so that snapshots and split disks can be checked',
+  }),
 })
 export type Descriptor = z.infer<typeof Descriptor>
 
@@ -104,11 +101,12 @@ export const ImportPreviewRequest = ImportChoices.extend({
   ...Descriptor.shape,
   uploadId: VmImport.shape.uploadId.optional(),
   url: open(WebAddress).optional().meta({ description: 'URL of an archive; it is only read up to its descriptor' }),
-  head: open(z
-    .base64()
-    .max(Math.ceil(COMPRESSED_HEAD_BYTES / 3) * 4)
-    .optional())
-    .meta({ description: 'the first 2 MiB of an archive, which may be compressed' }),
+  head: open(
+    z
+      .base64()
+      .max(Math.ceil(COMPRESSED_HEAD_BYTES / 3) * 4)
+      .optional(),
+  ).meta({ description: 'the first 2 MiB of an archive, which may be compressed' }),
 }).refine(
   ({ ovf, vmx, proxmoxConfig, uploadId, url, head }) =>
     [ovf, vmx, proxmoxConfig, uploadId, url, head].filter(source => source !== undefined).length === 1,

@@ -13,6 +13,7 @@ import { undoCreate } from '../lifecycle/vm.create.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { type Step, volumeName } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
+import { withoutPrivileges } from '../restrictions/restrictions.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { type Chain, filesOfChain } from './chain.rules.ts'
@@ -147,7 +148,7 @@ export async function importVm(
   const plan = planImport(descriptor, wanted, level)
   checkFiles(plan)
   await checks.pool(poolId)
-  const config = await configFor(context, plan)
+  const config = withoutPrivileges(await configFor(context, plan))
   const record = await records.create({ name: plan.name, projectId, config, phase: 'creating', hostId: core.hostId })
   core.events.resource('vms', record.id, 'created')
   const imageIds: string[] = []

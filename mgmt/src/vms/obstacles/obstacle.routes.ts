@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { refersTo } from '../../core/api/field-marks.ts'
 import { Id, IdParams } from '../../core/api/common.schema.ts'
+import { refersTo } from '../../core/api/field-marks.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { HostFailoverPreview, VolumeMovePreview } from './obstacle.schema.ts'
 import type { Obstacles } from './obstacles.ts'

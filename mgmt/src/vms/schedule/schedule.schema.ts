@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open } from '../../core/api/field-marks.ts'
 import { Timestamp } from '../../core/api/common.schema.ts'
+import { open } from '../../core/api/field-marks.ts'
 import { clockFields, Weekday } from '../../core/lib/schedule.schema.ts'
 
 /** When snapshots of a VM are taken, and how many of them are kept. */
@@ -10,11 +10,12 @@ export const SnapshotSchedule = z.strictObject({
   time: open(clockFields.time),
   weekday: open(Weekday).default('sunday').meta({ description: 'day of a weekly schedule' }),
   timeZone: open(clockFields.timeZone),
-  keep: open(z.number().int().min(1).max(50)).meta({ description: 'scheduled snapshots to keep; older ones are deleted' }),
-  quiesce: open(z
-    .boolean()
-    .default(false))
-    .meta({ description: 'quiesce the file systems through the guest agent, if the VM is running' }),
+  keep: open(z.number().int().min(1).max(50)).meta({
+    description: 'scheduled snapshots to keep; older ones are deleted',
+  }),
+  quiesce: open(z.boolean().default(false)).meta({
+    description: 'quiesce the file systems through the guest agent, if the VM is running',
+  }),
 })
 export type SnapshotSchedule = z.infer<typeof SnapshotSchedule>
 

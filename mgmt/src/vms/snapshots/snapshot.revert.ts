@@ -6,9 +6,12 @@ import { imageKind } from '../../storage/storage.kind.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
+import { adjust } from '../lifecycle/vm.edit.ts'
 import { switchFiles } from '../lifecycle/vm.locks.ts'
 import { startVm } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
+import { type Caller, keepsRestrictions, settingsToReturn } from '../restrictions/restrictions.ts'
+import { refuseWithdrawnHardware } from '../restrictions/saved-memory.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
@@ -40,7 +43,12 @@ function configAfter(now: VmConfig, then: VmConfig): VmConfig {
 }
 
 /** Settings of the snapshot, without CDs that only another host has: the VM has since been migrated here. */
-async function settingsOf({ vms, storage }: SnapshotContext, { config: { vm } }: StoredSnapshot): Promise<VmConfig> {
+async function settingsOf(
+  { vms, storage }: SnapshotContext,
+  { config }: StoredSnapshot,
+  by: Caller,
+): Promise<VmConfig> {
+  const vm = await settingsToReturn(vms.core.store, config.vm, vms.require(config.vmId), by)
   const isElsewhere = async (id: string | null | undefined) => {
     if (!id) return false
     const error = await storage.imageForVm(id).then(
@@ -59,7 +67,12 @@ async function settingsOf({ vms, storage }: SnapshotContext, { config: { vm } }:
 }
 
 /** Refuses a snapshot that refers to something that is missing or used by another VM, before anything is changed. */
-export async function checkRevert(context: SnapshotContext, vm: StoredVm, snapshot: StoredSnapshot): Promise<void> {
+export async function checkRevert(
+  context: SnapshotContext,
+  vm: StoredVm,
+  snapshot: StoredSnapshot,
+  by: Caller,
+): Promise<void> {
   const { vms, storage } = context
   if (snapshot.phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
   const { memory, vmName = vm.name } = snapshot.config
@@ -83,8 +96,11 @@ export async function checkRevert(context: SnapshotContext, vm: StoredVm, snapsh
   }
   const { cpus, memoryMiB } = snapshot.config.vm
   await checkQuota(vms.core.store, vm, { cpus: cpus - vm.config.cpus, memoryMiB: memoryMiB - vm.config.memoryMiB })
+  if (memory && keepsRestrictions(vm, by)) refuseWithdrawnHardware(snapshot.config.vm, vm.config)
+  const config = configAfter(vm.config, await settingsOf(context, snapshot, by))
+  if (config.pinnedCpus !== snapshot.config.vm.pinnedCpus) vms.checks.cpuLayout(config, vm.hostId)
   // Throws when an image or a network is missing.
-  await vms.tools.specOf({ ...vm, config: configAfter(vm.config, await settingsOf(context, snapshot)) })
+  await vms.tools.specOf({ ...vm, config })
 }
 
 /** Reverts to a snapshot. The current state of the disks is lost; disks that were added since are kept as volumes. */
@@ -92,6 +108,7 @@ export async function revertTo(
   context: SnapshotContext,
   vm: StoredVm,
   snapshot: StoredSnapshot,
+  by: Caller,
   task: Work,
 ): Promise<void> {
   const { vms, storage, snapshots } = context
@@ -106,7 +123,7 @@ export async function revertTo(
   const start = wasOn || snapshot.config.memory
   const noted = await context.note(snapshot.id, { revert: { moves, start } })
   try {
-    await finishRevert(context, noted, task)
+    await finishRevert(context, noted, by, task)
   } catch (error) {
     if (snapshots.find(snapshot.id)?.config.revert !== undefined) {
       task.log('Failed; restoring the current state')
@@ -149,8 +166,9 @@ async function dropRevert(context: SnapshotContext, { id, config }: StoredSnapsh
  */
 export async function recoverRevert(context: SnapshotContext, snapshot: StoredSnapshot, task: Work): Promise<void> {
   for (const { volumeId, next } of snapshot.config.revert?.moves ?? []) {
+    // Who asked for the revert is not recorded, so it gets no more than a member would.
     if (sameFile(await context.storage.volumeForVm(volumeId), next))
-      return await finishRevert(context, snapshot, task, { ignoresLimits: true })
+      return await finishRevert(context, snapshot, { isMember: true }, task, { ignoresLimits: true })
   }
   await dropRevert(context, snapshot)
 }
@@ -159,6 +177,7 @@ export async function recoverRevert(context: SnapshotContext, snapshot: StoredSn
 async function finishRevert(
   context: SnapshotContext,
   snapshot: StoredSnapshot,
+  by: Caller,
   task: Work,
   options?: ChangeOptions,
 ): Promise<void> {
@@ -178,7 +197,7 @@ async function finishRevert(
     }
     task.log('Restoring the disks of the snapshot')
     for (const { volumeId, next } of revert.moves) await storage.layers.use(volumeId, next)
-    const then = await settingsOf(context, snapshot)
+    const then = await settingsOf(context, snapshot, by)
     const added = vms.require(vmId).config.disks.filter(now => then.disks.every(disk => disk.volumeId !== now.volumeId))
     for (const { volumeId, limits } of added) await storage.keepLimits(volumeId, limits)
     const vm = await vms.records.update(
@@ -205,6 +224,8 @@ async function finishRevert(
   const restore = () => vms.driver.restore(vmId, context.memoryPath(snapshot))
   if (memory) await vms.tools.gate.starting(vmId, restore).finally(startNote.remove)
   else await startVm(vms, vmId).finally(startNote.remove)
+  // The saved memory comes with the limits and the CPU priority of its time.
+  if (memory && keepsRestrictions(vms.require(vmId), by)) await adjust(vms, vms.require(vmId))
 }
 
 /** Files that the service creates; files of other tools beside them are left alone. */

@@ -1,7 +1,6 @@
-import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
-import { listedFor } from '../../core/api/access.ts'
+import { listedFor, requestorOf } from '../../core/api/access.ts'
 import { Id, IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
@@ -18,7 +17,6 @@ import type { SnapshotService } from './snapshot.service.ts'
 
 const SnapshotParams = z.strictObject({ id: Id, snapshotId: Id })
 const tags = ['vms']
-const by = (request: FastifyRequest) => ({ name: request.principal?.name ?? 'unknown' })
 
 /** `/snapshots` and `/vms/{id}/snapshots`. */
 export function snapshotRoutes(snapshots: SnapshotService): Routes {
@@ -75,7 +73,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       },
       async (request, reply) => {
         const { id } = request.params
-        return accepted(reply, await snapshots.take(id, request.body, by(request)), id)
+        return accepted(reply, await snapshots.take(id, request.body, requestorOf(request)), id)
       },
     )
 
@@ -110,7 +108,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       },
       async (request, reply) => {
         const { id, snapshotId } = request.params
-        return accepted(reply, await snapshots.revert(id, snapshotId, request.body, by(request)), id)
+        return accepted(reply, await snapshots.revert(id, snapshotId, request.body, requestorOf(request)), id)
       },
     )
 
@@ -128,7 +126,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       },
       async (request, reply) => {
         const { id, snapshotId } = request.params
-        return accepted(reply, await snapshots.remove(id, snapshotId, by(request)), id)
+        return accepted(reply, await snapshots.remove(id, snapshotId, requestorOf(request)), id)
       },
     )
   }

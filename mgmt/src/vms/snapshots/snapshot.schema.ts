@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { open } from '../../core/api/field-marks.ts'
 import { Description, Id, listOf, NamedListQuery, Timestamp } from '../../core/api/common.schema.ts'
+import { open } from '../../core/api/field-marks.ts'
 
 /** Users write sentences here: "before the update of the database". */
 export const SnapshotName = z.string().trim().min(1).max(100)
@@ -67,7 +67,10 @@ export const SnapshotCreate = z.strictObject({
 })
 export type SnapshotCreate = z.infer<typeof SnapshotCreate>
 
-export const SnapshotUpdate = z.strictObject({ name: open(SnapshotName).optional(), description: open(Description).optional() })
+export const SnapshotUpdate = z.strictObject({
+  name: open(SnapshotName).optional(),
+  description: open(Description).optional(),
+})
 export type SnapshotUpdate = z.infer<typeof SnapshotUpdate>
 
 export const SnapshotRevert = z.strictObject({

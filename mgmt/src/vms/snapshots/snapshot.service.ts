@@ -256,7 +256,7 @@ export function createSnapshotService(
     async revert(vmId, id, { saveAs }, by) {
       const [vm, snapshot] = [vms.require(vmId), find(vmId, id)]
       vms.assertCan('revert', vm)
-      await checkRevert(context, vm, snapshot)
+      await checkRevert(context, vm, snapshot, by)
       if (saveAs !== undefined) checkTake(vm)
       const run = async (task: Work) => {
         if (saveAs !== undefined) {
@@ -264,7 +264,7 @@ export function createSnapshotService(
           const memory = canSave && snapshot.config.memory
           await take(vm, { name: saveAs, description: '', memory, quiesce: false }, task)
         }
-        await revertTo(context, vms.require(vmId), snapshot, task)
+        await revertTo(context, vms.require(vmId), snapshot, by, task)
       }
       const title = `Revert ${vm.name} to "${snapshot.config.title}"`
       return await vms.task('vm.revert', title, vm, by, run, { cancellable: false })

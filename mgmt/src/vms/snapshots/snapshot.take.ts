@@ -1,5 +1,6 @@
 import { switchFiles } from '../lifecycle/vm.locks.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
+import { withRunningHardware } from '../restrictions/saved-memory.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
@@ -55,7 +56,7 @@ export async function takeSnapshot(
         ...(wanted.beforeVirtio && { beforeVirtio: true }),
         // The memory can only be loaded under the name that the hypervisor knows.
         vmName: observed?.name ?? vm.name,
-        vm: vm.config,
+        vm: memory && observed?.live ? withRunningHardware(vm.config, observed.live) : vm.config,
         disks: moves.map(({ volumeId, file }) => ({ volumeId, file })),
         take: moves,
       },

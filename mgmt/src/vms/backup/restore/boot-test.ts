@@ -38,7 +38,7 @@ export async function planBootTest(context: BackupContext, contents: Contents): 
     identity: 'copy',
   })
   // In the project, it would count against the quota and be charged for.
-  return await planNewVm(context, { ...contents, config, projectId: undefined }, wanted)
+  return await planNewVm(context, { ...contents, config, projectId: undefined }, wanted, { isMember: false })
 }
 
 /** A guest may fail to boot without the disks that its backup lacks. */

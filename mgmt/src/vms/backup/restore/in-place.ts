@@ -12,6 +12,7 @@ import { LIMITS } from '../../hardware/limits.rules.ts'
 import { switchFiles } from '../../lifecycle/vm.locks.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
 import { isOff, startVm } from '../../power/vm.power.ts'
+import { settingsToReturn } from '../../restrictions/restrictions.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
 import { type Contents, PackedFirmware } from '../contents.ts'
@@ -86,11 +87,13 @@ export async function restoreInPlace(
   refuseTemplateStart(vm.config, wanted)
   const isWhole = wanted.diskIds === undefined
   const settings = isWhole ? await settingsFor(context, contents, wanted, { ...vm, isCopy: false }) : undefined
-  const plans = await planDisks(context, contents, wanted, vm.config.disks)
+  const plans = await planDisks(context, contents, wanted, by, vm.config.disks)
   const restored = plans.map(({ disk }) => disk)
   const excluded = isWhole ? (contents.excludedDisks ?? []) : []
   const disks = withExcludedDisks(restored, vm.config.disks, excluded)
-  const config = { ...configAfter(vm.config, settings?.config, disks), ...newGeneration() }
+  const former = configAfter(vm.config, settings?.config, disks)
+  const config = { ...(await settingsToReturn(context.core.store, former, vm, by)), ...newGeneration() }
+  if (config.pinnedCpus !== former.pinnedCpus) context.checks.cpuLayout(config, vm.hostId)
   if (wanted.disconnected) config.nics = config.nics.map(nic => ({ ...nic, connected: false }))
   if (config.disks.length > LIMITS.disks.max) throw invalid(`A VM has at most ${LIMITS.disks.max} disks.`, 'diskIds')
   context.checks.disks(config, config.disks.map(busOf))

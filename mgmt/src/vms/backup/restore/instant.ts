@@ -114,7 +114,7 @@ export async function restoreInstantly(
     const message = 'Instant start needs an intact backup. Restore what is readable first, and start the VM afterwards.'
     throw new ApiError('invalid_request', message, { details: { field: 'salvage' } })
   }
-  const plan = await planNewVm(context, contents, wanted)
+  const plan = await planNewVm(context, contents, wanted, by)
   if (!(await passes(() => context.checks.pool(wanted.poolId, 'thick')))) {
     const message = 'Instant start needs a pool that stores files. Choose another, and move the disks afterwards.'
     throw new ApiError('invalid_request', message, { details: { field: 'poolId' } })

@@ -1,6 +1,7 @@
 import type { ResourceRef } from '../../../core/api/common.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
+import { isSameProject } from '../../../core/api/project-id.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { checkQuota } from '../../../core/quotas/within-quota.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
@@ -12,6 +13,7 @@ import { undoCreate } from '../../lifecycle/vm.create.ts'
 import { amountsOfVm } from '../../lifecycle/vm.quota.ts'
 import { runSteps } from '../../lifecycle/vm.steps.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
+import { type Caller, settingsToCopy } from '../../restrictions/restrictions.ts'
 import type { VmConfig } from '../../vm.schema.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
@@ -42,11 +44,21 @@ function withNewNics(config: VmConfig, layout: Layout | undefined): { config: Vm
 }
 
 /** Unless the request says which, a VM takes over from a source that is not in this installation, and is otherwise a copy. */
-export async function planNewVm(context: BackupContext, contents: Contents, wanted: VmRestore): Promise<NewVm> {
+export async function planNewVm(
+  context: BackupContext,
+  stored: Contents,
+  wanted: VmRestore,
+  by: Caller,
+): Promise<NewVm> {
   const { core, records, checks, tools, driver } = context
-  const { name = contents.name, hostId = core.hostId } = wanted
+  const { name = stored.name, hostId = core.hostId } = wanted
   checks.host(hostId)
-  const projectId = await projectFor(context, contents)
+  const projectId = await projectFor(context, stored)
+  const original = [records.find(stored.id)].find(vm => vm && isSameProject(vm, { projectId }))
+  const contents = {
+    ...stored,
+    config: await settingsToCopy(core.store, { projectId, config: stored.config }, original, by),
+  }
   checks.name({ name, projectId })
   refuseTemplateStart(contents.config, wanted)
   const biosUuid = contents.config.biosUuid ?? contents.id
@@ -59,7 +71,7 @@ export async function planNewVm(context: BackupContext, contents: Contents, want
   const { config, notes } = await settingsFor(context, contents, wanted, { hostId, isCopy })
   if (!isCopy) notes.push('The VM takes over the identity of its source, which must stay off if it still exists')
   notes.push(...exclusionNotes(contents, 'the VM lacks it'))
-  const common = { disks: await planDisks(context, contents, wanted), firmware: contents.firmware, notes }
+  const common = { disks: await planDisks(context, contents, wanted, by), firmware: contents.firmware, notes }
   // Undoing a creation deletes all volumes of that id, also those that were kept when the original was deleted.
   const isIdFree = async () =>
     (await tools.storage.volumesOwnedBy(contents.id)).length === 0 && (await driver.get(contents.id)) === undefined
@@ -122,7 +134,7 @@ export async function restoreAsNew(
   wanted: VmRestore,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
-  const plan = await planNewVm(context, contents, wanted)
+  const plan = await planNewVm(context, contents, wanted, by)
   const spec = { kind: 'vm.restore', title: `Restore ${plan.record.name} from a backup`, by }
   return await createInTask(context, plan, spec, async (vm, task) => {
     await restoreVolumes(context, vm, plan.disks, { backup: { ...backup, salvage: wanted.salvage }, contents }, task)

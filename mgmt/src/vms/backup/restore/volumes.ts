@@ -6,6 +6,7 @@ import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { Provisioning } from '../../../storage/volumes/provisioning.schema.ts'
 import type { VmDisk } from '../../devices/device-config.schema.ts'
 import { volumeName } from '../../lifecycle/vm.plan.ts'
+import { type Caller, mayUsePool } from '../../restrictions/restrictions.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
 import { type Contents, type Manifest, volumeIn } from '../contents.ts'
@@ -29,9 +30,10 @@ export interface PlannedDisk {
 
 /** `current` are the disks of the VM that is replaced, which may have been moved since the backup. */
 export async function planDisks(
-  { checks, tools }: BackupContext,
+  { core, checks, records, tools }: BackupContext,
   manifest: Manifest,
   wanted: VmRestore,
+  by: Caller,
   current: readonly VmDisk[] = [],
 ): Promise<PlannedDisk[]> {
   await checks.pool(wanted.poolId)
@@ -42,7 +44,8 @@ export async function planDisks(
     // Only pools that store files have thick volumes, and only those can hold an overlay of a backup.
     const storesFiles = (id: string | undefined) => passes(() => checks.pool(id, 'thick'))
     const fits = wanted.instant ? await storesFiles(former.poolId) : await passes(() => checks.pool(former.poolId))
-    const poolId = wanted.poolId ?? (fits ? former.poolId : undefined)
+    const isShared = await mayUsePool(core.store, records.find(wanted.replaceVmId ?? '') ?? manifest, former.poolId, by)
+    const poolId = wanted.poolId ?? (fits && isShared ? former.poolId : undefined)
     return {
       disk: { ...disk, volumeId: newId() },
       number: manifest.config.disks.indexOf(disk) + 1,

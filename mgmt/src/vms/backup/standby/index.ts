@@ -38,7 +38,7 @@ export function createStandbys(context: BackupContext, whenRecovered: () => Prom
     },
     async checkFailover(...what) {
       await whenRecovered()
-      await planFailover(context, ...what)
+      await planFailover(context, ...what, { isMember: false })
     },
     failOver: (...what) => failOver(context, ...what),
     async remove(standby, task) {

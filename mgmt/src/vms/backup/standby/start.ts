@@ -7,6 +7,7 @@ import { withFreeName } from '../../../core/store/own.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { volumeName } from '../../lifecycle/vm.plan.ts'
 import { runSteps } from '../../lifecycle/vm.steps.ts'
+import type { Caller } from '../../restrictions/restrictions.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
 import { type Contents, parseContents } from '../contents.ts'
@@ -100,7 +101,12 @@ export async function startTest(context: BackupContext, standby: StoredStandby, 
   })
 }
 
-export async function planFailover(context: BackupContext, standby: StoredStandby, wanted: StandbyVmFailover) {
+export async function planFailover(
+  context: BackupContext,
+  standby: StoredStandby,
+  wanted: StandbyVmFailover,
+  by: Caller,
+) {
   const held = await context.standbys.requireHeld(standby)
   const contents = parseContents(held.contents)
   const nics = contents.config.nics.flatMap(({ id, networkId }) => {
@@ -108,7 +114,12 @@ export async function planFailover(context: BackupContext, standby: StoredStandb
     return mapping === undefined ? [] : [{ id, networkId: mapping.networkId }]
   })
   const start = wanted.start && !contents.config.template
-  const plan = await planNewVm(context, contents, VmRestore.parse({ name: wanted.name ?? standby.name, nics, start }))
+  const plan = await planNewVm(
+    context,
+    contents,
+    VmRestore.parse({ name: wanted.name ?? standby.name, nics, start }),
+    by,
+  )
   return { plan: withVolumes(plan, id => volumeOf(held, id)), start, backupTime: held.backupTime }
 }
 
@@ -122,7 +133,7 @@ export async function failOver(
 ): Promise<void> {
   const { core, standbys, tools } = context
   await settle(context, standby, task)
-  const { plan, start, backupTime } = await planFailover(context, standby, wanted)
+  const { plan, start, backupTime } = await planFailover(context, standby, wanted, by)
   for (const { disk } of plan.disks) await tools.storage.refuseIncomplete(disk.volumeId, undefined)
   task.signal.throwIfAborted()
   const { name } = plan.record
