@@ -18,6 +18,7 @@ import {
   type UserService,
 } from './auth/index.ts'
 import type { SetupPort } from './auth/setup.port.ts'
+import { userRestorer } from './auth/user.restore.ts'
 import { encryptedHostStore, followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
@@ -138,7 +139,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     levels,
     roles,
     setup,
-    accessRestorers: () => ({ ...access.restorers, users, systemSettings }),
+    accessRestorers: () => ({ restorers: [userRestorer(users), ...access.restorers], systemSettings }),
     health: async () => await health.report(),
   }
   const features = await createFeatures(context, hostDriver)

@@ -1,6 +1,5 @@
 import type { SetupPort } from './auth/setup.port.ts'
 import type { RepositoryPort } from './backups/repository.port.ts'
-import type { AccessRestorers, Restorers } from './backups/settings/restorers.port.ts'
 import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
@@ -14,13 +13,15 @@ import type { Core, Service, SupportData } from './core/api/ports.ts'
 import type { WithoutHost } from './core/api/silent-host.ts'
 import type { SystemSetting } from './core/api/system-setting.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
+import type { Restorer } from './core/restore/restorer.ts'
 import type { HostKeyring } from './core/secrets/host-keyring.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
 import type { ProxyPort } from './core/web/proxy.port.ts'
 import type { CertificatePort, IdentityPort } from './host/certificate/certificate.port.ts'
-import type { ChangeExecutor, ChangePort } from './host/changes/change.port.ts'
+import type { ChangeExecutor, ChangePort, ChangeStatusPort } from './host/changes/change.port.ts'
+import type { DiskPort } from './host/disks/disk.port.ts'
 import type { ExtensionPort } from './host/extensions/extension.port.ts'
 import type { GuestShutdownPort } from './host/guest-shutdown/guest-shutdown.port.ts'
 import type { HealthReport } from './host/health/health.schema.ts'
@@ -63,7 +64,7 @@ export interface FeatureContext {
   /** Name of the host that this service runs on. */
   hostName(): string
   /** Users and permissions are opened after the features. */
-  accessRestorers(): AccessRestorers
+  accessRestorers(): Pick<Feature, 'restorers' | 'systemSettings'>
   /** The result of all health checks. */
   health(): Promise<HealthReport>
 }
@@ -75,7 +76,8 @@ export interface FeatureContext {
 export interface Ports {
   readonly hosts: HostPort & HostNamePort & HostPowerPort & HostStatePort & PlatformPort
   readonly neighbours: NeighbourPort
-  readonly changes: ChangePort
+  readonly changes: ChangePort & ChangeStatusPort
+  readonly disks: DiskPort
   readonly storage: StoragePort & NeededPort & CopiesPort & PoolDirectoryPort & PoolFencePort
   readonly networks: NetworkPort
   readonly routing: RoutingPort
@@ -96,7 +98,7 @@ export interface Ports {
   readonly placement: PlacementPort & ClusterLoadPort
   readonly peers: PeerPort & MemberPort & StreamPort
   readonly repositories: RepositoryPort
-  readonly restorers: Restorers
+  readonly restorers: readonly Restorer[]
   readonly proxy: ProxyPort
   readonly reports: ReportPort
   readonly monitoring: MonitoringPort
@@ -115,6 +117,8 @@ export interface Feature<Offer = unknown> {
   checks?: Record<string, HealthCheck>
   supportData?: SupportData
   systemSettings?: SystemSetting[]
+  /** Save its resources in settings reports, and restore them. */
+  restorers?: Restorer[]
   /** Its resources on a host that does not respond. */
   withoutHost?: WithoutHost
 }

@@ -4,6 +4,7 @@ import { backupsFeature } from './backups/index.ts'
 import { failoverFeature } from './cluster/failover/index.ts'
 import { clusterFeature } from './cluster/index.ts'
 import { rollingRestartFeature } from './cluster/rolling/index.ts'
+import { systemRestorer } from './core/restore/system-restorer.ts'
 import type { Feature, FeatureContext, Ports } from './feature.ts'
 import { certificateFeature } from './host/certificate/index.ts'
 import type { ChangeExecutor } from './host/changes/change.port.ts'
@@ -59,6 +60,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     },
     get changes() {
       return changes.service
+    },
+    get disks() {
+      return disks.service
     },
     get storage() {
       return storage.service
@@ -121,23 +125,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
       return features.certificate.service
     },
     get restorers() {
-      const { vms, cluster, networks } = features
-      const all: Feature[] = Object.values(features)
-      const access = context.accessRestorers()
-      return {
-        folders: vms.service.folders.store,
-        affinityRules: cluster.service.affinityRules,
-        networks: networks.service,
-        securityGroups: features.securityGroups.groups,
-        routers: features.routers.store,
-        resourcePools: features.resourcePools.store,
-        alertRules: features.alerts.rules,
-        vpns: features.routers.vpns,
-        channels: features.notifications.store,
-        snapshotSchedules: vms.service.schedules,
-        ...access,
-        systemSettings: [...all.flatMap(({ systemSettings = [] }) => systemSettings), ...access.systemSettings],
-      }
+      const all = [...Object.values<Feature>(features), context.accessRestorers()]
+      const settings = all.flatMap(({ systemSettings = [] }) => systemSettings)
+      return [...all.flatMap(({ restorers = [] }) => restorers), systemRestorer(settings)]
     },
     get repositories() {
       return features.backups.service
@@ -201,7 +191,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     extensions: await extensionsFeature(context, ports),
     // Pools may be on their disks.
     iscsi: iscsiFeature(context, ports),
-    nvme: nvmeFeature(context, ports, disks.service.list),
+    nvme: nvmeFeature(context, ports),
     storageAdapters: storageAdaptersFeature(context, ports),
     storage,
     networks,

@@ -98,6 +98,7 @@ describe('a kind that only its declaration knows', () => {
     singular: 'retention-policy',
     noun: 'retention policy',
     scope: 'shared',
+    restore: 'preselected',
     config: Config,
     permissions: { read: 'vms:read', write: 'vms:write' },
     references: { parentId: { to: 'retention-policies', ids: config => [config.parentId] } },

@@ -1,6 +1,7 @@
 import type { Directory } from '../auth/directory.port.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { NameLookup } from '../core/http/names.ts'
+import { accessRestorers } from './access.restore.ts'
 import { createEffectiveService } from './grants/effective.service.ts'
 import { grantRoutes } from './grants/grant.routes.ts'
 import { createGrantServices } from './grants/grant.service.ts'
@@ -37,12 +38,7 @@ export async function openAccess({ core, directory, held, signal }: Context) {
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),
     permissionsOf: effective.ofUser,
     revokeGrants: grants.revokeAll,
-    restorers: {
-      roles: grants.roles.store,
-      userGroups: grants.groups.store,
-      grants: grants.grants.store,
-      describedGrants: async () => await grants.grants.view(await grants.grants.list()),
-    },
+    restorers: accessRestorers(core, projects, grants),
     routes: [...projectRoutes(projects, transfer), ...grantRoutes(grants, effective)],
   }
 }

@@ -10,10 +10,7 @@ const TIMES = { everyMs: 15_000, scale: 1 }
 /** Tests do not wait for minutes. */
 const SIM_TIMES = { everyMs: 1_000, scale: 0.05 }
 
-export function alertsFeature(
-  { core, sim, health }: FeatureContext,
-  ports: Ports,
-): Feature<AlertService> & { rules: Ports['restorers']['alertRules'] } {
+export function alertsFeature({ core, sim, health }: FeatureContext, ports: Ports): Feature<AlertService> {
   const times = sim ? SIM_TIMES : TIMES
   const store = alertStore(core, () => core.events.resource('settings', 'alerts', 'updated'))
   const stopped = stoppedHosts(core.store, core.hostId)
@@ -23,7 +20,7 @@ export function alertsFeature(
   const rules = alertRulesFeature(core)
   return {
     service,
-    rules: rules.service.store,
+    restorers: rules.restorers,
     routes: [alertRoutes(service), ...rules.routes],
     background: { alerts: service },
     supportData: { alerts: () => service.list() },

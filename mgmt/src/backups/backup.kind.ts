@@ -32,6 +32,7 @@ export const targetKind = defineKind({
   ...common,
   name: 'backup-targets',
   noun: 'backup target',
+  restore: { never: 'A target is added from its recovery sheet, before a report can be read.' },
   config: TargetRecord,
   secrets: {
     'config.passphrase': 'backup-passphrase',
@@ -47,6 +48,7 @@ export const jobKind = defineKind({
   ...common,
   name: 'backup-jobs',
   noun: 'backup job',
+  restore: 'preselected',
   config: BackupJobConfig,
   references: {
     backupTargetId: { to: 'backup-targets', ids: config => [config.backupTargetId] },

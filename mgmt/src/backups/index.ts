@@ -17,6 +17,7 @@ import { createSimReaders } from './files/reader.driver.sim.ts'
 import { createSessions } from './files/sessions.ts'
 import { holdRoutes } from './holds/hold.routes.ts'
 import { createHoldService } from './holds/hold.service.ts'
+import { jobRestorer } from './jobs/job.restore.ts'
 import { jobRoutes } from './jobs/job.routes.ts'
 import { createJobService } from './jobs/job.service.ts'
 import { createLedger } from './ledger/ledger.ts'
@@ -129,7 +130,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
       passphraseRoutes(passphrases, targets),
       jobRoutes(jobs),
       standbyRoutes(standbys),
-      settingsRoutes(settings, createSettingsRestoreService(context, settings, jobs), targets),
+      settingsRoutes(settings, createSettingsRestoreService(context, settings), targets),
       backupRoutes(backups, targets),
       holdRoutes(createHoldService(context, targets, catalog), targets),
       bootTestRoutes(bootTests, backups, targets),
@@ -141,6 +142,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
       'file restores': { start: sessions.recover, close: sessions.endAll },
       'standby-vms': { start: standbyScheduler.start, close: async () => standbyScheduler.stop() },
     },
+    restorers: [jobRestorer(store, jobs)],
     supportData: {
       'backup-targets': targets.list,
       'backup-jobs': async () => await jobs.resources.view(await jobs.resources.list()),

@@ -1,9 +1,11 @@
 import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
 import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
+import { kindRestorer } from '../core/restore/kind-restorer.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { run as filter } from '../system/network/nft.ts'
 import { affinityRoutes } from './affinity/affinity.routes.ts'
-import { type AffinityService, createAffinityService } from './affinity/affinity.service.ts'
+import { createAffinityService } from './affinity/affinity.service.ts'
+import { adaptAffinityRule } from './affinity/restore.rules.ts'
 import { BalancingConfig } from './balancing/balancing.schema.ts'
 import { balancing } from './balancing/index.ts'
 import type { NeighbourPort } from './cluster.port.ts'
@@ -54,7 +56,6 @@ export function clusterFeature(
       readonly joining: JoinService
       readonly peers: Peers
       readonly keys: RotationService
-      readonly affinityRules: AffinityService['store']
     }
 > {
   const { core, config, version, hostName, setup, levels } = context
@@ -174,7 +175,8 @@ export function clusterFeature(
   const keys = createRotationService(core, own, service, peers)
   const balanced = balancing(context, ports, peers)
   return {
-    service: { ...service, joining, peers, keys, hostsAround, affinityRules: affinity.store },
+    service: { ...service, joining, peers, keys, hostsAround },
+    restorers: [kindRestorer(affinity, { topic: 'affinity-rules', adapt: adaptAffinityRule })],
     routes: [
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
       roleRoutes(roles, service),

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { createOvsNetworks } from './network.driver.ovs.ts'
+import { networkRestorer } from './network.restore.ts'
 import { networkRoutes } from './network.routes.ts'
 import { createNetworkService, type NetworkService } from './network.service.ts'
 import { createOvnOverlay } from './overlay/overlay.driver.ovn.ts'
@@ -17,6 +18,7 @@ export function networksFeature({ core, config, sim }: FeatureContext, ports: Po
   return {
     service,
     routes: [networkRoutes(service)],
+    restorers: [networkRestorer(core, service)],
     background: { networks: service },
     withoutHost: { networks: service.ofUnreachableHost },
     checks: { networks: () => driver.check() },

@@ -6,6 +6,7 @@ const common = {
   name: 'networks',
   noun: 'network',
   inProjects: true,
+  restore: 'preselected',
   permissions: { read: 'networks:read', write: 'networks:write' },
   events: 'manual',
 } as const

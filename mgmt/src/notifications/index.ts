@@ -1,5 +1,6 @@
 import { resourceRoutes } from '../core/kinds/resource.routes.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { channelRestorer } from './channel.restore.ts'
 import { channelTestRoutes } from './channel.routes.ts'
 import { NotificationChannel, NotificationChannelCreate, NotificationChannelUpdate } from './channel.schema.ts'
 import { createChannelService } from './channel.service.ts'
@@ -16,7 +17,7 @@ const tag = 'alerts'
 export function notificationsFeature(
   { core, sim, config }: FeatureContext,
   ports: Ports,
-): Feature<ReportPort & { list(): Promise<NotificationChannel[]> }> & { store: Ports['restorers']['channels'] } {
+): Feature<ReportPort & { list(): Promise<NotificationChannel[]> }> {
   const { cluster, alerts } = ports.monitoring
   const ledgers = ledgerStore(core)
   const channels = createChannelService(core, ledgers, cluster)
@@ -34,7 +35,7 @@ export function notificationsFeature(
       list,
       sendReport: async (id, report) => await sender.sendReport(await channels.store.require(id), report),
     },
-    store: channels.store,
+    restorers: [channelRestorer(channels.store)],
     routes: [
       resourceRoutes(channels, {
         tag,

@@ -9,6 +9,7 @@ export const channelKind = defineKind({
   scope: 'installation',
   since: 2,
   nameSchema: RuleName,
+  restore: 'on-request',
   config: ChannelConfig,
   secrets: { 'config.url': 'notification-url', 'config.secret': 'notification-secret' },
   permissions: { read: 'settings:read', write: 'settings:write' },
@@ -22,6 +23,7 @@ export const silenceKind = defineKind({
   since: 2,
   nameSchema: RuleName,
   uniqueNames: false,
+  restore: { never: 'A silence is temporary, and would hide the alerts of the new site.' },
   config: SilenceConfig,
   // Like acknowledging an alert, this is part of an operator's work.
   permissions: { read: 'hosts:read', write: 'tasks:write' },

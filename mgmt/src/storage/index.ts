@@ -8,6 +8,7 @@ import { createLinuxEncryption } from './encryption/encryption.driver.linux.ts'
 import { hostKeysIn } from './encryption/host-keys.ts'
 import { imagePeers } from './images/image.peers.ts'
 import { poolPeers } from './pools/pool.peers.ts'
+import { poolRestorer } from './pools/pool.restore.ts'
 import { storageRoutes } from './storage.routes.ts'
 import { createStorageService, type StorageService } from './storage.service.ts'
 import { storageRecords } from './storage.store.ts'
@@ -76,6 +77,12 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
     background: { storage: { start, close: () => service.close() } },
     withoutHost: service.ofUnreachableHost,
     checks: { pool: () => service.pools.check() },
+    restorers: [
+      poolRestorer(core, service, async () => ({
+        disks: await ports.disks.list(core.hostId),
+        groups: await groups.list(core.hostId),
+      })),
+    ],
     systemSettings: [
       systemSetting({
         key: 'downloads',

@@ -92,6 +92,7 @@ export const poolKind = defineKind({
   name: 'pools',
   noun: 'pool',
   scope: 'owner',
+  restore: 'infrastructure',
   config: PoolRecord,
   sharedIf: { shared: true },
   anyHostManagesShared: true,
@@ -103,6 +104,7 @@ export const volumeKind = defineKind({
   noun: 'volume',
   scope: 'owner',
   inProjects: true,
+  restore: { never: 'A volume comes back with its pool, or with the backup of its VM.' },
   config: VolumeRecord,
   usage: { storageGiB: ({ sizeBytes, claimedBytes = 0 }) => Math.max(sizeBytes, claimedBytes) / 2 ** 30 },
   hasGrownAlready: ({ sizeBytes, claimedBytes = 0 }) => claimedBytes <= sizeBytes,
@@ -114,6 +116,7 @@ export const imageKind = defineKind({
   noun: 'image',
   scope: 'owner',
   inProjects: true,
+  restore: { never: 'An image comes back with its pool, or is uploaded again.' },
   config: ImageRecord,
   usage: { storageGiB: config => (config.copyOf === undefined ? config.sizeBytes / 2 ** 30 : 0) },
 })
@@ -125,6 +128,7 @@ export const uploadKind = defineKind({
   noun: 'upload',
   scope: 'host',
   inProjects: true,
+  restore: { never: 'An upload is temporary.' },
   config: UploadRecord,
 })
 

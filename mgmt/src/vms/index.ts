@@ -3,6 +3,7 @@ import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
 import { vmRecoveryRoutes } from './failover/recovery.routes.ts'
+import { folderRestorer } from './folders/folder.restore.ts'
 import { importRoutes } from './import/import.routes.ts'
 import { createLibvirtDriver } from './libvirt/vm.driver.libvirt.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
@@ -11,6 +12,7 @@ import { migrationSettingsRoutes } from './migration/queue/settings.routes.ts'
 import { MigrationSettings } from './migration/queue/settings.schema.ts'
 import { migrationSettings } from './migration/queue/settings.ts'
 import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
+import { scheduleRestorer } from './schedule/schedule.restore.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
 
@@ -43,6 +45,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
     background: { vms: service, viewers: { start: async () => {}, close: async () => viewers.close() } },
     withoutHost: { vms: service.ofUnreachableHost },
     checks: { hypervisor: () => driver.ping() },
+    restorers: [folderRestorer(service.folders), scheduleRestorer(core, service.schedules)],
     systemSettings: [
       systemSetting({
         key: 'migration-limits',

@@ -6,6 +6,7 @@ export const vmKind = defineKind({
   noun: 'virtual machine',
   abbreviation: 'VM',
   scope: 'owner',
+  restore: { never: 'A VM is restored from its own backups.' },
   config: VmConfig,
   inProjects: true,
   permissions: { read: 'vms:read', write: 'vms:write' },

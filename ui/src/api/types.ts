@@ -4588,19 +4588,37 @@ export type ResourceRef = {
 export type RestorableSetting = {
   /** Resource identifier (UUID) */
   id: string
-  kind: 'projects' | 'folders' | 'networks' | 'security-groups' | 'placement-rules' | 'backup-jobs' | 'resource-pools' | 'alert-rules' | 'routers' | 'users' | 'roles' | 'user-groups' | 'grants' | 'vpns' | 'snapshot-schedules' | 'system' | 'notification-channels'
+  /** such as `networks`, `backup-jobs` or `system` */
+  kind: string
+  /** the heading of its kind */
+  section: string
   name: string
   /** only missing settings are restored; one that is present is never changed */
   status: 'missing' | 'present' | 'blocked'
   /** restored by a request without `items` */
   preselected: boolean
   /** what a request has to supply, because reports contain no secrets */
-  secrets: Array<{
-    field: 'url' | 'secret'
-    label: string
-  }>
+  secrets: RestoreSecret[]
+  /** what a request can or has to choose */
+  choices: RestoreChoice[]
   /** what will differ from the report, or why it is blocked */
   note: string | null
+}
+
+export type RestoreChoice = {
+  name: string
+  label: string
+  options: Array<{
+    value: string
+    label: string
+  }>
+  /** null if a request has to choose */
+  default: string | null
+}
+
+export type RestoreSecret = {
+  field: 'url' | 'secret' | 'mutualSecret'
+  label: string
 }
 
 export type Role = 'administrator' | 'operator' | 'viewer' | 'none'
@@ -5128,10 +5146,21 @@ export type SettingsRestore = {
     item: string
     url?: string | undefined
     secret?: string | undefined
+    mutualSecret?: string | undefined
+  }> | undefined
+  /** for the choices of the items that have no default, or another option */
+  choices?: Array<{
+    /** Resource identifier (UUID) */
+    item: string
+    name: string
+    value: string
   }> | undefined
 }
 
 export type SettingsRestorePreview = {
+  /** uplinks, host networks, storage connections and pools; they are restored first, and only on request */
+  infrastructure: RestorableSetting[]
+  /** all other settings */
   items: RestorableSetting[]
 }
 

@@ -6,6 +6,7 @@ import { BUILT_IN_ROLES } from './roles.rules.ts'
 const common = {
   scope: 'installation',
   since: 2,
+  restore: 'on-request',
   permissions: { read: 'settings:read', write: 'settings:write' },
 } as const
 

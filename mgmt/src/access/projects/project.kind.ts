@@ -10,6 +10,7 @@ export const projectKind = defineKind({
   scope: 'shared',
   // A host of level 1 would treat all resources as those of the default project.
   since: 2,
+  restore: 'preselected',
   config: ProjectConfig,
   builtIn: [
     builtIn(DEFAULT_PROJECT_ID, 'default', {

@@ -8,6 +8,7 @@ export const alertRuleKind = defineKind({
   scope: 'installation',
   since: 2,
   nameSchema: RuleName,
+  restore: 'preselected',
   config: AlertRuleConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
   references: {

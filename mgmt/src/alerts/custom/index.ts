@@ -4,6 +4,7 @@ import { asStored, type ResourceCore } from '../../core/kinds/resource.service.t
 import { alertRuleKind } from './alert-rule.kind.ts'
 import { AlertRule, AlertRuleCreate, AlertRuleUpdate } from './alert-rule.schema.ts'
 import { ruleIssue } from './evaluation.rules.ts'
+import { adaptAlertRule } from './restore.rules.ts'
 
 /** Alert rules that users define. */
 export const alertRulesFeature = (core: ResourceCore) =>
@@ -13,6 +14,7 @@ export const alertRulesFeature = (core: ResourceCore) =>
     create: AlertRuleCreate,
     update: AlertRuleUpdate,
     view: asStored,
+    restore: { adapt: adaptAlertRule },
     limit: { max: 100, advice: 'Select VMs by tag instead of individually.' },
     async check({ config }) {
       const issue = ruleIssue(config)

@@ -1,129 +1,118 @@
-import { projectKind } from '../../access/projects/project.kind.ts'
-import { affinityRuleKind } from '../../cluster/affinity/affinity.kind.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
-import { readKind } from '../../core/kinds/kind-reader.ts'
-import { collectionNamed } from '../../core/kinds/registry.ts'
+import type { Report, RestoreRun } from '../../core/restore/restorer.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import { poolKind } from '../../storage/storage.kind.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
-import type { JobService } from '../jobs/job.service.ts'
-import { type Completion, type Supplied, settingsCreator } from './creator.ts'
-import type { PlannedSetting, Present } from './report.rules.ts'
-import { planSettings } from './restore.rules.ts'
-import { isPreselected, withNeeded } from './selection.rules.ts'
-import type { SettingsRestore } from './settings.schema.ts'
+import { openPlanner } from './planner.ts'
+import {
+  chosenFor,
+  type Item,
+  isPreselected,
+  keyOf,
+  requireAnswers,
+  secretsFor,
+  selectedBy,
+} from './selection.rules.ts'
+import type { RestorableSetting, SettingsRestore } from './settings.schema.ts'
 import type { SettingsService } from './settings.service.ts'
-
-const NOUNS: Partial<Record<PlannedSetting['kind'], string>> = {
-  users: 'user',
-  system: 'setting',
-  'snapshot-schedules': 'snapshot schedule of',
-}
 
 export type SettingsRestoreService = ReturnType<typeof createSettingsRestoreService>
 
-/** Creates missing settings from a report, through the services that would check a request for them. */
-export function createSettingsRestoreService(context: BackupContext, settings: SettingsService, jobs: JobService) {
-  const { core, store, ports } = context
+interface Order {
+  report: Report
+  selected: readonly Item[]
+  request: SettingsRestore
+  by: Requestor
+}
 
-  const present = async (): Promise<Present> => {
-    const { folders, vms } = await store.inventory()
-    return {
-      projects: await readKind(core.store, projectKind).list(),
-      folders,
-      networks: [
-        ...(await readKind(core.store, networkKind).list()),
-        ...(await readKind(core.store, overlayNetworkKind).list()),
-      ],
-      groups: await ports.restorers.securityGroups.list(),
-      rules: await readKind(core.store, affinityRuleKind).list(),
-      jobs: await store.jobs.list(),
-      pools: await readKind(core.store, poolKind).list(),
-      routers: await ports.restorers.routers.list(),
-      resourcePools: await ports.restorers.resourcePools.list(),
-      alertRules: await ports.restorers.alertRules.list(),
-      roles: await ports.restorers.roles.list(),
-      userGroups: await ports.restorers.userGroups.list(),
-      grants: await ports.restorers.grants.list(),
-      users: ports.restorers.users.list(),
-      vpns: await ports.restorers.vpns.list(),
-      channels: await ports.restorers.channels.list(),
-      schedules: await settings.schedules(),
-      system: await settings.system(),
-      hostName: ports.peers.hostName(core.hostId),
-      hosts: settings.hostNames(),
-      targets: await store.targets.list(),
-      vmIds: new Set(vms.map(({ id }) => id)),
-      diskIds: new Map((await store.vms.list()).map(({ id, config }) => [id, config.disks.map(disk => disk.id)])),
-    }
+const titleOf = ({ restorer, name }: Item) => `${restorer.noun} ${name}`
+
+function viewOf(item: Item): RestorableSetting {
+  const { id, restorer, name, status, note, secrets = [], choices = [] } = item
+  const { kind, section } = restorer
+  return { id, kind, section, name, status, note, secrets, choices, preselected: isPreselected(item) }
+}
+
+/**
+ * Each kind is planned again when its turn comes, because its settings refer to what the earlier ones have become.
+ * A setting that fails stops only those that refer to it, so a second run restores these whole.
+ */
+async function restoreAll(context: BackupContext, { report, selected, request, by }: Order, task: TaskContext) {
+  const planner = await openPlanner(context, report)
+  const byId = new Map(selected.map(item => [item.id, item]))
+  const failed = new Map<string, Item>()
+  const failures: string[] = []
+  const fail = (message: string, error: unknown) => {
+    failures.push(`${message}: ${messageOf(context, error)}`)
+    task.log(failures.at(-1) ?? '')
   }
-  const plan = async (target: StoredTarget, reportId: string) =>
-    planSettings(await settings.report(target, reportId), await present())
+  const incomplete: { item: Item; lacks: string; complete: Parameters<RestoreRun['later']>[1] }[] = []
+  const runOf = (item: Item): RestoreRun => ({
+    by,
+    signal: task.signal,
+    log: task.log,
+    secrets: secretsFor(item, request) ?? {},
+    isSelected: id => byId.has(id),
+    chosen(id, name) {
+      const owner = byId.get(id)
+      return owner && chosenFor(owner, name, request)
+    },
+    later: (lacks, complete) => void incomplete.push({ item, lacks, complete }),
+  })
 
-  /** One that fails does not stop the others, and a second run continues. */
-  const createAll = async (items: readonly PlannedSetting[], supplied: Supplied, task: TaskContext) => {
-    const failures: string[] = []
-    const fail = (message: string) => {
-      failures.push(message)
-      task.log(message)
-    }
-    const create = settingsCreator(context, jobs, supplied)
-    const incomplete: (Completion & { what: string })[] = []
-    for (const [at, { kind, name, note, creation }] of items.entries()) {
+  const restore = async (previewed: Item, item: Item | undefined) => {
+    const cause = previewed.refersTo?.map(key => failed.get(key)).find(each => each !== undefined)
+    if (cause !== undefined) throw new ApiError('illegal_state', `It refers to the ${titleOf(cause)}, which failed.`)
+    if (item?.status === 'present') return task.log(`The ${titleOf(item)} is here already`)
+    if (item?.create === undefined) throw new ApiError('illegal_state', item?.note ?? 'Its kind cannot be read now.')
+    planner.restored(item, await item.create(runOf(item)))
+    task.log(`Restored the ${titleOf(item)}${item.note === null ? '' : `. ${item.note}`}`)
+  }
+
+  let done = 0
+  for (const restorer of planner.restorers) {
+    const planned = new Map((await planner.plan(restorer)).map(item => [item.id, item]))
+    for (const item of selected.filter(each => each.restorer.kind === restorer.kind)) {
       // A second run would not complete them.
       if (incomplete.length === 0) task.signal.throwIfAborted()
-      const what = `${NOUNS[kind] ?? collectionNamed(kind)?.noun} ${name}`
-      try {
-        if (creation !== undefined) await create(creation, completion => incomplete.push({ ...completion, what }))
-        task.log(`Restored the ${what}${note === null ? '' : `. ${note}`}`)
-      } catch (error) {
-        fail(`The ${what} was not restored: ${messageOf(context, error)}`)
-      }
-      task.progress(at + 1, items.length)
+      await restore(item, planned.get(item.id)).catch(error => {
+        if (incomplete.length === 0) task.signal.throwIfAborted()
+        failed.set(keyOf(item), item)
+        fail(`The ${titleOf(item)} was not restored`, error)
+      })
+      task.progress(++done, selected.length)
     }
-    for (const { what, lacks, run } of incomplete)
-      await run().catch(error => fail(`The ${what} lacks ${lacks}: ${messageOf(context, error)}`))
-    const more = failures.length > 1 ? ` The log names ${failures.length - 1} more.` : ''
-    if (failures.length > 0) throw new ApiError('illegal_state', `${failures[0]}${more}`)
   }
+  for (const { item, lacks, complete } of incomplete)
+    await complete(planner.siteFor(item.restorer.group)).catch(error =>
+      fail(`The ${titleOf(item)} lacks ${lacks}`, error),
+    )
+  const more = failures.length > 1 ? ` The log names ${failures.length - 1} more.` : ''
+  if (failures.length > 0) throw new ApiError('illegal_state', `${failures[0]}${more}`)
+}
 
+/** Creates missing settings from a report, through the restorers of the features. */
+export function createSettingsRestoreService(context: BackupContext, settings: SettingsService) {
+  const previewOf = async (report: Report) => await (await openPlanner(context, report)).preview()
   return {
-    preview: async (target: StoredTarget, reportId: string) =>
-      (await plan(target, reportId)).map(({ creation: _, secrets = [], ...item }) => ({
-        ...item,
-        secrets,
-        preselected: isPreselected(item),
-      })),
+    async preview(target: StoredTarget, reportId: string) {
+      const all = await previewOf(await settings.report(target, reportId))
+      const isInfrastructure = ({ restorer }: Item) => restorer.group === 'infrastructure'
+      return {
+        infrastructure: all.filter(isInfrastructure).map(viewOf),
+        items: all.filter(item => !isInfrastructure(item)).map(viewOf),
+      }
+    },
 
-    async restore(
-      target: StoredTarget,
-      reportId: string,
-      { items: ids, secrets = [] }: SettingsRestore,
-      by: Requestor,
-    ) {
-      const all = await plan(target, reportId)
-      const byId = new Map(all.map(item => [item.id, item]))
-      for (const id of ids ?? []) {
-        const item = byId.get(id)
-        if (item === undefined) throw new ApiError('invalid_request', `The report has no setting with the id ${id}.`)
-        if (item.status === 'blocked') throw new ApiError('illegal_state', `${item.name}: ${item.note}`)
-      }
-      const items = ids ? withNeeded(all, ids).filter(({ status }) => status === 'missing') : all.filter(isPreselected)
-      if (items.length === 0) throw new ApiError('illegal_state', 'There is nothing to restore.')
-      for (const { id, name, secrets: needed } of items) {
-        const lacking = needed?.find(({ field }) => !secrets.find(({ item }) => item === id)?.[field])
-        if (lacking) throw new ApiError('invalid_request', `Enter "${lacking.label}" to restore ${name}.`)
-      }
-      const spec = {
-        kind: 'backup-target.restore-settings',
-        title: `Restore settings from ${target.name}`,
-        targets: [],
-      }
-      return await core.tasks.start({ ...spec, requestor: by.name, cancellable: true }, task =>
-        createAll(items, { secrets, by }, task),
+    async restore(target: StoredTarget, reportId: string, request: SettingsRestore, by: Requestor) {
+      const report = await settings.report(target, reportId)
+      const selected = selectedBy(await previewOf(report), request.items)
+      if (selected.length === 0) throw new ApiError('illegal_state', 'There is nothing to restore.')
+      for (const item of selected) requireAnswers(item, request)
+      const spec = { kind: 'backup-target.restore-settings', title: `Restore settings from ${target.name}` }
+      return await context.core.tasks.start({ ...spec, targets: [], requestor: by.name, cancellable: true }, task =>
+        restoreAll(context, { report, selected, request, by }, task),
       )
     },
   }

@@ -40,7 +40,7 @@ export function settingsRoutes(
         },
         config: { permission: 'settings:read', ...nearTarget(targets) },
       },
-      async ({ params }) => ({ items: await restorer.preview(await targets.require(params.id), params.reportId) }),
+      async ({ params }) => await restorer.preview(await targets.require(params.id), params.reportId),
     )
 
     api.post(
@@ -55,6 +55,10 @@ export function settingsRoutes(
           response: { 202: TaskAccepted },
         },
         config: { permission: 'settings:write', audit: 'backup-target.restore-settings', ...nearTarget(targets) },
+        // The stored hash of the request would let a passphrase be guessed.
+        async preValidation({ body, headers }) {
+          if (body?.secrets?.length) delete headers['idempotency-key']
+        },
       },
       async (request, reply) => {
         const { params, body } = request

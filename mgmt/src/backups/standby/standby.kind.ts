@@ -11,6 +11,7 @@ export const standbyKind = defineKind({
   noun: 'standby VM',
   scope: 'owner',
   since: 2,
+  restore: { never: 'Its disks are lost with its site, and its source may have changed since.' },
   config: StandbyVmConfig,
   permissions: { read: 'backups:read', write: 'backups:write' },
   references: {

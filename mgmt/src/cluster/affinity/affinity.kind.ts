@@ -7,6 +7,7 @@ export const affinityRuleKind = defineKind({
   scope: 'cluster',
   key: 'settings/placement-rule-',
   nameSchema: RuleName,
+  restore: 'preselected',
   config: PlacementRuleConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
   references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },

@@ -106,12 +106,25 @@ export interface Referrer {
 
 type Pattern<T> = T extends object ? { readonly [K in keyof T]?: Pattern<T[K]> } : T
 
+/**
+ * When a restore of a settings report brings a resource back (ADR 121).
+ *
+ * | group | is restored |
+ * |---|---|
+ * | `preselected` | by default |
+ * | `on-request` | if it is selected: it could give back revoked access, or disturb a site that still runs |
+ * | `infrastructure` | if it is selected, and before all others: it depends on the hardware |
+ */
+export type RestoreGroup = 'preselected' | 'on-request' | 'infrastructure'
+
 export interface KindOptions<C, S extends Scope>
   extends Pick<Collection, 'name' | 'singular' | 'noun' | 'permissions'> {
   /** Replaces the noun in lists of changes. */
   readonly abbreviation?: string
   readonly config: z.ZodType<C>
   readonly scope: S
+  /** Its feature lists a restorer, as `resourceFeature` does. Otherwise `never` says why it is not restored. */
+  readonly restore: RestoreGroup | { readonly never: string }
   /** The feature level that is required to write one. */
   readonly since?: number
   /** By default `Name`. */

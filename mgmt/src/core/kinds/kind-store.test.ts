@@ -10,7 +10,7 @@ import { openKind } from './kind-store.ts'
 
 const Config = z.strictObject({ cpus: z.number() })
 const permissions = { read: 'vms:read', write: 'vms:write' } as const
-const common = { scope: 'owner', config: Config, permissions, events: 'manual' } as const
+const common = { scope: 'owner', config: Config, permissions, events: 'manual', restore: 'preselected' } as const
 const machines = defineKind({ ...common, name: 'machines', noun: 'machine' })
 const disks = defineKind({ ...common, name: 'disks', noun: 'disk' })
 const hostId = newId()

@@ -7,7 +7,11 @@ import { openKind } from './kind-store.ts'
 
 /** Rules that span several records, when two hosts write at the same time. */
 
-const common = { permissions: { read: 'vms:read', write: 'vms:write' }, scope: 'shared' } as const
+const common = {
+  permissions: { read: 'vms:read', write: 'vms:write' },
+  scope: 'shared',
+  restore: 'preselected',
+} as const
 const Empty = z.strictObject({})
 const ownedShelves = defineKind({ ...common, name: 'shelves', noun: 'shelf', scope: 'owner', config: Empty })
 const shelves = defineKind({ ...common, name: 'shelves', noun: 'shelf', key: 'open-shelves/', config: Empty })

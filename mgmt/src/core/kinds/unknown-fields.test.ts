@@ -59,6 +59,7 @@ const guests = defineKind({
   name: 'guests',
   noun: 'guest',
   scope: 'owner',
+  restore: 'preselected',
   config: Config,
   permissions,
   events: 'manual',

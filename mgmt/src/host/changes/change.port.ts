@@ -23,3 +23,8 @@ export interface ChangePort {
   /** Records the change, then applies it. Throws `illegal_state` like `requireNone`. */
   propose(change: NewChange, requestor: Requestor): Promise<Change>
 }
+
+export interface ChangeStatusPort {
+  /** Throws `not_found`. */
+  get(id: string): Change
+}

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
-import type { ChangeExecutor, ChangePort } from './change.port.ts'
+import type { ChangeExecutor, ChangePort, ChangeStatusPort } from './change.port.ts'
 import {
   afterRestart,
   type ChangeEvent,
@@ -29,11 +29,9 @@ export interface ChangeServiceOptions {
   now?: () => number
 }
 
-export interface ChangeService extends Service, ChangePort {
+export interface ChangeService extends Service, ChangePort, ChangeStatusPort {
   /** The last change of each host. */
   list(): Change[]
-  /** Throws `not_found`. */
-  get(id: string): Change
   /** Makes it permanent. Throws `not_found`, `illegal_state`, `new_connection_required`. */
   confirm(id: string, connectedAtMs: number | undefined): Promise<Change>
   /** Reverts it now. Throws `not_found`, `illegal_state`. */

@@ -6,13 +6,12 @@ import { poolInLabel } from '../../storage/encryption/encryption.rules.ts'
 import type { PoolPort } from '../../storage/storage.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { DiskDriver } from './disk.driver.ts'
+import type { DiskPort } from './disk.port.ts'
 import { contentsOf, type Disk, idOf, isSeenByOthers, partnersOf, requireUnused, userOf } from './disk.rules.ts'
 import type { HostDisk, ReleaseDisk, WipeDisk } from './disk.schema.ts'
 import { isOfOtherHost, ownerBy } from './pool-owner.rules.ts'
 
-export interface DiskService {
-  /** Throws `not_found`. */
-  list(hostId: string): Promise<HostDisk[]>
+export interface DiskService extends DiskPort {
   /** Erases an unused disk. Throws `not_found`, `in_use`, and `invalid_request` without the confirmation. */
   wipe(hostId: string, disk: string, request: WipeDisk, requestor: Requestor): Promise<Task>
   /**

@@ -1,6 +1,7 @@
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { createLinuxIscsiDriver } from './iscsi.driver.linux.ts'
 import { createSimIscsiDriver } from './iscsi.driver.sim.ts'
+import { iscsiRestorer } from './iscsi.restore.ts'
 import { iscsiRoutes } from './iscsi.routes.ts'
 import { createIscsiService, type IscsiService } from './iscsi.service.ts'
 import { sharedTargetRoutes } from './shared.routes.ts'
@@ -14,6 +15,7 @@ export function iscsiFeature({ core, sim }: FeatureContext, ports: Ports): Featu
     service,
     routes: [iscsiRoutes(service), sharedTargetRoutes(shared)],
     background: { iscsi: service, 'iSCSI targets of all hosts': shared },
+    restorers: [iscsiRestorer(core, service, shared)],
     supportData: { iscsi: service.get },
   }
 }

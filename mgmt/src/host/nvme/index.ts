@@ -2,25 +2,26 @@ import { invalidField } from '../../core/api/invalid-field.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { resourceFeature } from '../../core/kinds/resource.feature.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
-import type { HostDisk } from '../disks/disk.schema.ts'
 import { createLinuxNvmeDriver } from './nvme.driver.linux.ts'
 import { createSimNvmeDriver } from './nvme.driver.sim.ts'
 import { nvmeSubsystemKind } from './nvme.kind.ts'
+import { nvmeRestorer } from './nvme.restore.ts'
 import { nvmeRoutes } from './nvme.routes.ts'
 import { NvmeSubsystem, NvmeSubsystemCreate, NvmeSubsystemUpdate } from './nvme.schema.ts'
 import { createNvmeService, type NvmeService } from './nvme.service.ts'
 
-export function nvmeFeature(
-  { core, sim }: FeatureContext,
-  ports: Ports,
-  disksOf: (hostId: string) => Promise<HostDisk[]>,
-): Feature<NvmeService> {
-  const service = createNvmeService(core, sim ? createSimNvmeDriver() : createLinuxNvmeDriver(), ports, disksOf)
+export function nvmeFeature({ core, sim }: FeatureContext, ports: Ports): Feature<NvmeService> {
+  const service = createNvmeService(
+    core,
+    sim ? createSimNvmeDriver() : createLinuxNvmeDriver(),
+    ports,
+    ports.disks.list,
+  )
   const stored = readKind(core.store, nvmeSubsystemKind)
   const duplicateOf = async (id: string, nqn: string) =>
     (await stored.list()).find(each => each.id !== id && each.config.nqn === nqn)
 
-  const { routes } = resourceFeature(core, nvmeSubsystemKind, {
+  const { routes, service: subsystems } = resourceFeature(core, nvmeSubsystemKind, {
     item: NvmeSubsystem,
     create: NvmeSubsystemCreate,
     update: NvmeSubsystemUpdate,
@@ -41,6 +42,7 @@ export function nvmeFeature(
     service,
     routes: [nvmeRoutes(service), ...routes],
     background: { 'NVMe/TCP': service },
+    restorers: [nvmeRestorer(subsystems, service)],
     supportData: { 'nvme-subsystems': async () => await service.view(await stored.list()) },
   }
 }

@@ -7,6 +7,7 @@ export const nvmeSubsystemKind = defineKind({
   noun: 'NVMe subsystem',
   scope: 'shared',
   since: 2,
+  restore: 'infrastructure',
   config: NvmeSubsystemConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
 })

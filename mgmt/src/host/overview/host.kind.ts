@@ -6,6 +6,7 @@ export const hostKind = defineKind({
   name: 'hosts',
   noun: 'host',
   scope: 'owner',
+  restore: { never: 'A host is installed, and joins its cluster.' },
   config: z.strictObject({ hostName: HostName }),
   permissions: { read: 'hosts:read', write: 'settings:write' },
   events: 'manual',

@@ -1,6 +1,7 @@
 import type { ConfirmedFeature, FeatureContext, Ports } from '../../feature.ts'
 import { createOvsHostNetworks } from './host-network.driver.ovs.ts'
 import { createSimHostNetworks } from './host-network.driver.sim.ts'
+import { hostNetworkRestorer } from './host-network.restore.ts'
 import { hostNetworkRoutes } from './host-network.routes.ts'
 import { createHostNetworkService, type HostNetworkService } from './host-network.service.ts'
 
@@ -17,6 +18,7 @@ export function hostNetworksFeature(
     service,
     routes: [hostNetworkRoutes(service)],
     background: { 'host networks': service },
+    restorers: [hostNetworkRestorer(service, () => ports.changes)],
     executor: service.executor,
     supportData: { 'host-networks': async () => (await service.get()).overview },
   }

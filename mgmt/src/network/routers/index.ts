@@ -1,10 +1,12 @@
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
+import { kindRestorer } from '../../core/restore/kind-restorer.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import type { NetworkService } from '../network.service.ts'
 import { RouterCreate, RouterUpdate } from './request.schema.ts'
 import { createOvsRouters } from './router.driver.ovs.ts'
 import { createSimRouters } from './router.driver.sim.ts'
 import type { RoutingPort } from './router.port.ts'
+import { adaptRouter, vpnRestorer } from './router.restore.ts'
 import { Router } from './router.schema.ts'
 import { createRouterService } from './router.service.ts'
 import { createRoutingService } from './routing.service.ts'
@@ -19,10 +21,7 @@ export function routersFeature(
   { core, config, sim }: FeatureContext,
   ports: Ports,
   networks: NetworkService,
-): Feature<RoutingPort & { list(): Promise<Router[]> }> & {
-  store: Ports['restorers']['routers']
-  vpns: Ports['restorers']['vpns']
-} {
+): Feature<RoutingPort & { list(): Promise<Router[]> }> {
   const driver = sim ? createSimRouters() : createOvsRouters()
   const vpnDriver = sim ? createSimVpns() : createWireguardVpns(config.runDir)
   const routing = createRoutingService(
@@ -35,8 +34,7 @@ export function routersFeature(
   const list = async () => await routers.view(await routers.list())
   return {
     service: { ...routing, list },
-    store: routers.store,
-    vpns,
+    restorers: [kindRestorer(routers, { adapt: adaptRouter }), vpnRestorer(vpns)],
     routes: [
       resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate }),
       resourceRoutes(vpns, { item: Vpn, create: VpnCreate, update: VpnUpdate }),

@@ -8,6 +8,7 @@ export const routerKind = defineKind({
   // A host that left with a copy would use the same external addresses as the cluster.
   scope: 'cluster',
   since: 2,
+  restore: 'on-request',
   config: RouterConfig,
   permissions: { read: 'networks:read', write: 'networks:write' },
   usage: { addresses: () => 1 },

@@ -5,6 +5,7 @@ import { createOvnFilter } from './filter.driver.ovn.ts'
 import { createSimFilter } from './filter.driver.sim.ts'
 import { securityRoutes } from './security.routes.ts'
 import { createSecurityService, type SecurityService } from './security.service.ts'
+import { securityGroupRestorer } from './security-group.restore.ts'
 import { SecurityGroup } from './security-group.schema.ts'
 import { createSecurityGroupService } from './security-group.service.ts'
 import { SecurityGroupCreate, SecurityGroupUpdate } from './security-input.schema.ts'
@@ -14,13 +15,13 @@ export function securityGroupsFeature(
   { core, sim }: FeatureContext,
   ports: Ports,
   networks: NetworkService,
-): Feature<SecurityService> & { groups: Ports['restorers']['securityGroups'] } {
+): Feature<SecurityService> {
   const { checkDeletion, ...groups } = createSecurityGroupService(core)
   const service = createSecurityService(core, sim ? createSimFilter() : createOvnFilter(), networks, ports)
   const api = { item: SecurityGroup, create: SecurityGroupCreate, update: SecurityGroupUpdate, checkDeletion }
   return {
     service,
-    groups: groups.store,
+    restorers: [securityGroupRestorer(groups)],
     routes: [resourceRoutes(groups, api), securityRoutes(service)],
     supportData: { 'security-groups': () => groups.list() },
   }

@@ -7,6 +7,7 @@ export const securityGroupKind = defineKind({
   scope: 'shared',
   // A host of level 1 would start the members without a filter.
   since: 2,
+  restore: 'preselected',
   config: SecurityGroupConfig,
   inProjects: true,
   permissions: { read: 'networks:read', write: 'networks:write' },

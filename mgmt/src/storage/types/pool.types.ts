@@ -19,7 +19,7 @@ import { nfsPoolType } from './nfs/pool.type.nfs.ts'
 import { sharedDiskType } from './shared-disk/pool.type.lvm.ts'
 import type { PoolSource } from './source.schema.ts'
 
-export type PoolRef = Pick<StoredPool, 'id' | 'name'> & Partial<Pick<StoredPool, 'hostId'>>
+export type PoolRef = Pick<StoredPool, 'id' | 'name'> & Partial<Pick<StoredPool, 'hostId' | 'phase'>>
 interface PoolSecret {
   /** The key of a Ceph user, which its type stores, or the passphrase of an encrypted pool, which is never stored. */
   secret?: string | undefined

@@ -3,19 +3,19 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import type { Backup } from '../../backups/catalog/backup.schema.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import { testApp } from '../app.ts'
+import { type TestAppOptions, testApp } from '../app.ts'
 
 export const PASSPHRASE = 'a passphrase for the tests'
 const location = { type: 's3', endpoint: 's3.example', bucket: 'vault', accessKeyId: 'id', secretAccessKey: 'key' }
 
 /** A simulated installation with the target `vault`. With the `storage` of another one, they share its repository. */
-export async function backupSite(host: string, storage?: string) {
-  const t = await testApp({ host })
+export async function backupSite(host: string, storage?: string, options: TestAppOptions = {}) {
+  const t = await testApp({ ...options, host })
   await t.logIn()
   const ownStorage = join(t.deps.config.stateDir, 'simulated-backups')
   await (storage === undefined ? mkdir(ownStorage) : symlink(storage, ownStorage))
 
-  const send = async (method: 'GET' | 'POST' | 'PATCH' | 'DELETE', path: string, body?: object) => {
+  const send = async (method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object) => {
     const headers = { ...(await t.token('administrator')), 'if-match': '*' }
     const response = await t.send(method, `/api/v1${path}`, headers, body)
     return response.body && response.json()

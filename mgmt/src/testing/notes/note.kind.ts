@@ -6,6 +6,7 @@ export const noteKind = defineKind({
   noun: 'note',
   scope: 'owner',
   since: 2,
+  restore: 'preselected',
   config: NoteConfig,
   permissions: { read: 'vms:read', write: 'vms:write' },
   references: { folderId: { to: 'folders', ids: config => [config.folderId] } },

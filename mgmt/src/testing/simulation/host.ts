@@ -30,6 +30,7 @@ const simulatedVmKind = defineKind({
   name: 'simulated-vms',
   noun: 'simulated VM',
   scope: 'owner',
+  restore: { never: 'It exists only in tests.' },
   config: Config,
   permissions: { read: 'vms:read', write: 'vms:write' },
   events: 'manual',

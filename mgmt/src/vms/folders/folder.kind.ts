@@ -7,6 +7,7 @@ export const folderKind = defineKind({
   noun: 'folder',
   scope: 'shared',
   nameSchema: FolderName,
+  restore: 'preselected',
   config: Folder.pick({ parentId: true }),
   flat: true,
   inProjects: true,

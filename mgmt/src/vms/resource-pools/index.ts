@@ -1,5 +1,6 @@
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { limitWrites } from '../../core/kinds/write-limits.ts'
+import { kindRestorer } from '../../core/restore/kind-restorer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
 import { vmKind } from '../vm.kind.ts'
 import { createEnforcer } from './enforcer.ts'
@@ -18,7 +19,7 @@ export function resourcePoolsFeature({ core, sim }: FeatureContext, ports: Ports
   })
   return {
     service: enforcer,
-    store: pools.store,
+    restorers: [kindRestorer(pools)],
     routes: [resourceRoutes(pools, { item: ResourcePool, create: ResourcePoolCreate, update: ResourcePoolUpdate })],
     background: { 'resource pools': enforcer },
   }

@@ -7,6 +7,7 @@ export const resourcePoolKind = defineKind({
   noun: 'resource pool',
   scope: 'shared',
   since: 2,
+  restore: 'preselected',
   config: ResourcePoolConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
   references: {

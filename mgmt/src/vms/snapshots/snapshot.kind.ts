@@ -40,6 +40,7 @@ export const snapshotKind = defineKind({
   name: 'snapshots',
   noun: 'snapshot',
   scope: 'owner',
+  restore: { never: 'Backups do not contain snapshots.' },
   config: SnapshotRecord,
   permissions: { read: 'vms:read', write: 'vms:write' },
   uniqueNames: false,

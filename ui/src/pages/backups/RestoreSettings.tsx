@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { Fragment, useState } from 'react'
 import { api } from '../../api/client.ts'
-import { read, readItems } from '../../api/query.ts'
-import type { BackupTarget, RestorableSetting } from '../../api/types.ts'
+import { read } from '../../api/query.ts'
+import type { BackupTarget, RestorableSetting, RestoreChoice, RestoreSecret } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { TextLink } from '../../components/Link.tsx'
 import { QueryError } from '../../components/QueryState.tsx'
@@ -15,33 +15,14 @@ import { paths } from '../../util/paths.ts'
 import { formatDateTime } from '../../util/time.ts'
 import { Section } from './FormDialog.tsx'
 
-const TITLES: Record<RestorableSetting['kind'], string> = {
-  folders: 'Folders',
-  networks: 'Networks',
-  projects: 'Projects',
-  'security-groups': 'Security groups',
-  'placement-rules': 'Affinity rules',
-  'backup-jobs': 'Backup jobs',
-  'resource-pools': 'Resource pools',
-  'alert-rules': 'Alert rules',
-  routers: 'Routers',
-  users: 'Users',
-  roles: 'Roles',
-  'user-groups': 'Groups',
-  grants: 'Grants',
-  vpns: 'VPNs',
-  'snapshot-schedules': 'Snapshot schedules',
-  system: 'System settings',
-  'notification-channels': 'Notification channels',
-}
-
 /** What exists changes from one visit to the next. */
 const NOT_KEPT = { gcTime: 0 }
 
 export function RestoreSettings({ target: { id, name }, onClose }: { target: BackupTarget; onClose: () => void }) {
   const [wantedId, setWantedId] = useState<string>()
-  const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({})
-  const [typed, setTyped] = useState<Readonly<Record<string, { url?: string; secret?: string }>>>({})
+  const [selection, setSelection] = useState<Readonly<Record<string, boolean>>>({})
+  const [typed, setTyped] = useState<Readonly<Record<string, Partial<Record<RestoreSecret['field'], string>>>>>({})
+  const [options, setOptions] = useState<Readonly<Record<string, string>>>({})
   const reports = useQuery({
     ...read(['settings-reports', id], '/backup-targets/{id}/settings', { params: { id } }),
     ...NOT_KEPT,
@@ -49,24 +30,36 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
   const hosts = reports.data?.hosts ?? []
   const params = { id, reportId: wantedId ?? hosts[0]?.id ?? '' }
   const preview = useQuery({
-    ...readItems(['settings-reports', params], '/backup-targets/{id}/settings/{reportId}/preview', { params }),
+    ...read(['settings-reports', params], '/backup-targets/{id}/settings/{reportId}/preview', { params }),
     ...NOT_KEPT,
     enabled: params.reportId !== '',
   })
-  const all = preview.data ?? []
+  const all = preview.data ? [...preview.data.infrastructure, ...preview.data.items] : []
   const absent = all.filter(each => each.status !== 'present')
   const missing = all.filter(each => each.status === 'missing')
-  const isChosen = (each: RestorableSetting) => each.status === 'missing' && (choices[each.id] ?? each.preselected)
+  const isChosen = (each: RestorableSetting) => each.status === 'missing' && (selection[each.id] ?? each.preselected)
   const chosen = missing.filter(isChosen)
   const items = chosen.map(each => each.id)
   const secrets = chosen.filter(each => each.secrets.length > 0).map(each => ({ item: each.id, ...typed[each.id] }))
   const incomplete = chosen.find(each => each.secrets.some(({ field }) => !typed[each.id]?.[field]))
-  const lacking = incomplete ? `Enter the credentials of ${incomplete.name}, or deselect it` : null
+  const optionOf = (item: RestorableSetting, choice: RestoreChoice) =>
+    options[`${item.id} ${choice.name}`] ?? choice.default ?? ''
+  const choices = chosen.flatMap(item =>
+    item.choices.map(choice => ({ item: item.id, name: choice.name, value: optionOf(item, choice) })),
+  )
+  const undecided = chosen.find(item => item.choices.some(choice => optionOf(item, choice) === ''))
+  const reason =
+    (items.length === 0 && 'Nothing is selected') ||
+    (undecided && `Complete the choices for ${undecided.name}, or deselect it`) ||
+    (incomplete && `Enter the credentials of ${incomplete.name}, or deselect it`)
   const restore = useAction({
     title: 'Restore settings',
     quiet: true,
     run: () =>
-      api('POST', '/backup-targets/{id}/settings/{reportId}/actions/restore', { params, body: { items, secrets } }),
+      api('POST', '/backup-targets/{id}/settings/{reportId}/actions/restore', {
+        params,
+        body: { items, secrets, choices },
+      }),
     done: 'Restoring settings',
     refresh: [['tasks']],
     onSuccess: onClose,
@@ -76,9 +69,9 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
   return (
     <FormDialog
       title={`Restore settings from ${name}`}
-      description="Creates the selected settings, and those that they refer to. Nothing that exists is changed."
+      description="Creates the selected settings, and those that they refer to. Nothing that exists is changed, and no disk is erased."
       action="Restore"
-      reason={items.length === 0 ? 'Nothing is selected' : lacking}
+      reason={reason ?? null}
       submit={restore}
       onClose={onClose}
     >
@@ -104,14 +97,14 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
           hint={
             missing.every(each => each.preselected)
               ? undefined
-              : 'Includes system settings, routers, users and permissions, even those that were deleted on purpose.'
+              : 'Includes pools, host networks, system settings, routers, users and permissions, even those that were deleted on purpose.'
           }
           checked={items.length === missing.length}
-          onChange={isOn => setChoices(Object.fromEntries(missing.map(each => [each.id, isOn])))}
+          onChange={isOn => setSelection(Object.fromEntries(missing.map(each => [each.id, isOn])))}
         />
       )}
-      {[...Map.groupBy(absent, ({ kind }) => kind)].map(([kind, settings]) => (
-        <Section key={kind} title={TITLES[kind]}>
+      {[...Map.groupBy(absent, ({ section }) => section)].map(([section, settings]) => (
+        <Section key={section} title={section}>
           {settings.map(setting => (
             <Fragment key={setting.id}>
               <Checkbox
@@ -119,8 +112,21 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
                 hint={setting.note ?? undefined}
                 disabled={setting.status !== 'missing'}
                 checked={isChosen(setting)}
-                onChange={isOn => setChoices({ ...choices, [setting.id]: isOn })}
+                onChange={isOn => setSelection({ ...selection, [setting.id]: isOn })}
               />
+              {isChosen(setting) &&
+                setting.choices.map(choice => (
+                  <div key={choice.name} className="ml-6">
+                    <Field label={choice.label}>
+                      <Select
+                        options={choice.options}
+                        placeholder="Select…"
+                        value={optionOf(setting, choice)}
+                        onChange={value => setOptions({ ...options, [`${setting.id} ${choice.name}`]: value })}
+                      />
+                    </Field>
+                  </div>
+                ))}
               {isChosen(setting) &&
                 setting.secrets.map(({ field, label }) => (
                   <div key={field} className="ml-6">
@@ -141,7 +147,7 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
         </Section>
       ))}
       <p className="text-ink-2">
-        Pools, host networks and certificates are{' '}
+        Certificates, tokens and management addresses are{' '}
         <TextLink href={paths.help('site-loss', 'settings')}>entered again by hand</TextLink>.
       </p>
     </FormDialog>

@@ -19,6 +19,7 @@ export const vpnKind = defineKind({
   noun: 'VPN',
   scope: 'cluster',
   since: 2,
+  restore: 'on-request',
   config: Stored,
   secrets: { 'config.keys.privateKey': 'vpn-private-key', 'config.keys.preshared': 'vpn-preshared-keys' },
   permissions: { read: 'networks:read', write: 'networks:write' },

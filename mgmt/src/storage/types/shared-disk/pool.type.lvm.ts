@@ -135,6 +135,8 @@ export function sharedDiskType(
       await group.change(async ({ name, volumes, disks }) => {
         await releaseLeftovers(disks, hostId)
         if (volumes.length > 0) return task.log(`The volume group "${name}" was kept: it contains volumes.`)
+        // An attempt to reuse a group must leave it as it was.
+        if (source.group !== undefined && pool.phase === 'creating') return
         await lvm.removeGroup(
           name,
           disks.map(({ path }) => path),

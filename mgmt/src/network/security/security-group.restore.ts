@@ -1,0 +1,36 @@
+import type { Resource } from '../../core/kinds/declarations.ts'
+import type { ResourceService } from '../../core/kinds/resource.service.ts'
+import { kindRestorer } from '../../core/restore/kind-restorer.ts'
+import { leftOut } from '../../core/restore/report.rules.ts'
+import type { Restorer } from '../../core/restore/restorer.ts'
+import type { SecurityGroupConfig, SecurityRule } from './security-group.schema.ts'
+
+type Groups = Pick<ResourceService<SecurityGroupConfig, Resource<SecurityGroupConfig>, unknown>, 'kind' | 'store'>
+
+export const securityGroupRestorer = (groups: Groups): Restorer =>
+  kindRestorer(groups, {
+    /** Rules only allow, so leaving one out opens nothing. Leaving a member out does. */
+    adapt({ config }, site) {
+      const rules = config.rules.flatMap((rule): SecurityRule | [] => {
+        if (rule.peer.type !== 'group') return rule
+        const securityGroupId = site.idOf('security-groups', rule.peer.securityGroupId)
+        return securityGroupId === undefined ? [] : { ...rule, peer: { type: 'group', securityGroupId } }
+      })
+      const vmIds = config.vmIds.filter(id => site.idOf('vms', id))
+      const absent = leftOut(config.vmIds.length - vmIds.length, 'VM')
+      return {
+        config: { ...config, vmIds, rules },
+        notes: [
+          absent && `${absent} Restore its VMs first, or add them before they start.`,
+          rules.length < config.rules.length && 'Rules that name an unreadable group are left out.',
+        ],
+      }
+    },
+    async create(group, run) {
+      const { id, config } = group
+      const rules = config.rules.filter(({ peer }) => peer.type !== 'group')
+      await groups.store.create({ ...group, config: { ...config, rules } })
+      if (rules.length < config.rules.length)
+        run.later('its rules that name other groups', () => groups.store.update(id, { config }))
+    },
+  })

@@ -1,0 +1,58 @@
+import { z } from 'zod'
+import { RuleName } from '../cluster/affinity/affinity.schema.ts'
+import { Id } from '../core/api/common.schema.ts'
+import type { KindStore } from '../core/kinds/kind-store.ts'
+import { restorerFor } from '../core/restore/kind-restorer.ts'
+import { entriesOf, missing, planEach } from '../core/restore/report.rules.ts'
+import type { RestoreSecret } from '../core/restore/restore.schema.ts'
+import type { Restorer } from '../core/restore/restorer.ts'
+import { serverOf } from './channel.rules.ts'
+import { type ChannelConfig, type ChannelType, NotificationChannel } from './channel.schema.ts'
+import { type Channel, channelKind } from './notification.kind.ts'
+
+const SavedChannel = z.strictObject({
+  id: Id,
+  name: RuleName,
+  config: NotificationChannel.shape.config,
+  server: z.string(),
+  hasSecret: z.boolean(),
+})
+
+const SECRET_NAMES: Partial<Record<ChannelType, string>> = {
+  email: 'Password',
+  webhook: 'Signing secret',
+  pagerduty: 'Integration key',
+}
+
+function secretsOf({ config, server, hasSecret }: z.infer<typeof SavedChannel>): RestoreSecret[] {
+  const secrets: RestoreSecret[] = []
+  // Most providers put their credential into the URL.
+  if (config.type !== 'email') secrets.push({ field: 'url', label: `URL at ${server}` })
+  const label = `${SECRET_NAMES[config.type] ?? 'Access token'} for ${config.email?.server ?? server}`
+  if (hasSecret) secrets.push({ field: 'secret', label })
+  return secrets
+}
+
+export const channelRestorer = (store: KindStore<ChannelConfig, Channel>): Restorer =>
+  restorerFor(channelKind, {
+    save: async () =>
+      (await store.list()).map(({ id, name, config: { url, secret, ...config } }) => ({
+        id,
+        name,
+        config,
+        server: serverOf({ ...config, url }),
+        hasSecret: secret !== '',
+      })),
+    async plan({ report }) {
+      const entries = entriesOf(report, channelKind.name)
+      return planEach({ entries, schema: SavedChannel, existing: await store.list() }, saved =>
+        missing(saved, {
+          secrets: secretsOf(saved),
+          async create({ secrets: { url = null, secret = '' } }) {
+            await store.create({ id: saved.id, name: saved.name, config: { ...saved.config, url, secret } })
+            return undefined
+          },
+        }),
+      )
+    },
+  })
