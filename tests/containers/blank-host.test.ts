@@ -39,7 +39,7 @@ export function blankHostStage(hosts: ContainerHosts): void {
     })
     await lost.post('/networks', { name: 'dmz', config: { type: 'bridged', vlan: 30, uplink: 'fast' } })
     await lost.done(lost.post('/pools', { name: 'nas', source: nas.source }))
-    await lost.done(lost.post('/volumes', { name: 'ledger', poolId: 'nas', sizeGiB: 1 }))
+    await lost.done(lost.post('/volumes', { name: 'ledger', poolId: 'nas', sizeBytes: 2 ** 30 }))
     await lost.post('/projects', { name: 'acme', poolIds: ['nas'] })
     await lost.done(lost.post('/vms', { name: 'shop', memoryMiB: 128 }))
     await lost.addTarget(target.source)
