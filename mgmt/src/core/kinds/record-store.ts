@@ -33,6 +33,8 @@ export interface Records<V> {
   listReadable(idPrefix?: string): Promise<Revised<V>[]>
   /** Resolves with the new revision; undefined when the record is not at `ifRevision`. */
   put(id: string, value: V, ifRevision?: number): Promise<number | undefined>
+  /** Repeats `change` until it is based on the current record. Returning undefined leaves the record as it is. */
+  change(id: string, change: (current: Revised<V> | undefined) => V | undefined): Promise<void>
   /** False when the record is not at `ifRevision`. */
   delete(id: string, ifRevision?: number): Promise<boolean>
   /**
@@ -78,11 +80,13 @@ export function openRecords<V>(store: Store, type: RecordType<V>): Records<V> {
     conditions: conditionsOf(id, ifRevision),
   })
 
+  const get = async (id: string) => {
+    const entry = await store.get(keyOf(type, id))
+    return entry && toRecord(entry)
+  }
+
   return {
-    async get(id) {
-      const entry = await store.get(keyOf(type, id))
-      return entry && toRecord(entry)
-    },
+    get,
     has: async id => (await store.get(keyOf(type, id))) !== undefined,
     ids: async idPrefix => (await entriesOf(store, type, idPrefix)).map(({ key }) => idOf(type, key)),
     list: async idPrefix => (await entriesOf(store, type, idPrefix)).map(toRecord),
@@ -92,6 +96,14 @@ export function openRecords<V>(store: Store, type: RecordType<V>): Records<V> {
         return value === undefined ? [] : [{ id: idOf(type, key), value, revision }]
       }),
     put: (id, value, ifRevision) => transact(store, [putting(id, value, ifRevision)]),
+    async change(id, change) {
+      for (;;) {
+        const current = await get(id)
+        const next = change(current)
+        if (next === undefined || (await transact(store, [putting(id, next, current?.revision ?? 0)])) !== undefined)
+          return
+      }
+    },
     delete: async (id, ifRevision) => (await transact(store, [deleting(id, ifRevision)])) !== undefined,
     async follow(tell, options) {
       const note = (key: string, value: unknown, revision = 0) => {
@@ -117,6 +129,7 @@ export function openRecords<V>(store: Store, type: RecordType<V>): Records<V> {
 export interface Singleton<V> {
   get(): Promise<Revised<V> | undefined>
   put(value: V, ifRevision?: number): Promise<number | undefined>
+  change(change: (current: Revised<V> | undefined) => V | undefined): Promise<void>
   delete(ifRevision?: number): Promise<boolean>
   follow(tell: (record: Revised<V> | undefined) => void, options: FollowOptions): Promise<void>
   putting(value: V, ifRevision?: number): Step
@@ -127,6 +140,7 @@ export function openSingleton<V>(store: Store, type: RecordType<V>): Singleton<V
   return {
     get: () => records.get(''),
     put: (value, ifRevision) => records.put('', value, ifRevision),
+    change: change => records.change('', change),
     delete: ifRevision => records.delete('', ifRevision),
     follow: (tell, options) => records.follow((_id, record) => tell(record), options),
     putting: (value, ifRevision) => records.putting('', value, ifRevision),

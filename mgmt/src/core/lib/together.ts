@@ -1,3 +1,5 @@
+import { inTurns } from './in-turn.ts'
+
 /**
  * Waits for all of these. Rejects with the first error, but only after all have settled, so the caller can safely
  * remove what they were working on.
@@ -8,3 +10,12 @@ export async function together<const T extends readonly Promise<unknown>[]>(
   await Promise.allSettled(works)
   return await Promise.all(works)
 }
+
+/** Runs `work` for one item after another. A failure does not stop the rest: the first error is thrown at the end. */
+export async function oneByOne<T>(items: Iterable<T>, work: (item: T) => unknown): Promise<void> {
+  const inTurn = inTurns()
+  await together([...items].map(item => inTurn(async () => await work(item))))
+}
+
+/** `oneByOne` for steps that do not depend on each other. */
+export const allSteps = (...steps: (() => unknown)[]): Promise<void> => oneByOne(steps, step => step())

@@ -57,7 +57,7 @@ export function createLoop({ timing, signal, scope, run, onEnd }: LoopOptions) {
     } catch (error) {
       failures += 1
       failedAt = performance.now()
-      scheduledAt = failedAt + backoffMs(timing, failures)
+      scheduledAt = failedAt + (timing.keepsRate ? restMs(timing, failedAt - startedAt) : backoffMs(timing, failures))
       waiting?.reject(error)
     }
     running = undefined

@@ -30,6 +30,28 @@ describe('workers', () => {
     expect(starts).toEqual([1_000, 2_000, 5_250, 6_250])
   })
 
+  it('keep their rate after slow and failed runs, if they must', async () => {
+    const { workers } = setUp()
+    const begun = performance.now()
+    const starts: number[] = []
+    const run = async () => {
+      await taking(starts.push(performance.now() - begun) === 2 ? 1_500 : 900)
+      if (starts.length > 1) throw new Error('no quorum')
+    }
+    workers.add('heartbeat', { title, everyMs: 1_000, keepsRate: true, run })
+    await pass(6_000)
+    expect(starts.map(ms => Math.round(ms / 100) * 100)).toEqual([1_000, 2_000, 3_500, 4_500, 5_500])
+  })
+
+  it('stop without waiting for a run that may hang', async () => {
+    const { workers } = setUp()
+    const run = vi.fn(() => new Promise(() => {}))
+    workers.add('disk', { title, atOnce: true, mayHang: true, run })
+    await pass(1)
+    expect(run).toHaveBeenCalledOnce()
+    await workers.close()
+  })
+
   it('merge requests, and never overlap', async () => {
     const { workers } = setUp()
     const order: string[] = []

@@ -61,7 +61,8 @@ export function createWorkers(events: EventHub, log: Logger): Workers {
       loopOf,
       async close() {
         stopping.abort()
-        await Promise.all([...loops.values()].map(loop => loop.stop()))
+        const stopped = Promise.all([...loops.values()].map(loop => loop.stop()))
+        if (!options.mayHang) await stopped
         checkIdle()
       },
       isBusy: () => !behaviour.isStream && [...loops.values()].some(loop => loop.isBusy()),

@@ -1,6 +1,6 @@
 import type { WorkerSpec } from './workers.ts'
 
-export type Timing = Pick<WorkerSpec, 'everyMs' | 'pauseMs' | 'retryMs' | 'maxRetryMs'>
+export type Timing = Pick<WorkerSpec, 'everyMs' | 'keepsRate' | 'pauseMs' | 'retryMs' | 'maxRetryMs'>
 
 const RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
@@ -12,5 +12,5 @@ export function backoffMs({ everyMs, retryMs, maxRetryMs }: Timing, failures: nu
 }
 
 /** The time after a successful run that took `tookMs`. A slow worker still rests, so it cannot take a whole CPU. */
-export const restMs = ({ everyMs = Number.POSITIVE_INFINITY }: Timing, tookMs: number): number =>
-  Math.max(everyMs - tookMs, everyMs / 4)
+export const restMs = ({ everyMs = Number.POSITIVE_INFINITY, keepsRate }: Timing, tookMs: number): number =>
+  Math.max(everyMs - tookMs, keepsRate ? 0 : everyMs / 4)

@@ -16,6 +16,8 @@ export interface WorkerOptions {
   maxRetryMs?: number | undefined
   /** `false` if its feature reports the failure with an alert of its own. */
   alert?: false
+  /** Whether a run can wait for a disk or another host without end. Stopping then does not wait for it. */
+  mayHang?: boolean
 }
 
 export interface WorkerSpec extends WorkerOptions {
@@ -23,6 +25,8 @@ export interface WorkerSpec extends WorkerOptions {
   run(context: RunContext): unknown
   /** The time from the start of one run to the next. Without it the worker runs only when it is woken. */
   everyMs?: number | undefined
+  /** For heartbeats: runs begin `everyMs` apart, or at once after a longer one, whether they succeed or fail. */
+  keepsRate?: boolean
   /** Whether it runs as soon as it is added. By default it waits for `everyMs`, or to be woken. */
   atOnce?: boolean
   /** Kinds of resources, such as `vms`, whose events wake it. */
