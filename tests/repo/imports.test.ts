@@ -79,10 +79,12 @@ describe('layers', () => {
     expect(broken(({ to }) => to.startsWith('mgmt/') && !known.has(to))).toEqual([])
   })
 
-  it('system/ uses Node and its own files, and zod to parse the output of tools', () => {
+  it('system/ uses Node, its own files, zod to parse the output of tools, and helpers that need only Node', () => {
     someOf(files.filter(isIn('system')), 'files in system/')
-    const allowed = (to: string) => to.startsWith('node:') || to === 'zod' || isIn('system')(to)
+    const isHelper = (path: string) => /\/core\/lib\/(cached|in-turn|retry)\.ts$/.test(path)
+    const allowed = (to: string) => to.startsWith('node:') || to === 'zod' || isIn('system')(to) || isHelper(to)
     expect(broken(({ from, to }) => isIn('system')(from) && !allowed(to))).toEqual([])
+    expect(broken(({ from, to }) => isHelper(from) && !to.startsWith('node:'))).toEqual([])
   })
 
   it('services, routes, rules and plans do not import system/ or a real driver, not even indirectly', () => {

@@ -1,6 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
+import { inTurns } from '../../core/lib/in-turn.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { ExecError } from '../exec.ts'
 import { makeDirectory, removeTree, replaceFile } from '../files/files.ts'
 import { type OutsideOptions, runOutside } from '../systemd/run-outside.ts'
@@ -105,12 +106,7 @@ async function sendTargets(mode: readonly string[], portal: Portal, signal: Abor
 }
 
 /** Discoveries with CHAP run one after another, because they share a directory. */
-let lastDiscovery: Promise<unknown> = Promise.resolve()
-function inTurn<T>(work: () => Promise<T>): Promise<T> {
-  const next = lastDiscovery.then(work)
-  lastDiscovery = next.catch(() => {})
-  return next
-}
+const inTurn = inTurns()
 
 /** Deletes the password of a discovery that the end of the service has interrupted. */
 export const forgetDiscoveries = (): Promise<void> => inTurn(() => removeTree(DISCOVERIES))
@@ -178,8 +174,8 @@ export async function connect(
 
 /** The kernel removes a session some time after `--logout` has succeeded, and until then its settings cannot be deleted. */
 async function sessionsEnded(target: string): Promise<void> {
-  const deadline = AbortSignal.timeout(LOGOUT_MS)
-  while (!deadline.aborted && (await iscsiSessions()).some(each => each.target === target)) await delay(200)
+  const haveEnded = async () => !(await iscsiSessions()).some(each => each.target === target)
+  await pollUntil(haveEnded, { everyMs: 200, forMs: LOGOUT_MS })
 }
 
 /** Closes all connections to a target and deletes its settings, including the password. */

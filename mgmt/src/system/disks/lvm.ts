@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { cached } from '../../core/lib/cached.ts'
 import { ExecError } from '../exec.ts'
 import { readArgumentsOf } from '../machine/proc.ts'
 import { runOutside } from '../systemd/run-outside.ts'
@@ -26,25 +27,15 @@ async function lvm(verb: string, args: readonly string[], timeoutMs = CHANGE_MS)
 
 /** Pages request many volumes at once, and repeatedly. */
 const FRESH_MS = 2_000
-let latest: { groups: Promise<VolumeGroup[]>; readAt: number } | undefined
+const cachedGroups = cached(report, FRESH_MS)
 
 /**
  * All groups in this host's list of devices. Simultaneous callers share one reading, which is cached for a moment: the
  * result is at most `maxAgeMs` old. Changes by this service are always included.
  */
 export function readGroups({ maxAgeMs = FRESH_MS } = {}): Promise<VolumeGroup[]> {
-  if (latest !== undefined && maxAgeMs > 0 && Date.now() - latest.readAt < maxAgeMs) return latest.groups
-  const reading = { groups: report(), readAt: Number.POSITIVE_INFINITY }
-  latest = reading
-  reading.groups.then(
-    () => {
-      reading.readAt = Date.now()
-    },
-    () => {
-      if (latest === reading) latest = undefined
-    },
-  )
-  return reading.groups
+  if (maxAgeMs === 0) cachedGroups.forget()
+  return cachedGroups(maxAgeMs)
 }
 
 /** Also groups on disks that this host does not use, such as those from another machine. */
@@ -68,7 +59,7 @@ async function run(verb: string, ...args: string[]): Promise<void> {
   try {
     await lvm(verb, ['--quiet', ...args])
   } finally {
-    latest = undefined
+    cachedGroups.forget()
   }
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { start } from '../exec.ts'
 import { measure } from '../files/files.ts'
 import type { LayerFile } from './qemu-img.layers.ts'
@@ -42,11 +43,9 @@ export async function serveDisk(
     // A process that waits for failed storage cannot be killed.
     await Promise.race([closed, delay(START_MS, undefined, { ref: false })])
   }
-  const deadline = performance.now() + START_MS
-  while (isRunning && performance.now() < deadline) {
-    if ((await measure(pidFile)) !== undefined) return { isRunning: () => isRunning, stop }
-    await delay(POLL_MS)
-  }
+  const hasResult = async () => !isRunning || (await measure(pidFile)) !== undefined
+  if ((await pollUntil(hasResult, { everyMs: POLL_MS, forMs: START_MS })) && isRunning)
+    return { isRunning: () => isRunning, stop }
   await stop()
   throw new Error(`qemu-nbd ${path}: ${reason}`)
 }

@@ -1,3 +1,4 @@
+import { retry } from '../../core/lib/retry.ts'
 import { ExecError } from '../exec.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 
@@ -17,13 +18,9 @@ export const isConflict = (error: unknown): boolean => endedWith(error, EXIT.con
 async function persist(path: string, ...args: string[]): Promise<string> {
   // udev reads a disk again that was open for writing.
   const all = ['--no-inquiry', '--readonly', ...args, `/dev/${path}`]
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return (await runOutside('sg_persist', all, { capabilities: ['CAP_SYS_RAWIO'], timeoutMs: COMMAND_MS })).stdout
-    } catch (error) {
-      if (attempt === ATTEMPTS || !endedWith(error, EXIT.unitAttention)) throw error
-    }
-  }
+  const send = () => runOutside('sg_persist', all, { capabilities: ['CAP_SYS_RAWIO'], timeoutMs: COMMAND_MS })
+  const when = (error: unknown) => endedWith(error, EXIT.unitAttention)
+  return (await retry(send, { everyMs: 0, attempts: ATTEMPTS, when })).stdout
 }
 
 export interface Reservation {

@@ -19,6 +19,7 @@ import {
 } from 'node:fs/promises'
 import { basename, dirname, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
+import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 
 /** File operations that are durable when they resolve, and a few queries. */
 
@@ -132,23 +133,14 @@ export async function addName(path: string, name: string): Promise<void> {
 /** The name that a file has while `replaceFile` writes it. */
 export const unfinished = (path: string): string => `${path}.new`
 
-/** The latest replacement of each file that is being written. */
-const replacements = new Map<string, Promise<void>>()
+const inTurn = inTurnsByKey()
 
 /**
  * Writes a small file so that readers and crashes see the old or the new content, never a part of it. Calls for one path
  * take effect in their order: they share a temporary file, which one would truncate while the other renames it.
  */
-export async function replaceFile(path: string, content: string | Buffer, mode = 0o644): Promise<void> {
-  const write = () => writeAndRename(path, content, mode)
-  const written = replacements.get(path)?.then(write, write) ?? write()
-  replacements.set(path, written)
-  try {
-    await written
-  } finally {
-    if (replacements.get(path) === written) replacements.delete(path)
-  }
-}
+export const replaceFile = (path: string, content: string | Buffer, mode = 0o644): Promise<void> =>
+  inTurn(path, () => writeAndRename(path, content, mode))
 
 async function writeAndRename(path: string, content: string | Buffer, mode: number): Promise<void> {
   const fresh = unfinished(path)
