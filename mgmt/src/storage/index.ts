@@ -35,6 +35,7 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
       hostId: core.hostId,
       store: core.store,
       log: core.log,
+      workers: core.workers,
       extensions: () => ports.extensions,
       addresses,
       peers,

@@ -116,7 +116,7 @@ export interface StoragePort extends VolumePort, ImagePort, PoolPort {
   readonly moves: VolumeMovePort
   /**
    * Deletes files in this host's pools of volumes and images that were deleted, or have moved to another host. After the
-   * first call, which says that their users are known, storage also does it periodically.
+   * first call, which says that their users are known, storage also does it periodically. Never rejects.
    */
   collectGarbage(): Promise<void>
 }

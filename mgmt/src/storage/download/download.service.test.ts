@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { testCore } from '../../testing/core.ts'
 import { fileServer, type ServedFile } from '../../testing/file-server.ts'
+import { loseQuorum } from '../../testing/lose-quorum.ts'
 import { testStorage, tinyIso } from '../../testing/storage.ts'
 import { ImageImport } from './download.schema.ts'
 
@@ -105,7 +106,11 @@ describe('a download', () => {
     served.breaks = []
     await s.t.core.tasks.close(5_000)
     const next = testCore()
+    await s.t.storage.close()
+    const quorum = loseQuorum(s.t.core)
     const second = await s.t.restart({ ...s.t.core, tasks: next.tasks })
+    expect(quorum.failing()).toEqual(['interrupted-downloads'])
+    quorum.restore()
     await expect.poll(async () => (await s.t.records.images.get(imageId))?.phase).toBe('ready')
     expect(s.server.asked).toContainEqual(expect.stringMatching(/^\/a.img bytes=[1-9]\d+-$/))
     await second.close()

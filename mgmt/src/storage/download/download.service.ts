@@ -24,7 +24,7 @@ import { downloadStore } from './download.store.ts'
 export interface DownloadService {
   describeUrl: ArchivePort['describeUrl']
   archive: ArchivePort['download']
-  /** Resumes the downloads that were running when the service stopped. */
+  /** Resumes the downloads that were running when the service stopped, each as soon as its pool and the store work. */
   start(): Promise<void>
   begin(input: ImageImport, requestor: Requestor): Promise<{ task: Task; imageId: string }>
   /** Resumes a failed download. */
@@ -121,6 +121,20 @@ export function createDownloadService(
     return { task, imageId }
   }
 
+  const resumption = core.workers.addKeyed('interrupted-downloads', {
+    title: 'Resuming interrupted downloads',
+    alert: false,
+    mayHang: true,
+    async run(id) {
+      const { source, poolId } = (await records.uploads.get(id))?.config ?? {}
+      if (source === undefined || poolId === undefined || core.tasks.holder(id) !== undefined) return
+      await pools.usable(poolId)
+      // Without quorum, the task would fail, and only a user could resume it.
+      const record = await records.uploads.update(id, ({ config }) => ({ config }))
+      await follow(record, source.requestor, true)
+    },
+  })
+
   const begin = async (
     { name, projectId, url, checksum, checksumUrl, poolId, description }: ImageImport,
     requestor: Requestor,
@@ -158,13 +172,7 @@ export function createDownloadService(
 
     async start() {
       const unfinished = (await records.uploads.list()).filter(({ hostId }) => hostId === core.hostId)
-      for (const record of unfinished) {
-        const { source } = record.config
-        if (source === undefined) continue
-        await follow(record, source.requestor, true).catch(error =>
-          core.log.error({ err: error, upload: record.id }, 'a download cannot be resumed'),
-        )
-      }
+      await Promise.allSettled(unfinished.map(({ id }) => resumption.run(id)))
     },
 
     begin: (input, requestor) => begin(input, requestor),

@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { inProjectOf } from '../../core/api/project-id.ts'
+import { oneByOne } from '../../core/lib/together.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
 import type { ImagePort } from '../storage.port.ts'
 import { notReady } from '../storage.rules.ts'
@@ -94,16 +95,13 @@ export function createImageService(context: StorageContext): ImageService {
     core.events.resource('uploads', uploadId, 'deleted')
   }
 
-  const finishDeleted = async () => {
-    for (const copy of [...images.all()].filter(core.owns)) {
-      if (copy.config.copyOf === undefined || copy.phase !== 'deleting') continue
+  const finishDeleted = () =>
+    oneByOne([...images.all()].filter(core.owns), async copy => {
+      if (copy.config.copyOf === undefined || copy.phase !== 'deleting') return
       // A VM may have had it inserted concurrently.
-      if (context.usage().usersOfImage(copy.id).length > 0) continue
-      await finishInterrupted(copy).catch(error =>
-        core.log.warn({ err: error, image: copy.id }, 'a copy of an image could not be deleted'),
-      )
-    }
-  }
+      if (context.usage().usersOfImage(copy.id).length > 0) return
+      if (await pools.isOnline(copy.config.poolId)) await finishInterrupted(copy)
+    })
 
   const describe = async (imageId: string) => {
     const { name, phase, config } = await images.require(imageId)

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { oneByOne } from '../../core/lib/together.ts'
 import type { StorageContext } from '../storage.context.ts'
 import { VolumeFile } from '../storage.kind.ts'
 import type { StoredVolume } from '../storage.store.ts'
@@ -36,20 +37,15 @@ export async function volumesWithLeftovers({ core }: StorageContext): Promise<Se
 export async function deleteLeftovers(context: StorageContext): Promise<void> {
   const { core, pools, records } = context
   const leftovers = openRecords(core.store, leftRecord)
-  for (const { id, value } of await leftovers.list()) {
-    const { poolId, file } = value
+  await oneByOne(await leftovers.list(), async ({ id, value: { poolId, file } }) => {
     const volume = await records.volumes.get(id)
     // The volume is still being deleted.
-    if (volume !== undefined && volume.phase !== 'ready') continue
+    if (volume !== undefined && volume.phase !== 'ready') return
     const isHere = pools.ids().includes(poolId)
     // An earlier version has recovered it, or the pool was removed.
     const isOver = volume !== undefined || (!isHere && (await records.pools.get(poolId)) === undefined)
-    if (!isHere && !isOver) continue
-    try {
-      if (!isOver) await pools.driverOf(poolId).deleteVolume({ id, config: { file } })
-      await leftovers.delete(id)
-    } catch (error) {
-      core.log.debug({ err: error, volume: id }, 'files of a deleted volume are still in another pool')
-    }
-  }
+    if (!isOver && !(await pools.isOnline(poolId))) return
+    if (!isOver) await pools.driverOf(poolId).deleteVolume({ id, config: { file } })
+    await leftovers.delete(id)
+  })
 }

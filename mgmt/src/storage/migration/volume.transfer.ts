@@ -4,7 +4,9 @@ import { z } from 'zod'
 import type { PeerPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { counted } from '../../core/lib/counted.ts'
+import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { paced } from '../../core/lib/pace.ts'
+import { oneByOne } from '../../core/lib/together.ts'
 import { emptyQcow2 } from '../content/qcow2.rules.ts'
 import type { ExportPort } from '../export/export.port.ts'
 import type { StorageContext } from '../storage.context.ts'
@@ -53,7 +55,7 @@ export function createVolumeTransfers(
   const { core, pools, records } = context
   const { volumes } = records
   const scratch = scratchFiles(context)
-  const removing = new Map<string, Promise<void>>()
+  const inTurn = inTurnsByKey()
   const receiving = new Set<string>()
   const kept = new Set<string>()
   /** What has arrived completely is stored to the end. */
@@ -79,21 +81,17 @@ export function createVolumeTransfers(
     core.events.resource('volumes', id, 'updated')
   }
 
+  const removeIfLeft = (id: string) =>
+    inTurn(id, async () => {
+      const record = await volumes.get(id)
+      const leftIn = record && !core.owns(record) ? record.config.leftIn : undefined
+      const pool = leftIn && !leftIn.next && (await records.pools.get(leftIn.poolId))
+      if (!pool || pool.config.shared || !core.owns(pool) || !(await pools.isOnline(pool.id))) return
+      if (!receiving.has(id) && !kept.has(id)) await remove(id)
+    })
   const removeLeftovers = async () => {
-    for (const record of (await volumes.list()).filter(each => !core.owns(each))) {
-      const { id, config } = record
-      const pool = config.leftIn && !config.leftIn.next && (await records.pools.get(config.leftIn.poolId))
-      if (!pool || pool.config.shared || !core.owns(pool) || receiving.has(id) || kept.has(id)) continue
-      const removal =
-        removing.get(id) ??
-        remove(id)
-          .catch(error =>
-            core.log.warn({ err: error, volume: id }, 'the old files of a moved volume cannot be deleted'),
-          )
-          .finally(() => removing.delete(id))
-      removing.set(id, removal)
-      await removal
-    }
+    const moved = (await volumes.list()).filter(({ config }) => config.leftIn !== undefined)
+    await oneByOne(moved, ({ id }) => removeIfLeft(id))
   }
 
   /** Has `store` write what the owner of a volume sends to a pool of this host. */
@@ -113,8 +111,8 @@ export function createVolumeTransfers(
       throw notMoving()
     } finally {
       receiving.delete(volumeId)
-      // The files of a move that was aborted meanwhile could not be deleted until now.
-      if (!(await isIncoming(volumeId, poolId))) await removeLeftovers()
+      // The files of a move that was aborted meanwhile could not be deleted until now. `removeLeftovers` retries that.
+      if (!(await isIncoming(volumeId, poolId))) await removeIfLeft(volumeId).catch(() => {})
     }
   }
 

@@ -33,7 +33,7 @@ export interface PoolChanges {
    * unless VMs use that content or the pool is online on another host.
    */
   remove(id: string, revision: number, requestor: Requestor, options: PoolRemovalOptions): Promise<Task>
-  /** Undoes creations that were interrupted when the service ended, and completes removals. */
+  /** Undoes creations that were interrupted when the service ended, and completes removals. Failures are retried. */
   finishInterrupted(): Promise<void>
 }
 
@@ -44,6 +44,7 @@ export interface PoolRemovalOptions {
 }
 
 const CHECK_MS = 60_000
+const TASK_CHECK_MS = 1_000
 /** The resources that a pool contains. */
 const CONTENTS = ['volumes', 'images', 'uploads'] as const
 /** For cleanups, which cannot be cancelled. */
@@ -158,6 +159,19 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     })
   }
 
+  const unfinished = core.workers.addKeyed('unfinished-pools', {
+    title: 'Removing pools whose creation or removal was interrupted',
+    mayHang: true,
+    async run(id, { again }) {
+      if (core.tasks.holder(id) !== undefined) return again(TASK_CHECK_MS)
+      const pool = await records.pools.get(id)
+      const source = PoolSource.safeParse(pool?.config.source).data
+      if (pool === undefined || pool.phase === 'ready' || source === undefined) return
+      core.log.warn({ pool: id, name: pool.name, phase: pool.phase }, 'removing an unfinished pool')
+      await destroy(pool, source, uncancellable)
+    },
+  })
+
   const make = async (pool: StoredPool, source: PoolSource, task: PoolTask) => {
     const type = typeOf(source)
     try {
@@ -174,7 +188,8 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
         await records.pools.update(pool.id, { phase: 'creating' })
         await destroy(pool, source, uncancellable)
       } catch (cause) {
-        core.log.error({ err: cause, pool: pool.id }, 'an incomplete pool remains until the next start')
+        core.log.warn({ err: cause, pool: pool.id }, 'an incomplete pool cannot be removed yet')
+        unfinished.wake(pool.id)
       }
       throw error
     }
@@ -294,15 +309,8 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
     recover: createPoolRecovery(context, types, peers),
 
     async finishInterrupted() {
-      for (const pool of (await records.pools.list()).filter(core.owns)) {
-        const source = PoolSource.safeParse(pool.config.source).data
-        // A failed start is retried, while a user may be creating a pool.
-        if (pool.phase === 'ready' || source === undefined || core.tasks.holder(pool.id) !== undefined) continue
-        core.log.warn({ pool: pool.id, name: pool.name, phase: pool.phase }, 'removing an unfinished pool')
-        await destroy(pool, source, uncancellable).catch(error =>
-          core.log.error({ err: error, pool: pool.id }, 'an unfinished pool cannot be removed now'),
-        )
-      }
+      for (const { id, phase } of (await records.pools.list()).filter(core.owns))
+        if (phase !== 'ready') await unfinished.run(id).catch(() => {})
     },
   }
 }

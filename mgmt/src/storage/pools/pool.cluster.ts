@@ -26,8 +26,6 @@ export interface PoolClusters extends CopiesPort {
    * is online.
    */
   removeLostHost(poolId: string, request: CephHostRemoval, requestor: Requestor): Promise<Task>
-  /** Completes on this host a removal that was started on another. */
-  reconcile(): Promise<void>
   whyNeeded: NeededPort['whyNeeded']
 }
 
@@ -95,23 +93,10 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       return isOwn && type?.cluster !== undefined && pool.phase === 'ready' ? [{ pool, source, type }] : []
     })
 
-  const reconcile = async () => {
-    for (const type of Object.values(types)) await type.reconcile?.()
-  }
-  let reconciling: Promise<void> | undefined
-
   return {
     async get(id) {
       const { record, source, type } = await open(id)
       return await type.cluster(record, source)
-    },
-
-    // Not queued: it may wait minutes for a change, and would then run once for each call in the meantime.
-    reconcile: () => {
-      reconciling ??= reconcile().finally(() => {
-        reconciling = undefined
-      })
-      return reconciling
     },
 
     async whyNeeded() {

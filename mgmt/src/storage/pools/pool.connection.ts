@@ -6,7 +6,6 @@ import { Availability, guarded } from '../driver/pool.guard.ts'
 import type { PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
 import type { PoolRef, PoolType } from '../types/pool.types.ts'
 import type { PoolSource } from '../types/source.schema.ts'
-import { autoGrow } from './pool.auto-grow.ts'
 
 /** An online pool that does not respond within this time is offline. */
 const RESPONSE_MS = 6_000
@@ -15,6 +14,8 @@ const RESPONSE_MS = 6_000
  * wait for it.
  */
 const ATTACH_MS = 40_000
+/** Growing may suspend the device, or take the lock of a shared disk, so a failed attempt is not repeated at once. */
+export const GROW_RETRY_MS = 60_000
 
 /** A pool that can be offline, as this host sees it. */
 export interface PoolConnection {
@@ -37,7 +38,7 @@ const asProblem = (error: unknown): ApiError =>
     : new ApiError('unavailable', 'The pool is not responding. Check the host log.', { cause: error })
 
 export function connectPool(
-  log: Core['log'],
+  { log, workers: parent }: Pick<Core, 'log' | 'workers'>,
   pool: PoolRef,
   type: PoolType<PoolSource>,
   first: PoolSource,
@@ -49,12 +50,24 @@ export function connectPool(
   let latest: Space = { capacityBytes: 0, availableBytes: 0 }
   let checking: Promise<boolean> | undefined
   let isClosed = false
-  const growth = autoGrow(log, pool, async () => await type.grow?.(pool, source))
+  let growing: Promise<void> | undefined
+  const workers = parent.group()
+  const growth = workers.add(`pool-growth:${pool.id}`, {
+    title: `Expanding the pool ${pool.name} to the size of its disks`,
+    retryMs: GROW_RETRY_MS,
+    alert: false,
+    mayHang: true,
+    when: () => type.grow !== undefined && presence.problem === undefined,
+    run() {
+      growing = type.grow?.(pool, source)
+      return growing
+    },
+  })
 
   const ask = async () => {
     const deadlineMs = presence.problem === undefined ? RESPONSE_MS : ATTACH_MS
     const space = await withDeadline(type.space(pool, source), deadlineMs, `pool ${pool.name} took too long to respond`)
-    latest = growth.hasFailed() ? { ...space, growthFailed: true } : space
+    latest = workers.states()[0]?.status === 'failing' ? { ...space, growthFailed: true } : space
   }
   const note = (problem: ApiError | undefined): boolean => {
     const isOther = presence.note(problem)
@@ -68,7 +81,7 @@ export function connectPool(
       const { growthFailed } = latest
       await ask()
       if (isClosed) return false
-      growth.start()
+      growth.wake()
       return note(undefined) || latest.growthFailed !== growthFailed
     } catch (error) {
       return isClosed ? false : note(asProblem(error))
@@ -124,8 +137,9 @@ export function connectPool(
     async close() {
       isClosed = true
       note(new ApiError('unavailable', `The pool "${pool.name}" was removed.`))
+      await workers.close()
       // A disk that hangs may never respond, so the pool is closed without waiting for it.
-      await withDeadline(Promise.all([checking, growth.idle()]), ATTACH_MS, 'the pool is hung').catch(() => {})
+      await withDeadline(Promise.allSettled([checking, growing]), ATTACH_MS, 'the pool is hung').catch(() => {})
       await type.detach(pool, source)
     },
   }

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
+import { loseQuorum } from '../../testing/lose-quorum.ts'
 import { testStorage } from '../../testing/storage.ts'
 import type { DiskSource } from '../types/disk/source.schema.ts'
 import { createSimType } from '../types/pool.type.sim.ts'
@@ -73,8 +74,39 @@ it('a pool that is still offline when the service starts is logged as a warning'
   s.storage.problem = away
   const [warn, error] = [vi.spyOn(s.t.core.log, 'warn'), vi.spyOn(s.t.core.log, 'error')]
   await (await s.t.restart()).close()
-  expect(warn).toHaveBeenCalledWith(expect.objectContaining({ pool: poolId }), 'the pool is not usable')
+  expect(warn).toHaveBeenCalledWith(expect.objectContaining({ pool: 'data' }), 'a pool is offline')
   expect(error).not.toHaveBeenCalled()
+})
+
+it('a start without quorum removes unfinished pools and volumes as soon as commits work', async () => {
+  await using s = await withPool()
+  const { core, records, storage } = s.t
+  const { poolId } = await s.make()
+  await storage.pools.usable(poolId)
+  await storage.close()
+  await records.pools.update(poolId, { phase: 'creating' })
+  const config = { poolId: storage.localPoolId(), sizeBytes: MIB, description: '' }
+  await records.volumes.create({ name: 'half', config, phase: 'creating', hostId: core.hostId })
+
+  const quorum = loseQuorum(core)
+  await s.t.restart()
+  expect(quorum.failing().sort()).toEqual(['pool-upkeep', 'unfinished-pools'])
+  quorum.restore()
+  await core.workers.idle()
+  expect(await records.pools.get(poolId)).toBeUndefined()
+  expect(await records.volumes.list()).toEqual([])
+  expect(quorum.failing()).toEqual([])
+})
+
+it('pools are checked only while there is another than that of the host', async () => {
+  await using s = await withPool()
+  const status = () => s.t.core.workers.states().find(({ name }) => name === 'pools')?.status
+  expect(status()).toBe('unused')
+  const { poolId } = await s.make()
+  s.storage.problem = away
+  await expect.poll(async () => (await s.t.storage.pools.get(poolId)).state.status).toBe('offline')
+  await s.t.storage.poolChanges.remove(poolId, await s.t.storage.pools.revisionOf(poolId), who, { forget: true })
+  await expect.poll(status).toBe('unused')
 })
 
 it('a pool that hangs is offline after a deadline, and lists do not wait for it', async () => {
@@ -84,12 +116,12 @@ it('a pool that hangs is offline after a deadline, and lists do not wait for it'
   s.storage.hangs = true
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   try {
-    const looked = pools.refresh()
+    const checked = pools.refresh()
     await vi.waitFor(async () => {
       await vi.advanceTimersByTimeAsync(1_000)
       expect((await pools.get(poolId)).state.status).toBe('offline')
     }, 30_000)
-    await looked
+    await checked
   } finally {
     vi.useRealTimers()
   }

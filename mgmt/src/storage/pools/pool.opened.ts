@@ -24,7 +24,7 @@ export interface PoolDrivers {
 const unavailable = (message: string) => new ApiError('unavailable', message)
 
 /** The open pools of this host. They follow the records, which another host may have changed. */
-export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, poolTypes }: PoolDrivers) {
+export function createOpenPools(core: Pick<Core, 'log' | 'events' | 'workers'>, { openPool, poolTypes }: PoolDrivers) {
   const opened = new Map<string, Opened>()
   /** Why the other pools cannot be opened. */
   const refused = new Map<string, ApiError>()
@@ -37,7 +37,7 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events'>, { openPool, 
     const type = source && poolTypes[source.type]
     if (source === undefined || type === undefined)
       return unavailable('This version of LimiQuantix does not support this type of pool. Reinstall the newer version.')
-    const connection = connectPool(core.log, pool, type, source)
+    const connection = connectPool(core, pool, type, source)
     return { pool, driver: connection.driver, connection }
   }
 

@@ -1,6 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { MemberPort } from '../../core/api/peers.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { askPeer, runOnPeer } from '../../core/tasks/run-on-peer.ts'
 import { type HostDisk, HostDisks } from '../../host/disks/disk.schema.ts'
 import type { PoolTask } from '../types/pool.types.ts'
@@ -20,7 +20,8 @@ export interface PoolPeers {
 }
 
 const RESPONDS_MS = 5_000
-const BUSY = { ms: 90_000, pollMs: 1_000 }
+/** A busy host may not respond for a moment, which is no reason to undo the work of the others. */
+const BUSY = { forMs: 90_000, everyMs: 1_000 }
 const Page = z.object({ items: z.array(z.object({ id: z.string() })), nextPage: z.string().optional() })
 
 async function responds(peers: MemberPort, hostId: string): Promise<boolean> {
@@ -32,12 +33,6 @@ async function responds(peers: MemberPort, hostId: string): Promise<boolean> {
   } catch {
     return false
   }
-}
-
-/** A busy host may not respond for a moment, which is no reason to undo the work of the others. */
-async function untilResponding(peers: MemberPort, hostId: string, signal: AbortSignal): Promise<void> {
-  const deadline = Date.now() + BUSY.ms
-  while (Date.now() < deadline && !(await responds(peers, hostId))) await delay(BUSY.pollMs, undefined, { signal })
 }
 
 export const poolPeers = (peers: () => MemberPort): PoolPeers => ({
@@ -62,7 +57,7 @@ export const poolPeers = (peers: () => MemberPort): PoolPeers => ({
   },
   async addDisks(hostId, poolId, disks, task) {
     const path = `/api/v1/hosts/${hostId}/pools/${poolId}/actions/add-disks`
-    await untilResponding(peers(), hostId, task.signal)
+    await pollUntil(() => responds(peers(), hostId), { ...BUSY, signal: task.signal })
     await runOnPeer(peers(), hostId, { path, body: { disks } }, task)
   },
 })

@@ -40,18 +40,18 @@ it('a copy that fills a pool is aborted when others have used the free space', a
 
 it('a pool that is filling up is reported once', async () => {
   await using t = await testStorage({ capacityBytes: 100 * MIB })
-  const look = createPoolWatch({ core: t.core, pools: t.storage.pools })
+  const watch = createPoolWatch({ core: t.core, pools: t.storage.pools })
   const warn = vi.spyOn(t.core.log, 'warn')
   const reports = () =>
     warn.mock.calls.filter(([about]) => about !== null && typeof about === 'object' && 'pool' in about)
-  await look()
+  await watch()
   expect(reports()).toEqual([])
   // A simulated volume takes 30 % of its size.
   const input = { name: 'large', sizeBytes: 280 * MIB, imageId: null, description: '' }
   const { task } = await t.storage.volumes.create(input, { name: 'tester' })
   await t.core.tasks.wait(task.id)
-  await look()
-  await look()
+  await watch()
+  await watch()
   expect((await t.storage.pools.list())[0]?.state.alert).toBe('warning')
   expect(reports()).toHaveLength(1)
 })

@@ -1,8 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { repeatEvery } from '../../core/lib/repeat.ts'
 import type { Space } from '../storage.driver.ts'
 import { reserveReached, usableBytesIn } from '../storage.rules.ts'
 
-const LOOK_MS = 500
+const CHECK_MS = 500
 
 /**
  * Runs work that fills a pool, and aborts it with `no_space` when only the reserve for running VMs is left, since other
@@ -15,25 +16,18 @@ export async function aboveReserve<T>(
   { mayHang = false } = {},
 ): Promise<T> {
   const full = new AbortController()
-  let isLooking = false
-  const look = async () => {
-    if (isLooking) return
-    isLooking = true
+  using _check = repeatEvery(CHECK_MS, async () => {
     const found = await space().catch(error => {
       if (mayHang) full.abort(error)
       // When the pool does not respond, other work fails with its own error.
       return undefined
     })
     if (found !== undefined && usableBytesIn(found) === 0) full.abort(reserveReached())
-    isLooking = false
-  }
-  const timer = setInterval(() => void look(), LOOK_MS)
+  })
   try {
     return await work(AbortSignal.any([signal, full.signal]))
   } catch (error) {
     if (full.signal.reason instanceof ApiError && !signal.aborted) throw full.signal.reason
     throw error
-  } finally {
-    clearInterval(timer)
   }
 }

@@ -1,6 +1,7 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { refusedOnWitness } from '../../core/api/roles.ts'
+import { followKind } from '../../core/kinds/kind-reader.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import { ConnectingError } from '../driver/pool.guard.ts'
@@ -8,6 +9,7 @@ import { saysLocked } from '../encryption/encryption.rules.ts'
 import { keysOf } from '../encryption/pool-keys.ts'
 import { refOf } from '../storage.context.ts'
 import { hasFiles, type PoolDriver, type VolumeDriver } from '../storage.driver.ts'
+import { poolKind } from '../storage.kind.ts'
 import type { PoolPort } from '../storage.port.ts'
 import { poolProblem, refuseThick } from '../storage.rules.ts'
 import type { Pool } from '../storage.schema.ts'
@@ -28,7 +30,9 @@ export interface PoolService {
   filesOf(poolId: string): PoolDriver
   /** Throws `unavailable` while the pool is offline; to be called before every change. */
   usable(poolId: string): Promise<void>
-  /** The same, before something new is created there. Throws `illegal_state` while the pool is in maintenance mode. */
+  /** False also for a pool that this host does not have. */
+  isOnline(poolId: string): Promise<boolean>
+  /** Like `usable`, before something new is created there. Throws `illegal_state` while the pool is in maintenance mode. */
   takesNew(poolId: string): Promise<void>
   /** Throws when the host's own pool is offline. */
   check(): Promise<void>
@@ -55,6 +59,8 @@ const CANNOT_GROW =
 
 /** The host waits this long for its other pools when it starts: VMs on them start after that. */
 const FIRST_CHECK_MS = 20_000
+/** Detecting an unreachable pool takes this interval plus the response timeout: less than ten seconds in total. */
+const CHECK_MS = 4_000
 /** A pool that is still not connected this long after it was created counts as offline. */
 const NEW_MS = 120_000
 
@@ -176,6 +182,37 @@ export function createPoolService(
     }
   }
 
+  const followRecords = async () => {
+    opened.follow(await mine())
+    opened.followAddresses(isInUse)
+  }
+  /** The host's own pool cannot go offline, so it needs no checks. */
+  const watchOtherPools = async () => {
+    const { workers, log } = core
+    const otherIds = new Set<string>()
+    const status = workers.addKeyed('pool-status', {
+      title: 'Checking whether pools are online',
+      mayHang: true,
+      run: opened.check,
+    })
+    const { wake } = workers.add('pools', {
+      title: 'Connecting to pools',
+      maxRetryMs: CHECK_MS,
+      when: () => otherIds.size > 0 || opened.ids().length > 1,
+      async run({ again }) {
+        again(CHECK_MS)
+        await followRecords()
+        for (const id of opened.ids()) status.wake(id)
+      },
+    })
+    const note = (id: string, pool: Pick<StoredPool, 'config'> | undefined) => {
+      if (pool?.config.source === undefined) return void otherIds.delete(id)
+      if (otherIds.size === 0) wake()
+      otherIds.add(id)
+    }
+    await followKind(core.store, poolKind, note, { signal: workers.signal, log })
+  }
+
   return {
     async start() {
       const pools = await mine()
@@ -191,6 +228,7 @@ export function createPoolService(
       await withDeadline(opened.check(), FIRST_CHECK_MS, 'some pools are not available yet').catch(error =>
         core.log.warn({ err: error }, 'starting although some pools are not available'),
       )
+      await watchOtherPools()
     },
     localId,
     driverOf: poolId => need(poolId).driver,
@@ -200,6 +238,14 @@ export function createPoolService(
       throw new ApiError('invalid_request', `The pool "${pool.name}" can store only volumes. Choose another one.`)
     },
     usable,
+    isOnline: async id =>
+      opened.ids().includes(id) &&
+      (await need(id)
+        .driver.space()
+        .then(
+          () => true,
+          () => false,
+        )),
     async takesNew(poolId) {
       if (isWitness()) throw refusedOnWitness()
       const { name, config } = await find(poolId)
@@ -213,8 +259,7 @@ export function createPoolService(
     check: async () => void (await need(localId()).driver.space()),
     ids: opened.ids,
     async refresh(poolId) {
-      opened.follow(await mine())
-      opened.followAddresses(isInUse)
+      await followRecords()
       await opened.check(poolId)
     },
     close: opened.close,

@@ -32,7 +32,7 @@ async function setUp() {
     begin,
     changes: () => tracking.changes(where, { from: checkpoint }, signal),
     drop: () => tracking.keep(volumeId, []),
-    leftBySweep: () => tracking.sweep().then(() => [...snapshots].map(({ path }) => path)),
+    leftBySweep: () => tracking.sweep(where.poolId).then(() => [...snapshots].map(({ path }) => path)),
   }
 }
 

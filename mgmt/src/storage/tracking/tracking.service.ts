@@ -8,13 +8,12 @@ import { hasExpired, isTooFull, MAX_USED_PERCENT } from './tracking.rules.ts'
 const SWEEP_MS = 3600_000
 
 export interface TrackingService extends TrackingPort {
-  /** Deletes snapshots that have expired, and all in a pool that is too full. Never rejects. */
-  sweep(): Promise<void>
+  /** Deletes the snapshots in a pool that have expired, or all if it is too full. */
+  sweep(poolId: string): Promise<void>
 }
 
 export function createTrackingService({ core, pools, records, now }: StorageContext): TrackingService {
   const swept = new Map<string, { at: number; wasFull: boolean }>()
-  const sweeping = new Set<string>()
   const snapshotsIn = (poolId: string) => {
     const { tracking } = pools.driverOf(poolId)
     if (tracking === undefined) throw new Error('this pool does not track changes')
@@ -25,10 +24,9 @@ export function createTrackingService({ core, pools, records, now }: StorageCont
     for (const each of (await tracking?.list()) ?? []) if (isUnwanted(each)) await tracking?.remove(each)
   }
 
-  const sweepPool = async (poolId: string) => {
+  const sweep = async (poolId: string) => {
     const driver = pools.driverOf(poolId)
-    // An offline pool has its own alert.
-    const space = driver.tracking && (await driver.space().catch(() => undefined))
+    const space = driver.tracking && (await driver.space())
     if (space === undefined) return
     const [isFull, last] = [isTooFull(space), swept.get(poolId)]
     if (last?.wasFull === isFull && Math.abs(now() - last.at) < SWEEP_MS) return
@@ -64,14 +62,6 @@ export function createTrackingService({ core, pools, records, now }: StorageCont
       await removeWhere(poolId, each => each.volumeId === volumeId && !checkpoints.includes(each.checkpoint))
     },
 
-    async sweep() {
-      const sweep = async (pool: string) => {
-        if (sweeping.has(pool)) return
-        sweeping.add(pool)
-        await sweepPool(pool).catch(err => core.log.warn({ err, pool }, 'tracking snapshots cannot be deleted now'))
-        sweeping.delete(pool)
-      }
-      await Promise.all(pools.ids().map(sweep))
-    },
+    sweep,
   }
 }

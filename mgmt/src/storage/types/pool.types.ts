@@ -1,3 +1,4 @@
+import type { Core } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { PoolOnDisks } from '../../host/disks/disk.rules.ts'
@@ -12,7 +13,6 @@ import type { StoredPool } from '../storage.store.ts'
 import type { CephCluster, CephHostRemoval } from './ceph/cluster.schema.ts'
 import { cephType } from './ceph/pool.type.ceph.ts'
 import { createDiskType } from './disk/pool.type.disk.ts'
-import type { WarningLog } from './failure-log.ts'
 import type { OtherVolumes } from './lvm-thin/lvm-thin.others.ts'
 import { lvmThinType } from './lvm-thin/pool.type.lvm.ts'
 import { nfsPoolType } from './nfs/pool.type.nfs.ts'
@@ -117,7 +117,7 @@ export type PoolTypes = { [Type in PoolSource['type']]?: PoolType<Extract<PoolSo
 export interface PoolTypeOptions extends Partial<RegistrationPort> {
   hostId: string
   store: Store
-  log: WarningLog
+  log: Pick<Core['log'], 'warn'>
   extensions(): Pick<ExtensionPort, 'status' | 'activate' | 'deactivate'>
   addresses(): readonly string[]
   peers: PoolPeers
@@ -126,7 +126,10 @@ export interface PoolTypeOptions extends Partial<RegistrationPort> {
 }
 
 /** One line per type, as in `types/types.sim.ts`. */
-export const realPoolTypes = ({ encryption, ...options }: PoolTypeOptions & { encryption: Encryption }): PoolTypes => ({
+export const realPoolTypes = ({
+  encryption,
+  ...options
+}: PoolTypeOptions & Pick<Core, 'workers'> & { encryption: Encryption }): PoolTypes => ({
   ceph: cephType(options),
   disk: withEncryption(createDiskType(options.hostId), encryption),
   'lvm-thin': withEncryption(lvmThinType(options.hostId), encryption),

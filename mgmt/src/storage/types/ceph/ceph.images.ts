@@ -1,5 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../../core/api/errors.ts'
+import { cached } from '../../../core/lib/cached.ts'
+import { retry } from '../../../core/lib/retry.ts'
 import { readHeads } from '../../../system/ceph/heads.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
 import { sync } from '../../../system/files/files.ts'
@@ -14,8 +15,8 @@ import { type Age, type Found, poolFull, type Volumes } from '../lvm-thin/lvm-th
 /** Cached, because lists request many volumes at once. */
 const FRESH_MS = 5_000
 /** A program that reads a device that was just written, such as udev, has it open for a moment. */
-const RELEASE = { polls: 10, ms: 300 }
-const FREED = { polls: 30, ms: 3_000 }
+const RELEASE = { attempts: 10, everyMs: 300 }
+const FREED = { attempts: 30, everyMs: 3_000 }
 
 const inUse = (cause?: unknown) =>
   new ApiError('illegal_state', 'A running VM uses this volume. Shut the VM down first.', { cause })
@@ -60,7 +61,6 @@ export function explainChange(error: unknown): unknown {
  * them like logical volumes. `register` is called before a device is used.
  */
 export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register = async () => {}): Volumes {
-  let latest: { images: Promise<rbd.RbdImage[]>; at: number } | undefined
   const pathOf = (name: string) => rbd.devicePath(at.pool, name)
   const nameIn = (path: string) => {
     const name = path.slice(path.lastIndexOf('/') + 1)
@@ -68,20 +68,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register 
     throw new ApiError('invalid_request', `${path} is not a volume of this pool.`)
   }
 
-  const images = (): Promise<rbd.RbdImage[]> => {
-    if (latest !== undefined && Date.now() - latest.at < FRESH_MS) return latest.images
-    const reading = { images: rbd.listImages(at), at: Number.POSITIVE_INFINITY }
-    latest = reading
-    reading.images.then(
-      () => {
-        reading.at = Date.now()
-      },
-      () => {
-        if (latest === reading) latest = undefined
-      },
-    )
-    return reading.images
-  }
+  const images = cached(() => rbd.listImages(at), FRESH_MS)
   /** Cached results are outdated. */
   const changing = async (change: Promise<unknown>) => {
     try {
@@ -89,7 +76,7 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register 
     } catch (error) {
       throw explainChange(error)
     } finally {
-      latest = undefined
+      images.forget()
     }
   }
 
@@ -144,17 +131,10 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register 
   }
 
   /** A host that had the volume before unmaps it within a minute. */
-  const removeWhenFree = async (name: string) => {
-    for (let poll = 1; ; poll++) {
-      try {
-        return await rbd.removeImage(at, name)
-      } catch (error) {
-        if (rbd.isMissing(error)) return
-        if (!rbd.isBusy(error) || poll === FREED.polls) throw error
-        await delay(FREED.ms)
-      }
-    }
-  }
+  const removeWhenFree = (name: string) =>
+    retry(() => rbd.removeImage(at, name), { ...FREED, when: rbd.isBusy }).catch(error => {
+      if (!rbd.isMissing(error)) throw error
+    })
 
   const tracking: TrackingDriver = {
     list: async () =>
@@ -235,15 +215,11 @@ export function imagesIn(at: rbd.RbdPool, space: () => Promise<Space>, register 
     /** An open device stays mapped; unmapping also drops the kernel's cache of its content. */
     async refuseOpen(file) {
       const name = nameIn(file.path)
-      for (let poll = 1; ; poll++) {
-        try {
-          await rbd.disconnectImage(at, name)
-          return await connect(file)
-        } catch (error) {
-          if (!rbd.isBusy(error) || poll === RELEASE.polls) throw explainChange(error)
-          await delay(RELEASE.ms)
-        }
+      const reconnect = async () => {
+        await rbd.disconnectImage(at, name)
+        await connect(file)
       }
+      await retry(reconnect, { ...RELEASE, when: rbd.isBusy }).catch(error => Promise.reject(explainChange(error)))
     },
   }
 }

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../../core/api/errors.ts'
+import { pollUntil } from '../../../core/lib/retry.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolPeers } from '../../pools/pool.peers.ts'
@@ -49,7 +49,7 @@ export async function requireLost(
 async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise<string[]> {
   const deadline = Date.now() + KNOWN_MS
   let seen = { lost: '', since: 0 }
-  for (;;) {
+  const check = async () => {
     const groups = await ceph.placementGroups(at, signal).catch(error => {
       if (ceph.isSilent(error)) return undefined
       throw error
@@ -60,13 +60,11 @@ async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise
       if (seen.lost !== lost.join()) seen = { lost: lost.join(), since: Date.now() }
       if (lost.length === 0 || isOver || Date.now() - seen.since > UNCHANGED_MS) return lost
     }
-    if (isOver)
-      throw new ApiError(
-        'unavailable',
-        'No Ceph manager of the pool is responding. Check the hosts that have its disks.',
-      )
-    await delay(POLL_MS, undefined, { signal })
+    return undefined
   }
+  const lost = await pollUntil(check, { everyMs: POLL_MS, forMs: KNOWN_MS + POLL_MS, signal })
+  if (lost !== undefined) return lost
+  throw new ApiError('unavailable', 'No Ceph manager of the pool is responding. Check the hosts that have its disks.')
 }
 
 /**

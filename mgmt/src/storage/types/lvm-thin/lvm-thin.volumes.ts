@@ -1,4 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import { pollUntil } from '../../../core/lib/retry.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import * as files from '../../../system/files/files.ts'
 import { inspectFile } from '../../content/content.rules.ts'
@@ -37,7 +38,7 @@ const inUse = (cause?: unknown) =>
   new ApiError('illegal_state', 'A running VM uses this volume. Shut the VM down first.', { cause })
 
 /** A program that reads a device that was just written, such as udev, has it open for a moment. */
-const RELEASE = { polls: 10, ms: 300 }
+const RELEASE = { attempts: 10, everyMs: 300 }
 
 /** Maximum age of LVM's cached reply. */
 export type Age = { maxAgeMs: number }
@@ -185,11 +186,8 @@ export function volumesIn({ group, thinPool }: { group: string; thinPool: string
     },
 
     async refuseOpen({ path }) {
-      for (let poll = 0; poll < RELEASE.polls; poll++) {
-        if ((await list({ maxAgeMs: 0 })).find(each => each.path === path)?.isOpen !== true) return
-        await new Promise(resolve => setTimeout(resolve, RELEASE.ms))
-      }
-      throw inUse()
+      const isClosed = async () => (await list({ maxAgeMs: 0 })).find(each => each.path === path)?.isOpen !== true
+      if (!(await pollUntil(isClosed, RELEASE))) throw inUse()
     },
   }
 }

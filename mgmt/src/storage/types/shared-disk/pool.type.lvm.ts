@@ -4,12 +4,12 @@ import { memberRecord } from '../../../cluster/membership/member.kind.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
+import type { Workers } from '../../../core/workers/workers.ts'
 import { requireBlank } from '../../../host/disks/disk.rules.ts'
 import { mappedVolumes, unmapVolume } from '../../../system/disks/dmsetup.ts'
 import { lengthOf } from '../../../system/disks/extents.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import { poolKind, volumeKind } from '../../storage.kind.ts'
-import { failureLog } from '../failure-log.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
 import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
@@ -22,6 +22,7 @@ import type { SharedDiskSource } from './source.schema.ts'
 
 /** Pools are checked every few seconds, and LVM reads all of its disks for a reply. */
 const SPACE_MS = 15_000
+const RETRY_MS = 4_000
 /** LVM never uses the last part of a disk: less than this does not count as new space. */
 const LEAST_BYTES = 64 * 1024 ** 2
 
@@ -33,16 +34,16 @@ interface Opened {
   volumes: SharedVolumes
   /** The disks of the group, which are checked when LVM hangs. */
   disks: readonly string[]
-  reconciling?: Promise<void> | undefined
+  /** The last check of the pool has succeeded, and it was not disconnected since. */
+  isOnline: boolean
 }
 
 /** A volume group on a disk that all hosts see, with logical volumes that one host at a time uses. */
 export function sharedDiskType(
-  options: Pick<PoolTypeOptions, 'hostId' | 'log' | 'store' | 'peers' | 'generation' | 'register'>,
+  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation' | 'register'> & { workers: Workers },
 ): PoolType<SharedDiskSource> {
   const { hostId, store, peers, generation = () => undefined } = options
   const replies = lvmSpaceCache()
-  const refreshing = failureLog(options.log, 'a shared disk could not be refreshed; trying again')
   const opened = new Map<string, Opened>()
   const open = ({ id }: Pick<PoolRef, 'id'>, source: SharedDiskSource): Opened => {
     const existing = opened.get(id)
@@ -50,22 +51,24 @@ export function sharedDiskType(
     const name = source.group ?? placeOf({ id }, { type: 'lvm-thin' }).group
     const register = async () => await options.register?.(id)
     const group = sharedGroup(name, id, { hostId, store, hostName: peers.hostName, generation, register })
-    const made: Opened = { group, volumes: sharedVolumes(group, hostId), disks: [] }
+    const made: Opened = { group, volumes: sharedVolumes(group, hostId), disks: [], isOnline: false }
     opened.set(id, made)
     return made
   }
 
   /** Picks up the changes of other hosts, and applies those of this host. The pool stays online when that fails. */
-  const reconcile = (pool: PoolRef, at: Opened) => {
-    const run = async () => {
+  const reconciliation = options.workers.addKeyed('shared-disks', {
+    title: 'Updating the volumes on shared disks',
+    retryMs: RETRY_MS,
+    mayHang: true,
+    async run(id) {
+      const at = opened.get(id)
+      if (!at?.isOnline) return
       await at.group.reconcile()
       await at.volumes.reconcile()
       await followDiskSizes(await at.group.read())
-    }
-    at.reconciling ??= refreshing(pool.name, run()).finally(() => {
-      at.reconciling = undefined
-    })
-  }
+    },
+  })
 
   /** A group that no pool uses, on this host or on others. */
   const findFormer = async (name: string, except?: string) => {
@@ -118,7 +121,9 @@ export function sharedDiskType(
     },
 
     async detach(pool, source) {
-      const { group, disks } = open(pool, source)
+      const at = open(pool, source)
+      const { group, disks } = at
+      at.isOnline = false
       const found = (await lvm.readGroups({ maxAgeMs: 0 })).find(({ name }) => name === group.name)
       const active = found?.volumes.filter(({ isActive }) => isActive).map(({ name }) => name) ?? []
       if (active.length > 0) await lvm.deactivateVolumes(group.name, active)
@@ -155,10 +160,15 @@ export function sharedDiskType(
     async space(pool, source) {
       const at = open(pool, source)
       return await replies(pool.id, async () => {
-        await refuseUnreachable(at.disks)
-        const group = await at.group.read({ maxAgeMs: SPACE_MS })
-        await at.group.requireNamed(group)
-        reconcile(pool, at)
+        try {
+          await refuseUnreachable(at.disks)
+          await at.group.requireNamed(await at.group.read({ maxAgeMs: SPACE_MS }))
+        } catch (error) {
+          at.isOnline = false
+          throw error
+        }
+        at.isOnline = true
+        reconciliation.wake(pool.id)
         return await at.volumes.space({ maxAgeMs: SPACE_MS })
       })
     },

@@ -1,10 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../../core/api/errors.ts'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { transact } from '../../../core/kinds/transaction.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
+import { pollUntil } from '../../../core/lib/retry.ts'
 import type { Store } from '../../../core/store/store.ts'
 
 export const WAIT_MS = 60_000
@@ -100,15 +100,21 @@ export function groupLock(options: LockOptions): GroupLock {
   }
 
   const take = async (): Promise<{ revision: number; deadline: number }> => {
-    for (const end = performance.now() + waitMs; ; await delay(POLL_MS)) {
+    let holder = ''
+    const attempt = async () => {
       const existing = await held()
-      if (existing === undefined || (await isVoid(existing))) {
-        const deadline = now() + START_MS
-        const revision = await locks.put(poolId, { hostId, at: new Date().toISOString() }, existing?.revision ?? 0)
-        if (revision !== undefined) return { revision, deadline }
-      } else if (await isAbandoned(existing)) throw new ApiError('unavailable', await whyHeld(existing.by))
-      if (performance.now() > end) throw new ApiError('unavailable', await whyHeld(existing?.by ?? ''))
+      holder = existing?.by ?? ''
+      if (existing !== undefined && !(await isVoid(existing))) {
+        if (await isAbandoned(existing)) throw new ApiError('unavailable', await whyHeld(holder))
+        return undefined
+      }
+      const deadline = now() + START_MS
+      const revision = await locks.put(poolId, { hostId, at: new Date().toISOString() }, existing?.revision ?? 0)
+      return revision === undefined ? undefined : { revision, deadline }
     }
+    const taken = await pollUntil(attempt, { everyMs: POLL_MS, forMs: waitMs })
+    if (taken === undefined) throw new ApiError('unavailable', await whyHeld(holder))
+    return taken
   }
   const release = async (revision: number) => {
     if (!(await isAtWork())) await locks.delete(poolId, revision)
