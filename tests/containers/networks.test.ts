@@ -23,7 +23,6 @@ const SECOND_GUEST = '10.88.0.3'
 /** Two addresses of the test on the hosts' network. */
 const [NAS, PRINTER] = ['10.0.2.2', '10.0.2.3']
 const ovn = (part: string) => `limiquantix-ovn-${part}.service`
-const CANNOT_SET_UP = /overlay networks cannot be set up/
 /** The user-space switch, about a cached flow with more tags than it parses, when that expires. */
 const TOO_MANY_TAGS = /^ovs-vswitchd: .*internal error parsing flow key .*encap\(eth_type\(0x8100\)\)/
 const soon = { deadlineMs: 240_000, everyMs: 1_000 }
@@ -75,7 +74,7 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
       (await hosts.list<Alert>('alerts?present=true')).find(({ title }) => title.startsWith('Network shop'))
 
     it('is not created while OVN cannot start, and leaves nothing running', async () => {
-      tolerate(/limiquantix-ovn-databases/, CANNOT_SET_UP)
+      tolerate(/limiquantix-ovn-databases/)
       const settings = `/run/systemd/system/${ovn('databases')}.d`
       await context.run(`mkdir -p ${settings}; printf '[Service]\\nExecStartPre=false\\n' >${settings}/broken.conf`)
       await context.run('systemctl daemon-reload')
@@ -145,7 +144,6 @@ onContainers('the networks of a lone host', { name: 'networks', tolerated: [TOO_
     })
 
     it('is down and an alert while OVN is dead, and recovers from empty databases', async () => {
-      tolerate(CANNOT_SET_UP)
       await context.run(`systemctl mask --runtime ${ovn('northd')}`)
       await withFrozen(context, 'limiquantixd', async () => {
         await context.run(

@@ -7,9 +7,7 @@ import { BRAVO } from '../system/three-hosts.ts'
 import { FLOWS_AT_EXIT } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
-const DEAD_OVN = /overlay networks cannot be set up.*is masked/s
-
-onContainers('two hosts', { name: 'overlay', tolerated: [DEAD_OVN, FLOWS_AT_EXIT] }, hosts => {
+onContainers('two hosts', { name: 'overlay', tolerated: [FLOWS_AT_EXIT] }, hosts => {
   it('form a cluster', async () => await hosts.bootAndJoin(BRAVO))
 
   overlayStage(hosts)

@@ -1,3 +1,4 @@
+import type { StreamSpec } from '../core/workers/workers.ts'
 import type { Infrastructure } from './guard/guard.render.ts'
 import type { Lease, NetworkConfig } from './network.schema.ts'
 
@@ -22,8 +23,10 @@ export interface NetworkDriver {
    * Replaces the packet filter by the rules for these networks, atomically. Called before `apply` and after `remove`.
    */
   filter(specs: readonly NetworkSpec[]): Promise<void>
-  /** Replaces the rules that protect these machines from guests, and the tunnels from unencrypted packets. */
+  /** Sets or restores the rules that protect these machines from guests, and the tunnels from unencrypted packets. */
   guard(infrastructure: Infrastructure): Promise<void>
+  /** Makes checks of the packet filter cheaper, for as long as it runs. */
+  monitorFilter?: StreamSpec['run']
   /** Keeps guests on any uplink from hiding a VLAN tag behind another one. A restart of the switch undoes it. */
   guardUplink(): Promise<void>
   /** The IPv4 addresses of a name. */

@@ -1,10 +1,10 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Store } from '../core/store/store.ts'
-import { ExecError } from '../system/exec.ts'
 import { testCore } from '../testing/core.ts'
 import { recordKey } from '../testing/keys.ts'
+import { loseQuorum } from '../testing/lose-quorum.ts'
 import { clusterOf } from '../testing/networks.ts'
 import { storedMember, storedValue } from '../testing/stored-values.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
@@ -30,15 +30,17 @@ it('leases are read at a limited rate, however often guests change them', async 
   expect(reads).toBeLessThan(10)
 })
 
-it.for([
-  { timedOut: false, level: 'warn' },
-  { timedOut: true, level: 'error' },
-] as const)('a terminated tool is an error only after a timeout: $level', async ({ timedOut, level }) => {
-  await using t = await make()
-  const logged = vi.spyOn(t.core.log, level)
-  const err = new ExecError({ command: 'nft', reason: 'failed', signalName: 'SIGTERM', timedOut })
-  t.driver.guard = () => Promise.reject(err)
-  await expect.poll(() => logged.mock.calls).toContainEqual([{ err }, 'the packet filter cannot be set'])
+it('a start without quorum removes unfinished networks as soon as commits work', async () => {
+  await using t = await make({}, 60_000)
+  await t.service.close()
+  const config = { network: nat(94), builtIn: false }
+  const { id } = await t.records.create({ name: 'half', phase: 'creating', hostId: t.core.hostId, config })
+  const quorum = loseQuorum(t.core)
+  await t.restart()
+  expect(quorum.failing()).toEqual(['network-recovery', 'network-records'])
+  quorum.restore()
+  await expect.poll(quorum.failing).toEqual([])
+  expect(await t.records.get(id)).toBeUndefined()
 })
 
 async function make(options: SimNetworkOptions = {}, checkEveryMs = 20, store?: Store) {
@@ -321,16 +323,16 @@ describe('two hosts with the same records', () => {
   it('one does not change the network that the other is creating', async () => {
     await using a = await make()
     await using b = await make({}, 5, a.core.store)
-    let looks = 0
+    let checks = 0
     const { hostSubnets } = b.driver
     b.driver.hostSubnets = () => {
-      looks += 1
+      checks += 1
       return hostSubnets()
     }
     const { apply } = a.driver
     a.driver.apply = async spec => {
-      const before = looks
-      await expect.poll(() => looks).toBeGreaterThan(before + 2)
+      const before = checks
+      await expect.poll(() => checks).toBeGreaterThan(before + 2)
       await apply(spec)
     }
     const made = await a.service.create({ name: 'lab', config: nat(99) })

@@ -6,6 +6,7 @@ import type { SilentHost } from '../core/api/silent-host.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import { newId } from '../core/lib/id.ts'
 import { inTurns } from '../core/lib/in-turn.ts'
+import { allSteps } from '../core/lib/together.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { attachmentOf, switchOf } from './attachment.rules.ts'
@@ -19,10 +20,9 @@ import type { NetworkPort } from './network.port.ts'
 import { bridgeOf, checkChange, checkConfig, freeNatConfig, uplinkTrouble } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
-import { createNetworkWatch, wasTerminated } from './network.watch.ts'
+import { createNetworkWatch } from './network.watch.ts'
 import type { OverlayDriver } from './overlay/overlay.driver.ts'
 import { createOverlayService, type OverlayService } from './overlay/overlay.service.ts'
-import { rateLimited } from './rate-limited.ts'
 import type { RoutingPort } from './routers/router.port.ts'
 import { groupsOf } from './security/membership.rules.ts'
 import { policyStore } from './security/policy.store.ts'
@@ -53,7 +53,7 @@ const failed = (name: string, cause: unknown) =>
 
 /** `ports` are read late, so that they may be created after this. */
 export function createNetworkService(
-  core: Core,
+  parent: Core,
   { networks: driver, overlay: overlayDriver }: { networks: NetworkDriver; overlay: OverlayDriver },
   ports: {
     readonly usage: NetworkUsagePort
@@ -63,11 +63,12 @@ export function createNetworkService(
   },
   { checkEveryMs = CHECK_EVERY_MS } = {},
 ): NetworkService {
+  const workers = parent.workers.group()
+  const core = { ...parent, workers }
   const records = networkRecords(core)
   const policies = policyStore(core.store)
   const watch = createNetworkWatch(core, driver)
-  const ended = new AbortController()
-  const guard = createGuard(core, driver, ended.signal)
+  const guard = createGuard(core, driver)
   const overlay = createOverlayService(
     core,
     {
@@ -90,7 +91,6 @@ export function createNetworkService(
     },
     checkEveryMs,
   )
-  let timer: NodeJS.Timeout | undefined
   /** Changes run one after another, because all networks share one packet filter. */
   const inTurn = inTurns()
 
@@ -170,9 +170,7 @@ export function createNetworkService(
     }
   }
 
-  /** Cleans up after a crash, including bridges without a record. */
-  const recover = async () => {
-    await removeUnfinished()
+  const removeBridgesWithoutRecord = async () => {
     const known = new Set((await records.list()).map(record => record.id))
     for (const bridge of await driver.listBridges()) {
       if (known.has(bridge.id)) continue
@@ -196,51 +194,71 @@ export function createNetworkService(
     await withFreeName('nat', core.hostId, name => make(name, config, true))
   }
 
-  /** One step of the start. Failures are logged and retried later, because VMs and the management work without it. */
-  const attempt = async (what: string, step: () => Promise<void>) => {
-    if (ended.signal.aborted) return
-    try {
-      await step()
-    } catch (error) {
-      core.log[ended.signal.aborted || wasTerminated(error) ? 'warn' : 'error']({ err: error }, what)
-    }
+  const converge = async () => await watch.converge(await readySpecs())
+  const checkOverlays = async () => {
+    const isWell = ({ id, config }: NetworkSpec) => config.type !== 'overlay' || watch.observed(id).up
+    await overlay.sync(!(await readySpecs()).every(isWell))
   }
-  const check = () =>
-    inTurn(async () => {
-      await attempt('unfinished networks cannot be removed', removeUnfinished)
-      await attempt('the built-in networks cannot be created', makeBuiltIn)
-      await attempt('the packet filter cannot be set', () => guard.update(true))
-      // During the boot, the bridge may not exist yet. A switch that stays down fails the health check.
-      await driver.guardUplink().catch(error => core.log.warn({ err: error }, 'the uplink cannot be configured'))
-      await attempt('overlay networks cannot be set up', async () => {
-        const isWell = ({ id, config }: NetworkSpec) => config.type !== 'overlay' || watch.observed(id).up
-        await overlay.sync(!(await readySpecs()).every(isWell))
-      })
-      await attempt('networks cannot be set up', async () => watch.converge(await readySpecs()))
-    })
   /** The overlay networks that this host has set up. */
   let overlays: readonly NetworkSpec[] = []
   /** Sets up those that another host has created or changed, and removes those that it has deleted. */
-  const followOverlays = () =>
-    inTurn(() =>
-      attempt('changes of overlay networks cannot be applied', async () => {
-        const specs = await readySpecs()
-        const current = specs.filter(({ config }) => config.type === 'overlay')
-        const gone = overlays.filter(({ id }) => !current.some(each => each.id === id))
-        overlays = current
-        await attempt('overlay networks cannot be set up', overlay.sync)
-        if (overlay.hasFailed()) await overlay.checkHealth()
-        for (const spec of gone) await removeHere(spec)
-        await watch.converge(specs)
-        for (const { id } of current) changed(id, 'updated')
-      }),
-    )
-  const leases = rateLimited(
-    () =>
-      attempt('leases cannot be read', async () => watch.refreshLeases(await readySpecs())).then(overlay.leasesChanged),
-    LEASES_PAUSE_MS,
-    ended.signal,
-  )
+  const followOverlays = async () => {
+    const specs = await readySpecs()
+    const current = specs.filter(({ config }) => config.type === 'overlay')
+    const gone = overlays.filter(({ id }) => !current.some(each => each.id === id))
+    overlays = [...current, ...gone]
+    await overlay.sync().catch(overlay.checkHealth)
+    for (const spec of gone) await removeHere(spec)
+    overlays = current
+    await watch.converge(specs).finally(() => {
+      for (const { id } of current) changed(id, 'updated')
+    })
+  }
+
+  /** No failure keeps the service from starting, because VMs and the management work without these. */
+  const start = async () => {
+    const following = { signal: workers.signal, log: core.log }
+    const filter = async () => await driver.filter(await readySpecs())
+    await workers.recover('network-recovery', {
+      title: 'Cleaning up networks after a restart',
+      run: () => inTurn(() => allSteps(removeUnfinished, removeBridgesWithoutRecord, filter)),
+    }).attempted
+    const upkeep = workers.add('network-records', {
+      title: 'Creating built-in networks and removing unfinished ones',
+      everyMs: checkEveryMs,
+      run: () => inTurn(() => allSteps(removeUnfinished, makeBuiltIn)),
+    })
+    // Networks report these failures in their status, and a switch that stays down fails the health check.
+    const check = workers.add('networks', {
+      title: 'Checking and repairing networks',
+      everyMs: checkEveryMs,
+      alert: false,
+      run: () => inTurn(() => allSteps(() => guard.update(true), driver.guardUplink, checkOverlays, converge)),
+    })
+    const changes = workers.add('overlay-changes', {
+      title: 'Applying changes of overlay networks',
+      alert: false,
+      run: () => inTurn(followOverlays),
+    })
+    const leases = workers.add('dhcp-leases', {
+      title: 'Reading DHCP leases',
+      everyMs: checkEveryMs,
+      pauseMs: LEASES_PAUSE_MS,
+      run: async () => await watch.refreshLeases(await readySpecs()).finally(overlay.leasesChanged),
+    })
+    await guard.follow()
+    await overlay.start()
+    await readKind(core.store, overlayNetworkKind).follow(() => changes.wake(), following)
+    const followRole = () => {
+      for (const worker of [changes, upkeep, check]) worker.wake()
+    }
+    workers.signal.addEventListener('abort', core.roles.onChange(followRole))
+    for (const worker of [upkeep, check, leases]) await worker.run().catch(() => {})
+    await workers.recover('dhcp-lease-files', {
+      title: 'Watching DHCP leases',
+      run: ({ signal }) => driver.watchLeases(() => leases.wake(), signal),
+    }).attempted
+  }
 
   const view = (record: StoredNetwork): Network => {
     const { up, problem: found, gateway } = watch.observed(record.id)
@@ -273,32 +291,10 @@ export function createNetworkService(
   }
 
   return {
-    async start() {
-      await attempt('networks cannot be repaired', recover)
-      await attempt('hosts and storage servers cannot be watched', guard.follow)
-      await attempt('changes of overlay networks cannot be watched', overlay.start)
-      await attempt('overlay networks cannot be watched', () =>
-        readKind(core.store, overlayNetworkKind).follow(() => void followOverlays(), {
-          signal: ended.signal,
-          log: core.log,
-        }),
-      )
-      await attempt('the packet filter cannot be set', async () => driver.filter(await readySpecs()))
-      const followRole = () => void followOverlays().then(check)
-      ended.signal.addEventListener('abort', core.roles.onChange(followRole))
-      await check()
-      await leases.request()
-      await attempt('leases cannot be watched', () => driver.watchLeases(() => void leases.request(), ended.signal))
-      timer = setInterval(() => void check().then(leases.request), checkEveryMs).unref()
-    },
-
+    start,
     async close() {
-      clearInterval(timer)
-      ended.abort()
+      await workers.close()
       await inTurn(async () => {})
-      await leases.idle()
-      await overlay.close()
-      await guard.close()
     },
 
     list: async () => (await records.list()).filter(record => record.phase === 'ready' && isHere(record)),
@@ -342,7 +338,9 @@ export function createNetworkService(
         } catch (error) {
           // Restores the old config, which worked; the next check repairs the rest.
           await records.update(id, { name: before.name, config: before.config })
-          await attempt('rollback failed', async () => watch.converge(await readySpecs()))
+          await converge().catch(cause =>
+            core.log.warn({ err: cause, network: id }, 'a network cannot be restored yet'),
+          )
           throw failed(after.name, error)
         }
         changed(id, 'updated')

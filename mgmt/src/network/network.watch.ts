@@ -1,13 +1,8 @@
 import type { Core } from '../core/api/ports.ts'
+import { oneByOne } from '../core/lib/together.ts'
 import type { NetworkDriver, NetworkSpec, ObservedNetwork } from './network.driver.ts'
 import { overlapProblem, sharedSubnetProblem } from './network.rules.ts'
 import type { Lease } from './network.schema.ts'
-
-/** When systemd stops the service, it also terminates the tools that a check is running. */
-export const wasTerminated = (error: unknown): boolean => {
-  const { signalName, timedOut } = (error ?? {}) as { signalName?: string; timedOut?: boolean }
-  return signalName === 'SIGTERM' && !timedOut
-}
 
 /** The last known state of the networks, in memory, so that lists and other features can read it at any time. */
 export interface NetworkWatch {
@@ -19,7 +14,7 @@ export interface NetworkWatch {
   forget(id: string): void
   /**
    * Checks these networks, and configures those again that are not as they should be, for example after a restart of
-   * Open vSwitch.
+   * Open vSwitch. Throws when that fails for one of them.
    */
   converge(specs: readonly NetworkSpec[]): Promise<void>
   /** Reads the leases of these networks, and publishes changes. */
@@ -86,18 +81,13 @@ export function createNetworkWatch(core: Core, driver: NetworkDriver): NetworkWa
       if (unwell.length === 0) return
       // All networks in one step: a filter that omitted the healthy ones would leave them unprotected.
       await driver.filter(specs)
-      for (const { spec, state } of unwell) {
-        try {
-          await apply(spec)
-        } catch (error) {
-          if (wasTerminated(error)) throw error
-          core.log.error({ err: error, network: spec.id }, 'network cannot be set up')
-          note(spec.id, {
-            ...state,
-            problem: `It cannot be set up: see the log of the host. ${state.problem ?? ''}`.trim(),
-          })
-        }
-      }
+      await oneByOne(unwell, ({ spec, state }) =>
+        apply(spec).catch(error => {
+          const problem = `It cannot be set up: see the log of the host. ${state.problem ?? ''}`.trim()
+          note(spec.id, { ...state, problem })
+          throw error
+        }),
+      )
     },
 
     async refreshLeases(specs) {

@@ -5,7 +5,7 @@ import type { Infrastructure } from './guard.render.ts'
 import { infrastructureRecords } from './guard.store.ts'
 
 /** Blocks guests from the cluster's hosts and storage servers, and unencrypted packets from the tunnels. */
-export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSignal) {
+export function createGuard(core: Core, driver: NetworkDriver) {
   const records = infrastructureRecords(core)
   /** The last known addresses of servers: they stay protected while DNS fails. */
   const resolved = new Map<string, readonly string[]>()
@@ -13,7 +13,7 @@ export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSign
   /** Undefined while the rules are not in place. */
   let applied: string | undefined
   let wanted: Infrastructure = { members: [], storage: [] }
-  let last: Promise<void> = Promise.resolve()
+  let isCheckDue = false
 
   const addressesOf = (hosts: readonly string[]) =>
     [...new Set(hosts.flatMap(host => resolved.get(host) ?? host).filter(isAddress))].sort()
@@ -25,11 +25,12 @@ export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSign
     resolving.delete(name)
     if (addresses === undefined) return
     resolved.set(name, addresses)
-    updateSoon()
+    worker.wake()
   }
 
-  const write = async (isCheck: boolean) => {
-    if (signal.aborted) return
+  const write = async () => {
+    const isCheck = isCheckDue
+    isCheckDue = false
     const [members, storage] = [await records.members(), await records.storage()]
     for (const name of storage.filter(host => !isAddress(host) && !host.includes(':')))
       if (!resolving.has(name) && (isCheck || !resolved.has(name))) void resolve(name)
@@ -44,22 +45,23 @@ export function createGuard(core: Core, driver: NetworkDriver, signal: AbortSign
     }
   }
 
-  /** `isCheck` also restores rules that something else has removed, and resolves names again. */
-  const update = (isCheck = false): Promise<void> => {
-    const done = last.then(() => write(isCheck))
-    last = done.catch(() => {})
-    return done
-  }
-  const updateSoon = () =>
-    void update().catch(error => core.log.error({ err: error }, 'the packet filter cannot be updated'))
+  // Networks report missing rules in their status.
+  const worker = core.workers.add('packet-filter', { title: 'Updating the packet filter', alert: false, run: write })
 
   return {
-    update,
+    /** `isCheck` also restores rules that something else has removed, and resolves names again. */
+    update(isCheck = false): Promise<void> {
+      isCheckDue ||= isCheck
+      return worker.run()
+    },
     infrastructure: () => wanted,
     isInPlace: () => applied !== undefined,
-    async follow() {
-      await records.follow(updateSoon, { signal, log: core.log })
+    async follow(): Promise<void> {
+      const title = 'Watching the packet filter for changes'
+      // Without it, each check reads the rules.
+      if (driver.monitorFilter)
+        core.workers.addStream('filter-monitor', { title, alert: false, run: driver.monitorFilter })
+      await records.follow(() => worker.wake(), { signal: core.workers.signal, log: core.log })
     },
-    close: () => last,
   }
 }

@@ -18,13 +18,8 @@ export function hostNetworkStore(store: Store) {
     get,
     follow: record.follow,
     /** Repeats `change` until it is based on the current record; undefined leaves that as it is. */
-    async change(change: (value: StoredHostNetworks, revision: number) => StoredHostNetworks | undefined) {
-      for (;;) {
-        const { value, revision } = await get()
-        const next = change(value, revision)
-        if (next === undefined || (await record.put(next, revision)) !== undefined) return
-      }
-    },
+    change: (change: (value: StoredHostNetworks, revision: number) => StoredHostNetworks | undefined) =>
+      record.change(current => change(current?.value ?? NOTHING, current?.revision ?? 0)),
     async peersOf(ownId: string): Promise<Peer[]> {
       const others = (await openRecords(store, memberRecord).listReadable()).filter(({ id }) => id !== ownId)
       return others.map(({ id, value }) => ({

@@ -4,6 +4,7 @@ import { hostNetworkProblems } from '../../alerts/problems.rules.ts'
 import { NO_WITNESSES } from '../../core/api/roles.ts'
 import { newId } from '../../core/lib/id.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
+import { testWorkers } from '../../testing/core.ts'
 import { createSimHostNetworks } from './host-network.driver.sim.ts'
 import { HostNetworkConfig } from './host-network.schema.ts'
 import { hostNetworkStore } from './host-network.store.ts'
@@ -26,7 +27,7 @@ function newHost() {
   const driver = createSimHostNetworks(() => [])
   const start = async () => {
     const local = localHosts(
-      { hostId, log: pino({ level: 'silent' }), roles: NO_WITNESSES },
+      { hostId, log: pino({ level: 'silent' }), roles: NO_WITNESSES, workers: testWorkers() },
       { driver, store, hostIds: () => [hostId] },
     )
     await local.start()
@@ -57,7 +58,7 @@ it('a host ends a trial by its own clock, although the record still has it', asy
 })
 
 it('a host without host networks notices a management bond within a minute, and its links at once', async () => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
   const { driver, start } = newHost()
   const local = await start()
   const problems = () => hostNetworkProblems({ id: hostId, name: 'alpha' }, local.lastState(hostId))
@@ -75,7 +76,7 @@ it('a host without host networks notices a management bond within a minute, and 
 })
 
 it('a host whose links cannot be read does not report their old state as current', async () => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
   const { driver, start } = newHost()
   const local = await start()
   const broken = vi.spyOn(driver, 'observe').mockRejectedValue(new Error('no switch'))

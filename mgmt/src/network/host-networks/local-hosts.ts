@@ -1,5 +1,7 @@
 import type { Core, Service } from '../../core/api/ports.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { allSteps, oneByOne } from '../../core/lib/together.ts'
+import type { Worker } from '../../core/workers/workers.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
 import type { Settings, Trial } from './host-network.kind.ts'
 import { isEmpty, NO_HOST_NETWORKS } from './host-network.rules.ts'
@@ -27,8 +29,8 @@ export interface LocalHosts extends Service, Pick<PathMonitor, 'paths'> {
 
 /** A check starts no process, and storage waits while an address is missing after a restart of the switch. */
 const CHECK_EVERY_MS = 5_000
-/** A host with a single link is only read to notice a new management bond, about once a minute. */
-const SINGLE_LINK_ROUNDS = 12
+/** A host with a single link and no host networks is only read to notice a new management bond. */
+const SINGLE_LINK_MS = 60_000
 
 const hasSingleLink = (state: HostNetworkState | undefined) =>
   state?.management.interfaces.length === 1 &&
@@ -42,23 +44,23 @@ const reasonOf = (error: unknown) => (error instanceof Error ? error.message : S
  * off from the cluster, and with a restart of the service or the host.
  */
 export function localHosts(
-  { hostId: ownId, log, roles }: Pick<Core, 'hostId' | 'log' | 'roles'>,
+  { hostId: ownId, log, roles, workers: parent }: Pick<Core, 'hostId' | 'log' | 'roles' | 'workers'>,
   { driver, store, hostIds }: { driver: HostNetworkDriver; store: HostNetworkStore; hostIds(): string[] },
 ): LocalHosts {
   const inTurn = inTurns()
-  const monitor = pathMonitor({ hostId: ownId, log }, driver)
-  const closing = new AbortController()
+  const workers = parent.group()
+  const monitor = pathMonitor({ hostId: ownId, log, workers }, driver)
   const applied = new Map<string, Applied>()
   const states = new Map<string, HostNetworkState>()
   const readErrors = new Map<string, unknown>()
   const ended = new Set<string>()
   let current: { trial: Trial; timer: NodeJS.Timeout } | undefined
   let config = NO_HOST_NETWORKS
-  let rounds = 0
-  let checks: NodeJS.Timeout | undefined
+  let isStarting = true
 
   const noteTrial = (stored: Trial | undefined) => {
-    if (stored !== undefined && rounds === 1) ended.add(stored.id)
+    if (stored !== undefined && isStarting) ended.add(stored.id)
+    isStarting = false
     const trial = stored === undefined || ended.has(stored.id) ? undefined : stored
     if (trial?.id === current?.trial.id) return
     clearTimeout(current?.timer)
@@ -81,18 +83,16 @@ export function localHosts(
     const before = applied.get(hostId)
     const isClean = before !== undefined && isEmpty(before.config) && before.failure === undefined
     if (isEmpty(wanted.config) && isClean) return void applied.set(hostId, { ...before, trial })
-    let failure: string | undefined
     try {
       if (isEmpty(wanted.config) || wanted.hostIds.includes(hostId))
         await driver.apply(hostId, layoutOf(wanted.config, hostId, await driver.observe(hostId)))
       // A host that has joined keeps what it has until its entries are stored, which starts the next round.
       else if (trial === null) await addJoined(hostId)
+      applied.set(hostId, { config: wanted.config, trial, failure: undefined })
     } catch (error) {
-      failure = reasonOf(error)
-      if (failure !== before?.failure && !isEmpty(wanted.config))
-        log.warn({ err: error }, 'host networks cannot be configured, trying again')
+      applied.set(hostId, { config: wanted.config, trial, failure: reasonOf(error) })
+      throw error
     }
-    applied.set(hostId, { config: wanted.config, trial, failure })
   }
 
   const readState = async (hostId: string) => {
@@ -106,28 +106,23 @@ export function localHosts(
   }
 
   const round = async () => {
-    if (closing.signal.aborted) return
     const { value } = await store.get()
-    rounds += 1
     noteTrial(value.trial)
     const trial = current?.trial
     config = (trial ?? value).config
-    for (const hostId of hostIds()) {
-      await converge(hostId, trial ?? value, trial?.id ?? null)
-      const canWait = isEmpty(config) && hasSingleLink(states.get(hostId)) && rounds % SINGLE_LINK_ROUNDS !== 0
-      if (!canWait || readErrors.has(hostId)) await readState(hostId).catch(error => readErrors.set(hostId, error))
-    }
-    monitor.update(config, isEmpty(config) ? [] : await store.peersOf(ownId))
+    const check = (hostId: string) =>
+      allSteps(
+        () => converge(hostId, trial ?? value, trial?.id ?? null),
+        () => readState(hostId).catch(error => readErrors.set(hostId, error)),
+      )
+    const updatePaths = async () => monitor.update(config, isEmpty(config) ? [] : await store.peersOf(ownId))
+    await allSteps(() => oneByOne(hostIds(), check), updatePaths)
+    if (readErrors.size > 0) throw [...readErrors.values()][0]
   }
-  /** Calls that arrive during a round share the next one. */
-  let next: Promise<void> | undefined
-  const sync = () => {
-    next ??= inTurn(() => {
-      next = undefined
-      return round()
-    }).catch(error => log.warn({ err: error }, 'the settings of host networks cannot be read'))
-    return next
-  }
+  const isSimple = () => isEmpty(config) && hostIds().every(hostId => hasSingleLink(states.get(hostId)))
+  let worker: Worker | undefined
+  /** Does not wait for a retry, because a change may have to be reverted. */
+  const sync = async () => await worker?.run().catch(() => {})
 
   const endTrial = async (id: string) => {
     ended.add(id)
@@ -136,21 +131,33 @@ export function localHosts(
 
   return {
     async start() {
+      worker = workers.add('host-networks', {
+        title: 'Checking and repairing host networks',
+        everyMs: CHECK_EVERY_MS,
+        keepsRate: true,
+        alert: false,
+        async run({ again }) {
+          await inTurn(round)
+          if (isSimple()) again(SINGLE_LINK_MS)
+        },
+      })
       await sync()
-      await store.follow(() => void sync(), { signal: closing.signal, log })
-      checks = setInterval(() => void sync(), CHECK_EVERY_MS).unref()
+      await store.follow(sync, { signal: workers.signal, log })
     },
     async close() {
-      closing.abort()
-      clearInterval(checks)
+      await workers.close()
       await inTurn(async () => clearTimeout(current?.timer))
-      await monitor.close()
     },
     paths: monitor.paths,
     inEffect: () => config,
     trial: () => current?.trial,
     endTrial,
-    readState: hostId => inTurn(() => readState(hostId)),
+    async readState(hostId) {
+      const wasSimple = isSimple()
+      const state = await inTurn(() => readState(hostId))
+      if (wasSimple && !isSimple()) worker?.wake()
+      return state
+    },
     lastState: hostId => states.get(hostId),
     currentState(hostId) {
       if (readErrors.has(hostId)) throw readErrors.get(hostId)

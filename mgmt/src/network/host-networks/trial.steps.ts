@@ -1,7 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { ChangeExecutor } from '../../host/changes/change.port.ts'
 import type { AllHosts } from './all-hosts.ts'
 import { Trial } from './host-network.kind.ts'
@@ -38,16 +38,15 @@ export function trialExecutor(
   const { store, local, hosts } = parts
 
   const untilApplied = async (hostId: string, { trial, knownFailures }: WantedTrial, waiting: AbortSignal) => {
-    while (!waiting.aborted) {
+    const withTrial = async () => {
       const state = await hosts.readState(hostId).catch(() => undefined)
-      if (state?.trial === trial.id) {
-        const failure = failuresOf(state, hosts.nameOf(hostId)).find(each => !knownFailures.includes(each))
-        if (failure !== undefined) throw refused(failure)
-        return
-      }
-      await delay(POLL_MS)
+      return state?.trial === trial.id && state
     }
-    throw refused(`the host ${hosts.nameOf(hostId)} has not reported back`)
+    const polling = pollUntil(withTrial, { everyMs: POLL_MS, forMs: APPLY_SECONDS * 1000, signal: waiting })
+    const state = await polling.catch(() => undefined)
+    if (state === undefined) throw refused(`the host ${hosts.nameOf(hostId)} has not reported back`)
+    const failure = failuresOf(state, hosts.nameOf(hostId)).find(each => !knownFailures.includes(each))
+    if (failure !== undefined) throw refused(failure)
   }
 
   const requireInEffect = async (hostId: string, { id }: Trial, knownFailures: readonly string[]) => {
@@ -68,13 +67,7 @@ export function trialExecutor(
       })
       const over = new AbortController()
       const waiting = AbortSignal.any([signal, over.signal])
-      const deadline = setTimeout(() => over.abort(), APPLY_SECONDS * 1000)
-      try {
-        await Promise.all(wanted.participants.map(hostId => untilApplied(hostId, wanted, waiting)))
-      } finally {
-        clearTimeout(deadline)
-        over.abort()
-      }
+      await Promise.all(wanted.participants.map(id => untilApplied(id, wanted, waiting))).finally(() => over.abort())
     },
 
     async makePermanent(change) {

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
@@ -27,7 +26,7 @@ interface Watched {
 const HURRY = 3
 
 /** Checks OVN and the tunnels regularly, and repairs them. */
-export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched: Watched, everyMs: number) {
+export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log' | 'workers'>, watched: Watched, everyMs: number) {
   const { driver, cluster, isInUse, hasOverlays, hasFailed, idle, repair, onChange } = watched
   let trouble: OverlayTrouble | undefined
   /** The hosts that did not respond in the last check. One miss is normal while a host sets up its end of the tunnel. */
@@ -76,23 +75,21 @@ export function createOverlayHealth(core: Pick<Core, 'hostId' | 'log'>, watched:
     onChange()
   }
 
-  return {
-    trouble: () => (isInUse() ? trouble : undefined),
-    tunnels: () => (isInUse() ? tunnels : {}),
-    check,
-
-    /** Resolves when `signal` is aborted. */
-    async run(signal: AbortSignal): Promise<void> {
-      while (!signal.aborted) {
-        const isSuspect = () => trouble !== undefined || missed.length > 0 || hasFailed()
-        try {
-          await check()
-          if (isSuspect() && !signal.aborted) await repair()
-        } catch (error) {
-          if (!signal.aborted) core.log.warn({ err: error }, 'overlay networks cannot be checked or repaired')
-        }
-        await delay(isSuspect() ? everyMs / HURRY : everyMs, undefined, { signal, ref: false }).catch(() => {})
-      }
+  const isSuspect = () => trouble !== undefined || missed.length > 0 || hasFailed()
+  const { wake } = core.workers.add('overlay-health', {
+    title: 'Checking OVN and its tunnels',
+    everyMs,
+    retryMs: everyMs / HURRY,
+    maxRetryMs: everyMs / HURRY,
+    alert: false,
+    mayHang: true,
+    when: () => isInUse() || isSuspect(),
+    async run({ again }) {
+      await check()
+      if (isSuspect()) await repair()
+      again(isSuspect() ? everyMs / HURRY : everyMs)
     },
-  }
+  })
+
+  return { trouble: () => (isInUse() ? trouble : undefined), tunnels: () => (isInUse() ? tunnels : {}), check, wake }
 }

@@ -1,9 +1,8 @@
 import type { ClusterPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { Core, Service } from '../../core/api/ports.ts'
+import type { Core } from '../../core/api/ports.ts'
 import type { InProject } from '../../core/api/project-id.ts'
 import type { OverlayConfig } from '../nat.rules.ts'
-import { wasTerminated } from '../network.watch.ts'
 import type { RoutingPort } from '../routers/router.port.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
@@ -24,7 +23,9 @@ export interface OverlayRecord extends InProject {
   readonly config: OverlayConfig
 }
 
-export interface OverlayService extends Service {
+export interface OverlayService {
+  /** Follows the records until `core.workers` is closed. */
+  start(): Promise<void>
   /**
    * Reconciles this host with the records. Throws when that is not possible. `isCheck` also repairs external changes.
    */
@@ -57,8 +58,6 @@ export interface OverlayService extends Service {
   idle(): Promise<void>
   /** The leases of a NAT network may have changed. */
   leasesChanged(): void
-  /** The last `sync` has thrown. */
-  hasFailed(): boolean
   /** Checks OVN and the tunnels now. */
   checkHealth(): Promise<void>
   /** Waits a short time until those of these adapters that go through OVN are connected. Never rejects. */
@@ -95,11 +94,12 @@ export function createOverlayService(
 ): OverlayService {
   const store = overlayStore(core.store)
   const policies = policyStore(core.store)
-  const ended = new AbortController()
   let addresses = new Map<string, string[]>()
   let shown: readonly OverlayNetwork[] = []
   let full: readonly string[] = []
   let hasFailed = false
+  /** Why the current sync could not store something. It configures the host anyway. */
+  let commitError: unknown
   let groups: readonly Group[] = []
   let policy: Policy | undefined
   let routers: readonly PlannedRouter[] | undefined
@@ -133,7 +133,7 @@ export function createOverlayService(
       for (const each of plan.assign) await store.assign(each)
       if (areAll) for (const each of plan.release) await store.release(each)
     } catch (error) {
-      core.log.warn({ err: error }, 'addresses in overlay networks cannot be assigned')
+      commitError = error
     }
     const hasChanged = plan.assign.length + plan.release.length > 0
     return { adapters, assignments: hasChanged ? await store.assignments() : current }
@@ -159,7 +159,7 @@ export function createOverlayService(
     return planPolicy(groups, adapters, { networks: all, plugged, isHere, leasedTo })
   }
 
-  const tellOfMembers = () => {
+  const publishMembers = () => {
     const before = members
     members = [...filtered].join()
     if (members !== before) for (const listener of memberListeners) listener()
@@ -170,7 +170,7 @@ export function createOverlayService(
     const peers = current.length === 0 ? [] : await store.peers(core.hostId)
     if (peers.length > 0) {
       await store.publish(core.hostId, await driver.publicKey()).catch(error => {
-        core.log.warn({ err: error }, 'the other hosts do not know the key for overlay networks yet')
+        commitError = error
       })
     }
     shown = current
@@ -185,35 +185,35 @@ export function createOverlayService(
     await driver.apply({ hostId: core.hostId, networks: current, peers, policy, routers, isHere }, isCheck)
   }
 
-  /** One sync at a time. Calls that arrive during one share the next. */
-  let running: Promise<void> = Promise.resolve()
-  let next: Promise<void> | undefined
   let isCheckDue = false
-  const sync = (isCheck = false): Promise<void> => {
-    isCheckDue ||= isCheck
-    next ??= running.then(async () => {
-      next = undefined
-      const check = isCheckDue
+  let applying: Promise<unknown> | undefined
+  let requested: Promise<unknown> | undefined
+  const worker = core.workers.add('overlay-networks', {
+    title: 'Configuring overlay networks and security groups',
+    alert: false,
+    async run() {
+      const isCheck = isCheckDue
       isCheckDue = false
+      commitError = undefined
       // Also after a failure: a new member is cut off rather than left open.
-      const done = change(check).finally(tellOfMembers)
-      running = done.then(
-        () => {
-          hasFailed = false
-        },
-        () => {
-          hasFailed = true
-        },
-      )
+      const done = change(isCheck).finally(publishMembers)
+      applying = Promise.allSettled([done]).then(([{ status }]) => {
+        hasFailed = status === 'rejected'
+      })
+      await applying
       await done
+      if (commitError !== undefined) throw commitError
+    },
+  })
+  const sync = async (isCheck = false): Promise<void> => {
+    isCheckDue ||= isCheck
+    const run = worker.run()
+    requested = run.catch(() => {})
+    await run.catch(error => {
+      if (hasFailed) throw error
     })
-    return next
   }
-
-  const idle = async () => {
-    await next?.catch(() => {})
-    await running
-  }
+  const syncSoon = () => sync().catch(() => {})
 
   const health = createOverlayHealth(
     core,
@@ -223,7 +223,7 @@ export function createOverlayService(
       isInUse: () => shown.length > 0 || policy !== undefined,
       hasOverlays: () => shown.length > 0,
       hasFailed: () => hasFailed,
-      idle: () => running,
+      idle: async () => void (await applying),
       repair: () => sync(true),
       onChange() {
         for (const { id } of [...shown, ...(policy?.segments ?? [])]) core.events.resource('networks', id, 'updated')
@@ -232,31 +232,17 @@ export function createOverlayService(
     checkEveryMs,
   )
 
-  const syncSoon = () => {
-    sync().catch(error => {
-      if (ended.signal.aborted || wasTerminated(error)) return
-      core.log.error({ err: error }, 'overlay networks cannot be set up; trying again')
-    })
-  }
-
   return {
     sync,
 
     async start() {
-      for (const records of [store, policies]) await records.follow(syncSoon, { signal: ended.signal, log: core.log })
+      const following = { signal: core.workers.signal, log: core.log }
+      for (const records of [store, policies]) await records.follow(syncSoon, following)
       routing()?.onChange(syncSoon)
-      // After the first attempt, before which nothing runs. `close` does not wait for a check that hangs.
-      void sync()
-        .catch(() => {})
-        .then(() => health.run(ended.signal))
+      void syncSoon().then(health.wake)
     },
 
-    async close() {
-      ended.abort()
-      await idle()
-    },
-
-    idle,
+    idle: async () => void (await requested),
     leasedTo,
     isFiltered: vm => groupsOf(groups, vm).length > 0,
     routers: () => routers,
@@ -267,7 +253,7 @@ export function createOverlayService(
     onMembersChange: listener => void memberListeners.push(listener),
     carries: networkId => policy?.segments.some(({ id }) => id === networkId) ?? false,
     leasesChanged() {
-      if (groups.length > 0) syncSoon()
+      if (groups.length > 0) void syncSoon()
     },
     policyTrouble() {
       const trouble = health.trouble()
@@ -277,7 +263,6 @@ export function createOverlayService(
 
     addressesOf: mac => [...(addresses.get(mac) ?? [])],
     countOf: networkId => shown.find(({ id }) => id === networkId)?.ports.length ?? 0,
-    hasFailed: () => hasFailed,
     checkHealth: health.check,
 
     troubleOf(networkId) {

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Core, Service } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
@@ -43,15 +42,11 @@ export function createRoutingService(
   const [vpns, vpnReports] = [readKind(core.store, vpnKind), openRecords(core.store, vpnReportRecord)]
   const watch = createLeaseWatch(leases, core.hostId)
   const monitor = createBackendMonitor(driver)
-  const ended = new AbortController()
+  const workers = core.workers.group()
   const listeners: (() => void)[] = []
-  let wake = Promise.withResolvers<void>()
-  let loops: Promise<unknown> = Promise.resolve()
 
   const changed = () => {
-    wake.resolve()
-    wake = Promise.withResolvers()
-    if (!ended.signal.aborted) for (const listener of listeners) listener()
+    if (!workers.signal.aborted) for (const listener of listeners) listener()
   }
 
   const usableNetworks = async () => {
@@ -99,23 +94,21 @@ export function createRoutingService(
     if (healthy !== before) changed()
   }
 
-  /** Runs `work` once more after the last router is gone, and then waits for a change. */
-  const repeat = async (what: string, everyMs: number, work: () => Promise<void>) => {
-    let failure = ''
-    while (!ended.signal.aborted) {
-      const { promise: woken } = wake
-      const due = delay(everyMs, undefined, { signal: ended.signal, ref: false }).catch(() => {})
-      try {
-        const isIdle = (await routers.ids()).length === 0
+  /** Runs `work` at a fixed rate, and once more after the last router is gone. Then it waits for a change. */
+  const repeat = (name: string, title: string, everyMs: number, work: () => Promise<void>) => {
+    const { wake } = workers.add(name, {
+      title,
+      everyMs,
+      pauseMs: everyMs,
+      keepsRate: true,
+      atOnce: true,
+      alert: false,
+      async run({ again }) {
+        if ((await routers.ids()).length === 0) again(Number.POSITIVE_INFINITY)
         await work()
-        failure = ''
-        if (isIdle) await woken
-      } catch (error) {
-        if (String(error) !== failure) core.log.warn({ err: error }, what)
-        failure = String(error)
-      }
-      await due
-    }
+      },
+    })
+    listeners.push(() => wake())
   }
 
   const planner = async (known?: Parameters<RoutingPort['plan']>[0]) => {
@@ -145,24 +138,18 @@ export function createRoutingService(
 
   return {
     async start() {
-      const options = { signal: ended.signal, log: core.log }
+      const options = { signal: workers.signal, log: core.log }
       await watch.start(options)
       monitor.resume(watch.reportOf(core.hostId)?.value.healthy ?? [])
       for (const followed of [routers, vpns, leases.claims]) await followed.follow(changed, options)
-      loops = Promise.all([
-        repeat('the lease on the gateways of routers cannot be renewed', TIMES.tickMs, keepGateways),
-        repeat('backends cannot be checked', CHECK_MS, checkBackends),
-        repeat('the health of backends cannot be read', TIMES.tickMs, followBackends),
-        repeat('VPNs cannot be set up', ENDPOINTS_MS, createEndpointKeeper(core, vpnDriver, leases)),
-      ])
+      repeat('gateways', 'Renewing the lease on the gateways of routers', TIMES.tickMs, keepGateways)
+      repeat('backend-checks', 'Checking the backends of load balancers', CHECK_MS, checkBackends)
+      repeat('backend-health', 'Reading the health of backends on other hosts', TIMES.tickMs, followBackends)
+      repeat('vpns', 'Running VPNs', ENDPOINTS_MS, createEndpointKeeper(core, vpnDriver, leases))
     },
 
     /** Gates stay open until their time is up, which is long enough for a restart. */
-    async close() {
-      ended.abort()
-      changed()
-      await loops
-    },
+    close: workers.close,
 
     planner,
     async plan(known) {

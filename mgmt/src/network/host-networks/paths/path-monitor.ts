@@ -10,8 +10,6 @@ export interface PathMonitor {
   paths(): HostPath[]
   /** Why the routes cannot be set. */
   failure(): string | undefined
-  /** The routes stay, so that a restart of the service interrupts nothing. */
-  close(): Promise<void>
 }
 
 /** While all paths to a host are stable, those on standby are probed only once in this many rounds. */
@@ -22,17 +20,15 @@ interface Watched {
   readonly paths: readonly Path[]
 }
 
-/** Probes the paths to the other hosts, and routes their traffic over those that work. */
+/** Probes the paths to the other hosts, and routes traffic over those that work. The routes outlast the service. */
 export function pathMonitor(
-  { hostId, log }: Pick<Core, 'hostId' | 'log'>,
+  { hostId, log, workers }: Pick<Core, 'hostId' | 'log' | 'workers'>,
   driver: Pick<HostNetworkDriver, 'reaches' | 'route'>,
 ): PathMonitor {
   let wanted: { config: HostNetworkConfig; peers: readonly Peer[] } | undefined
   let watched: readonly Watched[] = []
   let failure: string | undefined
   let rounds = 0
-  let running: Promise<void> | undefined
-  let timer: NodeJS.Timeout | undefined
 
   const probe = async ({ peer, paths }: Watched): Promise<Watched> => {
     const areAllDue = rounds % STANDBY_ROUNDS === 0 || !paths.every(isStable)
@@ -57,25 +53,27 @@ export function pathMonitor(
       await driver.route(watched.flatMap(({ peer, paths }) => routesTo(peer, paths)))
       failure = undefined
     } catch (error) {
-      if (failure === undefined) log.warn({ err: error }, 'the routes to other hosts cannot be set, trying again')
       failure = 'the routes to other hosts cannot be set. See the logs of the host.'
+      throw error
     }
   }
 
-  const run = () => {
-    timer = undefined
-    if (wanted === undefined) return
-    const dueAt = performance.now() + PROBE_MS
-    running = round(wanted.config, wanted.peers).then(() => {
-      running = undefined
-      if (watched.length > 0) timer = setTimeout(run, Math.max(0, dueAt - performance.now())).unref()
-    })
-  }
+  const worker = workers.add('host-paths', {
+    title: 'Probing the paths to other hosts',
+    everyMs: PROBE_MS,
+    pauseMs: PROBE_MS,
+    keepsRate: true,
+    alert: false,
+    async run({ again }) {
+      if (wanted !== undefined) await round(wanted.config, wanted.peers)
+      if (watched.length === 0) again(Number.POSITIVE_INFINITY)
+    },
+  })
 
   return {
     update(config, peers) {
       wanted = { config, peers }
-      if (running === undefined && timer === undefined) run()
+      worker.wake()
     },
     paths: () =>
       watched.flatMap(({ peer, paths }) =>
@@ -88,10 +86,5 @@ export function pathMonitor(
         })),
       ),
     failure: () => failure,
-    async close() {
-      wanted = undefined
-      await running
-      clearTimeout(timer)
-    },
   }
 }
