@@ -1,5 +1,6 @@
 import { followOthers } from '../../mgmt/src/cluster/peers/others.ts'
 import { paginate } from '../../mgmt/src/core/api/page.ts'
+import { testWorkers } from '../../mgmt/src/testing/core.ts'
 import { manyHosts } from '../../mgmt/src/testing/many-hosts.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { type Figure, figure } from './goals.ts'
@@ -16,7 +17,7 @@ const used = () => {
 /** The first page of all VMs of a large cluster, as JSON. */
 export async function benchListOfAll(): Promise<Figure> {
   const { peers, members } = manyHosts(HOSTS, VMS)
-  const ending = new AbortController()
+  const workers = testWorkers()
   const others = followOthers({
     core: { owns: () => false, log: { warn: () => {} } as never },
     members,
@@ -24,7 +25,7 @@ export async function benchListOfAll(): Promise<Figure> {
     relay: () => {},
     withoutHost: {},
     isHeld: () => false,
-    signal: ending.signal,
+    workers,
   })
   const times: number[] = []
   for (let round = 0; round < ROUNDS; ) {
@@ -36,7 +37,7 @@ export async function benchListOfAll(): Promise<Figure> {
     times.push(used() - begin)
     round += 1
   }
-  ending.abort()
+  void workers.close()
   times.sort((a, b) => a - b)
   const [p50, p99] = [quantile(times, 0.5), quantile(times, 0.99)]
   const note = `p50 ${p50.toFixed(1)} ms; the first 1,000 of them as JSON, without the network; processor time`

@@ -1,8 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError, notFound } from '../core/api/errors.ts'
 import { blocker, type Obstacle } from '../core/api/obstacle.schema.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
+import { pollUntil } from '../core/lib/retry.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { NeededPort } from '../storage/storage.port.ts'
 import { cpuBaselinesOf } from '../vms/hardware/cluster-cpu.rules.ts'
@@ -52,7 +52,7 @@ export interface ClusterService extends Service, ClusterPort, Pick<LocalActions,
 
 export interface ClusterPorts {
   local: LocalActions
-  levels: Pick<Levels, 'view' | 'notice' | 'reconcile'>
+  levels: Pick<Levels, 'view' | 'notice' | 'reconcile' | 'isUpToDate' | 'onChange'>
   peers: Pick<Peers, 'start' | 'stop' | 'contactOf' | 'certificateOf'>
   gossip: Gossip
   limit: PortLimit
@@ -66,11 +66,11 @@ export function createClusterService(
   { local, levels, peers, gossip, limit, whyNeeded, sinceWhen }: ClusterPorts,
 ): ClusterService {
   const { contactOf } = peers
-  const closing = new AbortController()
+  const workers = core.workers.group()
+  const { signal } = workers
   const records = memberStore(core.store)
   const names = clusterStore(core.store)
   let members: Members | undefined
-  let ticking: Promise<void> = Promise.resolve()
 
   const all = () => members?.all() ?? []
   const require = (hostId: string) => {
@@ -102,30 +102,22 @@ export function createClusterService(
     const next = { ...record, ...self, addresses: self.addresses.length > 0 ? self.addresses : record.addresses }
     if (!isDeepStrictEqual(next, record)) await records.put(core.hostId, next, found.revision)
   }
-  /** Resolves with this host's record as it was before. The leader may be changing it at the same time. */
-  const setState = async (state: Member['state']) => {
-    for (let found = await records.get(core.hostId); found !== undefined; found = await records.get(core.hostId)) {
-      const { id: _, ...record } = found.member
-      if (await records.put(core.hostId, { ...record, state }, found.revision)) return record
-    }
-    return undefined
-  }
+  /** The leader may be changing this host's record at the same time. */
+  const setState = (state: Member['state']) => records.change(core.hostId, found => found && { ...found.value, state })
   let keepAt = 0
   /** Connects to the other members as soon as this host knows its own record; does nothing when it does already. */
   const connect = async (withinMs: number) => {
-    const end = performance.now() + withinMs
-    while (members !== undefined && local.isMember()) {
-      if (members.get(core.hostId) !== undefined) return await peers.start(members)
-      if (performance.now() > end) return
-      await delay(POLL_MS, undefined, { signal: closing.signal })
-    }
+    const isKnown = () => members?.get(core.hostId) !== undefined
+    await pollUntil(() => !local.isMember() || !members || isKnown(), { everyMs: POLL_MS, forMs: withinMs, signal })
+    if (members !== undefined && local.isMember() && isKnown()) await peers.start(members)
   }
+  /** A standalone host needs one run, which stops what an earlier membership has left. */
+  let wasMember = true
   /** Resolves with the delay until the next one. */
   const tick = async (): Promise<number> => {
+    wasMember = local.isMember()
     gossip.update(all())
     await limit.update(local.isMember() ? all() : undefined)
-    // Not awaited: a commit may wait for a quorum that the steps below restore.
-    void levels.reconcile()
     if (!local.isMember()) return TICK_MS
     if (performance.now() > keepAt || local.isRemoved()) {
       await local.keepOwnRecords()
@@ -140,20 +132,6 @@ export function createClusterService(
     await connect(0)
     if (local.writable() === true) await describe()
     return hasMore ? SOON_MS : TICK_MS
-  }
-  const run = async () => {
-    let failure = ''
-    while (!closing.signal.aborted) {
-      let pauseMs = TICK_MS
-      try {
-        pauseMs = await tick()
-        failure = ''
-      } catch (error) {
-        if (String(error) !== failure) core.log.warn({ err: error }, 'the state of the cluster could not be updated')
-        failure = String(error)
-      }
-      await delay(pauseMs, undefined, { signal: closing.signal }).catch(() => {})
-    }
   }
 
   const start = (kind: string, title: string, target: { id: string; name: string }, { name: requestor }: Requestor) => {
@@ -210,14 +188,33 @@ export function createClusterService(
     slowCommits: local.slowCommits,
 
     async start() {
-      members = gossip.located(await followMembers(core.store, { signal: closing.signal, log: core.log }))
+      members = gossip.located(await followMembers(core.store, { signal, log: core.log }))
       await local.resume(all())
-      ticking = run()
+      // Apart from the cluster's worker, because its commits may wait for a quorum that the other one restores.
+      const level = workers.add('feature-level', {
+        title: 'Raising the feature level',
+        maxRetryMs: TICK_MS,
+        mayHang: true,
+        when: () => !levels.isUpToDate(),
+        run: ({ again }) => levels.reconcile().then(() => again(TICK_MS)),
+      })
+      const cluster = workers.add('cluster', {
+        title: 'Updating the state of the cluster',
+        retryMs: TICK_MS,
+        maxRetryMs: TICK_MS,
+        atOnce: true,
+        when: () => wasMember || local.isMember(),
+        async run({ again }) {
+          level.wake()
+          again(await tick())
+        },
+      })
+      levels.onChange(level.wake)
+      local.onChange(() => wasMember || cluster.wake())
     },
 
     async close() {
-      closing.abort()
-      await ticking
+      await workers.close()
       await Promise.all([gossip.close(), peers.stop()])
       await local.close()
     },
@@ -259,19 +256,17 @@ export function createClusterService(
         { id: hostId, name },
         requestor,
       )(async task => {
-        const before = all().length > 1 ? await setState('leaving') : undefined
+        const before = all().length > 1 ? (await records.get(hostId))?.member : undefined
         if (before !== undefined) {
+          await setState('leaving')
           if (before.voter) task.log('Transferring its vote to another host')
-          const end = performance.now() + HAND_OVER_MS
-          while (require(hostId).voter) {
-            if (performance.now() > end) {
-              await setState(before.state)
-              throw new ApiError(
-                'unavailable',
-                'Its vote could not be transferred. Check that the other hosts are online.',
-              )
-            }
-            await delay(TICK_MS / 4, undefined, { signal: task.signal })
+          const polling = { everyMs: SOON_MS, forMs: HAND_OVER_MS, signal: task.signal }
+          if (!(await pollUntil(() => !require(hostId).voter, polling))) {
+            await setState(before.state)
+            throw new ApiError(
+              'unavailable',
+              'Its vote could not be transferred. Check that the other hosts are online.',
+            )
           }
         }
         task.log('Transferring the records of its VMs, images and networks')

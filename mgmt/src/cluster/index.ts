@@ -89,7 +89,7 @@ export function clusterFeature(
     const own = { ...host().own, ...reported }
     return { name: hostName(), ...own, port, ports: config.cluster.ports, version, level: SUPPORTED_LEVEL }
   }
-  const local: LocalActions = localActions(context.local, self, () => service.reconnect())
+  const local: LocalActions = localActions(context.local, self, () => service.reconnect(), core.workers)
   const migrationPaths = (hostId: string) => ports.hostNetworks.pathsTo(hostId, 'migration')
   const lacksManagement = (hostId: string) => ports.hostNetworks.lacksManagement(hostId)
   const peers = createPeers({ core, files: context.local.files, address, migrationPaths, lacksManagement })
@@ -143,6 +143,7 @@ export function clusterFeature(
       return { id: core.hostId, name, port, version, model, state, clusterName: id === null ? null : clusterName }
     },
     isMember: id => service.isMember(id),
+    onMembershipChange: local.onChange,
   })
   const hostsAround = async () => {
     const members = (await service.get()).members.filter(({ id }) => id !== core.hostId)
@@ -218,7 +219,7 @@ export function clusterFeature(
       cluster: service,
       'hosts on the network': found,
       'load balancing': balanced.service,
-      'encryption of secrets': encryptionUpkeep(context.local, context.hostKeyring, levels),
+      'encryption of secrets': encryptionUpkeep(context.local, context.hostKeyring, levels, core.workers),
     },
   }
 }

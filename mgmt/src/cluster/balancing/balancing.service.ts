@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -31,10 +30,7 @@ export function createBalancingService(
 ): BalancingService {
   const { mover, planner } = parts
   const store = balancingStore(core.store)
-  const closing = new AbortController()
-  const { signal } = closing
-  let changed = Promise.withResolvers<void>()
-  let working: Promise<void> = Promise.resolve()
+  const workers = core.workers.group()
 
   const isRecent = (at: string) => Date.now() - Date.parse(at) < restMs
   /**
@@ -50,14 +46,6 @@ export function createBalancingService(
     const left = plan.moves.filter(({ vmId }) => !moves.some(move => move.vmId === vmId))
     return await store.putPlan({ ...plan, moves: left, moved, moving }, revision)
   }
-  const release = async (moves: readonly Recommendation[]): Promise<void> => {
-    for (;;) {
-      const { value: plan, revision } = await store.plan()
-      if (plan === undefined) return
-      const left = Object.entries(plan.moving).filter(([id]) => !moves.some(({ vmId }) => vmId === id))
-      if (await store.putPlan({ ...plan, moving: Object.fromEntries(left) }, revision)) return
-    }
-  }
   const begin = async (moves: readonly Recommendation[], by: Requestor): Promise<Task> => {
     const [first] = moves
     const what = moves.length === 1 && first ? `${first.vmName} to ${first.toName}` : `${moves.length} VMs`
@@ -72,9 +60,9 @@ export function createBalancingService(
         await mover.run(moves, by, task)
       } finally {
         // Otherwise the next plan is made later.
-        await release(moves).catch(error =>
-          core.log.warn({ err: error }, 'the result of migrations could not be stored'),
-        )
+        await store
+          .release(moves.map(({ vmId }) => vmId))
+          .catch(error => core.log.warn({ err: error }, 'the result of migrations could not be stored'))
       }
     })
   }
@@ -104,32 +92,6 @@ export function createBalancingService(
     // The load is measured again after a migration, so the next plan comes much later.
     if (await claim(plan, revision, moves)) await core.tasks.wait((await begin(moves, AUTOMATIC)).id)
     return true
-  }
-  const run = async () => {
-    // A stopping service does not wait for hosts that may be going down too. Each step is one commit.
-    const ended = new Promise<boolean>(resolve => {
-      signal.addEventListener('abort', () => resolve(false), { once: true })
-    })
-    let failure = ''
-    while (!signal.aborted) {
-      const { promise } = changed
-      const round = work().then(
-        more => {
-          failure = ''
-          return more
-        },
-        error => {
-          if (!signal.aborted && String(error) !== failure) core.log.warn({ err: error }, 'load balancing was skipped')
-          failure = String(error)
-          return true
-        },
-      )
-      const hasMore = await Promise.race([round, ended])
-      const later = new AbortController()
-      const waiting = hasMore ? [promise, delay(sampleMs, undefined, { signal: later.signal })] : [promise]
-      await Promise.race(waiting).catch(() => {})
-      later.abort()
-    }
   }
 
   const get: BalancingService['get'] = async () => {
@@ -168,17 +130,18 @@ export function createBalancingService(
       }
     },
     async start() {
-      const note = () => {
-        changed.resolve()
-        changed = Promise.withResolvers<void>()
-      }
-      await store.followConfig(note, { signal, log: core.log })
-      working = run()
+      const { wake } = workers.add('load-balancing', {
+        title: 'Balancing the load of hosts',
+        everyMs: sampleMs,
+        retryMs: sampleMs,
+        maxRetryMs: sampleMs,
+        atOnce: true,
+        // A stopping service does not wait for hosts that may be going down too. Each step is one commit.
+        mayHang: true,
+        run: async ({ again }) => again((await work()) ? sampleMs : Number.POSITIVE_INFINITY),
+      })
+      await store.followConfig(() => wake(), { signal: workers.signal, log: core.log })
     },
-    async close() {
-      closing.abort()
-      changed.resolve()
-      await working
-    },
+    close: workers.close,
   }
 }

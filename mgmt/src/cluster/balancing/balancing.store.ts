@@ -51,6 +51,12 @@ export function balancingStore(store: Store) {
       const { format: _, ...plan } = entry.value
       return { value: plan, revision: entry.revision }
     },
+    /** Notes that the migrations of these VMs have ended. */
+    release: (vmIds: readonly string[]) =>
+      plans.change(found => {
+        const left = Object.entries(found?.value.moving ?? {}).filter(([id]) => !vmIds.includes(id))
+        return found && { ...found.value, moving: Object.fromEntries(left) }
+      }),
     putPlan: async (plan: BalancingPlan, revision: number) =>
       (await plans.put({ format: 1, ...plan }, revision)) !== undefined,
   }

@@ -2,7 +2,8 @@ import type { Core, Service } from '../../core/api/ports.ts'
 import type { FoundHost } from '../cluster.schema.ts'
 import type { Announcement, Discovery } from './discovery.ts'
 
-const ANNOUNCE_EVERY_MS = 2_000
+/** No event reports the end of the setup, or a new name of the cluster. */
+const CHECK_MS = { new: 2_000, cluster: 10_000, ready: 60_000 }
 
 export interface FoundService extends Service {
   /** Hosts on the network that are not members of this host's cluster, by name. */
@@ -10,32 +11,37 @@ export interface FoundService extends Service {
 }
 
 export function createFoundService(
-  core: Pick<Core, 'log' | 'hostId'>,
+  core: Pick<Core, 'workers' | 'hostId'>,
   options: {
     /** Undefined to disable discovery. */
     discover: (() => Promise<Discovery>) | undefined
     self(): Promise<Announcement>
     isMember(hostId: string): boolean
+    onMembershipChange(listener: () => void): void
   },
 ): FoundService {
   const { discover, self, isMember } = options
   let discovery: Discovery | undefined
-  let timer: NodeJS.Timeout | undefined
-  const announce = () => {
-    self().then(
-      host => discovery?.announce(host),
-      error => core.log.debug({ err: error }, 'this host cannot be announced yet'),
-    )
-  }
+  const workers = core.workers.group()
   return {
     async start() {
       discovery = await discover?.()
       if (discovery === undefined) return
-      announce()
-      timer = setInterval(announce, ANNOUNCE_EVERY_MS).unref()
+      const { wake } = workers.add('discovery', {
+        title: 'Announcing this host on the network',
+        on: ['hosts', 'members'],
+        pauseMs: CHECK_MS.new,
+        atOnce: true,
+        async run({ again }) {
+          const host = await self()
+          discovery?.announce(host)
+          again(CHECK_MS[host.state])
+        },
+      })
+      options.onMembershipChange(wake)
     },
     async close() {
-      clearInterval(timer)
+      await workers.close()
       await discovery?.close()
     },
     list: () =>

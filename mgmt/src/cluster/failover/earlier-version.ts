@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
@@ -14,13 +13,12 @@ import { type FailoverStore, failoverStore } from './failover.store.ts'
 
 /** A host reports that it is shutting down for at least a second. */
 const ASK_MS = 400
-const IDLE_MS = 5_000
 const TIMEOUT_MS = 2_000
 const HostStatus = z.object({ state: z.object({ status: z.string() }) })
 
 /** Asks a voting host of an earlier version whether it is shutting down. */
 export function watchEarlierVoter(options: {
-  core: Pick<Core, 'hostId' | 'store'>
+  core: Pick<Core, 'hostId' | 'store' | 'workers'>
   store: FailoverStore
   peers(): MemberPort
 }) {
@@ -41,20 +39,22 @@ export function watchEarlierVoter(options: {
   return {
     /** The id of the voting host, from the start of its shutdown until it responds again. */
     shuttingDown: () => shuttingDown,
-    async run(changed: () => void, signal: AbortSignal): Promise<void> {
-      while (!signal.aborted) {
-        const before = shuttingDown
-        let voterId: string | undefined
-        try {
-          voterId = await findVoter()
-          shuttingDown = voterId !== undefined && (await isShuttingDown(voterId)) ? voterId : undefined
-        } catch {
+    /** The worker is to be woken by each lease of an earlier version. */
+    start: (changed: () => void) =>
+      core.workers.add('earlier-voter', {
+        title: 'Checking whether a voting host of an earlier version is shutting down',
+        maxRetryMs: ASK_MS,
+        mayHang: true,
+        async run({ again }) {
+          const before = shuttingDown
+          const voterId = await findVoter()
           // Without a response, the last one still applies.
-        }
-        if (shuttingDown !== before) changed()
-        await delay(voterId === undefined ? IDLE_MS : ASK_MS, undefined, { signal, ref: false }).catch(() => {})
-      }
-    },
+          const isDown = voterId !== undefined && (await isShuttingDown(voterId).catch(() => undefined))
+          if (isDown !== undefined) shuttingDown = isDown ? voterId : undefined
+          if (shuttingDown !== before) changed()
+          if (voterId !== undefined) again(ASK_MS)
+        },
+      }),
   }
 }
 
@@ -63,11 +63,9 @@ export function watchEarlierVoter(options: {
  * voting host marks it as a voter. etcd is not changed, and any version corrects the record when the voting host is back.
  */
 export async function suspendEarlierVersion(store: Store, hostId: string): Promise<void> {
-  const members = memberStore(store)
-  for (let found = await members.get(hostId); found?.member.voter === false; found = await members.get(hostId)) {
-    const { id: _, ...record } = found.member
-    await members.put(hostId, { ...record, voter: true }, found.revision)
-  }
+  await memberStore(store).change(hostId, found =>
+    found?.value.voter === false ? { ...found.value, voter: true } : undefined,
+  )
   // Any write of the setting makes it renew its lease at once.
   await failoverStore(store).touch()
 }

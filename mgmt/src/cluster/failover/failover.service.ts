@@ -4,6 +4,8 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Revised } from '../../core/kinds/record-store.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
+import type { Worker } from '../../core/workers/workers.ts'
 import type { RegistrationPort } from '../../storage/fencing/fence.port.ts'
 import type { FailoverPort } from '../../vms/failover/failover.port.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
@@ -43,7 +45,7 @@ export interface FailoverService extends Service, ProtectionPort, RegistrationPo
 
 /** High availability: VMs of failed hosts start on others. */
 export function createFailoverService(
-  core: Core,
+  parent: Core,
   options: DowntimePorts & {
     guard: GuardDriver
     bmc: BmcDriver
@@ -58,8 +60,9 @@ export function createFailoverService(
   },
 ): FailoverService {
   const { guard, times, vms } = options
-  const closing = new AbortController()
-  const { signal } = closing
+  const workers = parent.workers.group()
+  const core = { ...parent, workers }
+  const { signal } = workers
   const store = failoverStore(core.store)
   const records = memberStore(core.store)
   const generation = () => options.generation() ?? 0
@@ -91,11 +94,14 @@ export function createFailoverService(
   /** Undefined until it was read. */
   let enabled: boolean | undefined
   const isOn = () => enabled !== false && isMember()
+  /** Otherwise the workers wait until a setting changes. */
+  const isNeeded = () => enabled !== false || isMember()
   const leases = new Map<string, StoredLease>()
   let watch: Watch = new Map()
   let heldLease = false
-  let wake = Promise.withResolvers<void>()
-  let working: Promise<unknown> = Promise.resolve()
+  let ticker: Worker | undefined
+  let reviewer: Worker | undefined
+  let reviewing: Promise<number> | undefined
 
   const observe = () => ({ hostId: core.hostId, now: guard.now() })
   const context: StorageFencingContext = {
@@ -149,45 +155,51 @@ export function createFailoverService(
     heldLease = holdsLease
   }
 
-  /** False when it has to be repeated soon. */
-  const turn = async (): Promise<boolean> => {
+  /** Resolves with the time until the next review. */
+  const review = async (): Promise<number> => {
     // A reservation also applies while high availability is disabled.
-    await registrations.check()
-    if (!isOn()) {
-      protections.forget()
-      return await fencing.withdraw()
-    }
-    await fencing.review()
-    return true
+    const hasPools = await registrations.check()
+    if (isOn()) return await fencing.review().then(() => times.reviewMs)
+    protections.forget()
+    if (!(await fencing.withdraw())) return times.renewMs / 2
+    return hasPools || isNeeded() ? times.reviewMs : Number.POSITIVE_INFINITY
   }
-  const run = async () => {
-    let failure = ''
-    while (!signal.aborted) {
-      const { promise: woken } = wake
-      let pauseMs = times.renewMs / 2
-      try {
-        if (await turn()) pauseMs = times.reviewMs
-        failure = ''
-      } catch (error) {
-        if (String(error) !== failure) core.log.warn({ err: error }, 'the lease of this host could not be updated')
-        failure = String(error)
-      }
-      const over = new AbortController()
-      await Promise.race([woken, delay(pauseMs, undefined, { signal: over.signal }).catch(() => {})])
-      over.abort()
-      wake = Promise.withResolvers()
-    }
-  }
-  const lookNow = () => wake.resolve()
-  let isDue = false
-  /** Review the lease soon, so that the other hosts know which VMs are running. */
-  const lookSoon = () => {
-    if (isDue || signal.aborted || !enabled || !isMember()) return
-    isDue = true
-    setTimeout(() => {
-      isDue = false
-      if (!signal.aborted && fencing.isOutdated()) lookNow()
-    }, SOON_MS).unref()
+  /** Does not wait for a retry. The worker reports a failure. */
+  const reviewNow = () => void reviewer?.run().catch(() => {})
+
+  const startWorkers = () => {
+    ticker = workers.add('ha-watch', {
+      title: 'Watching the leases of hosts',
+      everyMs: times.tickMs,
+      pauseMs: times.tickMs,
+      keepsRate: true,
+      run({ again }) {
+        tick()
+        if (!isNeeded()) again(Number.POSITIVE_INFINITY)
+      },
+    })
+    reviewer = workers.add('ha-lease', {
+      title: 'Updating the lease of this host',
+      everyMs: times.reviewMs,
+      retryMs: times.renewMs / 2,
+      maxRetryMs: times.renewMs / 2,
+      atOnce: true,
+      // `close` waits for it, but only for a time.
+      mayHang: true,
+      async run({ again }) {
+        reviewing = review()
+        again(await reviewing)
+      },
+    })
+    workers.add('ha-vms', {
+      title: 'Reporting the protected VMs of this host',
+      on: ['vms'],
+      when: () => enabled === true && isMember(),
+      async run() {
+        await delay(SOON_MS, undefined, { signal, ref: false })
+        if (fencing.isOutdated()) reviewNow()
+      },
+    })
   }
 
   const get = async (): Promise<FailoverState> => {
@@ -227,39 +239,27 @@ export function createFailoverService(
     async start() {
       const note = (settings: FailoverSettings) => {
         enabled = settings.enabled
-        lookNow()
+        ticker?.wake()
+        reviewNow()
       }
       enabled = (await store.settings()).enabled
       await store.followSettings(note, { signal, log: core.log })
       await store.followLeases(noteLease, { signal, log: core.log })
-      await downtime.watch(lookNow, signal)
-      await powerFencing.start(lookNow)
-      core.events.subscribe(
-        undefined,
-        event => event.type === 'resource' && event.kind === 'vms' && lookSoon(),
-        () => {},
-      )
-      const check = setInterval(() => {
-        try {
-          tick()
-        } catch (error) {
-          core.log.error({ err: error }, 'the leases of the hosts cannot be checked')
-        }
-      }, times.tickMs)
-      signal.addEventListener('abort', () => clearInterval(check), { once: true })
-      working = run()
+      await downtime.watch(reviewNow, signal)
+      await powerFencing.start(reviewNow)
+      await registrations.follow(reviewNow)
+      startWorkers()
     },
     async close() {
-      closing.abort()
-      lookNow()
+      await workers.close()
       isShuttingDown = enabled === true && isMember() && (await options.isHostStopping().catch(() => false))
       const late = AbortSignal.timeout(isShuttingDown ? SHUTDOWN_MS : LAST_MS)
       const last = async () => {
-        await working
+        await reviewing?.catch(() => {})
         // A host that was shut down has no VMs that others should start.
         if (!isOn()) return
         await fencing.review()
-        while (!(await fencing.isPublished())) await delay(POLL_MS, undefined, { signal: late })
+        await pollUntil(fencing.isPublished, { everyMs: POLL_MS, signal: late })
         if (!isShuttingDown) return
         await downtime
           .untilOthersSuspend(late)

@@ -1,7 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { Revised } from '../../core/kinds/record-store.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { Cluster } from '../cluster.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { hostGoingDown } from '../rolling/rolling.rules.ts'
@@ -39,7 +39,10 @@ export interface DowntimePorts {
 }
 
 export function createPlannedDowntime(
-  options: DowntimePorts & { core: Pick<Core, 'hostId' | 'log' | 'store'>; store: FailoverStore },
+  options: DowntimePorts & {
+    core: Pick<Core, 'hostId' | 'log' | 'store' | 'workers'>
+    store: FailoverStore
+  },
 ): PlannedDowntime {
   const { core, store } = options
   const members = memberStore(core.store)
@@ -66,7 +69,9 @@ export function createPlannedDowntime(
 
     async watch(changed, signal) {
       const announced = new Set<string>()
+      const voterWatch = earlierVoter.start(changed)
       const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
+        if (found?.value.shuttingDown === undefined) voterWatch.wake()
         const isShuttingDown = found?.value.shuttingDown === true
         if (isShuttingDown === announced.has(hostId)) return
         if (isShuttingDown) announced.add(hostId)
@@ -75,7 +80,6 @@ export function createPlannedDowntime(
       }
       await store.followLeases(noteLease, { signal, log: core.log })
       await plans.follow(changed, { signal, log: core.log })
-      void earlierVoter.run(changed, signal)
     },
 
     async untilOthersSuspend(signal) {
@@ -91,7 +95,7 @@ export function createPlannedDowntime(
         options.stopLeading()
         await suspendEarlierVersion(core.store, first.lease.hostId)
       }
-      while ((await fencing()).length > 0) await delay(POLL_MS, undefined, { signal })
+      await pollUntil(async () => (await fencing()).length === 0, { everyMs: POLL_MS, signal })
     },
   }
 }

@@ -5,6 +5,7 @@ import { pino } from 'pino'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { openSqliteStore, type SqliteStore } from '../../core/store/sqlite.ts'
 import { processAgent } from '../../system/serf/agent.process.ts'
+import { testWorkers } from '../../testing/core.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { freePorts } from '../../testing/ports.ts'
 import type { Member } from '../membership/member.store.ts'
@@ -27,7 +28,7 @@ async function host(id: string, address: string, serf = program) {
   const probed: string[] = []
   let generation: number | undefined = 1
   const gossip: Gossip = createGossip(
-    { store, hostId: id, log },
+    { store, hostId: id, workers: testWorkers(log) },
     {
       agent: processAgent(serf, join(directory, `${id}-${address}`), address),
       self: () => ({ addresses: [address], ports, version: '1' }),

@@ -1,7 +1,8 @@
 import { isIPv4 } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Core } from '../../core/api/ports.ts'
+import { pollUntil, retry } from '../../core/lib/retry.ts'
+import type { Workers } from '../../core/workers/workers.ts'
 import type { Endpoint } from '../../system/etcd/client.ts'
 import type { AgentRunner, AgentSettings } from '../../system/serf/serf.ts'
 import type { Self } from '../membership/forming.ts'
@@ -12,14 +13,15 @@ import { endpointsToJoin, type GossipHosts, gossipHosts, hostsToCheck, locate } 
 import { gossipKey } from './gossip.store.ts'
 
 /** How often to look for hosts that gossip does not know: more often at first, because they may be starting too. */
-const JOIN_EVERY_MS = 30_000
-const JOIN_FIRST_MS = 1_000
+const JOINING = { everyMs: 1_000, maxEveryMs: 30_000 }
+/** Changes before the subscription are not reported, so the first rounds read all hosts. */
+const FIRST_ROUNDS = 5
 /** In case a change was missed. */
 const REFRESH_EVERY_MS = 300_000
 const RETRY_MS = 500
 const MAX_RETRY_MS = 60_000
 /** The agent accepts commands after a moment. */
-const WARN_AT = 4
+const STARTING = { everyMs: RETRY_MS, maxEveryMs: 2_000, attempts: 4 }
 /** A host that shuts down leaves first, and responds a while longer. */
 const DOUBT_MS = 30_000
 
@@ -47,14 +49,14 @@ export interface GossipOptions {
   probe(hostId: string): void
 }
 
-export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, options: GossipOptions): Gossip {
+export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'workers'>, options: GossipOptions): Gossip {
   const { agent, self, generation, isWritable, probe } = options
-  const { store, hostId, log } = core
+  const { store, hostId } = core
+  const workers = core.workers.group()
   let members: readonly Member[] = []
   let heard: GossipHosts = new Map()
-  let current: { settings: AgentSettings; ending: AbortController; ended: Promise<void> } | undefined
+  let current: { settings: AgentSettings; session: Workers } | undefined
   let isStopped = false
-  let updating: Promise<void> | undefined
   /** Hosts that gossip has lost, with the time until which this is not trusted. */
   const doubted = new Map<string, number>()
 
@@ -68,48 +70,32 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     }
   }
 
-  /** Runs the agent and reads its events. It is restarted when it ends. */
-  const run = async (settings: AgentSettings, signal: AbortSignal) => {
+  /** Runs the agent and reads its events, until it ends. */
+  const runAgent = async (settings: AgentSettings, stopping: AbortSignal, connected: () => void) => {
     const commands = agent.commands(settings)
-    let failures = 0
-    while (!signal.aborted) {
-      const round = new AbortController()
-      const until = AbortSignal.any([signal, round.signal])
-      const refresh = async () => {
-        note(gossipHosts(await commands.list(until)))
-      }
-      const findOthers = async () => {
-        let refreshAt = 0
-        for (let pause = JOIN_FIRST_MS; ; pause = Math.min(pause * 2, JOIN_EVERY_MS)) {
-          const endpoints = endpointsToJoin(members, hostId, heard)
-          // Hosts that are off do not respond, and are tried again.
-          if (endpoints.length > 0) await commands.join(endpoints, until).catch(() => {})
-          // Changes are reported, except those before the subscription. Each check starts a process.
-          if (endpoints.length > 0 || pause < JOIN_EVERY_MS || performance.now() > refreshAt) {
-            await refresh()
-            refreshAt = performance.now() + REFRESH_EVERY_MS
-          }
-          await delay(pause, undefined, { signal: until, ref: false })
-        }
-      }
-      try {
-        await agent.start(settings)
-        await refresh()
-        failures = 0
-        const onChange = () => void refresh().catch(() => {})
-        await Promise.race([commands.follow(onChange, until), findOthers()])
-      } catch (error) {
-        if (!signal.aborted && failures === WARN_AT) log.warn({ err: error }, 'gossip with other hosts is not running')
-      }
-      round.abort()
-      await delay(Math.min(RETRY_MS * 2 ** failures, MAX_RETRY_MS), undefined, { signal, ref: false }).catch(() => {})
-      failures += 1
+    const ended = new AbortController()
+    const signal = AbortSignal.any([stopping, ended.signal])
+    let rounds = 0
+    let refreshAt = 0
+    const refresh = async () => note(gossipHosts(await commands.list(signal)))
+    const findOthers = async () => {
+      const endpoints = endpointsToJoin(members, hostId, heard)
+      // Hosts that are off do not respond, and are tried again.
+      if (endpoints.length > 0) await commands.join(endpoints, signal).catch(() => {})
+      rounds += 1
+      // Each refresh starts a process.
+      if (endpoints.length === 0 && rounds > FIRST_ROUNDS && performance.now() < refreshAt) return
+      await refresh()
+      refreshAt = performance.now() + REFRESH_EVERY_MS
     }
+    await retry(() => agent.start(settings).then(refresh), { ...STARTING, signal })
+    connected()
+    const following = commands.follow(() => void refresh().catch(() => {}), signal)
+    await Promise.race([following, pollUntil(findOthers, { ...JOINING, signal })]).finally(() => ended.abort())
   }
 
   const leave = async () => {
-    current?.ending.abort()
-    await current?.ended
+    await current?.session.close()
     current = undefined
     heard = new Map()
     doubted.clear()
@@ -138,8 +124,13 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     const settings = await wanted()
     if (settings !== undefined && !isDeepStrictEqual(settings, current?.settings)) {
       await leave()
-      const ending = new AbortController()
-      current = { settings, ending, ended: run(settings, ending.signal) }
+      current = { settings, session: workers.group() }
+      current.session.addStream('gossip', {
+        title: 'Exchanging gossip with other hosts',
+        retryMs: RETRY_MS,
+        maxRetryMs: MAX_RETRY_MS,
+        run: ({ signal, connected }) => runAgent(settings, signal, connected),
+      })
     }
     for (const [id, until] of doubted) {
       if (performance.now() > until) doubted.delete(id)
@@ -147,14 +138,12 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     }
   }
 
+  const worker = workers.add('gossip-settings', { title: 'Configuring gossip with other hosts', run: reconcile })
+
   return {
     update(now) {
       members = now
-      updating ??= reconcile()
-        .catch(error => log.warn({ err: error }, 'gossip could not be updated'))
-        .finally(() => {
-          updating = undefined
-        })
+      worker.wake()
     },
     located: known => ({
       ...known,
@@ -166,8 +155,7 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'log'>, optio
     }),
     unknownEndpoints: () => endpointsOfUnknownHosts(members, hostId, heard),
     async close() {
-      await updating
-      await leave()
+      await workers.close()
       await agent.end()
     },
   }

@@ -1,9 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { remedyFor } from '../../core/level/level.rules.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { UpdatePort } from '../../host/updates/update.port.ts'
 import type { Levels } from './levels.ts'
@@ -36,11 +36,10 @@ export async function confirmOnAllHosts(
     else await askPeer(peers, hostId, { method: 'POST', path: `${pathOf(hostId)}/actions/confirm` })
   }
   // The last host raises the level, and this host's copy follows a moment later.
-  const end = performance.now() + RISE_MS
-  while (levels.current() < supported) {
-    if (performance.now() > end)
-      throw new ApiError('unavailable', 'The update is confirmed. The feature level rises when the cluster has quorum.')
-    void levels.reconcile()
-    await delay(POLL_MS)
+  const hasRisen = () => {
+    levels.reconcile().catch(() => {})
+    return levels.current() >= supported
   }
+  if (!(await pollUntil(hasRisen, { everyMs: POLL_MS, forMs: RISE_MS })))
+    throw new ApiError('unavailable', 'The update is confirmed. The feature level rises when the cluster has quorum.')
 }

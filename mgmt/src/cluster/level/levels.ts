@@ -3,6 +3,7 @@ import type { Logger } from 'pino'
 import { ApiError } from '../../core/api/errors.ts'
 import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { type ConfirmedLevel, type Level, levelOf } from '../../core/level/level.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { ClusterLevel } from '../cluster.schema.ts'
 import type { LocalMember } from '../membership/local-member.ts'
@@ -25,8 +26,12 @@ export interface Levels extends Level {
   view(): ClusterLevel
   /** Names the hosts that run a version below the level. */
   notice(): string | undefined
-  /** Publishes this host's confirmation, and raises the level if it can. Never rejects: it is called again regularly. */
+  /** Publishes this host's confirmation, and raises the level if it can. */
   reconcile(): Promise<void>
+  /** Whether `reconcile` has nothing to do. */
+  isUpToDate(): boolean
+  /** Calls `listener` when the level or this host's confirmation may have changed. */
+  onChange(listener: () => void): void
   /**
    * Keeps the level from rising until a host has joined, or for `forMs`. Throws `illegal_state` when the level is no
    * longer `expected`, which the host was checked against.
@@ -42,7 +47,7 @@ export interface LevelOptions {
   hostId: string
   local: Pick<LocalMember, 'writable'> & { readonly current: unknown }
   hostName(): string
-  /** The level has changed. */
+  /** The level may have changed. */
   onChange(): void
   log: Pick<Logger, 'info' | 'warn' | 'error'>
   signal: AbortSignal
@@ -57,13 +62,16 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   let known = { record: NO_RECORD, revision: 0 }
   let used = FIRST_LEVEL
   let limit = Number.POSITIVE_INFINITY
-  let isOpen = false
+  const listeners: (() => void)[] = []
+  const notify = () => {
+    for (const listener of listeners) listener()
+  }
 
   const keep = (found: { value: LevelRecord; revision: number } | undefined) => {
     const before = known.record.level
     known = { record: found?.value ?? NO_RECORD, revision: found?.revision ?? 0 }
     used = Math.max(used, known.record.used)
-    if (isOpen && known.record.level !== before) options.onChange()
+    if (known.record.level !== before) notify()
   }
   const read = async () => {
     keep(await records.get())
@@ -72,7 +80,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   const write = async (value: LevelRecord, revision: number) => (await records.put(value, revision)) !== undefined
   await records.follow(keep, { signal, log })
   const members = await followMembers(store, { signal, log })
-  isOpen = true
+  listeners.push(options.onChange)
 
   const current = () => Math.min(known.record.level, limit)
   const floor = () => Math.max(confirmed, Math.min(known.record.level, SUPPORTED_LEVEL))
@@ -88,6 +96,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   const confirm = async (level: number) => {
     await confirmation.put({ format: 1, level })
     confirmed = level
+    notify()
   }
 
   const publish = async () => {
@@ -117,26 +126,16 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
     known.record.used === used &&
     confirmed === floor() &&
     (members.get(hostId)?.confirmedLevel ?? (local.current === undefined ? confirmed : undefined)) === confirmed
-  let failure = ''
-  let last = Promise.resolve()
-  const step = async () => {
-    if (signal.aborted || isUpToDate()) return
-    try {
+  const inTurn = inTurns()
+  const reconcile = () =>
+    inTurn(async () => {
+      if (signal.aborted || isUpToDate()) return
       // The host's own store may have been lost.
       if (confirmed < floor()) await confirm(floor())
       if (local.writable() !== true) return
       await publish()
       await raise()
-      failure = ''
-    } catch (error) {
-      if (String(error) !== failure) log.warn({ err: error }, 'the feature level could not be updated')
-      failure = String(error)
-    }
-  }
-  const reconcile = () => {
-    last = last.then(step)
-    return last
-  }
+    })
 
   const { check } = levelOf(current, level => (level > limit ? [] : obstacles(level)))
   return {
@@ -147,13 +146,14 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
       if (level <= used) return
       used = level
       // Started before the write that it announces. If it fails, `reconcile` repeats it.
-      write({ ...known.record, used }, known.revision).catch(() => {})
+      write({ ...known.record, used }, known.revision).then(isDone => isDone || notify(), notify)
     },
     confirmed: {
       get: floor,
       async raise() {
         if (confirmed < SUPPORTED_LEVEL) await confirm(SUPPORTED_LEVEL)
-        await reconcile()
+        // The confirmation is stored, and a worker repeats the rest.
+        await reconcile().catch(() => {})
       },
     },
     used: () => used,
@@ -163,6 +163,8 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
     },
     notice: () => noticeOfOutdated(current(), hostsOf(members.all())),
     reconcile,
+    isUpToDate,
+    onChange: listener => void listeners.push(listener),
     async holdFor({ id, name }, expected, forMs) {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
         const { record, revision } = await read()
@@ -184,6 +186,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
         return result
       } finally {
         limit = Number.POSITIVE_INFINITY
+        notify()
       }
     },
   }

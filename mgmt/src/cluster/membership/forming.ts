@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import { keyOf } from '../../core/kinds/keys.ts'
 import { readAll, readShared } from '../../core/kinds/raw-records.ts'
 import { withUnknownFields } from '../../core/kinds/unknown-fields.ts'
 import { newId } from '../../core/lib/id.ts'
+import { retry } from '../../core/lib/retry.ts'
 import { fillCluster } from '../../core/store/replicated/fill.ts'
 import { firstRevision } from '../../core/store/revisions.ts'
 import type { Entry } from '../../core/store/store.ts'
@@ -28,14 +28,13 @@ export type Self = Omit<MemberRecord, 'format' | 'state' | 'voter' | 'isWitness'
 /** Resolves when this member of etcd, the only one so far, accepts changes. */
 async function untilLeader(endpoint: Endpoint, { ca, cert, key }: LocalMember['files']): Promise<void> {
   const client = etcdClient({ ca, cert, key })
-  const end = performance.now() + START_MS
+  const requireLeader = async () => {
+    if (!(await memberStatus(client, endpoint)).hasLeader) throw new Error('it has no leader')
+  }
   try {
-    for (;;) {
-      const status = await memberStatus(client, endpoint).catch((error: Error) => error)
-      if (!(status instanceof Error) && status.hasLeader) return
-      if (performance.now() > end) throw new Error('etcd does not start', { cause: status })
-      await delay(POLL_MS)
-    }
+    await retry(requireLeader, { everyMs: POLL_MS, forMs: START_MS })
+  } catch (cause) {
+    throw new Error('etcd does not start', { cause })
   } finally {
     client.close()
   }

@@ -1,8 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import type { RawRecord } from '../../core/kinds/scope.rules.ts'
+import { inTurns } from '../../core/lib/in-turn.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
+import type { Workers } from '../../core/workers/workers.ts'
 import { etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
 import type { RecordPlan } from '../join/join.plan.ts'
@@ -32,6 +34,8 @@ const Named = z.looseObject({ name: z.string() })
  */
 export interface LocalActions {
   isMember(): boolean
+  /** Calls `listener` when this host may have joined or left a cluster, or gained or lost quorum. */
+  onChange(listener: () => void): void
   self(): Self
   /** Does nothing when this host is a member. */
   form(): Promise<void>
@@ -75,10 +79,15 @@ const READY_MS = 10_000
 const POLL_MS = 50
 
 /** `changed` is called when this host has become a member, or is no longer one. */
-export function localActions(local: LocalMember, self: () => Self, changed: () => Promise<void>): LocalActions {
+export function localActions(
+  local: LocalMember,
+  self: () => Self,
+  changed: () => Promise<void>,
+  parent: Workers,
+): LocalActions {
   const { store, files, hostId, voter, log } = local
   const client = etcdClient({ ca: files.ca, cert: files.cert, key: files.key })
-  const closing = new AbortController()
+  const workers = parent.group()
   const findSuccessor = successorSearch(local, client)
   const sampleCommits = slowCommits(() => client.metrics(ownEndpoint({ ...self(), id: hostId })))
   const silence = voterSilence(client, hostId)
@@ -93,13 +102,8 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       throw error
     })
   }
-  const home = watchForOwnStore(store, hostId, closing.signal)
-  let last: Promise<unknown> = Promise.resolve()
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const turn = last.then(work, work)
-    last = turn.catch(() => {})
-    return turn
-  }
+  const home = watchForOwnStore(store, hostId, workers)
+  const inTurn = inTurns()
   const entries = async () => (await readShared(store)).entries
   const keepOwn = () =>
     inTurn(async () => {
@@ -125,6 +129,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
   }
   return {
     isMember: () => local.current !== undefined,
+    onChange: local.onWritable,
     self,
     form: () =>
       inTurn(async () => {
@@ -200,8 +205,7 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       if (own !== undefined && (own.voter || voter.hasData())) {
         await startVoter(known, current.membership.clusterId)
         // The services that start next may write. Without quorum, they start read-only.
-        const end = performance.now() + READY_MS
-        while (local.writable() !== true && performance.now() < end) await delay(POLL_MS)
+        await pollUntil(() => local.writable() === true, { everyMs: POLL_MS, forMs: READY_MS })
       }
       await changed()
     },
@@ -247,8 +251,8 @@ export function localActions(local: LocalMember, self: () => Self, changed: () =
       }),
     slowCommits: async () => (local.current && local.votes ? await sampleCommits() : undefined),
     close: async () => {
-      closing.abort()
-      await last
+      await workers.close()
+      await inTurn(async () => {})
       client.close()
       await local.end()
     },

@@ -5,6 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { etcdClient } from '../../system/etcd/client.ts'
+import { testWorkers } from '../../testing/core.ts'
 import { clusterTools } from '../../testing/etcd.ts'
 import { type LocalHost, startHost } from '../../testing/local-hosts.ts'
 import { freeClusterPorts } from '../../testing/ports.ts'
@@ -167,6 +168,7 @@ test('a host that was switched off just after it became a voter resumes its role
     local,
     () => self,
     async () => {},
+    testWorkers(),
   )
   await actions.resume(await members.list())
   await createVm('web')

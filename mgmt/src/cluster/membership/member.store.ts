@@ -28,6 +28,7 @@ export function memberStore(store: Store) {
     /** False when the record is no longer at `revision` (0: does not exist). */
     put: async (hostId: string, record: MemberRecord, revision: number): Promise<boolean> =>
       (await records.put(hostId, record, revision)) !== undefined,
+    change: records.change,
     remove: async (hostId: string): Promise<void> => void (await records.delete(hostId)),
   }
 }

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { readShared, recordsIn } from '../../core/kinds/raw-records.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
 import { findSuccessor } from '../../core/store/replicated/successor.ts'
 import type { Endpoint, EtcdClient } from '../../system/etcd/client.ts'
@@ -50,7 +50,7 @@ export function successorSearch(local: LocalMember, client: EtcdClient) {
 async function synced(copy: ReplicatedStore): Promise<void> {
   const ending = new AbortController()
   const lost = async () => {
-    while (copy.writable() === true) await delay(POLL_MS, undefined, { signal: ending.signal })
+    await pollUntil(() => copy.writable() !== true, { everyMs: POLL_MS, signal: ending.signal })
     throw new Error('the cluster that others have continued stopped responding')
   }
   try {

@@ -1,25 +1,26 @@
 import { PassThrough, Readable } from 'node:stream'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { testWorkers } from '../../testing/core.ts'
 import type { PeerClient } from './client.ts'
 import { followHost } from './follow-host.ts'
 
-let ending: AbortController
+let workers: ReturnType<typeof testWorkers>
 let events: PassThrough
 let lost: string[]
 
 beforeEach(async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
-  ending = new AbortController()
+  workers = testWorkers()
   events = new PassThrough()
   lost = []
   const request = async (_: string, { path }: { path: string }) =>
     Object.assign(path === '/api/v1/events' ? events : Readable.from(['{"items":[]}']), { statusCode: 200 })
   const contacts = { of: () => ({ responds: true, since: null }), lost: (hostId: string) => lost.push(hostId) }
   const peers = { request, contacts } as unknown as PeerClient
-  await followHost('bravo', { peers, publish: () => {}, log: { warn: () => {} }, signal: ending.signal }).ready
+  await followHost('bravo', { peers, publish: () => {}, log: { warn: () => {} }, workers }).ready
 })
 afterEach(() => {
-  ending.abort()
+  void workers.close()
   events.end()
   vi.useRealTimers()
 })

@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest'
 import { paginate } from '../../core/api/page.ts'
+import { testWorkers } from '../../testing/core.ts'
 import { manyHosts } from '../../testing/many-hosts.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import { followOthers } from './others.ts'
@@ -7,8 +8,8 @@ import { followOthers } from './others.ts'
 const [HOSTS, VMS, ROUNDS] = [64, 2_500, 100]
 
 describe(`${VMS} VMs on ${HOSTS} hosts`, () => {
-  const ending = new AbortController()
-  afterAll(() => ending.abort())
+  const workers = testWorkers()
+  afterAll(() => void workers.close())
 
   it('are listed from memory', async () => {
     const { peers, members, requests } = manyHosts(HOSTS, VMS)
@@ -21,7 +22,7 @@ describe(`${VMS} VMs on ${HOSTS} hosts`, () => {
       relay: () => {},
       withoutHost: {},
       isHeld: () => false,
-      signal: ending.signal,
+      workers,
     })
     await expect.poll(async () => (await others.list('vms')).length, { timeout: 120_000 }).toBe(VMS)
     const before = requests()

@@ -1,6 +1,5 @@
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
@@ -8,7 +7,9 @@ import { ApiEvent } from '../../core/events/event.schema.ts'
 import { allCollections, collectionNamed } from '../../core/kinds/registry.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
+import { retry } from '../../core/lib/retry.ts'
 import { taskCollection } from '../../core/tasks/task.kind.ts'
+import type { Workers } from '../../core/workers/workers.ts'
 import type { PeerClient } from './client.ts'
 import { responseTimeout } from './response-timeout.ts'
 
@@ -32,7 +33,7 @@ const TASKS = 200
 const RETRY_MS = 1_000
 const SOON_MS = 50
 /** The pause before a refused list is requested again doubles within these limits. */
-const REFUSED_MS = { first: 250, max: 8_000 }
+const REFUSED = { everyMs: 250, maxEveryMs: 8_000 }
 /** Members send data at least every three seconds. */
 const SILENCE_MS = 10_000
 /** The end of that time only counts while this process runs: the pause may have been its own. */
@@ -74,10 +75,11 @@ export function followHost(
     peers: Pick<PeerClient, 'request' | 'contacts'>
     publish: (event: ApiEvent) => void
     log: Pick<Logger, 'warn'>
-    signal: AbortSignal
+    workers: Workers
   },
 ): HostViews {
-  const { peers, publish, log, signal } = options
+  const { peers, publish, log, workers } = options
+  const { signal } = workers
   const views = new Map<string, Map<string, Item>>(followedLists().map(kind => [kind, new Map()]))
   const of = (kind: string) => views.get(kind) ?? new Map<string, Item>()
   const refreshAt = new Map<string, number>()
@@ -157,26 +159,22 @@ export function followHost(
   const publishAll = () => followedLists().forEach(publishList)
 
   /** A host refuses some lists while its service starts, and sends no event when that is over. */
-  const retryList = (kind: string, connection: AbortSignal, pauseMs = REFUSED_MS.first): void => {
-    setTimeout(() => {
-      if (connection.aborted) return
-      inTurn(() => readList(kind)).then(
-        () => publishList(kind),
-        () => retryList(kind, connection, Math.min(2 * pauseMs, REFUSED_MS.max)),
-      )
-    }, pauseMs).unref()
-  }
+  const retryList = (kind: string, connection: AbortSignal) =>
+    retry(() => inTurn(() => readList(kind)), { ...REFUSED, signal: connection }).then(
+      () => publishList(kind),
+      () => {},
+    )
   /** A list that cannot be read must not affect the others. */
   const readLists = async (connection: AbortSignal) => {
     for (const kind of followedLists())
       await readList(kind).catch(error => {
         if (error instanceof ApiError) throw error
         log.warn({ err: error, host: hostId, kind }, 'a list of another host cannot be read')
-        retryList(kind, connection)
+        void retryList(kind, connection)
       })
   }
 
-  const follow = async () => {
+  const follow = async (connected: () => void) => {
     const silence = new AbortController()
     const connection = new AbortController()
     const attempt = reconnecting
@@ -188,6 +186,7 @@ export function followHost(
     try {
       if (response.statusCode !== 200) throw new Error(`its events cannot be read (${response.statusCode})`)
       isConnected = true
+      connected()
       const heard = () => {
         cancel()
         const timer = setTimeout(() => {
@@ -224,25 +223,26 @@ export function followHost(
     }
   }
 
-  const run = async () => {
-    let logged = ''
-    while (!signal.aborted) {
-      await follow().catch(error => {
-        // A host that does not respond is logged once, not by each reader.
-        const isKnown = isConnected || !peers.contacts.of(hostId).responds
-        if (signal.aborted || isKnown || String(error) === logged) return
-        logged = String(error)
-        log.warn({ err: error, host: hostId }, 'another host cannot be followed; trying again')
-      })
-      reconnecting?.resolve()
-      reconnecting = Promise.withResolvers()
-      // A broken connection indicates a change: it is opened again soon to find out which.
-      await delay(isConnected ? SOON_MS : RETRY_MS, undefined, { signal, ref: false }).catch(() => {})
+  workers.addStream(`events-of:${hostId}`, {
+    title: 'Following the events of another host',
+    // A broken connection indicates a change: it is opened again soon to find out which.
+    retryMs: SOON_MS,
+    maxRetryMs: RETRY_MS,
+    alert: false,
+    mayHang: true,
+    async run({ connected }) {
       isConnected = false
-    }
-    reconnecting?.resolve()
-  }
-  void run()
+      try {
+        await follow(connected)
+      } catch (error) {
+        if (!isConnected) throw error
+      } finally {
+        reconnecting?.resolve()
+        reconnecting = signal.aborted ? undefined : Promise.withResolvers()
+      }
+    },
+  })
+  signal.addEventListener('abort', () => reconnecting?.resolve())
 
   return {
     ready,

@@ -3,6 +3,7 @@ import { Http2ServerRequest } from 'node:http2'
 import { pipeline } from 'node:stream/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
+import { repeatEvery } from '../../core/lib/repeat.ts'
 import type { Caller } from './caller.ts'
 import type { PeerClient, PeerRequest } from './client.ts'
 import { REVISION_HEADER, type Revisions } from './revisions.ts'
@@ -112,15 +113,11 @@ export async function forwardRequest(
 
 /** Streams a response until the session of the user ends. */
 async function stream(response: IncomingMessage, { request, reply }: Exchange): Promise<void> {
-  const check = setInterval(() => {
-    if (!request.stillAllowed()) response.destroy()
-  }, ACCESS_CHECK_MS).unref()
+  using _check = repeatEvery(ACCESS_CHECK_MS, () => request.stillAllowed() || response.destroy())
   try {
     await pipeline(response, reply.raw)
   } catch {
     // The status was already sent, so the client can only be shown that the response is incomplete.
     reply.raw.destroy()
-  } finally {
-    clearInterval(check)
   }
 }

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
 import { afterEach, expect, it, vi } from 'vitest'
+import { testWorkers } from '../../testing/core.ts'
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
 import { watchMembers } from './heartbeat.ts'
@@ -8,7 +9,7 @@ afterEach(() => vi.useRealTimers())
 
 it('detects a member that accepts connections and does not respond, also without requests', async () => {
   vi.useFakeTimers()
-  const ending = new AbortController()
+  const workers = testWorkers()
   const [asked, lost]: string[][] = [[], []]
   const request = (hostId: string, { signal }: { signal?: AbortSignal }) => {
     asked?.push(hostId)
@@ -21,13 +22,13 @@ it('detects a member that accepts connections and does not respond, also without
     members: { all: () => ['alpha', 'bravo', 'charlie'].map(id => ({ id })) } as unknown as Members,
     client: { request, contacts } as unknown as PeerClient,
     isOther: hostId => hostId !== 'alpha',
-    signal: ending.signal,
+    workers,
   })
   await vi.advanceTimersByTimeAsync(10_000)
   expect([asked, lost]).toEqual([['bravo', 'charlie'], []])
   await vi.advanceTimersByTimeAsync(10_000)
   expect(lost).toEqual(['charlie'])
-  ending.abort()
+  await workers.close()
   asked?.splice(0)
   await vi.advanceTimersByTimeAsync(60_000)
   expect(asked).toEqual([])

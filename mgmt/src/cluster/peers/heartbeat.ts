@@ -1,3 +1,4 @@
+import type { Workers } from '../../core/workers/workers.ts'
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
 import { responseTimeout } from './response-timeout.ts'
@@ -20,9 +21,9 @@ export function watchMembers(options: {
   members: Pick<Members, 'all'>
   isOther: (hostId: string) => boolean
   client: Pick<PeerClient, 'request' | 'contacts'>
-  signal: AbortSignal
+  workers: Workers
 }): Heartbeat {
-  const { members, isOther, client, signal } = options
+  const { members, isOther, client, workers } = options
   const ask = async (hostId: string, freshConnection = false) => {
     const late = new AbortController()
     const cancel = responseTimeout(RESPONSE_MS, () => late.abort())
@@ -34,13 +35,17 @@ export function watchMembers(options: {
       cancel()
     }
   }
-  const timer = setInterval(() => {
-    for (const { id } of members.all()) if (isOther(id) && client.contacts.of(id).responds) void ask(id)
-  }, EVERY_MS).unref()
-  signal.addEventListener('abort', () => clearInterval(timer), { once: true })
+  workers.add('heartbeats', {
+    title: 'Checking whether other hosts respond',
+    everyMs: EVERY_MS,
+    run() {
+      // Not awaited: a silent host must not delay the next check of the others.
+      for (const { id } of members.all()) if (isOther(id) && client.contacts.of(id).responds) void ask(id)
+    },
+  })
   return {
     async probe(hostId) {
-      if (signal.aborted || !isOther(hostId)) return
+      if (workers.signal.aborted || !isOther(hostId)) return
       // An open connection to a host that was switched off reports no error for a long time.
       await (client.contacts.of(hostId).responds ? ask(hostId, true) : client.contacts.retry(hostId))
     },

@@ -9,6 +9,7 @@ import type { Core } from '../../core/api/ports.ts'
 import type { WithoutHost } from '../../core/api/silent-host.ts'
 import { BYTES } from '../../core/api/stream-body.ts'
 import type { NumberedEventHub } from '../../core/events/index.ts'
+import type { Workers } from '../../core/workers/workers.ts'
 import { commonCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import type { PeerPort, StreamPort } from '../cluster.port.ts'
 import { failoverStore } from '../failover/failover.store.ts'
@@ -75,14 +76,14 @@ interface Running {
   members: Members
   others: Others
   heartbeat: Heartbeat
-  ending: AbortController
+  workers: Workers
   listener: MemberListener | undefined
 }
 
 const ALONE = 'This host is not in a cluster.'
 
 export function createPeers(options: {
-  core: Pick<Core, 'store' | 'owns' | 'hostId' | 'roles' | 'log'> & { events: NumberedEventHub }
+  core: Pick<Core, 'store' | 'owns' | 'hostId' | 'roles' | 'log' | 'workers'> & { events: NumberedEventHub }
   files: MembershipFiles
   /** Address to listen on; the port is that of the member's record. */
   address: string
@@ -159,8 +160,8 @@ export function createPeers(options: {
     async start(members) {
       if (running !== undefined) return
       const { keys, secureContext, certificate } = await readKeys()
-      const ending = new AbortController()
-      const client = createPeerClient({ hostId: core.hostId, members, secureContext, signal: ending.signal })
+      const workers = core.workers.group()
+      const client = createPeerClient({ hostId: core.hostId, members, secureContext, signal: workers.signal })
       const port = members.get(core.hostId)?.ports.api ?? CLUSTER_PORTS.api
       const listener = application && (await listenForMembers(application, keys, members, { address, port }))
       // Every host determines for itself which others respond, so this event is not forwarded.
@@ -176,12 +177,12 @@ export function createPeers(options: {
         peers: client,
         withoutHost,
         isHeld: () => holders > 0,
-        signal: ending.signal,
+        workers,
         relay: core.events.relay,
       })
       const isOther = (hostId: string) => !core.owns({ hostId })
-      const heartbeat = watchMembers({ members, client, isOther, signal: ending.signal })
-      running = { client, certificate, members, others, heartbeat, ending, listener }
+      const heartbeat = watchMembers({ members, client, isOther, workers })
+      running = { client, certificate, members, others, heartbeat, workers, listener }
       if (holders > 0) others.follow()
     },
     async renewKeys() {
@@ -194,7 +195,7 @@ export function createPeers(options: {
     async stop() {
       const ended = running
       running = undefined
-      ended?.ending.abort()
+      await ended?.workers.close()
       await ended?.listener?.close()
     },
     hostIds() {

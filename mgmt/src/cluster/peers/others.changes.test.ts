@@ -1,3 +1,4 @@
+import { testWorkers } from '../../testing/core.ts'
 import '../../host/overview/host.kind.ts'
 import { PassThrough, Readable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -32,9 +33,9 @@ async function followed() {
     return Object.assign(Readable.from([JSON.stringify(body)]), { statusCode: 200 })
   }
   const contacts = { of: () => ({ responds: true, since: null }), onChange: () => () => {}, lost: () => {} }
-  const ending = new AbortController()
+  const workers = testWorkers()
   end = () => {
-    ending.abort()
+    void workers.close()
     bravo.events.end()
   }
   const others = followOthers({
@@ -44,7 +45,7 @@ async function followed() {
     relay: event => published.push(event),
     withoutHost: {},
     isHeld: () => false,
-    signal: ending.signal,
+    workers,
   })
   const maintenance = async (waitMs = PATIENT_MS) => (await others.list('hosts', waitMs))[0]?.maintenance
   expect(await maintenance()).toBe('on')

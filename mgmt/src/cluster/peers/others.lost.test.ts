@@ -1,13 +1,14 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { testWorkers } from '../../testing/core.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { createContacts } from './contacts.ts'
 import { followOthers } from './others.ts'
 
 it('stops waiting for the data of a host as soon as it is lost', { timeout: 20_000 }, async () => {
-  const ending = new AbortController()
-  onTestFinished(() => ending.abort())
+  const workers = testWorkers()
+  onTestFinished(() => void workers.close())
   const never = () => new Promise<never>(() => {})
-  const contacts = createContacts(never, ending.signal)
+  const contacts = createContacts(never, workers.signal)
   const others = followOthers({
     core: { owns: () => false, log: { warn: vi.fn(), debug: vi.fn() } },
     members: { all: () => [{ id: 'bravo' }], get: () => undefined },
@@ -15,7 +16,7 @@ it('stops waiting for the data of a host as soon as it is lost', { timeout: 20_0
     relay: vi.fn(),
     withoutHost: { vms: async () => [{ id: 'from-its-record' }] },
     isHeld: () => false,
-    signal: ending.signal,
+    workers,
   } as unknown as Parameters<typeof followOthers>[0])
 
   const listing = others.list(vmKind.name, 3_600_000)

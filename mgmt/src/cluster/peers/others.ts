@@ -5,6 +5,7 @@ import type { PageOfHost } from '../../core/api/other-hosts.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { SilentHost, WithoutHost } from '../../core/api/silent-host.ts'
 import type { ApiEvent } from '../../core/events/event.schema.ts'
+import type { Workers } from '../../core/workers/workers.ts'
 import type { Members } from '../membership/members.ts'
 import type { PeerClient } from './client.ts'
 import { silentHost } from './client.ts'
@@ -40,24 +41,19 @@ export function followOthers(options: {
   withoutHost: WithoutHost
   /** True while a browser follows events. */
   isHeld: () => boolean
-  signal: AbortSignal
+  workers: Workers
 }): Others {
-  const { core, members, peers, relay, withoutHost, isHeld, signal } = options
-  const followed = new Map<string, { views: HostViews; ending: AbortController }>()
+  const { core, members, peers, relay, withoutHost, isHeld, workers } = options
+  const followed = new Map<string, { views: HostViews; connection: Workers }>()
   let askedAt = 0
 
   const isOther = ({ id }: { id: string }) => !core.owns({ hostId: id })
-  const forget = (hostId: string) => {
-    followed.get(hostId)?.ending.abort()
-    followed.delete(hostId)
-  }
   const follow = (hostId: string): HostViews => {
     const known = followed.get(hostId)
     if (known !== undefined) return known.views
-    const ending = new AbortController()
-    const until = AbortSignal.any([signal, ending.signal])
-    const views = followHost(hostId, { peers, publish: relay, log: core.log, signal: until })
-    followed.set(hostId, { views, ending })
+    const connection = workers.group()
+    const views = followHost(hostId, { peers, publish: relay, log: core.log, workers: connection })
+    followed.set(hostId, { views, connection })
     return views
   }
   const followAll = () => {
@@ -67,11 +63,19 @@ export function followOthers(options: {
       .filter(isOther)
       .map(({ id }) => ({ id, views: follow(id) }))
   }
-  const timer = setInterval(() => {
-    const isWanted = isHeld() || performance.now() - askedAt < INTEREST_MS
-    for (const hostId of followed.keys()) if (!isWanted || members.get(hostId) === undefined) forget(hostId)
-  }, INTEREST_MS / 4).unref()
-  signal.addEventListener('abort', () => clearInterval(timer), { once: true })
+  workers.add('followed-hosts', {
+    title: 'Closing idle connections to other hosts',
+    everyMs: INTEREST_MS / 4,
+    when: () => followed.size > 0,
+    async run() {
+      for (const [hostId, { connection }] of followed) {
+        const isWanted = isHeld() || performance.now() - askedAt < INTEREST_MS
+        if (isWanted && members.get(hostId) !== undefined) continue
+        followed.delete(hostId)
+        await connection.close()
+      }
+    },
+  })
 
   const describe = (hostId: string): SilentHost => {
     const { name = hostId, addresses = [], version = '' } = members.get(hostId) ?? {}

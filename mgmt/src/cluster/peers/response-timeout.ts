@@ -1,3 +1,5 @@
+import { repeatEvery } from '../../core/lib/repeat.ts'
+
 const STEP_MS = 250
 
 /**
@@ -6,10 +8,10 @@ const STEP_MS = 250
  */
 export function responseTimeout(ms: number, late: () => void): () => void {
   let steps = Math.ceil(ms / STEP_MS)
-  const timer = setInterval(() => {
+  const { stop } = repeatEvery(STEP_MS, () => {
     if (--steps > 0) return
-    clearInterval(timer)
+    stop()
     late()
-  }, STEP_MS)
-  return () => clearInterval(timer)
+  })
+  return stop
 }

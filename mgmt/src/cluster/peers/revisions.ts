@@ -1,8 +1,8 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { forwardedBy } from '../../core/http/forwarded.ts'
 import { storeRevision } from '../../core/kinds/raw-records.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { Store } from '../../core/store/store.ts'
 
 /** The revision of the sender's copy of the store, in forwarded requests and their responses. */
@@ -28,14 +28,12 @@ export function revisionsOf(store: Store): Revisions {
     header: async () => ({ [REVISION_HEADER]: String(await current()) }),
     async catchUp(headers) {
       const wanted = Number(headers[REVISION_HEADER] ?? 0)
-      const deadline = performance.now() + CATCH_UP_MS
-      for (let at = await current(); at < wanted && at !== stuckAt; at = await current()) {
-        if (performance.now() > deadline) {
-          stuckAt = at
-          return
-        }
-        await delay(POLL_MS)
+      let at = 0
+      const isCurrent = async () => {
+        at = await current()
+        return !(at < wanted) || at === stuckAt
       }
+      if (!(await pollUntil(isCurrent, { everyMs: POLL_MS, forMs: CATCH_UP_MS }))) stuckAt = at
     },
   }
 }

@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { repeatEvery } from '../../core/lib/repeat.ts'
 import type { PeerClient } from './client.ts'
 import { silentHost } from './client.ts'
 import { callerOf, type Exchange, headersToForward } from './forward-request.ts'
@@ -45,11 +46,9 @@ export async function tunnel(
   reply.hijack()
   client.write(headOf(response))
   if (head.length > 0) client.write(head)
-  const check = setInterval(() => {
-    if (!request.stillAllowed()) end()
-  }, ACCESS_CHECK_MS).unref()
+  const check = repeatEvery(ACCESS_CHECK_MS, () => request.stillAllowed() || end())
   const end = () => {
-    clearInterval(check)
+    check.stop()
     open.delete(client)
     client.destroy()
     server.destroy()

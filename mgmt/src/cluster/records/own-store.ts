@@ -1,13 +1,11 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { putsOf, readShared, recordIn, recordsIn, watchAll } from '../../core/kinds/raw-records.ts'
 import { kindOf, leaderOf, pathOf, type RawRecord, scopeOf } from '../../core/kinds/scope.rules.ts'
 import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
-import type { Change, Operation, Store } from '../../core/store/store.ts'
+import { type Change, CompactedError, type Operation, type Store } from '../../core/store/store.ts'
+import type { Workers } from '../../core/workers/workers.ts'
 import { memberKey } from '../membership/member.store.ts'
 import { isForAll, isSharedPool, isWitnessRecord, ownerOf, withOwner } from './shared-records.ts'
-
-const RETRY_MS = 1_000
 
 /**
  * The records that a host needs on its own: those that belong to it, and those of all hosts: accounts, bridged
@@ -66,22 +64,24 @@ export function concernsOwnStore({ type, key, value }: Change, hostId: string): 
 }
 
 /** Collects changes for this host's own store, so that everything is only read when there are some. */
-export function watchForOwnStore(store: Store, hostId: string, signal: AbortSignal) {
+export function watchForOwnStore(store: Store, hostId: string, workers: Workers) {
   let isStale = true
-  const started = () => {
-    isStale = true
-  }
-  const watch = async () => {
-    while (!signal.aborted) {
+  workers.addStream('own-records', {
+    title: 'Following changes of the records of this host',
+    maxRetryMs: 1_000,
+    async run({ signal, connected }) {
+      const started = () => {
+        isStale = true
+        connected()
+      }
       try {
         for await (const change of watchAll(store, signal, started)) isStale ||= concernsOwnStore(change, hostId)
-      } catch {
+      } catch (error) {
         // The store was exchanged, or the history was deleted.
+        if (!(error instanceof CompactedError)) throw error
       }
-      await delay(RETRY_MS, undefined, { signal, ref: false }).catch(() => {})
-    }
-  }
-  void watch()
+    },
+  })
   return {
     /** Whether there were changes since the last call. */
     take(): boolean {

@@ -33,12 +33,13 @@ export function planStore(store: Store) {
     follow: record.follow,
     /** Repeats `change` until it is based on the current plan; undefined leaves that as it is. */
     async change(change: (plan: Plan) => Plan | undefined): Promise<Plan | undefined> {
-      for (;;) {
-        const found = await get()
-        const next = found && change(found.plan)
-        if (found === undefined || next === undefined) return found?.plan
-        if (await put(next, found.revision)) return next
-      }
+      let result: Plan | undefined
+      await record.change(found => {
+        const next = found && change(found.value)
+        result = next ?? found?.value
+        return next
+      })
+      return result
     },
     remove: (revision: number): Promise<boolean> => record.delete(revision),
   }

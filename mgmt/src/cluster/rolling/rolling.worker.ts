@@ -1,10 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Service } from '../../core/api/ports.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
 import { judgeAbsence } from './rolling.absence.rules.ts'
 import { isActive, titleOf } from './rolling.rules.ts'
 import type { Plan } from './rolling.schema.ts'
-import type { PlanStore, StoredPlan } from './rolling.store.ts'
+import type { PlanStore } from './rolling.store.ts'
 import { followPlan } from './rolling.task.ts'
 import { createTurn, type OwnHost } from './rolling.turn.ts'
 
@@ -23,14 +22,13 @@ export function createRollingWorker(
   host: OwnHost,
   pollMs = POLL_MS,
 ): RollingWorker {
-  const closing = new AbortController()
-  const { signal } = closing
+  const workers = core.workers.group()
   const turn = createTurn(host, plans, core.log)
-  let changed = Promise.withResolvers<void>()
-  let working: Promise<void> = Promise.resolve()
 
-  /** One step of this host, or a look at the one whose turn it is. Resolves with whether there is more to do. */
-  const work = async (stored: StoredPlan): Promise<boolean> => {
+  /** One step of this host, or a check of the one whose turn it is. Resolves with whether there is more to do. */
+  const work = async (): Promise<boolean> => {
+    const stored = await plans.get()
+    if (stored === undefined) return false
     if (turn.isDue(stored.plan)) {
       await turn.step(stored)
       return true
@@ -40,27 +38,6 @@ export function createRollingWorker(
     const next = judgeAbsence(stored.plan, members, { hostId: core.hostId, now: Date.now() })
     if (next !== undefined) await plans.put(next, stored.revision)
     return true
-  }
-  const run = async () => {
-    let failure = ''
-    while (!signal.aborted) {
-      const { promise } = changed
-      let hasMore = true
-      try {
-        const stored = await plans.get()
-        hasMore = stored !== undefined && (await work(stored))
-        failure = ''
-      } catch (error) {
-        // Without quorum nothing can be stored; the step is repeated.
-        if (String(error) !== failure) core.log.warn({ err: error }, 'the restart of all hosts waits')
-        failure = String(error)
-        await delay(pollMs, undefined, { signal }).catch(() => {})
-      }
-      const later = new AbortController()
-      const waiting = hasMore ? [promise, delay(pollMs, undefined, { signal: later.signal })] : [promise]
-      await Promise.race(waiting).catch(() => {})
-      later.abort()
-    }
   }
 
   const showTask = async (plan: Plan) => {
@@ -85,17 +62,16 @@ export function createRollingWorker(
     async start() {
       const plan = (await plans.get())?.plan
       if (plan !== undefined && isInterrupted(plan)) await showTask(plan)
-      const note = () => {
-        changed.resolve()
-        changed = Promise.withResolvers<void>()
-      }
-      await plans.follow(note, { signal, log: core.log })
-      working = run()
+      const { wake } = workers.add('rolling-restart', {
+        title: 'Continuing a rolling restart or update',
+        everyMs: pollMs,
+        retryMs: pollMs,
+        maxRetryMs: pollMs,
+        atOnce: true,
+        run: async ({ again }) => again((await work()) ? pollMs : Number.POSITIVE_INFINITY),
+      })
+      await plans.follow(() => wake(), { signal: workers.signal, log: core.log })
     },
-    async close() {
-      closing.abort()
-      changed.resolve()
-      await working
-    },
+    close: workers.close,
   }
 }

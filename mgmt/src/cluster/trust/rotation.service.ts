@@ -1,9 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
 import { openSingleton } from '../../core/kinds/record-store.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { ENCRYPTION_LEVEL } from '../../core/secrets/encrypted-store.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -75,18 +75,18 @@ export function createRotationService(core: Core, own: OwnKeys, cluster: Pick<Cl
   }
 
   const untilReady = async (members: ClusterMember[], signal: AbortSignal) => {
-    const end = performance.now() + READY_MS
-    for (let waiting = members; ; await delay(POLL_MS, undefined, { signal })) {
+    let waiting = members
+    const areReady = async () => {
       signal.throwIfAborted()
       const statuses = await Promise.all(waiting.map(statusOf))
       if (idsOf(inOrder(await cluster.get())) !== idsOf(members))
         throw new ApiError('illegal_state', 'A host has joined or left the cluster. Rotate the keys again.')
       waiting = waiting.filter((_, index) => !statuses[index]?.ready)
-      if (waiting.length === 0) return
-      if (performance.now() < end) continue
-      const names = waiting.map(({ name }) => name).join(', ')
-      throw new ApiError('unavailable', `Timed out waiting for ${names}. Rotate again when all hosts are online.`)
+      return waiting.length === 0
     }
+    if (await pollUntil(areReady, { everyMs: POLL_MS, forMs: READY_MS, signal })) return
+    const names = waiting.map(({ name }) => name).join(', ')
+    throw new ApiError('unavailable', `Timed out waiting for ${names}. Rotate again when all hosts are online.`)
   }
 
   const rotateCluster = async (members: ClusterMember[], task: TaskContext) => {

@@ -11,6 +11,7 @@ import { membershipFiles } from '../../cluster/membership/membership.ts'
 import { noPortLimit } from '../../cluster/port-limit.ts'
 import { CLUSTER_PORTS } from '../../cluster/tcp-ports.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { createEventHub } from '../../core/events/hub.ts'
 import { defineKind } from '../../core/kinds/declarations.ts'
 import { type KindStore, openKind } from '../../core/kinds/kind-store.ts'
 import { newId } from '../../core/lib/id.ts'
@@ -18,6 +19,7 @@ import { exchangeableStore } from '../../core/store/exchangeable.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { createWorkers } from '../../core/workers/runner.ts'
 import { elapsed } from './clock.ts'
 import { simulatedMember } from './etcd.runner.ts'
 import { admits, areConnected, type Machine, world } from './machines.ts'
@@ -75,6 +77,7 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
     hostId,
     owns: (record: { hostId: string }) => record.hostId === hostId,
     events: {},
+    workers: createWorkers(createEventHub(), log),
     tasks: {
       async start(_spec: unknown, run: (context: TaskContext) => Promise<void>) {
         const id = newId()
@@ -87,7 +90,7 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
     },
   } as unknown as Core
   const self = (): Self => ({ name, addresses: [address], port: 443, ports: CLUSTER_PORTS, version: '1', level: 1 })
-  const actions = localActions(local, self, () => cluster.reconnect())
+  const actions = localActions(local, self, () => cluster.reconnect(), core.workers)
   const contactOf = (id: string) => {
     const other = world.machines.find(each => each.id === id)
     const responds = other !== undefined && areConnected(machine, other) && admits(other, machine)
@@ -112,6 +115,8 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
     view: () => ({ current: 1, supported: 1, obstacles: [] }),
     notice: () => undefined,
     async reconcile() {},
+    isUpToDate: () => true,
+    onChange() {},
   }
   const cluster = createClusterService(core, {
     levels,

@@ -9,7 +9,7 @@ import { BMC_TIMES } from './power-fencing.rules.ts'
 
 /** What fencing, powering on and the regular check know of the cluster. Everything is current when it is called. */
 export interface BmcContext {
-  readonly core: Pick<Core, 'hostId' | 'log' | 'store' | 'tasks'>
+  readonly core: Pick<Core, 'hostId' | 'log' | 'store' | 'tasks' | 'workers'>
   readonly driver: BmcDriver
   readonly times: Times
   readonly signal: AbortSignal

@@ -1,16 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Revised } from '../../../core/kinds/record-store.ts'
+import { together } from '../../../core/lib/together.ts'
 import { memberStore } from '../../membership/member.store.ts'
 import { type BmcContext, messageOf, openSaved } from './bmc.context.ts'
 import type { StoredBmc } from './bmc.schema.ts'
 import { bmcStore } from './bmc.store.ts'
-import { BMC_DELAY_MS, BMC_TIMES, isInChargeOf, isRenewing } from './power-fencing.rules.ts'
+import { BMC_DELAY_MS, isInChargeOf, isRenewing } from './power-fencing.rules.ts'
 
 export const NOT_ON = 'The BMC does not report the power as on, although the host is running. Check its address.'
 export const OTHER_HARDWARE = 'The host now runs on another server. Check the address of its BMC, and save it again.'
 
-/** Checks each BMC regularly, from the host that would use it, and records changes of the result. Never rejects. */
-export async function runChecks(context: BmcContext): Promise<void> {
+/** Checks each BMC from the host that would use it, and records changes of the result. */
+export async function checkBmcs(context: BmcContext): Promise<void> {
   const { core, driver, signal } = context
   const { bmcs } = bmcStore(core.store)
 
@@ -29,12 +30,5 @@ export async function runChecks(context: BmcContext): Promise<void> {
     if (problem !== bmc.problem && isDue(hostId)) await bmcs.put(hostId, { ...bmc, problem }, revision)
   }
 
-  while (!signal.aborted) {
-    try {
-      await delay(BMC_TIMES.checkMs, undefined, { signal, ref: false })
-      await Promise.all((await bmcs.listReadable()).map(check))
-    } catch (error) {
-      if (!signal.aborted) core.log.warn({ err: error }, 'the BMCs of the hosts could not be checked')
-    }
-  }
+  await together((await bmcs.listReadable()).map(check))
 }

@@ -3,7 +3,7 @@ import { type SeenLease, type Watch, watchLeases } from '../failover.rules.ts'
 import type { BmcContext } from './bmc.context.ts'
 import type { StoredBmc, SystemIdentity } from './bmc.schema.ts'
 import { bmcStore } from './bmc.store.ts'
-import { runChecks } from './checks.ts'
+import { checkBmcs } from './checks.ts'
 import { isUnchanged } from './identity.rules.ts'
 import { BMC_TIMES } from './power-fencing.rules.ts'
 import { createPowerOff } from './power-off.ts'
@@ -48,7 +48,15 @@ export function createPowerFencing(parts: Omit<BmcContext, 'watch' | 'bmcOf'>): 
       }
       await bmcStore(core.store).bmcs.follow(note, { signal, log: core.log })
       await powerOn.start()
-      void runChecks(context)
+      core.workers.add('bmcs', {
+        title: 'Checking the BMCs of hosts',
+        everyMs: BMC_TIMES.checkMs,
+        // More attempts could lock the user of a BMC out.
+        retryMs: BMC_TIMES.checkMs,
+        mayHang: true,
+        when: () => bmcs.size > 0,
+        run: () => checkBmcs(context),
+      })
     },
     check(leases) {
       watch = watchLeases(watch, parts.observer(), leases, { ...times, pauseMs: BMC_TIMES.outageMs })

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../../core/api/errors.ts'
 import { openRecords, type Revised } from '../../../core/kinds/record-store.ts'
 import { transact } from '../../../core/kinds/transaction.ts'
+import { pollUntil } from '../../../core/lib/retry.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { leaseRecord } from '../failover.kind.ts'
 import type { StoredLease } from '../failover.store.ts'
@@ -58,11 +59,9 @@ export function createPowerOff(context: BmcContext) {
     // Only the power state counts: a BMC may carry out a command without responding, or refuse it because it is off.
     const refusal = await session.setPower('off', late).then(() => undefined, messageOf)
     const end = AbortSignal.timeout(BMC_TIMES.confirmMs)
-    while ((await session.readPower(end).catch(() => undefined)) !== 'off') {
-      if (end.aborted)
-        throw new Error(refusal ?? `The BMC did not report the power as off within ${BMC_TIMES.confirmMs / 1000} s.`)
-      await delay(BMC_TIMES.pollMs, undefined, { signal })
-    }
+    const isOff = async () => (await session.readPower(end).catch(() => undefined)) === 'off'
+    if (await pollUntil(isOff, { everyMs: BMC_TIMES.pollMs, forMs: BMC_TIMES.confirmMs, signal })) return
+    throw new Error(refusal ?? `The BMC did not report the power as off within ${BMC_TIMES.confirmMs / 1000} s.`)
   }
 
   const fence = async (target: Target, opening: Promise<BmcSession>, { log }: Pick<TaskContext, 'log'>) => {

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { MemberPort } from '../../../core/api/peers.ts'
+import { retry } from '../../../core/lib/retry.ts'
 import type { PeerPaths } from '../../peers/client.ts'
 import { BMC_TIMES } from './power-fencing.rules.ts'
 
@@ -16,16 +16,11 @@ export async function respondsBefore(
   const heard = new AbortController()
   const signal = AbortSignal.any([deadline, heard.signal])
   const ask = async (paths: PeerPaths) => {
-    while (!deadline.aborted && !heard.signal.aborted) {
-      try {
-        const response = await peers.request(hostId, { path: '/api/v1', signal, freshConnection: true, paths })
-        response.on('error', () => {}).resume()
-        heard.abort()
-      } catch {
-        await delay(BMC_TIMES.pollMs, undefined, { signal }).catch(() => {})
-      }
-    }
+    const response = await peers.request(hostId, { path: '/api/v1', signal, freshConnection: true, paths })
+    response.on('error', () => {}).resume()
+    heard.abort()
   }
-  await Promise.all([ask([]), ...clusterPaths.map(path => ask([path]))])
+  const all = [[], ...clusterPaths.map(path => [path])]
+  await Promise.allSettled(all.map(paths => retry(() => ask(paths), { everyMs: BMC_TIMES.pollMs, signal })))
   return heard.signal.aborted
 }

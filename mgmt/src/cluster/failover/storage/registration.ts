@@ -88,12 +88,14 @@ function poolRegistration(context: StorageFencingContext, poolId: string) {
 }
 
 export interface Registrations extends RegistrationPort {
-  /** Follows settings, paths and fencings. To be called regularly; it does not wait for the storage. */
-  check(): Promise<void>
+  /** Follows settings, paths and fencings, without waiting for the storage. To be called regularly while it returns true. */
+  check(): Promise<boolean>
+  /** Calls `changed` when fencing is enabled or disabled for a pool. */
+  follow(changed: () => void): Promise<void>
 }
 
 export function createRegistrations(context: StorageFencingContext): Registrations {
-  const { core, signal } = context
+  const { core, times } = context
   const { settings, registrations } = storageFencingStore(core.store)
   const updates = new Map<string, () => Promise<void>>()
   const update = (poolId: string) => {
@@ -101,31 +103,26 @@ export function createRegistrations(context: StorageFencingContext): Registratio
     updates.set(poolId, run)
     return run()
   }
-  const busy = new Set<string>()
-  const failures = new Map<string, string>()
-  const failed = (pool: string, error: unknown) => {
-    if (failures.get(pool) !== String(error) && !signal.aborted)
-      core.log.warn({ err: error, pool }, 'the fencing of a pool cannot be updated yet')
-    failures.set(pool, String(error))
-  }
+  const worker = core.workers.addKeyed('storage-fencing', {
+    title: 'Registering with the storage for fencing',
+    retryMs: times.renewMs / 2,
+    maxRetryMs: times.reviewMs,
+    mayHang: true,
+    run: poolId => core.roles.isWitness(core.hostId) || update(poolId),
+  })
 
   return {
     async register(poolId) {
       if (await settings.has(poolId)) await update(poolId)
     },
+    follow: changed => settings.follow(changed, { signal: context.signal, log: core.log }),
     async check() {
-      if (core.roles.isWitness(core.hostId)) return
+      if (core.roles.isWitness(core.hostId)) return false
       const prefix = registrationId(core.hostId)
       const registered = (await registrations.ids(prefix)).map(id => id.slice(prefix.length))
-      for (const poolId of new Set([...(await settings.ids()), ...registered]).difference(busy)) {
-        busy.add(poolId)
-        update(poolId)
-          .then(
-            () => failures.delete(poolId),
-            error => failed(poolId, error),
-          )
-          .finally(() => busy.delete(poolId))
-      }
+      const poolIds = [...(await settings.ids()), ...registered]
+      for (const poolId of poolIds) worker.wake(poolId)
+      return poolIds.length > 0
     },
   }
 }

@@ -8,6 +8,6 @@ export interface FencedStorage extends PoolFencePort {
 }
 
 export interface StorageFencingContext extends Omit<BmcContext, 'core' | 'driver' | 'bmcOf'> {
-  readonly core: Pick<Core, 'hostId' | 'log' | 'roles' | 'store' | 'tasks'>
+  readonly core: Pick<Core, 'hostId' | 'log' | 'roles' | 'store' | 'tasks' | 'workers'>
   readonly storage: FencedStorage
 }

@@ -11,6 +11,7 @@ import type { Core } from '../../../core/api/ports.ts'
 import { keyOf } from '../../../core/kinds/keys.ts'
 import { newId } from '../../../core/lib/id.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { createWorkers } from '../../../core/workers/runner.ts'
 import { vmKind } from '../../../vms/vm.kind.ts'
 import { elapsed, type Life, within } from '../clock.ts'
 import { etcdClient } from '../etcd.client.ts'
@@ -106,20 +107,24 @@ export async function runService(setting: Setting): Promise<void> {
   const hostId = computer.id
   const store = openStore(computer, group, copy)
   const write = ({ err }: { err?: unknown }, message: string) => say(`${message}: ${err}`)
+  const log = { info() {}, warn: write, error: write } as unknown as Logger
   const { life } = computer
+  const events = {
+    resource() {},
+    subscribe(_from: unknown, listener: (event: object) => void) {
+      computer.onVmChange = () => within(life, () => listener({ type: 'resource', kind: 'vms' }))
+      return () => {}
+    },
+  } as unknown as Core['events']
   const core = {
     store,
     hostId,
-    log: { info() {}, warn: write, error: write } as unknown as Logger,
+    log,
     owns: (record: { hostId: string }) => record.hostId === hostId,
     roles: { isWitness: () => false },
     tasks: simulatedTasks(say),
-    events: {
-      resource() {},
-      subscribe(_from: unknown, tell: (event: object) => void) {
-        computer.onVmChange = () => within(life, () => tell({ type: 'resource', kind: 'vms' }))
-      },
-    },
+    events,
+    workers: createWorkers(events, log),
   } as unknown as Core
   const isLeased = async (vmId: string) => (await failoverStore(store).lease(hostId))?.vmIds.includes(vmId) === true
   const connect = async (vmId: string) => {
