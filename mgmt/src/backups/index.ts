@@ -113,7 +113,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   }
   const close = async () => {
     stopping.abort()
-    scheduler.stop()
+    await scheduler.stop()
   }
   return {
     service: {

@@ -1,8 +1,8 @@
 import { runsVms } from '../cluster/roles/role.rules.ts'
-import { inTurns } from '../core/lib/in-turn.ts'
 import { dueAround } from '../core/lib/schedule.rules.ts'
+import { allSteps, oneByOne } from '../core/lib/together.ts'
 import { type BackupContext, BY_SCHEDULE } from './backup.context.ts'
-import type { StoredTarget } from './backup.kind.ts'
+import type { StoredJob, StoredTarget } from './backup.kind.ts'
 import type { BootTestService } from './boot-tests/boot-test.service.ts'
 import type { Catalog } from './catalog/catalog.ts'
 import { dueMembers, latest } from './jobs/job.rules.ts'
@@ -31,15 +31,10 @@ interface Parts {
  */
 export function createScheduler(context: BackupContext, parts: Parts) {
   const { jobs, targets, maintenance, passphrases, catalog, bootTests } = parts
-  const { core, store, ports, repositories, closing } = context
+  const { core, store, ports, repositories } = context
   const measuredAt = new Map<string, number>()
   const targetIds = new Set<string>()
-  const inTurn = inTurns()
-  let timer: NodeJS.Timeout | undefined
-
-  const warn = (error: unknown) => {
-    if (!closing.aborted) core.log.warn({ err: error }, 'scheduled backup work was not started')
-  }
+  const workers = core.workers.group()
 
   /** The due times that this host has acted on. A store that refuses writes must not cause a new run at each tick. */
   const turns = new Map<string, number>()
@@ -65,8 +60,8 @@ export function createScheduler(context: BackupContext, parts: Parts) {
     const age = Math.abs(now - (measuredAt.get(id) ?? Date.parse(createdAt)))
     if (age < MEASURE_MS[accessError ? 'unavailable' : 'available']) return
     measuredAt.set(id, now)
-    targets.measure(target).catch(warn)
-    // Listing finds the backups that have vanished. A failure is reported by the measurement.
+    // The target reports a failure of these in its status. Listing finds the backups that have vanished.
+    targets.measure(target).catch(() => {})
     if (!config.readOnly) catalog.of(target).catch(() => {})
   }
 
@@ -79,38 +74,43 @@ export function createScheduler(context: BackupContext, parts: Parts) {
     // In this order: the inventory has to include what a run that has just ended has recorded.
     const idleJobs = (await store.jobs.list()).filter(isIdle)
     const inventory = await store.inventory()
-    for (const job of idleJobs) {
+    const startJob = async (job: StoredJob) => {
       const now = Date.now()
       const { last } = dueAround(job.config.schedule, now)
       const due = dueMembers(job, inventory, now).map(({ vm }) => vm)
       const vms = due.filter(vm => core.owns(vm) && isNewTurn(`${job.id} ${vm.id}`, last))
-      if (vms.length > 0) await jobs.start(job, vms, BY_SCHEDULE).catch(warn)
+      if (vms.length > 0) await jobs.start(job, vms, BY_SCHEDULE)
     }
     const able = cluster.members.filter(member => member.status === 'online' && runsVms(member))
     const [first = core.hostId] = able.map(({ id }) => id).sort()
-    for (const target of (await store.targets.list()).filter(isIdle)) {
+    const maintain = async (target: StoredTarget) => {
       const hostId = (await repositories.hostOf(target.config.location)) ?? first
-      if (core.owns({ hostId })) await startDueOn(target, Date.now()).catch(warn)
+      if (core.owns({ hostId })) await startDueOn(target, Date.now())
     }
+    await allSteps(
+      () => oneByOne(idleJobs, startJob),
+      async () => await oneByOne((await store.targets.list()).filter(isIdle), maintain),
+    )
   }
-  const tick = () => inTurn(startDue)
+  const { run: tick } = workers.add('backup-schedule', {
+    title: 'Starting scheduled backups and the maintenance of backup targets',
+    everyMs: TICK_MS,
+    retryMs: TICK_MS,
+    mayHang: true,
+    when: () => targetIds.size > 0,
+    run: startDue,
+  })
 
-  /** The timer only runs while there are targets. */
   const noteTarget = (id: string, revision: number | undefined) => {
-    if (targetIds.has(id)) void repositories.unmountUnused()
+    if (targetIds.has(id)) repositories.unmountUnused()
     if (revision === undefined) {
       targetIds.delete(id)
       measuredAt.delete(id)
       catalog.forget(id)
       bootTests.forget(id).catch(error => core.log.warn({ err: error }, 'screenshots cannot be deleted'))
     } else targetIds.add(id)
-    if (targetIds.size > 0) timer ??= setInterval(() => tick().catch(warn), TICK_MS).unref()
-    else stop()
-  }
-  const stop = () => {
-    clearInterval(timer)
-    timer = undefined
   }
 
-  return { tick, stop, start: () => store.targets.follow(noteTarget, { signal: closing, log: core.log }) }
+  const start = () => store.targets.follow(noteTarget, { signal: workers.signal, log: core.log })
+  return { tick, start, stop: workers.close }
 }

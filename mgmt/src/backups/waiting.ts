@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import { retry } from '../core/lib/retry.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { BackupContext } from './backup.context.ts'
 import type { StoredTarget } from './backup.kind.ts'
@@ -8,23 +8,23 @@ import { failure, failureOf } from './engine/failure.rules.ts'
 /** Pruning a large repository takes hours, and so does the first backup of a large VM. */
 export const MAX_WAIT_MS = 6 * 3_600_000
 
-/** Waits longer in each round, up to 32 times `firstMs`. */
-export async function backOff(firstMs: number, round: number, signal: AbortSignal): Promise<void> {
-  await delay(firstMs * 2 ** Math.min(round, 5), undefined, { signal }).catch(() => signal.throwIfAborted())
-}
+/** Pauses that double, up to 32 times `firstMs`. */
+export const backingOff = (firstMs: number, { signal }: TaskContext) => ({
+  everyMs: firstMs,
+  maxEveryMs: 32 * firstMs,
+  signal,
+})
 
 /** Repeats `work` while the repository is locked. Its holder may be another installation, so nothing announces its end. */
-export async function whenUnlocked<T>(retryMs: number, task: TaskContext, work: () => Promise<T>): Promise<T> {
-  const until = performance.now() + MAX_WAIT_MS
-  for (let round = 0; ; round++) {
-    try {
-      return await work()
-    } catch (error) {
-      if (failureOf(error) !== 'busy' || performance.now() > until) throw error
-      if (round === 0) task.log(`Waiting. ${(error as Error).message.replace(/ Try again[^.]*\./, '')}`)
-    }
-    await backOff(retryMs, round, task.signal)
+export function whenUnlocked<T>(retryMs: number, task: TaskContext, work: () => Promise<T>): Promise<T> {
+  let isLogged = false
+  const when = (error: unknown) => {
+    if (failureOf(error) !== 'busy') return false
+    if (!isLogged) task.log(`Waiting. ${(error as Error).message.replace(/ Try again[^.]*\./, '')}`)
+    isLogged = true
+    return true
   }
+  return retry(work, { ...backingOff(retryMs, task), forMs: MAX_WAIT_MS, when })
 }
 
 /** Like `whenUnlocked`. Each attempt opens the repository again, because its passphrase may have been changed. */

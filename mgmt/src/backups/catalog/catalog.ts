@@ -1,5 +1,6 @@
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { newId } from '../../core/lib/id.ts'
+import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
@@ -31,7 +32,7 @@ export function createCatalog(context: BackupContext) {
   const { core, store, engine, repositories, ledger, ports, closing } = context
   const listings = new Map<string, Listing>()
   /** Changes of this host that lists have to wait for. */
-  const pending = new Map<string, Promise<unknown>>()
+  const inTurn = inTurnsByKey()
 
   const fromPeer = async (hostId: string, targetId: string) => {
     const backups: Backup[] = []
@@ -58,7 +59,7 @@ export function createCatalog(context: BackupContext) {
 
   const listed = async (target: StoredTarget): Promise<Backup[]> => {
     const { id, revision } = target
-    await pending.get(id)
+    await inTurn(id, async () => {})
     const { contentId } = await store.statusOf(id)
     const known = listings.get(id)
     if (known?.revision === revision && known.contentId === contentId && performance.now() < known.expiresAt)
@@ -95,21 +96,14 @@ export function createCatalog(context: BackupContext) {
 
   return {
     of,
-    forget(targetId: string) {
-      listings.delete(targetId)
-      pending.delete(targetId)
-    },
+    forget: (targetId: string) => void listings.delete(targetId),
     reread(target: StoredTarget) {
       listings.delete(target.id)
       return of(target)
     },
 
     /** Tells all hosts that backups were added or deleted. Naming the one that was added saves reading the list again. */
-    changed({ id }: StoredTarget, added?: StoredBackup): Promise<void> {
-      const done = Promise.resolve(pending.get(id)).then(() => announce(id, added))
-      pending.set(id, Promise.allSettled([done]))
-      return done
-    },
+    changed: ({ id }: StoredTarget, added?: StoredBackup): Promise<void> => inTurn(id, () => announce(id, added)),
 
     /** The backups of all targets that respond. */
     async all(): Promise<{ backups: Backup[]; problems: string[] }> {

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { HEAD_BYTES, kernelParts } from '../../../../pxe/uki.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { repeatEvery } from '../../core/lib/repeat.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { createOverlay } from '../../system/disks/qemu-img.layers.ts'
 import {
@@ -102,8 +103,8 @@ export function createLibvirtReaders({ poolDir, stateDir }: { poolDir: string; s
       const sizes = await Promise.all(overlays.map(measure))
       if (sizes.reduce((sum, each) => sum + (each?.allocatedBytes ?? 0), 0) > MAX_OVERLAY_BYTES) port.close()
     }
-    const timer = setInterval(() => closeIfTooLarge().catch(() => port.close()), MEASURE_MS)
-    void port.closed.then(() => clearInterval(timer))
+    const { stop } = repeatEvery(MEASURE_MS, () => closeIfTooLarge().catch(() => port.close()))
+    void port.closed.then(stop)
   }
 
   return {

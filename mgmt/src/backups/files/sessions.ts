@@ -32,21 +32,17 @@ export type Sessions = ReturnType<typeof createSessions>
 export function createSessions(context: BackupContext, driver: ReaderDriver) {
   const { core, store, engine, repositories, ports } = context
   const sessions = new Map<string, Session>()
-  const releases = new Map<string, Promise<void>>()
+  const workers = core.workers.group()
+  const release = workers.addKeyed('backup-readers', {
+    title: 'Closing backups that were opened for browsing',
+    run: id => driver.close(id).finally(() => engine.stopExport(exportOf(id))),
+  })
 
-  /** Never rejects: what remains is removed at the next start. */
+  /** Never rejects: the worker tries again. */
   const end = (id: string): Promise<void> => {
     clearTimeout(sessions.get(id)?.idle)
     sessions.delete(id)
-    const release =
-      releases.get(id) ??
-      driver
-        .close(id)
-        .finally(() => engine.stopExport(exportOf(id)))
-        .catch(error => core.log.warn({ err: error }, 'a backup that was opened for browsing cannot be closed'))
-        .finally(() => releases.delete(id))
-    releases.set(id, release)
-    return release
+    return release.run(id).catch(() => {})
   }
 
   const start = async (session: Session, task: TaskContext) => {
@@ -138,7 +134,8 @@ export function createSessions(context: BackupContext, driver: ReaderDriver) {
 
     async endAll(): Promise<void> {
       const ready = [...sessions.values()].filter(({ reader }) => reader !== undefined)
-      await Promise.all([...ready.map(({ id }) => end(id)), ...releases.values()])
+      await Promise.all(ready.map(({ id }) => end(id)))
+      await workers.close()
     },
   }
 }

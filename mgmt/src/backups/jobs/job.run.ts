@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { dueAround } from '../../core/lib/schedule.rules.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
@@ -13,7 +14,7 @@ import type { Catalog } from '../catalog/catalog.ts'
 import { failureOf } from '../engine/failure.rules.ts'
 import type { SettingsService } from '../settings/settings.service.ts'
 import type { TargetService } from '../targets/target.service.ts'
-import { backOff, MAX_WAIT_MS, onRepository } from '../waiting.ts'
+import { backingOff, MAX_WAIT_MS, onRepository } from '../waiting.ts'
 import { type InventoryVm, isBootTestDue } from './job.rules.ts'
 import { missingCopies } from './retention.rules.ts'
 import { DEFAULT_RETRIES, pauseBefore } from './retry.rules.ts'
@@ -124,12 +125,15 @@ export async function runJob(
   }
 
   const backUpWaiting = async (mayRetry: boolean) => {
-    await round(mayRetry)
-    if (waiting.size > 0) task.log(`Waiting for other tasks to finish: ${[...waiting].map(vm => vm.name).join(', ')}`)
-    for (let count = 0; waiting.size > 0; count++) {
-      await backOff(retryMs, count, task.signal)
+    let isFirst = true
+    const areDone = async () => {
       await round(mayRetry)
+      if (isFirst && waiting.size > 0)
+        task.log(`Waiting for other tasks to finish: ${[...waiting].map(vm => vm.name).join(', ')}`)
+      isFirst = false
+      return waiting.size === 0
     }
+    await pollUntil(areDone, backingOff(retryMs, task))
   }
 
   const backUpAll = async () => {

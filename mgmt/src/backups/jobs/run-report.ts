@@ -1,13 +1,14 @@
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { newId } from '../../core/lib/id.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { channelKind } from '../../notifications/notification.kind.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { StoredJob } from '../backup.kind.ts'
-import { backOff } from '../waiting.ts'
+import { backingOff } from '../waiting.ts'
 import { type Outcome, runReport } from './run-report.rules.ts'
 
-const RETRIES = 2
+const ATTEMPTS = 3
 
 /** Sends the report of a run to the channels of its job. Returns a sentence for each that has not received it. */
 export async function sendRunReport(
@@ -23,12 +24,13 @@ export async function sendRunReport(
       task.log(`No report is sent to ${channel ? `the disabled channel ${channel.name}` : 'a deleted channel'}`)
       return []
     }
-    for (let retry = 0; ; retry++) {
-      const error = await ports.reports.sendReport(id, report)
-      if (error === null) break
-      if (retry === RETRIES) return [`The report was not sent to "${channel.name}". ${error}`]
-      await backOff(retryMs, retry, task.signal)
+    let error: string | null = null
+    const send = async () => {
+      error = await ports.reports.sendReport(id, report)
+      return error === null
     }
+    if (!(await pollUntil(send, { ...backingOff(retryMs, task), attempts: ATTEMPTS })))
+      return [`The report was not sent to "${channel.name}". ${error}`]
     task.log(`Sent the report to ${channel.name}`)
     return []
   }

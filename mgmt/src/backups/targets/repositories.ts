@@ -89,20 +89,20 @@ export function createRepositories(
     return statuses.flatMap(({ damagedPacks = [] }) => damagedPacks)
   }
 
-  const unmountUnused = async () => {
-    try {
+  const unmounting = core.workers.add('backup-mounts', {
+    title: 'Unmounting former backup targets',
+    mayHang: true,
+    async run() {
       const used = [...probed, ...(await store.targets.list()).map(({ config }) => config.location), ...probed]
       await mounts.keepOnly(used.filter(each => each.type === 'nfs'))
       await rotation.keepOnly(used.filter(each => each.type === 'usb'))
-    } catch (error) {
-      core.log.warn({ err: error }, 'a former backup target cannot be unmounted')
-    }
-  }
+    },
+  })
 
   return {
     hostOf,
     otherHostOf,
-    unmountUnused,
+    unmountUnused: unmounting.wake,
     locate,
     noticeDrives: rotation.scan,
     open: async (access: TargetAccess): Promise<Repository> => ({
@@ -119,7 +119,7 @@ export function createRepositories(
         return await work()
       } finally {
         probed.delete(location)
-        await unmountUnused()
+        await unmounting.run().catch(() => {})
       }
     },
   }

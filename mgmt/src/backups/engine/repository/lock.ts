@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { withDeadline } from '../../../core/lib/deadline.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
+import { repeatEvery } from '../../../core/lib/repeat.ts'
 import { readTextNow } from '../../../system/files/files.ts'
 import type { StoredFile } from '../backends/backend.ts'
 import { failure, failureOf } from '../failure.rules.ts'
@@ -130,14 +131,14 @@ async function holdLock(repository: OpenRepository, renewMs = RENEW_MS): Promise
     }
   }
   // After a failed renewal the old lock holds until it is removed as stale, which `verify` notices.
-  const timer = setInterval(() => void inTurn(renew), renewMs).unref()
+  const renewals = repeatEvery(renewMs, () => inTurn(renew))
   return {
     async verify() {
       await inTurn(check)
       if (isLost) throw failure('lock_lost')
     },
     [Symbol.asyncDispose]() {
-      clearInterval(timer)
+      renewals.stop()
       return inTurn(() => remove(current))
     },
   }
