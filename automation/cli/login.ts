@@ -37,18 +37,17 @@ async function logIn(client: Client, username: string) {
   const [password, piped] = (await readSecret('-', `Password of ${username}`)).split(/\r?\n/)
   const send = (code?: string) =>
     client.request<WebSession>('POST', '/session', { body: { username, password, code }, once: true })
-  try {
-    return await send(piped || undefined)
-  } catch (error) {
+  const session = await send(piped || undefined).catch(async error => {
     if (!hasCode(error, 'second_factor_required')) throw error
     if (!isInteractive()) throw new UsageError('This user has a second factor. Pass its code on a second line.')
-    return send(await readSecret('-', 'Code of your authenticator app, or a recovery code'))
-  }
+    return await send(await readSecret('-', 'Code of your authenticator app, or a recovery code'))
+  })
+  return { session, password }
 }
 
 async function createToken(access: Access, username: string): Promise<Pick<Context, 'token' | 'tokenId'>> {
   const client = clientOf(access)
-  const session = await logIn(client, username)
+  const { session, password } = await logIn(client, username)
   const cookie = (session.headers['set-cookie'] ?? []).map(line => line.split(';')[0]).join('; ')
   const headers = { cookie, 'x-csrf-token': session.body.csrfToken }
   try {
@@ -56,6 +55,7 @@ async function createToken(access: Access, username: string): Promise<Pick<Conte
       name: uniqueTokenName(`lqx-${username}-${hostname()}`.replace(/[^\w.-]/g, '-')),
       role: session.body.role,
       expiresInDays: TOKEN_DAYS,
+      ...(session.body.needsPasswordForTokens && { password }),
     }
     const created = await client.change<{ secret: string; token: { id: string } }>('POST', '/tokens', {
       body,

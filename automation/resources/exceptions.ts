@@ -81,6 +81,7 @@ export const EXCEPTIONS: Record<string, Exception> = {
   '/settings/proxy': { without: ['hasPassword'] },
   '/tokens/{id}': {
     description: 'API tokens',
+    without: ['password'],
     more: [
       setting('secret', 'string', 'only known for a token that was created here', { computed: true, issued: true }),
     ],

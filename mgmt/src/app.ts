@@ -19,6 +19,7 @@ import { API_HEADERS, SECURITY_HEADERS } from './core/http/security-headers.ts'
 import { useSchemas } from './core/http/serializer.ts'
 import { createServer } from './core/http/server.ts'
 import { serveUi } from './core/http/static-ui.ts'
+import { setTls } from './core/http/transport.ts'
 import { webSocketUpgrades } from './core/http/upgrades.ts'
 import { taskRoutes } from './core/tasks/index.ts'
 import type { Deps } from './deps.ts'
@@ -33,12 +34,12 @@ const MAX_CONSOLE_MESSAGE = 1024 * 1024
 
 /** The HTTP application: cross-cutting hooks in order, then the routes of every feature. Only tests leave out `tls`. */
 export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstance> {
-  const { config, core } = deps
+  const { config, core, security } = deps
   const { peers } = deps.features.cluster.service
   const features: Feature[] = Object.values(deps.features)
   const [storage, changes] = [deps.features.storage.service, deps.features.changes.service]
   const [hosts, vms] = [deps.features.hosts.service, deps.features.vms.service]
-  const app = createServer(deps.log, tls)
+  const app = createServer(deps.log, tls, security.isTrustedProxy)
 
   handleErrors(app)
   acceptEmptyBodies(app)
@@ -47,6 +48,8 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   app.addHook('onRequest', (request, reply, done) => {
     const isApi = request.url.startsWith('/api/')
     reply.headers(isApi ? API_HEADERS : SECURITY_HEADERS).header('x-request-id', request.id)
+    const hsts = security.hstsHeader(request)
+    if (hsts !== undefined) reply.header('strict-transport-security', hsts)
     done()
   })
   // Before the guard, which checks whether a request is a WebSocket upgrade.
@@ -84,11 +87,13 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   deps.access.guard.afterForwarding(app)
   registerIdempotency(app, deps.hostDb)
 
-  deps.certificate.onChange(pair => {
-    // Only a TLS server has this method. New connections use the certificate at once.
-    if ('setSecureContext' in app.server && typeof app.server.setSecureContext === 'function') {
-      app.server.setSecureContext({ ...pair, minVersion: 'TLSv1.2' })
-    }
+  let pair = tls
+  const applyTls = () => pair && setTls(app, pair, security.current().modernCiphersOnly)
+  if (security.current().modernCiphersOnly) applyTls()
+  security.onChange(applyTls)
+  deps.certificate.onChange(next => {
+    pair = next
+    applyTls()
     core.events.resource('settings', 'certificate', 'updated')
   })
 

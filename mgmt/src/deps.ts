@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { Logger } from 'pino'
 import { type Access, openAccess } from './access/index.ts'
+import type { AuditRecord } from './auth/auth.schema.ts'
 import type { Directory } from './auth/directory.port.ts'
 import {
   type AuditStore,
@@ -12,6 +13,7 @@ import {
   installerSeed,
   newSetupCode,
   openAuth,
+  type SecurityService,
   type SessionStore,
   setupCodeFile,
   type TokenStore,
@@ -58,6 +60,7 @@ export interface Deps {
   features: Features
   auth: AuthService
   users: UserService
+  security: SecurityService
   directory: Directory
   access: Access
   authRoutes: Routes[]
@@ -140,24 +143,27 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     roles,
     setup,
     accessRestorers: () => ({ restorers: [userRestorer(users), ...access.restorers], systemSettings }),
+    samlStatus: () => samlStatus(),
     health: async () => await health.report(),
   }
   const features = await createFeatures(context, hostDriver)
   const all: Feature[] = Object.values(features)
 
-  const { accounts, auth, users, sessions, tokens, directory, routes, systemSettings } = await openAuth({
-    core,
-    hostDb,
-    throttle,
-    signal: closing.signal,
-    version,
-    hostName,
-    setHostName: name => features.hosts.service.setHostName(name),
-    setupCode: setup.code,
-    setupDone,
-    permissionsOf: name => access.permissionsOf(name),
-    revokeGrants: name => access.revokeGrants(name),
-  })
+  const { accounts, auth, users, sessions, tokens, directory, routes, systemSettings, security, samlStatus } =
+    await openAuth({
+      core,
+      hostDb,
+      throttle,
+      signal: closing.signal,
+      version,
+      hostName,
+      setHostName: name => features.hosts.service.setHostName(name),
+      setupCode: setup.code,
+      setupDone,
+      isSelfSigned: () => features.certificate.store.describe().selfSigned,
+      permissionsOf: name => access.permissionsOf(name),
+      revokeGrants: name => access.revokeGrants(name),
+    })
   const access: Access = await openAccess({
     core,
     directory,
@@ -182,6 +188,9 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
       else log.warn({ check, err }, 'health check failed')
     },
   })
+  /** The journal is what reaches a remote syslog server. */
+  const logAuditRecord = (record: AuditRecord, details: RequestDetails | undefined) =>
+    log.info({ audit: { ...record, objects: details?.objects } }, 'audit')
   return {
     config,
     version,
@@ -191,12 +200,13 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     features,
     auth,
     users,
+    security,
     directory,
     access,
     authRoutes: [...routes, ...access.routes],
     sessions,
     tokens,
-    audit: auditStore(hostDb, Date.now, {}, features.timeline.service.record),
+    audit: auditStore(hostDb, Date.now, { written: logAuditRecord }, features.timeline.service.record),
     certificate: features.certificate.store,
     challenges: features.certificate.challenges,
     health,

@@ -65,6 +65,7 @@ export interface FeatureContext {
   hostName(): string
   /** Users and permissions are opened after the features. */
   accessRestorers(): Pick<Feature, 'restorers' | 'systemSettings'>
+  samlStatus: MonitoringPort['saml']
   /** The result of all health checks. */
   health(): Promise<HealthReport>
 }

@@ -138,7 +138,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get proxy() {
       return proxy.service
     },
-    monitoring: monitoringPort(() => features, context.core),
+    monitoring: monitoringPort(() => features, context.core, context.samlStatus),
     get supportData() {
       const all: Feature[] = Object.values(features)
       return Object.fromEntries(all.flatMap(({ supportData = {} }) => Object.entries(supportData)))

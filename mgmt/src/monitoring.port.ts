@@ -2,6 +2,7 @@ import type { Alert } from './alerts/alert.schema.ts'
 import type { AlertRule } from './alerts/custom/alert-rule.schema.ts'
 import type { Problem } from './alerts/problems.rules.ts'
 import type { Certificate } from './auth/auth.schema.ts'
+import type { SamlStatus } from './auth/saml/saml.schema.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
 import type { Bmc } from './cluster/failover/bmc/bmc.schema.ts'
 import type { PoolFencing } from './cluster/failover/storage/storage-fencing.schema.ts'
@@ -88,6 +89,7 @@ export interface MonitoringPort {
   bmcs(): Promise<Bmc[]>
   storageFencing(): Promise<PoolFencing[]>
   certificate(): Certificate
+  saml(): Promise<SamlStatus>
   cluster(): Promise<Cluster>
   /** A sentence while the system disk of this host delays the commits of the cluster. */
   slowCommits(): Promise<string | undefined>

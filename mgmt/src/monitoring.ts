@@ -36,7 +36,9 @@ export const monitoringPort = (
     | 'failover'
   >,
   { tasks, store }: { tasks: TaskRunner; store: Store },
+  saml: MonitoringPort['saml'],
 ): MonitoringPort => ({
+  saml,
   hosts: () => features().hosts.service.list(),
   hostCounters: hostId => features().hosts.service.counters(hostId),
   load: (hostId, seconds, end) => features().hosts.service.metrics(hostId, seconds, end),

@@ -13,6 +13,7 @@ interface Request {
 }
 
 const post = (path: string, body: object) => ({ method: 'POST', path, body })
+const put = (path: string, body: object) => ({ method: 'PUT', path, body })
 const patch = (path: string, body: object) => ({ method: 'PATCH', path, body })
 
 /** One request for each place where a setting of feature level 2 can be given. They change the VM `vmName`. */
@@ -74,6 +75,11 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch('/standby-vms/old-standby', { sourceInstallationId }),
     post(`/backup-targets/old-vault/backups/${backup?.id}/actions/hold`, { reason: 'Audit' }),
     post('/backup-targets/old-vault/actions/change-passphrase', { passphrase: 'a passphrase of level 3' }),
+    put('/settings/security', { trustedProxies: ['192.0.2.1'] }),
+    ...[
+      put('/settings/ldap', { enabled: false, type: 'ldap', servers: [], baseDn: '', userFilter: '(uid=*)' }),
+      put('/settings/saml', { enabled: false, name: 'SAML', metadataUrl: 'https://idp.example/metadata' }),
+    ].map((request): Request => ({ ...request, onlyRefused: true })),
   ]
 }
 

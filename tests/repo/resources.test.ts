@@ -21,6 +21,7 @@ const LEFT_OUT: Record<string, string> = {
   'vm disks.removal': 'can only be sent back',
   'vm customisation.hostName': 'follows from clone',
   'vm customisation.user': 'follows from clone',
+  'token password': 'only sessions send it, and both tools use a token',
   'proxy_settings hasPassword': 'can only be sent back',
 }
 

@@ -109,6 +109,7 @@ describe('in a cluster', () => {
       'POST /api/v1/session/saml',
       'POST /api/v1/session/saml/acs',
       'POST /api/v1/session/single-sign-on',
+      'POST /api/v1/settings/security/actions/apply-recommended',
       'POST /api/v1/setup',
       'POST /api/v1/setup/actions/join',
       'POST /api/v1/tokens',
@@ -124,6 +125,7 @@ describe('in a cluster', () => {
       'PUT /api/v1/settings/ldap',
       'PUT /api/v1/settings/proxy',
       'PUT /api/v1/settings/saml',
+      'PUT /api/v1/settings/security',
       'PUT /api/v1/settings/single-sign-on',
       'PUT /api/v1/settings/two-factor',
     ])

@@ -19,6 +19,7 @@ import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
 import { resourcePoolProblems } from './resource-pools.rules.ts'
 import { routerProblems } from './router.rules.ts'
+import { samlProblems } from './saml.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
 import { workerProblems } from './workers.rules.ts'
@@ -204,6 +205,14 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       kinds: ['service'],
       every: MINUTE / 4,
       check: async () => (await port.routers()).flatMap(routerProblems),
+    },
+    SAML: {
+      kinds: ['certificate'],
+      every: MINUTE,
+      async check() {
+        const own = port.hosts().find(({ id }) => id === cluster.hostId)
+        return own === undefined ? [] : samlProblems(own, await port.saml(), Date.now())
+      },
     },
     BMCs: { kinds: ['service'], every: MINUTE / 4, check: async () => (await port.bmcs()).flatMap(bmcProblems) },
     'storage fencing': {

@@ -5,8 +5,8 @@ import {
   admitsWithoutGroups,
   type ExternalUser,
   type GroupRoles,
-  groupKey,
   noRole,
+  plainGroup,
   roleOfGroups,
 } from './external.rules.ts'
 import { asUserName, substituteNames } from './external-name.ts'
@@ -26,7 +26,11 @@ interface Admission {
 }
 
 /** The name for a user who logs in for the first time. Throws `forbidden` when another user has the same name. */
-function newName(users: UserStore, user: ExternalUser): { name: string; isSubstitute: boolean } {
+function newName(
+  users: UserStore,
+  user: ExternalUser,
+  source: External['source'],
+): { name: string; isSubstitute: boolean } {
   if (users.list().length >= MAX_USERS) {
     throw new ApiError(
       'forbidden',
@@ -41,7 +45,9 @@ function newName(users: UserStore, user: ExternalUser): { name: string; isSubsti
   const holder = own === undefined ? undefined : users.find(own)
   if (own !== undefined && holder === undefined) return { name: own, isSubstitute: false }
   const isTaken = holder !== undefined && !holder.hasSubstituteName
-  const name = isTaken ? undefined : substituteNames(user).find(each => !isReserved(each) && !users.find(each))
+  // Two domains of a forest can have the same name, so the second user keeps the domain in it.
+  const withDomain = source === 'ldap' ? user.names.flatMap(each => (each.includes('@') && asUserName(each)) || []) : []
+  const name = (isTaken ? withDomain : substituteNames(user)).find(each => !isReserved(each) && !users.find(each))
   if (name !== undefined) return { name, isSubstitute: true }
   const text = `Another user of this cluster is called "${own ?? substituteNames(user)[0]}". Ask an administrator to delete that user, or use another name.`
   throw new ApiError('forbidden', text)
@@ -66,7 +72,7 @@ export async function admit(
   if (user.whyGroupsUnknown !== undefined && !admitsWithoutGroups(rules))
     throw new ApiError('forbidden', `Your role cannot be determined. ${user.whyGroupsUnknown}`)
   const role = roleOfGroups(user.groups, rules)
-  const groups = [...new Set(user.groups.map(groupKey))].sort().slice(0, MAX_GROUPS)
+  const groups = [...new Set(user.groups.map(plainGroup))].sort().slice(0, MAX_GROUPS)
   const isSame = ({ external }: StoredUser) =>
     external?.source === source && external.issuer === issuer && external.subject === subject
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -79,7 +85,7 @@ export async function admit(
     }
     const fullName = fullNameOf(user)
     if (known === undefined) {
-      const { name, isSubstitute } = newName(users, user)
+      const { name, isSubstitute } = newName(users, user, source)
       const access = { role, disabled: false, passwordHash: null, accessId: newAccessId() }
       const origin = { external: { source, issuer, subject }, ...(isSubstitute && { hasSubstituteName: true }) }
       if (await users.create(name, { fullName, groups, ...access, ...origin })) return name

@@ -1,5 +1,7 @@
+import { REFUSED_READ } from '../core/api/refused-read.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import type { AuditRecord } from './auth.schema.ts'
+import { userBehind } from './user.rules.ts'
 
 const KEEP_RECORDS = 200_000
 /** Limit for refused requests: callers without permissions must not displace the records of actual changes. */
@@ -10,12 +12,27 @@ const KEEP_PER_CALLER = 100_000
 const PRUNE_EVERY = 1_000
 /** Refused unauthenticated requests that are recorded per minute, so that a flood displaces nothing. */
 const ANONYMOUS_PER_MINUTE = 60
+/** Refusals of one user that are recorded in a row. After that, one is recorded per minute. */
+const BURSTS = { reads: 30, changes: 1_000 }
 
-/** The audit log of every requested change, in `host.db`. */
+interface Options<Details> {
+  keepRecords?: number
+  keepRefused?: number
+  keepOfOne?: number
+  /** Called after the commit of each record. */
+  written?(record: AuditRecord, details: Details | undefined): void
+}
+
+/** The audit log of every requested change and of refused reads, in `host.db`. */
 export function auditStore<Details = never>(
   db: SqlDatabase,
   now: () => number = Date.now,
-  { keepRecords = KEEP_RECORDS, keepRefused = KEEP_REFUSED, keepOfOne: keepPerCaller = KEEP_PER_CALLER } = {},
+  {
+    keepRecords = KEEP_RECORDS,
+    keepRefused = KEEP_REFUSED,
+    keepOfOne: keepPerCaller = KEEP_PER_CALLER,
+    written,
+  }: Options<Details> = {},
   /** Called within the commit of each record. */
   chain: (record: AuditRecord, details: Details | undefined) => void = () => {},
 ) {
@@ -38,13 +55,16 @@ export function auditStore<Details = never>(
     `DELETE FROM audit WHERE outcome = 'refused' AND id <=
        (SELECT id FROM audit WHERE outcome = 'refused' ORDER BY id DESC LIMIT 1 OFFSET ?)`,
   )
-  const pruneOne = db.prepare<{ who: string; keep: number }>(
-    `DELETE FROM audit WHERE who = @who AND id <=
-       (SELECT id FROM audit WHERE who = @who ORDER BY id DESC LIMIT 1 OFFSET @keep)`,
+  const ofUser = "(who = @user OR instr(who, 'token:' || @user || '/') = 1)"
+  const pruneOne = db.prepare<{ user: string; keep: number }>(
+    `DELETE FROM audit WHERE ${ofUser} AND id <=
+       (SELECT id FROM audit WHERE ${ofUser} ORDER BY id DESC LIMIT 1 OFFSET @keep)`,
   )
-  const write = db.transaction((record: Omit<AuditRecord, 'id'>, details: Details | undefined) =>
-    chain({ ...record, id: Number(insert.run(record).lastInsertRowid) }, details),
-  )
+  const write = db.transaction((record: Omit<AuditRecord, 'id'>, details: Details | undefined) => {
+    const numbered = { id: Number(insert.run(record).lastInsertRowid), ...record }
+    chain(numbered, details)
+    return numbered
+  })
   let sincePrune = 0
   let minute = 0
   let anonymous = 0
@@ -57,17 +77,32 @@ export function auditStore<Details = never>(
     return anonymous > ANONYMOUS_PER_MINUTE
   }
 
+  /** By user: how many refusals count against them, as of which minute. */
+  const spent = new Map<string, { count: number; at: number }>()
+  const tooManyRefusals = (user: string, kind: keyof typeof BURSTS): boolean => {
+    const key = `${kind} ${user}`
+    const at = Math.floor(now() / 60_000)
+    const before = spent.get(key) ?? { count: 0, at }
+    const count = Math.max(0, before.count - Math.max(0, at - before.at))
+    spent.set(key, { count: Math.min(count + 1, BURSTS[kind]), at })
+    return count >= BURSTS[kind]
+  }
+
   return {
-    /** Returns false when the record was dropped because there were too many unauthenticated requests. */
+    /** Returns false when the record was dropped because its caller has had too many refusals. */
     record(entry: Omit<AuditRecord, 'id' | 'at'>, details?: Details): boolean {
       if (entry.who === '' && entry.outcome !== 'ok' && tooManyAnonymous()) return false
       const who = entry.who === '' ? 'anonymous' : entry.who
-      write({ ...entry, who, at: new Date(now()).toISOString() }, details)
+      const user = userBehind(who)
+      const kind = entry.action === REFUSED_READ ? 'reads' : 'changes'
+      if (entry.who !== '' && entry.outcome === 'refused' && tooManyRefusals(user, kind)) return false
+      const record = write({ ...entry, who, at: new Date(now()).toISOString() }, details)
+      written?.(record, details)
       sincePrune += 1
       if (sincePrune >= PRUNE_EVERY) {
         pruneRefused.run(keepRefused)
         // A caller with that many records is most likely the current one.
-        pruneOne.run({ who, keep: keepPerCaller })
+        pruneOne.run({ user, keep: keepPerCaller })
         prune.run(keepRecords)
         sincePrune = 0
       }

@@ -39,6 +39,7 @@ export const LoginRequest = z.strictObject({
   password: TypedPassword,
   code: z.string().max(64).optional().meta({ description: 'From an authenticator app, or a recovery code' }),
   passkey: PasskeyAssertion.optional(),
+  newPassword: Password.optional().meta({ description: 'After an error with `details.newPasswordRequired`' }),
 })
 export type LoginRequest = z.infer<typeof LoginRequest>
 
@@ -52,6 +53,7 @@ export const Session = z.strictObject({
     .meta({ description: 'What the user may do only in some projects, folders or VMs' }),
   csrfToken: z.string(),
   hasPassword: z.boolean().meta({ description: 'False for users authenticated by an external provider' }),
+  needsPasswordForTokens: z.boolean().optional().meta({ description: 'Creating an API token needs `password`' }),
   mustEnrol: z.boolean().meta({ description: 'The session can only be used to set up a second factor' }),
   expiresAt: Timestamp,
   hostName: z.string(),
@@ -73,7 +75,11 @@ export type ActiveSession = z.infer<typeof ActiveSession>
 export const ActiveSessionList = listOf(ActiveSession)
 export const SessionParams = z.strictObject({ id: Id, sessionId: z.string().max(64) })
 
-export const ChangePasswordRequest = z.strictObject({ currentPassword: TypedPassword, newPassword: Password })
+export const ChangePasswordRequest = z.strictObject({
+  currentPassword: TypedPassword,
+  newPassword: Password,
+  revokeTokens: z.boolean().optional().meta({ description: 'Also revoke your personal API tokens' }),
+})
 export type ChangePasswordRequest = z.infer<typeof ChangePasswordRequest>
 
 /** Public SSH keys that are added to new guests. */
@@ -92,6 +98,10 @@ export const ApiToken = z.strictObject({
 })
 export type ApiToken = z.infer<typeof ApiToken>
 
+const CurrentPassword = TypedPassword.optional().meta({
+  description: 'Your password, if the security settings require it; not for requests with a token',
+})
+
 export const ApiTokenCreate = z.strictObject({
   name: z.string().min(1).max(63),
   role: Role,
@@ -99,11 +109,13 @@ export const ApiTokenCreate = z.strictObject({
     description: 'The user whose permissions it never exceeds; by default the owner of the calling token, or admin',
   }),
   expiresInDays: z.number().int().min(1).max(3650).nullable().default(null),
+  password: CurrentPassword,
 })
 
 export const PersonalTokenCreate = z.strictObject({
   name: ApiTokenCreate.shape.name,
   expiresInDays: z.number().int().min(1).max(365).default(90),
+  password: CurrentPassword,
 })
 
 /** The only response that contains the secret: only its hash is stored. Sent as `Authorization: Bearer <secret>`. */

@@ -8,6 +8,7 @@ import type { SqlDatabase } from '../core/store/database.ts'
 import { openHostDatabase } from '../core/store/host-database.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
+import { createWorkers } from '../core/workers/runner.ts'
 import { recordKey } from '../testing/keys.ts'
 import { cookieOf } from './authenticate.ts'
 import { openAuth } from './index.ts'
@@ -40,6 +41,7 @@ const host = (db: SqlDatabase, signal: AbortSignal) =>
       log,
       hostId: newId(),
       events: createEventHub(),
+      workers: createWorkers(createEventHub(), log),
       level: levelOf(
         () => 2,
         () => [],
@@ -51,6 +53,7 @@ const host = (db: SqlDatabase, signal: AbortSignal) =>
     version: '1.0.0',
     hostName: () => 'alpha',
     setHostName: async () => {},
+    isSelfSigned: () => true,
     setupCode: () => undefined,
     revokeGrants: async () => {},
     permissionsOf: () => ({ permissions: [], scopedPermissions: [] }),

@@ -1,8 +1,10 @@
 import { ApiError } from '../core/api/errors.ts'
+import { invalidField } from '../core/api/invalid-field.ts'
 import type { AccountStore } from './account.ts'
 import type { ChangePasswordRequest, LoginRequest, Session, SetupRequest, SetupStatus } from './auth.schema.ts'
 import type { Logins } from './logins.ts'
-import { type Client, type LiveSession, SESSION_COOKIE, type SessionStore } from './sessions.ts'
+import type { SecurityService } from './security/security.service.ts'
+import { type Client, type LiveSession, type ProviderLogin, SESSION_COOKIE, type SessionStore } from './sessions.ts'
 import { sameSetupCode } from './setup-code.ts'
 import type { Throttle } from './throttle.ts'
 import type { SecondFactorCheck } from './two-factor/check.service.ts'
@@ -19,6 +21,15 @@ export interface AuthPorts {
   setupCode(): string | undefined
   /** Called once, after the administrator's account was created. */
   setupDone(): Promise<void>
+}
+
+/** A user of an identity provider has no password here, and logs in again instead. */
+const RECENT_LOGIN_MS = 10 * 60_000
+
+interface AuthParts {
+  security: Pick<SecurityService, 'current' | 'onChange' | 'enableAdminLogin'>
+  isAdministrator(username: string): boolean
+  revokePersonalTokens(username: string): Promise<void>
 }
 
 /** A session with the value of its cookie. */
@@ -41,14 +52,18 @@ export function createAuthService(
   sessions: SessionStore,
   throttle: Throttle,
   secondFactor: SecondFactorCheck,
-  ports: AuthPorts,
+  ports: AuthPorts & AuthParts,
 ) {
+  const { security } = ports
   const view = (live: LiveSession): Session => ({
     username: live.username,
     role: live.role,
     ...ports.permissionsOf(live.username),
     csrfToken: live.csrfToken,
     hasPassword: logins.hasPassword(live.username),
+    ...(security.current().requirePasswordForTokens && {
+      needsPasswordForTokens: logins.entersPassword(live.username),
+    }),
     mustEnrol: secondFactor.mustEnrol(live.username),
     expiresAt: new Date(live.expiresAt).toISOString(),
     hostName: ports.hostName(),
@@ -57,19 +72,45 @@ export function createAuthService(
   const endAll = () => sessions.endAllOf(ADMINISTRATOR)
   // The first version neither stores nor checks the password that a session began with.
   accounts.onNewPassword(endAll)
+  const endIfDisabled = () => security.current().disableAdminLogin && endAll()
+  security.onChange(endIfDisabled)
+  endIfDisabled()
+  const account = (name: string) => ({ name, isAdministrator: ports.isAdministrator(name) })
   const confirmPassword = async (username: string, password: string, { address }: Client): Promise<void> => {
-    if (!(await throttle.attempt(address, () => logins.verify(username, password), false, username)))
+    if (!(await throttle.attempt(address, () => logins.verify(username, password), false, account(username))))
       throw new ApiError('forbidden', 'The current password is wrong.')
   }
-  const begin = (username: string, client: Client): Login => {
-    const role = logins.roleOf(username)
+  const begin = (username: string, client: Client, login?: ProviderLogin): Login => {
+    const { disableAdminLogin, requireProviderSecondFactor } = security.current()
+    const role = username === ADMINISTRATOR && disableAdminLogin ? undefined : logins.roleOf(username)
     if (role === undefined) throw new ApiError('forbidden', 'This user is disabled. Ask an administrator.')
-    const { token, session } = sessions.create(username, role, client)
+    if (login?.hasSecondFactor === false && requireProviderSecondFactor)
+      throw new ApiError(
+        'forbidden',
+        'Your identity provider has reported no second factor, which Settings → Security requires. Log in there with one.',
+      )
+    const { token, session } = sessions.create(username, role, client, login)
     return { session: view(session), cookie: sessionCookie(token, session.expiresAt) }
   }
   const restart = (username: string, client: Client): Login => {
     sessions.endAllOf(username)
     return begin(username, client)
+  }
+  /** The password that replaces a temporary one at this login. Throws when it is missing. */
+  const replacementFor = async (name: string, { password, newPassword }: LoginRequest): Promise<string | undefined> => {
+    const isDue = security.current().requirePasswordChange && logins.hasTemporaryPassword(name)
+    if (!isDue || logins.roleOf(name) === undefined) return undefined
+    if (newPassword === undefined)
+      throw new ApiError(
+        'forbidden',
+        'An administrator has set this password. Log in to the web UI, and choose your own.',
+        {
+          details: { newPasswordRequired: true },
+        },
+      )
+    if (newPassword.normalize() === password.normalize())
+      throw invalidField('newPassword', 'Choose another password than the one that you were given.')
+    return newPassword
   }
 
   return {
@@ -80,6 +121,17 @@ export function createAuthService(
     restart,
     /** Before a user changes how they log in. Throws `forbidden`, `rate_limited`. */
     confirmPassword,
+    /** Before a session creates a token, which would outlive it. Throws `forbidden`, `invalid_request`, `rate_limited`. */
+    async confirmForToken(username: string, password: string | undefined, client: Client): Promise<void> {
+      if (!security.current().requirePasswordForTokens) return
+      if (logins.entersPassword(username)) {
+        if (password === undefined) throw invalidField('password', 'Enter your password to create an API token.')
+        return await confirmPassword(username, password, client)
+      }
+      const loggedInAt = sessions.find(client.sessionToken ?? '')?.createdAt ?? 0
+      if (Date.now() - loggedInAt > RECENT_LOGIN_MS)
+        throw new ApiError('forbidden', 'Log out and in again, and create the API token within ten minutes.')
+    },
     mustEnrol: secondFactor.mustEnrol,
     sshKeys: logins.sshKeys,
     rememberSshKeys: logins.rememberSshKeys,
@@ -105,19 +157,23 @@ export function createAuthService(
     },
 
     /** Throws `unauthenticated`, `second_factor_required`, `setup_required`, `rate_limited`, `forbidden` (no access). */
-    async login({ username, password, ...proof }: LoginRequest, client: Client): Promise<Login> {
+    async login(request: LoginRequest, client: Client): Promise<Login> {
+      const { username, password } = request
       if (!(await accounts.exists())) throw new ApiError('setup_required', 'Set up this host first.')
       let name: string | undefined
       const isRight = async () => {
         name = await logins.identify(username, password)
         return name !== undefined
       }
-      await throttle.attempt(client.address, isRight, false, accountOf(username))
+      await throttle.attempt(client.address, isRight, false, account(accountOf(username)))
       if (name === undefined) throw new ApiError('unauthenticated', 'The user name or the password is wrong.')
       const before = logins.accessId(name)
-      await secondFactor.require(name, proof, client.origin)
+      // Before the second factor, whose code is valid only once.
+      const replacement = await replacementFor(name, request)
+      await secondFactor.require(name, request, client.origin)
       if (logins.accessId(name) !== before)
         throw new ApiError('unauthenticated', 'Your account was changed during this login. Log in again.')
+      if (replacement !== undefined) await logins.changePassword(name, replacement)
       return begin(name, client)
     },
 
@@ -135,7 +191,7 @@ export function createAuthService(
     /** For accounts that are replaced by those of a cluster. */
     endSessions: endAll,
 
-    /** For the console menu: sets the password without the current one, removes second factors, and ends all sessions. */
+    /** For the console menu: lets `admin` log in with this password alone, and ends its sessions and personal tokens. */
     async resetPassword(password: string): Promise<void> {
       if (!(await accounts.exists())) throw new ApiError('setup_required', 'Set up this host in the browser first.')
       // Before and after: a crash in between must not leave a session that outlives the old password.
@@ -143,6 +199,8 @@ export function createAuthService(
       await accounts.changePassword(password)
       await secondFactor.reset(ADMINISTRATOR)
       endAll()
+      await ports.revokePersonalTokens(ADMINISTRATOR)
+      await security.enableAdminLogin()
     },
 
     /**
@@ -155,6 +213,7 @@ export function createAuthService(
       }
       await confirmPassword(username, body.currentPassword, client)
       await logins.changePassword(username, body.newPassword)
+      if (body.revokeTokens) await ports.revokePersonalTokens(username)
       return restart(username, client)
     },
   }

@@ -8,9 +8,10 @@ import { type Client, SESSION_COOKIE, sessionIdOf } from './sessions.ts'
 export const originOf = ({ host }: FastifyRequest): string => `https://${host}`
 
 export const clientOf = (request: FastifyRequest): Client => ({
-  address: request.ip,
+  address: request.clientAddress,
   userAgent: request.headers['user-agent'] ?? '',
   origin: originOf(request),
+  sessionToken: tokenOf(request),
 })
 
 export const tokenOf = (request: FastifyRequest) => cookieOf(request.headers.cookie, SESSION_COOKIE)

@@ -1,5 +1,6 @@
 import { ROLES } from '../core/api/permissions.ts'
 import type { Directory } from './directory.port.ts'
+import { groupKey } from './external.rules.ts'
 import type { Logins } from './logins.ts'
 import type { TokenStore } from './tokens.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
@@ -8,10 +9,17 @@ import type { UserStore } from './user.store.ts'
 export function createDirectory(users: UserStore, logins: Logins, tokens: TokenStore): Directory {
   const isAdmitted = (name: string) => logins.accessId(name) !== undefined && !users.find(name)?.isSuspended
   const roleOfUser = (name: string) => (name === ADMINISTRATOR || isAdmitted(name) ? logins.roleOf(name) : undefined)
+  /** By the stored list, because every request of a member compares them. */
+  const groupKeys = new WeakMap<readonly string[], readonly string[]>()
   return {
     userNames: () => [ADMINISTRATOR, ...users.list().map(([name]) => name)],
     roleOfUser,
-    externalGroupsOf: name => users.find(name)?.groups ?? [],
+    externalGroupsOf(name) {
+      const groups = users.find(name)?.groups
+      if (groups === undefined) return []
+      if (!groupKeys.has(groups)) groupKeys.set(groups, groups.map(groupKey))
+      return groupKeys.get(groups) ?? []
+    },
     tokenIds: () => tokens.list().map(({ id }) => id),
     token: tokens.get,
     roleOfToken(id) {

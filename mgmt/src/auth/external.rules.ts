@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { ROLES, type Role } from '../core/api/permissions.ts'
+import { componentsOf } from './dn.rules.ts'
 
 /** The groups of a provider that have a role here. */
 export const GroupRoles = z.strictObject({
@@ -32,14 +33,17 @@ export interface ExternalUser {
 }
 
 /**
- * The form in which groups are compared: whatever their case and Unicode form, and with or without the slash that begins
- * a path in Keycloak. `/it/admins` is neither `admins` nor `/it`.
+ * The form in which the groups of a user are stored: whatever their case and Unicode form, and with or without the slash
+ * that begins a path in Keycloak. `/it/admins` is neither `admins` nor `/it`.
  */
-export const groupKey = (group: string): string =>
+export const plainGroup = (group: string): string =>
   group
     .normalize('NFC')
     .toLowerCase()
     .replace(/^\/(?=[^/])/, '')
+
+/** The form in which groups are compared. All spellings of a DN have the same. */
+export const groupKey = (group: string): string => componentsOf(group)?.join() ?? plainGroup(group)
 
 /**
  * Whether a group with this role has fewer privileges than the default role. Roles are listed from the most privileged.
@@ -95,3 +99,20 @@ export function noRole(user: ExternalUser, settings: string): string {
   const hint = user.whyNoGroups === undefined ? '' : ` ${user.whyNoGroups}`
   return `You have not been assigned a role: ${why}.${hint} An administrator can assign a role to a group in ${settings}.`
 }
+
+const SAML_CLASS = 'urn:oasis:names:tc:SAML:2.0:ac:classes'
+/** Authentication contexts of SAML and OpenID Connect, and `mfa` of RFC 8176. */
+const MULTI_FACTOR = new Set([
+  ...['mfa', 'phr', 'phrh', 'https://refeds.org/profile/mfa', 'http://schemas.microsoft.com/claims/multipleauthn'],
+  'http://schemas.openid.net/pape/policies/2007/06/multi-factor',
+  ...['MobileTwoFactorContract', 'MobileTwoFactorUnregistered', 'SmartcardPKI', 'TimeSyncToken'].map(
+    name => `${SAML_CLASS}:${name}`,
+  ),
+])
+/** Methods of RFC 8176 that prove a possession. */
+const POSSESSIONS = ['otp', 'hwk', 'swk', 'sc', 'sms']
+
+/** Whether the methods that a provider has reported for a login include a second factor. */
+export const hasSecondFactor = (methods: readonly string[]): boolean =>
+  methods.some(method => MULTI_FACTOR.has(method)) ||
+  (methods.includes('pwd') && POSSESSIONS.some(method => methods.includes(method)))

@@ -9,8 +9,13 @@ import { ldapRoutes } from './ldap/ldap.routes.ts'
 import { createLdapService, ldapStore } from './ldap/ldap.service.ts'
 import { createLogins } from './logins.ts'
 import { personalTokenRoutes } from './personal-token.routes.ts'
+import { downloadMetadata } from './saml/metadata.download.ts'
 import { samlRoutes } from './saml/saml.routes.ts'
 import { createSamlService, samlStore } from './saml/saml.service.ts'
+import { securityRoutes } from './security/security.routes.ts'
+import { createSecurityService } from './security/security.service.ts'
+import { securityStore } from './security/security.store.ts'
+import { situationReader } from './security/situation.ts'
 import { sessionRoutes } from './session.routes.ts'
 import { sessionListRoutes } from './session-list.routes.ts'
 import { sessionStore } from './sessions.ts'
@@ -35,6 +40,7 @@ export { type AuditStore, auditStore } from './audit.ts'
 export type { AuthService } from './auth.service.ts'
 export { authenticate } from './authenticate.ts'
 export { installerSeed } from './installer-seed.ts'
+export type { SecurityService } from './security/security.service.ts'
 export type { SessionStore } from './sessions.ts'
 export { newSetupCode, setupCodeFile } from './setup-code.ts'
 export type { TokenStore } from './tokens.ts'
@@ -42,9 +48,11 @@ export type { UserService } from './user.service.ts'
 export { createThrottle }
 
 interface Context extends Omit<AuthPorts, 'providers'> {
-  core: Pick<Core, 'store' | 'level' | 'events' | 'log' | 'hostId'>
+  core: Pick<Core, 'store' | 'level' | 'workers' | 'events' | 'log' | 'hostId'>
   hostDb: SqlDatabase
   throttle: Throttle
+  /** Asks about the certificate of this host. */
+  isSelfSigned(): boolean
   /** Deletes the grants and memberships of a user. */
   revokeGrants(username: string): Promise<void>
   /** Ends following the store. */
@@ -52,31 +60,46 @@ interface Context extends Omit<AuthPorts, 'providers'> {
 }
 
 /** Users, tokens and all ways to log in, connected. */
-export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, ...ports }: Context) {
+export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, isSelfSigned, ...ports }: Context) {
   const { store, level, events, log } = core
   const [accounts, known, tokens] = [accountStore(store), userStore(store), tokenStore(store, hostDb)]
   const [factors, policy] = [factorsStore(store), policyStore(store)]
   const providers = { 'single-sign-on': ssoStore(store), saml: samlStore(store), ldap: ldapStore(store) }
-  for (const each of [accounts, known, tokens, factors, policy, ...Object.values(providers)])
+  const rules = securityStore(store)
+  for (const each of [accounts, known, tokens, factors, policy, rules, ...Object.values(providers)])
     await each.follow(log, signal)
 
+  const security = createSecurityService(rules, { twoFactor: policy, level, events, isSelfSigned })
   const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle(), level)
-  const saml = createSamlService(providers.saml, known, level)
+  const saml = createSamlService(providers.saml, known, core, {
+    downloadMetadata,
+    refusesWeakSignatures: () => security.current().refuseWeakSamlSignatures,
+  })
   const ldap = createLdapService(providers.ldap, known, onServer, core)
   const isTrusted = ({ source, issuer }: External) =>
     providers[source].current().enabled && (source === 'ldap' || providers[source].current().issuer === issuer)
   const logins = createLogins(accounts, known, { isTrusted, enrolmentOf: factors.enrolmentOf, directory: ldap })
-  const sessions = sessionStore(hostDb, Date.now, logins.accessId)
+  // Whoever can change the settings can become an administrator.
+  const isAdministrator = (name: string) =>
+    logins.roleOf(name) === 'administrator' || ports.permissionsOf(name).permissions.includes('settings:write')
+  const sessions = sessionStore(hostDb, Date.now, logins.accessId, isAdministrator)
   const secondFactor = createSecondFactorCheck(factors, policy, {
     entersPassword: logins.entersPassword,
-    // Whoever can change the settings can become an administrator.
-    roleOf: name =>
-      ports.permissionsOf(name).permissions.includes('settings:write') ? 'administrator' : logins.roleOf(name),
+    isAdministrator,
   })
   const { isRequired } = secondFactor
   const enrolment = createEnrolmentService({ factors, policy, logins, isRequired, level, hostName: ports.hostName })
+  const revokePersonalTokens = async (name: string) => {
+    for (const { id } of tokens.list().filter(({ owner, personal }) => personal && owner === name)) {
+      if (tokens.get(id) === undefined) continue
+      await tokens.delete(id)
+      events.resource('tokens', id, 'deleted')
+    }
+  }
   const users = createUserService(known, logins, factors, {
     level,
+    security: security.current,
+    revokePersonalTokens,
     async release(name) {
       await revokeGrants(name)
       for (const { id, owner } of tokens.list()) if (owner === name) await tokens.delete(id)
@@ -84,20 +107,36 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, .
   })
   const auth = createAuthService(accounts, logins, sessions, throttle, secondFactor, {
     ...ports,
+    security,
+    // The names that are typed at a login must not fill the cache of permissions.
+    isAdministrator: name => logins.roleOf(name) !== undefined && isAdministrator(name),
+    revokePersonalTokens,
     providers: () => ({ singleSignOn: sso.providerName(), saml: saml.providerName() }),
   })
   const directory = createDirectory(known, logins, tokens)
   const routes: Routes[] = [
     sessionRoutes(auth),
-    tokenRoutes(tokens, events, level, directory),
-    personalTokenRoutes(tokens, events, level),
+    tokenRoutes(tokens, events, level, directory, auth, security),
+    personalTokenRoutes(tokens, events, level, auth),
     userRoutes(users, events),
     ssoRoutes(sso, auth),
     samlRoutes(saml, auth),
     ldapRoutes(ldap),
     twoFactorRoutes(enrolment, auth),
+    securityRoutes(security, situationReader({ users: known, logins, sessions, factors, saml, sso, security })),
     sessionListRoutes(sessions, core.hostId),
   ]
-  const systemSettings = loginSettings({ ldap, sso, saml, enrolment })
-  return { accounts, auth, users, sessions, tokens, directory, routes, systemSettings }
+  const systemSettings = loginSettings({ ldap, sso, saml, enrolment, security })
+  return {
+    accounts,
+    auth,
+    users,
+    sessions,
+    tokens,
+    directory,
+    routes,
+    systemSettings,
+    security,
+    samlStatus: saml.status,
+  }
 }

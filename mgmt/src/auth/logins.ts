@@ -74,10 +74,14 @@ export function createLogins(
         : isLocalPassword(name, password))
     },
 
-    async changePassword(name: string, password: string): Promise<void> {
+    async changePassword(name: string, password: string, isTemporary = false): Promise<void> {
       if (name === ADMINISTRATOR) return await accounts.changePassword(password)
-      await users.change(name, { passwordHash: await hashPassword(password), accessId: newAccessId() })
+      const access = { passwordHash: await hashPassword(password), accessId: newAccessId() }
+      await users.change(name, { ...access, isPasswordTemporary: isTemporary || undefined })
     },
+
+    /** Never for `admin`, who has to be able to log in without quorum. */
+    hasTemporaryPassword: (name: string): boolean => users.find(name)?.isPasswordTemporary === true,
 
     /** Public SSH keys that the user adds to new guests. */
     sshKeys: async (name: string): Promise<string[]> =>

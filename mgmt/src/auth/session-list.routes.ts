@@ -8,9 +8,11 @@ import { pagesOfOtherHosts } from '../core/api/other-hosts.ts'
 import { paginate } from '../core/api/page.ts'
 import { type ActiveSession, ActiveSessionList, SessionParams } from './auth.schema.ts'
 import { sessionIdIn } from './caller.ts'
-import { MAX_SESSIONS, type SessionStore } from './sessions.ts'
+import type { SessionStore } from './sessions.ts'
 
 const tags = ['auth']
+/** The longest page of a list. */
+const LISTED_PER_HOST = 1_000
 
 const manages = (request: FastifyRequest, { username }: { username: string }): boolean =>
   callerMay(request, 'settings:write') || (request.principal?.via === 'session' && request.principal.name === username)
@@ -34,7 +36,7 @@ export const sessionListRoutes =
       async request => {
         const currentId = sessionIdIn(request)
         const own = sessions.list().map(each => ({ ...each, hostId, current: each.id === currentId }))
-        const others = await pagesOfOtherHosts<ActiveSession>(request, `sessions?limit=${MAX_SESSIONS}`)
+        const others = await pagesOfOtherHosts<ActiveSession>(request, `sessions?limit=${LISTED_PER_HOST}`)
         const visible = [...own, ...others.flatMap(({ items }) => items)]
           .filter(each => manages(request, each))
           .sort((a, b) => (a.id < b.id ? -1 : 1))

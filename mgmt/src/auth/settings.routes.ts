@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Api } from '../core/api/http.ts'
@@ -11,7 +12,7 @@ interface SettingsRoutes<Settings, Update> {
   schemas: { settings: z.ZodType<Settings>; update: z.ZodType<Update> }
   service: {
     settings(): Promise<{ settings: Settings; revision: number }>
-    change(update: Update, revision: number): Promise<Settings>
+    change(update: Update, revision: number, request: FastifyRequest): Promise<Settings>
   }
 }
 
@@ -44,7 +45,7 @@ export function settingsRoutes<Settings, Update>(api: Api, options: SettingsRout
       const { revision } = await service.settings()
       requireIfMatch(request, revision)
       // fastify cannot derive the type of the body from a generic schema.
-      const changed = await service.change(request.body as Update, revision)
+      const changed = await service.change(request.body as Update, revision, request)
       reply.header('etag', etagOf((await service.settings()).revision))
       return changed
     },

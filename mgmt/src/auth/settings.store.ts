@@ -9,6 +9,8 @@ export interface SettingsStore<Config> {
   /** Reads the settings. When another host changes them later, this takes effect at once. */
   follow(log: Logger, signal: AbortSignal): Promise<void>
   current(): Config
+  /** Calls `listener` after this or another host has changed them. */
+  onChange(listener: () => void): void
   /** The settings with their store revision, which is 0 until a user changes them. */
   get(): Promise<{ config: Config; revision: number }>
   /** Throws `etag_mismatch` when they were changed since `revision`. */
@@ -23,16 +25,17 @@ export function settingsStore<Config extends object>(
   const record = openSingleton(store, type)
   const configIn = ({ format: _, ...config }: Config & { format: 1 }) => config as Config
   let config = initial
+  const listeners: (() => void)[] = []
+  const set = (next: Config) => {
+    config = next
+    for (const listener of listeners) listener()
+  }
   return {
     async follow(log, signal) {
-      await record.follow(
-        found => {
-          config = found === undefined ? initial : configIn(found.value)
-        },
-        { signal, log },
-      )
+      await record.follow(found => set(found === undefined ? initial : configIn(found.value)), { signal, log })
     },
     current: () => config,
+    onChange: listener => void listeners.push(listener),
     async get() {
       const found = await record.get()
       return found ? { config: configIn(found.value), revision: found.revision } : { config: initial, revision: 0 }
@@ -40,7 +43,7 @@ export function settingsStore<Config extends object>(
     async put(next, revision) {
       if ((await record.put({ format: 1, ...next }, revision)) === undefined)
         throw new ApiError('etag_mismatch', 'The settings were changed by someone else. Reload the page and try again.')
-      config = next
+      set(next)
     },
   }
 }

@@ -3,6 +3,8 @@ import { LdapSettings } from './ldap/ldap.schema.ts'
 import type { LdapService } from './ldap/ldap.service.ts'
 import { SamlSettings } from './saml/saml.schema.ts'
 import type { SamlService } from './saml/saml.service.ts'
+import { SecuritySettings } from './security/security.schema.ts'
+import type { SecurityService } from './security/security.service.ts'
 import { SsoSettings } from './sso/sso.schema.ts'
 import type { SsoService } from './sso/sso.service.ts'
 import type { EnrolmentService } from './two-factor/enrolment.service.ts'
@@ -13,10 +15,11 @@ interface Services {
   sso: SsoService
   saml: SamlService
   enrolment: EnrolmentService
+  security: SecurityService
 }
 
 /** The settings for logins, as backups save and restore them. */
-export const loginSettings = ({ ldap, sso, saml, enrolment }: Services) => [
+export const loginSettings = ({ ldap, sso, saml, enrolment, security }: Services) => [
   systemSetting({
     key: 'ldap',
     title: 'LDAP',
@@ -56,5 +59,14 @@ export const loginSettings = ({ ldap, sso, saml, enrolment }: Services) => [
     caution: 'Users set up their second factors again.',
     read: () => enrolment.settings().then(ifSaved),
     write: saved => enrolment.change(saved, NEVER_SAVED),
+  }),
+  systemSetting({
+    key: 'security',
+    title: 'Security settings',
+    scope: 'installation',
+    schema: SecuritySettings,
+    caution: 'The user admin can still log in afterwards. Check the addresses of the trusted proxies.',
+    read: () => security.settings().then(ifSaved),
+    write: saved => security.restore(saved, NEVER_SAVED),
   }),
 ]

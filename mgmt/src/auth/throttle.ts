@@ -1,5 +1,7 @@
 import { ApiError } from '../core/api/errors.ts'
+import { inTurnsByKey } from '../core/lib/in-turn.ts'
 import { subnetOf } from '../core/lib/subnet.ts'
+import { expiringMap } from './expiring-map.ts'
 
 /** Delays after failed attempts, in milliseconds. */
 interface Backoff {
@@ -17,10 +19,16 @@ const GLOBAL: Backoff = { free: 50, firstMs: 500, maxMs: 5_000 }
 const FORGET_MS = 60 * 60_000
 /** Addresses, and user names at an address. */
 const MAX_COUNTED = 20_000
-/** Addresses remembered for a successful login: failures from other addresses do not delay them. */
-const MAX_PROVEN = 1_000
-/** Concurrent password checks: each takes 19 MiB and a thread. */
-const MAX_CONCURRENT = 4
+/** How long a successful login is remembered: failures from elsewhere do not delay its user and its address. */
+const PROVEN_MS = 30 * 24 * 3_600_000
+/**
+ * Callers whose passwords are checked at the same time; a check takes 19 MiB and a thread. Those who have logged in
+ * before have slots of their own, and administrators a reserve, so that no flood from others can lock them out.
+ */
+const SLOTS = { unknown: 4, proven: 8, administrators: 2 }
+type Pool = keyof typeof SLOTS
+/** Attempts of one caller that share its slot. */
+const MAX_PER_SLOT = 8
 
 interface Failures {
   count: number
@@ -30,30 +38,36 @@ interface Failures {
 const waitUntil = ({ count, lastAt }: Failures, { free, firstMs, maxMs }: Backoff): number =>
   count <= free ? 0 : lastAt + Math.min(maxMs, firstMs * 2 ** Math.min(30, count - free - 1))
 
+export interface Account {
+  name: string
+  isAdministrator: boolean
+}
+
 export interface Throttle {
   /**
-   * Runs one attempt from `address`; `guess` returns whether the secret was right. Throws `rate_limited` with
-   * `retryAfterSeconds` in the details, without running it, after too many failures. Secrets that are too long to guess
-   * (`isLong`) are only delayed by failures of their own address. Failures for a `username` stay when another user
-   * logs in from that address: otherwise each user could guess the passwords of others without a delay.
+   * Runs one attempt from `address`; `attemptLogin` returns whether the secret was right. Throws `rate_limited` with
+   * `details.retryAfterSeconds`. Secrets that cannot be guessed (`isLong`) are only delayed by failures of their own
+   * address. Failures for an `account` stay when another user logs in from that address: otherwise each user could
+   * guess the passwords of others without a delay.
    */
-  attempt(address: string, attemptLogin: () => Promise<boolean>, isLong?: boolean, username?: string): Promise<boolean>
+  attempt(address: string, attemptLogin: () => Promise<boolean>, isLong?: boolean, account?: Account): Promise<boolean>
 }
 
 /** Uses a monotonic clock: with the time of day, a wrong time server could extend a delay by years. */
 export function createThrottle(now: () => number = () => performance.now()): Throttle {
   const failures = new Map<string, Failures>()
-  const proven = new Set<string>()
+  const proven = expiringMap<true>(PROVEN_MS, { perOwner: 100 })
+  const slots: Record<Pool, Map<string, number>> = { unknown: new Map(), proven: new Map(), administrators: new Map() }
+  const inTurn = inTurnsByKey()
   let all: Failures = { count: 0, lastAt: 0 }
-  let running = 0
 
   const fresh = (known: Failures | undefined): Failures =>
     known === undefined || now() - known.lastAt > FORGET_MS ? { count: 0, lastAt: 0 } : known
 
-  const countFailure = (key: string) => {
+  const countFailure = (key: string, weight = 1) => {
     const { count } = fresh(failures.get(key))
     failures.delete(key)
-    failures.set(key, { count: count + 1, lastAt: now() })
+    failures.set(key, { count: count + weight, lastAt: now() })
     if (failures.size > MAX_COUNTED) failures.delete(failures.keys().next().value ?? '')
   }
 
@@ -64,33 +78,51 @@ export function createThrottle(now: () => number = () => performance.now()): Thr
     })
   }
 
+  /** Returns the function that releases the slot. */
+  const acquire = (caller: string, pools: Pool[]): (() => void) => {
+    const pool = pools.find(each => slots[each].has(caller)) ?? pools.find(each => slots[each].size < SLOTS[each])
+    const running = pool === undefined ? refuse(1000) : slots[pool]
+    const count = running.get(caller) ?? 0
+    if (count >= MAX_PER_SLOT) refuse(1000)
+    running.set(caller, count + 1)
+    return () => {
+      const left = (running.get(caller) ?? 1) - 1
+      if (left === 0) running.delete(caller)
+      else running.set(caller, left)
+    }
+  }
+
   return {
-    async attempt(address, attemptLogin, isLong = false, username) {
-      const key = subnetOf(address)
-      const counted = username === undefined ? [key] : [key, `${key} ${username}`]
-      const ownUntil = counted.map(each => waitUntil(fresh(failures.get(each)), PER_ADDRESS))
+    async attempt(address, attemptLogin, isLong = false, account) {
+      const subnet = subnetOf(address)
+      const own = account === undefined ? subnet : `${subnet} ${account.name}`
+      const isReturning = account !== undefined && proven.get(own) !== undefined
+      const isProven = isReturning || proven.get(subnet) !== undefined
+      const isGlobal = !isProven && !isLong
       all = fresh(all)
-      const isProven = proven.has(key)
-      const until = Math.max(...ownUntil, isProven || isLong ? 0 : waitUntil(all, GLOBAL))
+      // Many users can share an address, so the failures of others there do not delay one who has logged in from it.
+      const waits = (isReturning ? [own] : [own, subnet]).map(key => waitUntil(fresh(failures.get(key)), PER_ADDRESS))
+      const until = Math.max(...waits, isGlobal ? waitUntil(all, GLOBAL) : 0)
       if (until > now()) refuse(until - now())
-      // Known addresses have separate slots, so that a flood from others cannot lock them out.
-      if (running >= (isProven ? 2 * MAX_CONCURRENT : MAX_CONCURRENT)) refuse(1000)
-      // Counted before the check, so that concurrent attempts are not all free.
-      for (const each of counted) countFailure(each)
-      all = { count: all.count + 1, lastAt: now() }
-      running += 1
+      const release = isReturning
+        ? acquire(`user ${account.name}`, account.isAdministrator ? ['proven', 'administrators'] : ['proven'])
+        : acquire(subnet, [isProven ? 'proven' : 'unknown'])
+      // Counted before the check, so that concurrent attempts are not all free. An address counts each name once.
+      if (own !== subnet && !isReturning) countFailure(subnet, fresh(failures.get(own)).count === 0 ? 1 : 0)
+      countFailure(own)
+      if (isGlobal) all = { count: all.count + 1, lastAt: now() }
       try {
-        const right = await attemptLogin()
+        const right = await inTurn(own, attemptLogin)
         if (right) {
-          for (const each of counted) failures.delete(each)
-          proven.delete(key)
-          proven.add(key)
-          if (proven.size > MAX_PROVEN) proven.delete(proven.values().next().value ?? '')
-          all = { ...all, count: Math.max(0, all.count - 1) }
+          for (const key of [subnet, own]) {
+            failures.delete(key)
+            proven.set(key, true, account?.name ?? subnet)
+          }
+          if (isGlobal) all = { ...all, count: Math.max(0, all.count - 1) }
         }
         return right
       } finally {
-        running -= 1
+        release()
       }
     },
   }

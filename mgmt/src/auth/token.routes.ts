@@ -6,15 +6,25 @@ import { paginate } from '../core/api/page.ts'
 import type { EventHub } from '../core/events/event-hub.ts'
 import type { Level } from '../core/level/level.ts'
 import { ApiTokenCreate, ApiTokenCreated, ApiTokenList } from './auth.schema.ts'
+import type { AuthService } from './auth.service.ts'
+import { clientOf } from './caller.ts'
 import type { Directory } from './directory.port.ts'
 import { requireLevelFor } from './role-level.ts'
+import type { SecurityService } from './security/security.service.ts'
 import type { TokenStore } from './tokens.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
 
 const tags = ['auth']
 
 export const tokenRoutes =
-  (tokens: TokenStore, events: EventHub, level: Level, directory: Directory): Routes =>
+  (
+    tokens: TokenStore,
+    events: EventHub,
+    level: Level,
+    directory: Directory,
+    auth: AuthService,
+    security: SecurityService,
+  ): Routes =>
   api => {
     api.get(
       '/tokens',
@@ -47,6 +57,10 @@ export const tokenRoutes =
       async (request, reply) => {
         const { principal, body } = request
         requireLevelFor(level, body.role)
+        if (principal?.via === 'session') await auth.confirmForToken(principal.name, body.password, clientOf(request))
+        // Its successor would survive the reset that revokes it.
+        else if (security.current().requirePasswordForTokens && tokens.get(principal?.id ?? '')?.personal)
+          throw new ApiError('forbidden', 'A personal token cannot create tokens. Log in with your password.')
         // Not the calling user: scripts rely on tokens that outlive their creator.
         const owner = body.owner ?? tokens.get(principal?.id ?? '')?.owner ?? ADMINISTRATOR
         if (directory.roleOfUser(owner) === undefined)

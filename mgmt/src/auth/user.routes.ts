@@ -117,7 +117,7 @@ export const userRoutes =
         config: { permission: 'settings:write', audit: 'user.reset-password', idempotent: false },
         schema: {
           operationId: 'resetUserPassword',
-          summary: 'Set a new password for a user; ends the sessions of the user',
+          summary: 'Set a new password for a user; ends their sessions and revokes their personal tokens',
           tags,
           params: UserParams,
           body: PasswordReset,
@@ -136,7 +136,7 @@ export const userRoutes =
         config: { permission: 'settings:write', audit: 'user.reset-two-factor' },
         schema: {
           operationId: 'resetUserTwoFactor',
-          summary: 'Remove the second factors of a user; ends the sessions of the user',
+          summary: 'Remove the second factors of a user; ends their sessions and revokes their personal tokens',
           tags,
           params: UserParams,
           response: { 204: z.undefined() },

@@ -1,4 +1,4 @@
-/** The user that every installation has. It cannot be disabled or deleted, so there is always an administrator. */
+/** The user that every installation has. It cannot be deleted, and the console menu can always let it log in. */
 export const ADMINISTRATOR = 'admin'
 
 /** Names that tasks and the audit log reserve for actors that are not users. */
@@ -19,6 +19,9 @@ export const withoutDomain = (typed: string): string => typed.replace(/^[^\\]+\\
 
 /** Failed logins count together for the spellings that a directory takes for one account. */
 export const accountOf = (typed: string): string => plainName(withoutDomain(typed).normalize('NFKC'))
+
+/** The user who answers for an actor of the audit log: personal tokens count as their owner. */
+export const userBehind = (who: string): string => /^token:([^/]+)\//.exec(who)?.[1] ?? who
 
 export const isReserved = (name: string): boolean => name === ADMINISTRATOR || RESERVED.has(name)
 

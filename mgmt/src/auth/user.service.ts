@@ -5,13 +5,13 @@ import type { Level } from '../core/level/level.ts'
 import type { Logins } from './logins.ts'
 import { hashPassword } from './password.ts'
 import { requireLevelFor } from './role-level.ts'
+import type { SecuritySettings } from './security/security.schema.ts'
 import type { FactorsStore } from './two-factor/factors.store.ts'
 import { ADMINISTRATOR, isReserved, MAX_USERS } from './user.rules.ts'
 import type { User, UserCreate, UserUpdate } from './user.schema.ts'
 import { newAccessId, type StoredUser, type UserStore } from './user.store.ts'
 
-const ADMIN = { fullName: '', role: 'administrator', disabled: false } as const
-type Shown = Pick<StoredUser, keyof typeof ADMIN | 'external'>
+type Shown = Pick<StoredUser, 'fullName' | 'role' | 'disabled' | 'external'>
 
 const changedMeanwhile = () =>
   new ApiError('etag_mismatch', 'This user was changed by someone else. Reload the page and try again.')
@@ -24,8 +24,10 @@ function refuseOwn(name: string, by: Principal | undefined): void {
 
 interface UserPorts {
   level: Level
+  security(): SecuritySettings
   /** Deletes the grants, memberships and tokens of a user, which a later user of that name must not inherit. */
   release(name: string): Promise<void>
+  revokePersonalTokens(name: string): Promise<void>
 }
 
 /** Lets administrators manage the users of the host, or of the whole cluster. */
@@ -33,7 +35,7 @@ export function createUserService(
   users: UserStore,
   logins: Logins,
   factors: FactorsStore,
-  { level, release }: UserPorts,
+  { level, security, release, revokePersonalTokens }: UserPorts,
 ) {
   const viewOf = (name: string, { fullName, role, disabled, external }: Shown): User => ({
     name,
@@ -43,6 +45,8 @@ export function createUserService(
     source: external?.source ?? 'local',
     twoFactor: factors.isEnrolled(name),
   })
+  const admin = () =>
+    viewOf(ADMINISTRATOR, { fullName: '', role: 'administrator', disabled: security().disableAdminLogin })
   const require = async (name: string) => {
     if (name === ADMINISTRATOR) {
       const text = `The user "${ADMINISTRATOR}" is the built-in administrator. Only its password can be changed.`
@@ -57,7 +61,8 @@ export function createUserService(
     const taken = () =>
       new ApiError('name_taken', `The user name "${name}" is taken. Choose another one.`, { details: { name } })
     if (isReserved(name) || users.find(name) !== undefined) throw taken()
-    if (users.list().length >= MAX_USERS) {
+    // Users of providers create themselves, and must not keep an administrator from creating a local one.
+    if (users.list().filter(([, user]) => user.external === undefined).length >= MAX_USERS) {
       throw new ApiError(
         'illegal_state',
         `The limit of ${MAX_USERS} users has been reached. Delete some that are no longer needed.`,
@@ -65,17 +70,28 @@ export function createUserService(
     }
     requireLevelFor(level, rest.role)
     const passwordHash = await hashPassword(password)
-    const user = { ...rest, disabled, passwordHash, accessId: newAccessId() }
+    const temporary = security().requirePasswordChange && { isPasswordTemporary: true }
+    const user = { ...rest, ...temporary, disabled, passwordHash, accessId: newAccessId() }
     if (!(await users.create(name, user))) throw taken()
     return viewOf(name, user)
   }
 
+  /**
+   * Revokes the personal tokens twice: a crash must not leave one behind a finished reset, and an open session can create
+   * another until the reset ends it.
+   */
+  const reset = async (name: string, change: () => Promise<void>): Promise<void> => {
+    await revokePersonalTokens(name)
+    await change()
+    await revokePersonalTokens(name)
+  }
+
   return {
-    list: (): User[] => [viewOf(ADMINISTRATOR, ADMIN), ...users.list().map(([name, user]) => viewOf(name, user))],
+    list: (): User[] => [admin(), ...users.list().map(([name, user]) => viewOf(name, user))],
 
     /** With the revision for `If-Match`. */
     async get(name: string): Promise<{ user: User; revision: number }> {
-      if (name === ADMINISTRATOR) return { user: viewOf(name, ADMIN), revision: 0 }
+      if (name === ADMINISTRATOR) return { user: admin(), revision: 0 }
       const { user, revision } = await require(name)
       return { user: viewOf(name, user), revision }
     },
@@ -114,20 +130,24 @@ export function createUserService(
       if (!(await users.delete(name, revision))) throw changedMeanwhile()
     },
 
-    /** For a user who has lost all second factors. Ends the sessions of the user. */
+    /** For a user who has lost all second factors. Ends the sessions, and revokes the personal tokens. */
     async resetTwoFactor(name: string, by: Principal | undefined): Promise<void> {
       if (name !== ADMINISTRATOR) await require(name)
       if (by?.via === 'session' && by.name === name)
         throw new ApiError('illegal_state', 'Manage your own second factors under Account → Profile.')
-      await factors.reset(name)
+      await reset(name, async () => {
+        await factors.reset(name)
+        // The sessions of a user who never had a factor end too.
+        if (name !== ADMINISTRATOR) await users.change(name, { accessId: newAccessId() })
+      })
     },
 
-    /** For a user who has forgotten the password. Ends the sessions of the user. */
+    /** For a user who has forgotten the password. Ends the sessions, and revokes the personal tokens. */
     async resetPassword(name: string, password: string): Promise<void> {
       if (name !== ADMINISTRATOR && (await require(name)).user.external !== undefined) {
         throw new ApiError('illegal_state', 'The password of this user is not stored here.')
       }
-      await logins.changePassword(name, password)
+      await reset(name, () => logins.changePassword(name, password, security().requirePasswordChange))
     },
   }
 }

@@ -17,11 +17,13 @@ const Stored = z.strictObject({
   disabled: z.boolean(),
   /** Null for users whom another service identifies. */
   passwordHash: z.string().nullable(),
+  /** An administrator has set the password, and the user has to replace it. */
+  isPasswordTemporary: z.boolean().optional(),
   /** Changes with the password, the role and `disabled`. Sessions that began with another value have ended. */
   accessId: z.string(),
   sshKeys: z.array(z.string()).optional(),
   external: z.strictObject({ source: z.enum(EXTERNAL_SOURCES), issuer: z.string(), subject: z.string() }).optional(),
-  /** At the other service, as of the last login, in the form of `groupKey`. */
+  /** At the other service, as of the last login, in the form of `plainGroup`. */
   groups: z.array(z.string()).optional(),
   /** The user may have lost the role. Their tokens are suspended until their next login. */
   isSuspended: z.boolean().optional(),

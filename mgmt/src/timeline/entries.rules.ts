@@ -2,6 +2,7 @@ import type { Alert } from '../alerts/alert.schema.ts'
 import { TIMING } from '../alerts/conditions.rules.ts'
 import type { AuditRecord } from '../auth/auth.schema.ts'
 import type { ResourceRef } from '../core/api/common.schema.ts'
+import { REFUSED_READ } from '../core/api/refused-read.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { recordable } from './changes.rules.ts'
 import { DETAIL, type Detail } from './filter.rules.ts'
@@ -43,6 +44,7 @@ export function objectsIn(target: string): { kind: string; id: string }[] {
 
 function detailOf({ who, action, outcome }: AuditRecord, { taskId, changes }: RequestDetails): Detail {
   if (who === 'system') return DETAIL.internal
+  if (action === REFUSED_READ) return DETAIL.requests
   const isCovered = taskId !== undefined && !changes.some(({ from, hidden }) => from !== null || hidden)
   return outcome === 'ok' && (isCovered || ROUTINE.test(action)) ? DETAIL.requests : DETAIL.events
 }
@@ -50,7 +52,8 @@ function detailOf({ who, action, outcome }: AuditRecord, { taskId, changes }: Re
 export function entryOfRequest(id: string, record: AuditRecord, details: RequestDetails, host: ResourceRef) {
   const { at, who, action, target, from, status, outcome } = record
   const { objects, changes, taskId, message } = details
-  const phrase = phraseOfAction(action, objects[0]?.name || undefined, changes)
+  const name = action === REFUSED_READ ? recordable(target) : objects[0]?.name || undefined
+  const phrase = phraseOfAction(action, name, changes)
   // Whether a task succeeds is not known yet.
   const done = status === 202 && taskId !== undefined ? `asked to ${phrase}` : inThePast(phrase)
   const entry: TimelineEntry = {

@@ -1,5 +1,6 @@
 import { setImmediate as breathe } from 'node:timers/promises'
 import type { AuditRecord } from '../auth/auth.schema.ts'
+import { userBehind } from '../auth/user.rules.ts'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
@@ -38,8 +39,9 @@ export function createRecorder(
 
   const streamOf = ({ id, who, outcome }: AuditRecord): Stream => {
     if (outcome === 'refused' || (outcome === 'failed' && who === 'anonymous')) return 'refusals'
-    if (id % CHECK_EVERY === 0 && dominates(who)) bulkCallers.add(who)
-    return who === 'system' || bulkCallers.has(who) ? 'bulk' : 'changes'
+    const user = userBehind(who)
+    if (id % CHECK_EVERY === 0 && dominates(user)) bulkCallers.add(user)
+    return who === 'system' || bulkCallers.has(user) ? 'bulk' : 'changes'
   }
   const chain = (record: AuditRecord, details: RequestDetails, more: { sealedAt?: string } = {}) => {
     chains.append(streamOf(record), { ...entryOfRequest(newId(), record, details, host()), ...more })

@@ -30,7 +30,11 @@ export function retentionStore(
     `DELETE FROM link WHERE id IN (SELECT id FROM link WHERE ${COPIES} ORDER BY id DESC LIMIT -1 OFFSET @keep)`,
   )
   const removeRecords = db.prepare<[string]>('DELETE FROM audit WHERE at < ? AND chained')
-  const countOf = db.prepare<[string, string], number>('SELECT count(*) FROM link WHERE chain = ? AND who = ?').pluck()
+  const countOf = db
+    .prepare<[string, string, string], number>(
+      'SELECT count(*) FROM link WHERE chain = ? AND (who = ? OR instr(who, ?) = 1)',
+    )
+    .pluck()
 
   const shorten = (chain: Chain, cutoff: string, noteOf: (removed: ChainHead, count: number) => Recorded) => {
     const isOwn = chain.hostId === hostId
@@ -57,11 +61,11 @@ export function retentionStore(
       removeRecords.run(cutoff)
     }),
 
-    /** Whether one caller has made half of the changes that are kept. */
+    /** Whether one caller, with their personal tokens, has made half of the changes that are kept. */
     dominates(who: string): boolean {
       const half = streams.changes / 2
       const isLong = (chain: Chain) => chain.hostId === hostId && chain.stream === 'changes' && chain.seq >= half
-      return chains.all().some(chain => isLong(chain) && (countOf.get(chain.id, who) ?? 0) >= half)
+      return chains.all().some(chain => isLong(chain) && (countOf.get(chain.id, who, `token:${who}/`) ?? 0) >= half)
     },
   }
 }

@@ -2,12 +2,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BASE, DIRECTORY_PASSWORD, startOpenLdap } from '../../lib/identity/openldap.ts'
 import { startDomainController } from '../../lib/identity/samba.ts'
 import { PASSWORD, type StageContext } from '../../system/context.ts'
-import { logIn, statusOfVms } from './users.ts'
+import { logIn, ROUTER, statusOfVms } from './users.ts'
 
 const SETTINGS = '/api/v1/settings/ldap'
 const BEGIN_TOTP = '/api/v1/account/two-factor/actions/begin-totp'
-/** Where hosts reach the loopback interface of the test. */
-const ROUTER = '10.0.2.2'
 
 export function ldapStage(context: StageContext): void {
   const as = (username: string, password = DIRECTORY_PASSWORD) => logIn(context.api, { username, password })

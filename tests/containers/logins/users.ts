@@ -3,6 +3,9 @@ import type { ApiClient } from '../../lib/api.ts'
 import { Visitor } from '../../lib/browser.ts'
 import type { StageContext } from '../../system/context.ts'
 
+/** Where hosts reach the loopback interface of the test. */
+export const ROUTER = '10.0.2.2'
+
 /** The response, and a client with the new session if there is one. */
 export async function logIn(host: ApiClient, body: { username: string; password: string; code?: string }) {
   const api = host.as()

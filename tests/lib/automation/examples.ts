@@ -162,6 +162,7 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
     change: { otherwise: 'viewer' },
   },
   saml_settings: { values: { enabled: false, name: 'Company', metadata: '' }, change: { groups_attribute: 'roles' } },
+  security_settings: { values: { trusted_proxies: ['192.0.2.1/32'] }, change: { modern_ciphers_only: true } },
   two_factor_settings: { values: { required_for: 'none' } },
   acme_settings: {
     values: { ...alpha, enabled: false, directory: `https://${CLOSED}/acme` },

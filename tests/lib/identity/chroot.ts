@@ -30,26 +30,20 @@ export async function openChroot(environment: (dir: string) => Record<string, st
   const env = { PATH, LANG: 'C.UTF-8', ...environment(dir) }
   let server: ChildProcess | undefined
 
-  const [keyFile, certFile] = [join(outside, 'key.pem'), join(outside, 'cert.pem')]
-  // Hosts in a lab reach the loopback interface of the test at 10.0.2.2.
-  const subject = ['-subj', '/CN=identity', '-addext', 'subjectAltName=IP:127.0.0.1,IP:10.0.2.2']
-  await run('openssl', [
-    'req',
-    '-x509',
-    '-newkey',
-    'rsa:2048',
-    '-noenc',
-    ...subject,
-    '-keyout',
-    keyFile,
-    '-out',
-    certFile,
-  ])
+  /** Writes `key.pem` and `cert.pem`, with a prefix before their names. */
+  const newCertificate = async (prefix: string, bits: number, days: number) => {
+    // Hosts in a lab reach the loopback interface of the test at 10.0.2.2.
+    const subject = ['-subj', '/CN=identity', '-addext', 'subjectAltName=IP:127.0.0.1,IP:10.0.2.2']
+    const files = ['-keyout', join(outside, `${prefix}key.pem`), '-out', join(outside, `${prefix}cert.pem`)]
+    await run('openssl', ['req', '-x509', '-newkey', `rsa:${bits}`, '-days', `${days}`, '-noenc', ...subject, ...files])
+  }
+  await newCertificate('', 2048, 30)
 
   return {
     dir,
-    key: await readFile(keyFile, 'utf8'),
-    cert: await readFile(certFile, 'utf8'),
+    key: await readFile(join(outside, 'key.pem'), 'utf8'),
+    cert: await readFile(join(outside, 'cert.pem'), 'utf8'),
+    newCertificate,
     async write(name: string, text: string) {
       await mkdir(dirname(join(outside, name)), { recursive: true })
       await writeFile(join(outside, name), text)

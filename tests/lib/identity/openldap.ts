@@ -5,9 +5,9 @@ export const BASE = 'dc=example,dc=org'
 export const DIRECTORY_PASSWORD = 'Grüße aus dem Verzeichnis 1'
 const MANAGER = `cn=manager,${BASE}`
 
-const person = (uid: string, cn: string) =>
+export const person = (uid: string, cn: string) =>
   `dn: uid=${uid},${BASE}\nobjectClass: inetOrgPerson\nuid: ${uid}\ncn: ${cn}\nsn: ${uid}\nuserPassword: ${DIRECTORY_PASSWORD}\n`
-const group = (cn: string, ...members: string[]) =>
+export const group = (cn: string, ...members: string[]) =>
   `dn: cn=${cn},${BASE}\nobjectClass: groupOfNames\ncn: ${cn}\n${members.map(rdn => `member: ${rdn},${BASE}\n`).join('')}`
 
 /** `night-shift` and `operations` contain each other. */
@@ -23,15 +23,16 @@ const ENTRIES = [
 ]
 
 /** OpenLDAP on the loopback interface. It requires TLS, and takes a bind without a password as Active Directory does. */
-export async function startOpenLdap() {
+export async function startOpenLdap(more = { schema: '', config: '', entries: [] as string[] }) {
   const chroot = await openChroot(dir => ({ LDAPTLS_CACERT: `${dir}/cert.pem` }))
   const { dir } = chroot
   const [port = 0, tlsPort = 0] = await freePorts(2)
-  await chroot.write('entries.ldif', ENTRIES.join('\n'))
+  await chroot.write('entries.ldif', [...ENTRIES, ...more.entries].join('\n'))
   await chroot.write(
     'slapd.conf',
     `${['core', 'cosine', 'nis', 'inetorgperson'].map(name => `include /etc/ldap/schema/${name}.schema`).join('\n')}
 moduleload /usr/lib/ldap/back_mdb
+${more.schema}
 TLSCertificateFile ${dir}/cert.pem
 TLSCertificateKeyFile ${dir}/key.pem
 security tls=1
@@ -41,6 +42,7 @@ directory ${dir}
 suffix ${BASE}
 rootdn ${MANAGER}
 rootpw manager-password
+${more.config}
 access to * by * auth
 `,
   )

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { pipeline } from 'node:stream'
@@ -27,7 +28,9 @@ export async function startSamlProvider(acsUrl: string) {
   }
   const barbara = { uid: ['barbara'], displayName: ['Barbara Liskov'], groups: ['faculty', 'R&D'] }
   const hosted = { host: '__DEFAULT__', privatekey: 'key.pem', certificate: 'cert.pem', auth: 'people' }
-  await chroot.write('config.php', php('config', config))
+  const setSessionSeconds = (seconds: number) =>
+    chroot.write('config.php', php('config', { ...config, 'session.duration': seconds }))
+  await setSessionSeconds(8 * 3600)
   await chroot.write(
     'authsources.php',
     php('config', { people: { 0: 'exampleauth:UserPass', 'barbara:secret': barbara } }),
@@ -52,7 +55,17 @@ export async function startSamlProvider(acsUrl: string) {
   await once(proxy.listen(tlsPort, '127.0.0.1'), 'listening')
   return {
     metadata: await (await fetch(`http://127.0.0.1:${port}/saml2/idp/metadata.php`)).text(),
+    metadataUrl: `${url}saml2/idp/metadata.php`,
+    ca: cert,
     configure,
+    setSessionSeconds,
+    /** Signs with a new key from now on. */
+    async replaceKey({ bits, days }: { bits: number; days: number }) {
+      const name = randomUUID()
+      await chroot.newCertificate(name, bits, days)
+      const files = { privatekey: `${name}key.pem`, certificate: `${name}cert.pem` }
+      await chroot.write('saml20-idp-hosted.php', php('metadata', { 'urn:example:idp': { ...hosted, ...files } }))
+    },
     async stop() {
       proxy.close()
       await chroot.stop()

@@ -314,6 +314,8 @@ export type ApiTokenCreate = {
   /** The user whose permissions it never exceeds; by default the owner of the calling token, or admin */
   owner?: string | undefined
   expiresInDays?: number | null | undefined
+  /** Your password, if the security settings require it; not for requests with a token */
+  password?: string | undefined
 }
 
 export type ApiTokenCreated = {
@@ -1193,6 +1195,8 @@ export type ChangeList = {
 export type ChangePasswordRequest = {
   currentPassword: string
   newPassword: string
+  /** Also revoke your personal API tokens */
+  revokeTokens?: boolean | undefined
 }
 
 export type ChangeStatus = 'applying' | 'waiting' | 'confirming' | 'confirmed' | 'reverting' | 'reverted'
@@ -1932,6 +1936,8 @@ export type GuestSshKeys = {
 }
 
 export type GuestType = 'linux' | 'windows' | 'other'
+
+export type HardeningRule = 'requireSecondFactor' | 'requirePasswordForTokens' | 'requirePasswordChange' | 'disableAdminLogin' | 'refuseWeakSamlSignatures' | 'requireProviderSecondFactor' | 'strictTransportSecurity' | 'modernCiphersOnly'
 
 export type Health = {
   status: 'ok' | 'degraded'
@@ -3038,6 +3044,10 @@ export type LdapSettings = {
   baseDn: string
   /** Groups are searched below it; empty: below `baseDn` */
   groupBaseDn: string
+  /** LDAP filter that users must also match, such as (objectClass=inetOrgPerson) */
+  userFilter?: string | undefined
+  /** Attribute that holds the name with which users log in, in place of those of `type` */
+  loginAttribute?: string | undefined
   /** A user in several of these groups gets the most privileged role */
   groups: Array<{
     group: string
@@ -3062,6 +3072,10 @@ export type LdapUpdate = {
   baseDn: string
   /** Groups are searched below it; empty: below `baseDn` */
   groupBaseDn?: string | undefined
+  /** LDAP filter that users must also match, such as (objectClass=inetOrgPerson) */
+  userFilter?: string | undefined
+  /** Attribute that holds the name with which users log in, in place of those of `type` */
+  loginAttribute?: string | undefined
   /** A user in several of these groups gets the most privileged role */
   groups?: Array<{
     group: string
@@ -3181,6 +3195,8 @@ export type LoginRequest = {
   /** From an authenticator app, or a recovery code */
   code?: string | undefined
   passkey?: PasskeyAssertion | undefined
+  /** After an error with `details.newPasswordRequired` */
+  newPassword?: string | undefined
 }
 
 export type LvmThinSource = {
@@ -3959,6 +3975,8 @@ export type PendingChange = {
 export type PersonalTokenCreate = {
   name: string
   expiresInDays?: number | undefined
+  /** Your password, if the security settings require it; not for requests with a token */
+  password?: string | undefined
 }
 
 export type PhysicalInterface = {
@@ -4879,14 +4897,25 @@ export type S3BackupLocation = {
   asOf?: string | undefined
 }
 
+export type SamlCertificate = {
+  subject: string
+  validTo: string
+  keyBits: number
+  fingerprint256: string
+}
+
 export type SamlSettings = {
   enabled: boolean
   /** Name of the provider, for the login page */
   name: string
   /** Identifies this installation at the provider */
   entityId: string
-  /** Metadata (XML) of the identity provider */
+  /** Metadata (XML) of the identity provider; not used with `metadataUrl` */
   metadata: string
+  /** The hosts load the metadata from there every hour, and so learn of new certificates */
+  metadataUrl?: string | undefined
+  /** CA certificates (PEM) for `metadataUrl`; by default public CAs */
+  metadataCa?: string | undefined
   /** Attribute that lists the groups of a user */
   groupsAttribute: string
   /** A user in several of these groups gets the most privileged role */
@@ -4900,14 +4929,28 @@ export type SamlSettings = {
   issuer: string
 }
 
+export type SamlStatus = {
+  /** With which the provider signs; empty while SAML is off */
+  certificates: SamlCertificate[]
+  /** When this host last tried to load the metadata from its URL */
+  lastRefresh: {
+    at: string
+    error: string | null
+  } | null
+}
+
 export type SamlUpdate = {
   enabled: boolean
   /** Name of the provider, for the login page */
   name: string
   /** Identifies this installation at the provider */
   entityId?: string | undefined
-  /** Metadata (XML) of the identity provider */
-  metadata: string
+  /** Metadata (XML) of the identity provider; not used with `metadataUrl` */
+  metadata?: string | undefined
+  /** The hosts load the metadata from there every hour, and so learn of new certificates */
+  metadataUrl?: string | undefined
+  /** CA certificates (PEM) for `metadataUrl`; by default public CAs */
+  metadataCa?: string | undefined
   /** Attribute that lists the groups of a user */
   groupsAttribute?: string | undefined
   /** A user in several of these groups gets the most privileged role */
@@ -5106,6 +5149,18 @@ export type SecurityPeer = {
   type: 'self'
 }
 
+export type SecurityRecommendation = {
+  /** A field of the security settings; `requireSecondFactor` is the two-factor policy `everyone` */
+  rule: HardeningRule
+  isOn: boolean
+  /** What to do before it is turned on. Applying the recommendations leaves such a rule as it is. */
+  obstacle: string | null
+}
+
+export type SecurityRecommendations = {
+  rules: SecurityRecommendation[]
+}
+
 export type SecurityRule = {
   /** Resource identifier (UUID) */
   id: string
@@ -5120,6 +5175,44 @@ export type SecurityRule = {
   log: boolean
 }
 
+export type SecuritySettings = {
+  /** Users enter their password to create an API token */
+  requirePasswordForTokens: boolean
+  /** Users replace a password that an administrator has set at their next login */
+  requirePasswordChange: boolean
+  /** The built-in user `admin` cannot log in; its tokens keep working */
+  disableAdminLogin: boolean
+  /** SAML responses with SHA-1, or with a key of less than 2048 bits, are refused */
+  refuseWeakSamlSignatures: boolean
+  /** SAML and OpenID Connect providers must report a second factor */
+  requireProviderSecondFactor: boolean
+  /** Send Strict-Transport-Security, unless the certificate is self-signed */
+  strictTransportSecurity: boolean
+  /** TLS 1.2 only with ECDHE, and AES-GCM or ChaCha20 */
+  modernCiphersOnly: boolean
+  /** Addresses or networks of reverse proxies whose X-Forwarded-For names the client */
+  trustedProxies: Array<string | string>
+}
+
+export type SecuritySettingsInput = {
+  /** Users enter their password to create an API token */
+  requirePasswordForTokens?: boolean | undefined
+  /** Users replace a password that an administrator has set at their next login */
+  requirePasswordChange?: boolean | undefined
+  /** The built-in user `admin` cannot log in; its tokens keep working */
+  disableAdminLogin?: boolean | undefined
+  /** SAML responses with SHA-1, or with a key of less than 2048 bits, are refused */
+  refuseWeakSamlSignatures?: boolean | undefined
+  /** SAML and OpenID Connect providers must report a second factor */
+  requireProviderSecondFactor?: boolean | undefined
+  /** Send Strict-Transport-Security, unless the certificate is self-signed */
+  strictTransportSecurity?: boolean | undefined
+  /** TLS 1.2 only with ECDHE, and AES-GCM or ChaCha20 */
+  modernCiphersOnly?: boolean | undefined
+  /** Addresses or networks of reverse proxies whose X-Forwarded-For names the client */
+  trustedProxies?: string[] | undefined
+}
+
 export type Session = {
   username: string
   role: Role
@@ -5130,6 +5223,8 @@ export type Session = {
   csrfToken: string
   /** False for users authenticated by an external provider */
   hasPassword: boolean
+  /** Creating an API token needs `password` */
+  needsPasswordForTokens?: boolean | undefined
   /** The session can only be used to set up a second factor */
   mustEnrol: boolean
   expiresAt: string
@@ -8364,6 +8459,10 @@ export interface Operations {
       response: SamlSettings
       etag: true
     }
+    '/settings/saml/status': {
+      request: unknown
+      response: SamlStatus
+    }
     '/settings/secrets': {
       request: {
         query?: {
@@ -8373,6 +8472,15 @@ export interface Operations {
         }
       }
       response: SecretInfoList
+    }
+    '/settings/security': {
+      request: unknown
+      response: SecuritySettings
+      etag: true
+    }
+    '/settings/security/recommendations': {
+      request: unknown
+      response: SecurityRecommendations
     }
     '/settings/single-sign-on': {
       request: unknown
@@ -9778,6 +9886,12 @@ export interface Operations {
       }
       response: Session
     }
+    '/settings/security/actions/apply-recommended': {
+      request: {
+        idempotencyKey?: string
+      }
+      response: SecurityRecommendations
+    }
     '/setup': {
       request: {
         body: SetupRequest
@@ -10476,6 +10590,14 @@ export interface Operations {
         ifMatch: string
       }
       response: SamlSettings
+      etag: true
+    }
+    '/settings/security': {
+      request: {
+        body: SecuritySettingsInput
+        ifMatch: string
+      }
+      response: SecuritySettings
       etag: true
     }
     '/settings/single-sign-on': {

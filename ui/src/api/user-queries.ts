@@ -13,3 +13,10 @@ export const twoFactorSettings = () => readTagged(['settings', 'one', 'two-facto
 export const twoFactorStatus = () => read(['account', 'two-factor'], '/account/two-factor')
 
 export const sessions = () => readAll(['account', 'sessions'], '/sessions')
+
+export const samlStatus = () => read(['settings', 'one', 'saml', 'status'], '/settings/saml/status')
+
+export const securitySettings = () => readTagged(['settings', 'one', 'security'], '/settings/security')
+
+export const securityRecommendations = () =>
+  read(['settings', 'one', 'security', 'recommendations'], '/settings/security/recommendations')

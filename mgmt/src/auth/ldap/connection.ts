@@ -6,7 +6,8 @@ import { trusting } from '../../core/lib/certificates.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { explainConnection } from '../../system/network/connection-error.ts'
 import type { OnServer } from './directory.ts'
-import { exists, groupsOf, userNamed, userWithSubject } from './searches.ts'
+import { groupsOf } from './groups.ts'
+import { exists, userNamed, userWithSubject } from './searches.ts'
 
 const CONNECT_MS = 4_000
 const RESPONSE_MS = 10_000
@@ -34,15 +35,40 @@ function onlyOnce<Connect extends (...args: never[]) => unknown>(open: Connect):
   }) as Connect
 }
 
-/** False for wrong credentials, and for an account that is disabled, locked or expired. */
-async function binds(client: Client, dn: string, password: string): Promise<boolean> {
+/**
+ * Results (RFC 4511) with which servers refuse an account rather than fail. FreeIPA and 389 Directory Server send 19
+ * for a locked account, 48 for one without a password, 50 for an expired password, and 53 for a disabled account.
+ */
+const REFUSALS = new Set([19, 32, 48, 49, 50, 53])
+const isRefusal = (error: unknown): boolean => error instanceof ResultCodeError && REFUSALS.has(error.code)
+const isWrongPassword = (error: unknown) => error instanceof InvalidCredentialsError
+
+const EXPLANATIONS: Readonly<Record<number, string>> = {
+  3: 'the search exceeded its time limit. Index the attributes member and memberUid',
+  4: 'the result exceeds its size limit. Raise the limit of the bind account',
+  11: 'the search exceeded an administrative limit. Raise the limits of the bind account',
+  19: 'the bind account is locked, or a constraint was violated',
+  32: 'an entry does not exist. Check the base DNs',
+  50: 'the bind account lacks access rights',
+  51: 'it is busy',
+  53: 'it is unwilling to perform it. Check that the bind account is enabled',
+}
+
+/** The library appends the code to the server's own message, which is often empty. */
+function explainResult({ code, message }: ResultCodeError): string {
+  const reported = message.replace(/\s*Code: 0x[\da-f]+$/i, '').trim()
+  return `${EXPLANATIONS[code] ?? 'an error occurred'} (LDAP result ${code}${reported && `: ${reported}`}).`
+}
+
+/** False when the server refuses the credentials. */
+async function binds(client: Client, dn: string, password: string, refuses = isRefusal): Promise<boolean> {
   // Servers treat a bind without a password as an anonymous one, and report success.
   if (password === '') return false
   try {
     await client.bind(dn, password)
     return true
   } catch (error) {
-    if (error instanceof InvalidCredentialsError) return false
+    if (refuses(error)) return false
     throw error
   }
 }
@@ -66,7 +92,7 @@ export const onServer: OnServer = async (address, config, work) => {
   })
   try {
     if (usesStartTls) await withDeadline(client.startTLS({ ...tlsOptions }), RESPONSE_MS, 'StartTLS timed out.')
-    if (config.bindDn !== '' && !(await binds(client, config.bindDn, config.bindPassword ?? '')))
+    if (config.bindDn !== '' && !(await binds(client, config.bindDn, config.bindPassword ?? '', isWrongPassword)))
       throw new ApiError('unavailable', `${server} rejected the bind DN or its password.`)
     return await work({
       userNamed: typed => userNamed(client, config, typed),
@@ -79,7 +105,7 @@ export const onServer: OnServer = async (address, config, work) => {
     if (cause instanceof ApiError) throw cause
     const text =
       cause instanceof ResultCodeError
-        ? `${server} refused the request: ${cause.message}`
+        ? `${server} refused the request: ${explainResult(cause)}`
         : explainConnection(cause, endpoint).message
     throw new ApiError('unavailable', text, { cause })
   } finally {

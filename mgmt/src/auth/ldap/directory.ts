@@ -5,12 +5,14 @@ export interface DirectoryUser {
   /** The attribute that identifies the entry, with its value in hexadecimal. */
   subject: string
   names: string[]
+  /** As POSIX groups list the user. */
+  uids: string[]
   fullName: string
 }
 
 export interface Group {
   dn: string
-  name: string
+  names: string[]
 }
 
 /** A connection to one server, bound as the account of the settings. */

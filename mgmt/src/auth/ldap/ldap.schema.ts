@@ -29,6 +29,16 @@ const common = {
   bindDn: Dn.default('').meta({ description: 'Account that searches the directory; empty for anonymous searches' }),
   baseDn: Dn.meta({ description: 'Users are searched below it' }),
   groupBaseDn: Dn.default('').meta({ description: 'Groups are searched below it; empty: below `baseDn`' }),
+  userFilter: z.string().trim().max(1024).optional().meta({
+    description: 'LDAP filter that users must also match, such as (objectClass=inetOrgPerson)',
+  }),
+  loginAttribute: z
+    .string()
+    .trim()
+    .max(64)
+    .regex(/^([A-Za-z][A-Za-z\d-]*)?$/, 'enter the name of one attribute, such as mail')
+    .optional()
+    .meta({ description: 'Attribute that holds the name with which users log in, in place of those of `type`' }),
   ...GroupRoles.shape,
 }
 

@@ -6,7 +6,7 @@ import type { Level } from '../../core/level/level.ts'
 import type { Store } from '../../core/store/store.ts'
 import { admit, endSessionsOf } from '../admission.ts'
 import { checkCa } from '../check-ca.ts'
-import { type GroupRoles, roleOfGroups, rolesAtRisk } from '../external.rules.ts'
+import { roleOfGroups, rolesAtRisk } from '../external.rules.ts'
 import { type SettingsStore, settingsStore } from '../settings.store.ts'
 import type { UserStore } from '../user.store.ts'
 import type { Directory, Group, OnServer } from './directory.ts'
@@ -18,10 +18,11 @@ import {
   type LdapUser,
   NO_LDAP,
 } from './ldap.schema.ts'
+import { parseFilter } from './searches.ts'
 
 /** The ids of entries are globally unique, so users keep their records when the servers are replaced. */
 const ISSUER = 'ldap'
-const ORIGIN = ['type', 'servers', 'baseDn', 'groupBaseDn'] as const
+const ORIGIN = ['type', 'servers', 'baseDn', 'groupBaseDn', 'userFilter'] as const
 
 const ldapRecord = defineRecord({
   key: 'settings/ldap',
@@ -36,21 +37,24 @@ const viewOf = ({ bindPassword, ...config }: LdapConfig): LdapSettings => ({
   hasBindPassword: bindPassword !== null,
 })
 
-/** DNs are often written with a space after each comma. */
-const plainDn = (dn: string) => (dn.includes('=') ? dn.replace(/(?<!\\), +/g, ',') : dn)
-const rulesOf = ({ groups, otherwise }: GroupRoles): GroupRoles => ({
-  groups: groups.map(({ group, role }) => ({ group: plainDn(group), role })),
-  otherwise,
-})
 /** A rule names a group or its DN. A group whose name looks like the DN of another must not get its role. */
 const aliasesOf = (groups: Group[]): string[] => [
-  ...groups.map(({ name }) => name).filter(name => !name.includes('=')),
-  ...groups.map(({ dn }) => plainDn(dn)),
+  ...groups.flatMap(({ names }) => names).filter(name => !name.includes('=')),
+  ...groups.map(({ dn }) => dn),
 ]
 
 /** Another server must not get the stored password. */
 const keepsPassword = (current: LdapConfig, { servers, ca, bindDn }: Omit<LdapConfig, 'bindPassword'>) =>
   bindDn === current.bindDn && ca === current.ca && servers.every(server => current.servers.includes(server))
+
+function checkFilter(userFilter: string): void {
+  try {
+    parseFilter(userFilter)
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : error
+    throw invalidField('userFilter', `Enter a filter such as (objectClass=person). This one is not valid: ${reason}`)
+  }
+}
 
 /** Every server has to work, or a mistake in the second would only show when the first fails. */
 async function checkServers(onServer: OnServer, config: LdapConfig): Promise<void> {
@@ -103,8 +107,14 @@ export function createLdapService(
       return { settings: viewOf(config), revision }
     },
 
-    async change({ bindPassword, ...update }: LdapUpdate, revision: number): Promise<LdapSettings> {
+    async change(
+      { bindPassword, userFilter, loginAttribute, ...rest }: LdapUpdate,
+      revision: number,
+    ): Promise<LdapSettings> {
       level.require(2, 'LDAP')
+      if (userFilter) checkFilter(userFilter)
+      if (userFilter || loginAttribute) level.require(3, 'A user filter or login attribute')
+      const update = { ...rest, ...(userFilter && { userFilter }), ...(loginAttribute && { loginAttribute }) }
       const { config: current } = await store.get()
       const kept = keepsPassword(current, update) ? current.bindPassword : null
       const next: LdapConfig = { ...update, bindPassword: bindPassword === '' ? null : (bindPassword ?? kept) }
@@ -125,9 +135,12 @@ export function createLdapService(
       return await onAnyServer(config, async directory => {
         const user = await directory.userNamed(typed)
         if (user === undefined)
-          throw new ApiError('not_found', `No user below ${config.baseDn} is named "${typed}", or several are.`)
+          throw new ApiError(
+            'not_found',
+            `No user below ${config.baseDn} is named "${typed}"${config.userFilter ? ' and matches the user filter' : ''}, or several are.`,
+          )
         const groups = await directory.groupsOf(user)
-        const role = roleOfGroups(aliasesOf(groups), rulesOf(config)) ?? null
+        const role = roleOfGroups(aliasesOf(groups), config) ?? null
         return { dn: user.dn, fullName: user.fullName, groups: groups.map(({ dn }) => dn), role }
       })
     },
@@ -146,7 +159,7 @@ export function createLdapService(
       const latest = store.current()
       if (!latest.enabled || rolesAtRisk(config, latest, ORIGIN).length > 0)
         throw new ApiError('forbidden', 'The LDAP settings were changed during this login. Log in again.')
-      return await admit(users, user, { source: 'ldap', rules: rulesOf(latest), settings: 'Settings → LDAP' })
+      return await admit(users, user, { source: 'ldap', rules: latest, settings: 'Settings → LDAP' })
     },
 
     async verify(subject: string, password: string): Promise<boolean> {

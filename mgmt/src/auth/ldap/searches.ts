@@ -1,93 +1,92 @@
-import {
-  AndFilter,
-  type Client,
-  type Entry,
-  EqualityFilter,
-  type Filter,
-  InvalidDNSyntaxError,
-  NoSuchObjectError,
-  NotFilter,
-  OrFilter,
-} from 'ldapts'
+import { type Client, type Entry, type Filter, FilterParser, InvalidDNSyntaxError, NoSuchObjectError } from 'ldapts'
 import { ApiError } from '../../core/api/errors.ts'
+import { componentsOf, domainOf } from '../dn.rules.ts'
 import { withoutDomain } from '../user.rules.ts'
-import type { DirectoryUser, Group } from './directory.ts'
+import type { DirectoryUser } from './directory.ts'
+import { allOf, anyOf, equals, IDS, not, subjectOf, textsOf, withSubject } from './entries.ts'
 import type { LdapConfig } from './ldap.schema.ts'
 
-/** Attributes that identify an entry through renames and moves: Active Directory, RFC 4530, 389 Directory Server. */
-const IDS = ['objectGUID', 'entryUUID', 'nsUniqueId']
-const MAX_GROUPS = 2_000
+/** More than a forest has domains with the same user name. */
+const MAX_CANDIDATES = 50
+/** Active Directory computes it: `EU\jdoe`. */
+const PRINCIPAL_NAME = 'msDS-PrincipalName'
 
-// Filters are objects and never text, so nothing that a user types can change their meaning.
-const equals = (attribute: string, value: string | Buffer) => new EqualityFilter({ attribute, value })
-const anyOf = (filters: Filter[]) => new OrFilter({ filters })
+const nameAttributes = ({ type, loginAttribute }: LdapConfig): string[] => {
+  if (loginAttribute) return [loginAttribute]
+  return type === 'active-directory' ? ['sAMAccountName', 'userPrincipalName'] : ['uid']
+}
 
-/** Servers return the names of attributes in their own case. */
-const valuesOf = (entry: Entry, attribute: string): (string | Buffer)[] =>
-  Object.entries(entry).flatMap(([name, values]) =>
-    name.toLowerCase() === attribute.toLowerCase() ? [values].flat() : [],
-  )
-const textsOf = (entry: Entry, attributes: string[]) => attributes.flatMap(name => valuesOf(entry, name)).map(String)
+/** The outer parentheses are optional. Throws for a text that is no filter (RFC 4515). */
+export const parseFilter = (text: string): Filter => FilterParser.parseString(text)
 
-const nameAttributes = ({ type }: LdapConfig) =>
-  type === 'active-directory' ? ['sAMAccountName', 'userPrincipalName'] : ['uid']
+/** Those of `entries` that match, or all of them if none does. */
+function preferring(entries: Entry[], matches: (entry: Entry) => boolean): Entry[] {
+  const preferred = entries.filter(matches)
+  return preferred.length > 0 ? preferred : entries
+}
 
-async function findUser(client: Client, config: LdapConfig, filter: Filter): Promise<DirectoryUser | undefined> {
-  const attributes = [...IDS, ...nameAttributes(config), 'displayName', 'cn']
+async function candidates(client: Client, config: LdapConfig, filter: Filter): Promise<Entry[]> {
+  const isAd = config.type === 'active-directory'
   const { searchEntries } = await client.search(config.baseDn, {
-    filter,
-    attributes,
+    filter: allOf([
+      filter,
+      ...(isAd ? [equals('objectClass', 'user'), not(equals('objectClass', 'computer'))] : []),
+      ...(config.userFilter ? [parseFilter(config.userFilter)] : []),
+    ]),
+    attributes: [...new Set([...IDS, ...nameAttributes(config), isAd ? PRINCIPAL_NAME : 'uid', 'displayName', 'cn'])],
     explicitBufferAttributes: IDS,
-    sizeLimit: 2,
+    sizeLimit: MAX_CANDIDATES,
   })
-  const [entry, another] = searchEntries
+  // FreeIPA repeats every user below cn=compat.
+  return preferring(searchEntries, ({ dn }) => !componentsOf(dn)?.includes('cn=compat'))
+}
+
+function onlyUser(config: LdapConfig, [entry, another]: Entry[]): DirectoryUser | undefined {
   if (entry === undefined || another !== undefined) return undefined
-  const [subject] = IDS.flatMap(name => valuesOf(entry, name).map(id => `${name}:${Buffer.from(id).toString('hex')}`))
+  const subject = subjectOf(entry)
   if (subject === undefined)
     throw new ApiError('unavailable', `The bind account can read none of ${IDS.join(', ')} in ${entry.dn}.`)
   const [fullName = ''] = textsOf(entry, ['displayName', 'cn'])
-  return { dn: entry.dn, subject, names: textsOf(entry, nameAttributes(config)), fullName }
+  const implicitUpn = textsOf(entry, ['sAMAccountName']).map(name => `${name}@${domainOf(entry.dn)}`)
+  const names = [...textsOf(entry, nameAttributes(config)), ...implicitUpn]
+  return { dn: entry.dn, subject, names, uids: textsOf(entry, ['uid']), fullName }
+}
+
+/** `domain` is a NetBIOS name, which is usually the first label of the DNS name, or the DNS name itself. */
+function isInDomain(entry: Entry, domain: string): boolean {
+  const dnsName = domainOf(entry.dn)
+  const [netbiosName = dnsName.split('.')[0]] = textsOf(entry, [PRINCIPAL_NAME]).map(name => name.split('\\')[0])
+  return domain === dnsName || domain === netbiosName?.toLowerCase()
 }
 
 /** Undefined unless exactly one user has this name. Active Directory also takes `DOMAIN\name` and `name@domain`. */
-export function userNamed(client: Client, config: LdapConfig, typed: string): Promise<DirectoryUser | undefined> {
-  if (config.type === 'ldap') return findUser(client, config, equals('uid', typed))
+export async function userNamed(client: Client, config: LdapConfig, typed: string): Promise<DirectoryUser | undefined> {
+  const named = (name: string, attributes = nameAttributes(config)) =>
+    candidates(client, config, anyOf(attributes.map(attribute => equals(attribute, name))))
+  if (config.type === 'ldap') return onlyUser(config, await named(typed))
+
   const name = withoutDomain(typed)
-  const filters = [
-    equals('objectClass', 'user'),
-    new NotFilter({ filter: equals('objectClass', 'computer') }),
-    anyOf(nameAttributes(config).map(attribute => equals(attribute, name))),
-  ]
-  return findUser(client, config, new AndFilter({ filters }))
+  const found = await named(name)
+  const prefix = typed.slice(0, -name.length - 1).toLowerCase()
+  const [, account, suffix] = /^(.+)@([^@]+)$/.exec(name) ?? []
+  if (found.length > 0 || account === undefined || config.loginAttribute)
+    return onlyUser(
+      config,
+      preferring(found, entry => isInDomain(entry, prefix)),
+    )
+  // Each account also has the name of its domain as a suffix, whatever its userPrincipalName is.
+  const implicit = await named(account, ['sAMAccountName'])
+  return onlyUser(
+    config,
+    implicit.filter(({ dn }) => domainOf(dn) === suffix?.toLowerCase()),
+  )
 }
 
-export function userWithSubject(
+export const userWithSubject = async (
   client: Client,
   config: LdapConfig,
   subject: string,
-): Promise<DirectoryUser | undefined> {
-  const [attribute = '', id = ''] = subject.split(':')
-  return findUser(client, config, equals(attribute, Buffer.from(id, 'hex')))
-}
-
-/** Follows nested groups level by level, which every server supports. */
-export async function groupsOf(client: Client, config: LdapConfig, user: DirectoryUser): Promise<Group[]> {
-  const isAd = config.type === 'active-directory'
-  const containing = ({ dn }: { dn: string }) =>
-    (isAd ? ['member'] : ['member', 'uniqueMember']).map(name => equals(name, dn))
-  const groups = new Map<string, Group>()
-  let filters = [...containing(user), ...(isAd ? [] : user.names.map(name => equals('memberUid', name)))]
-  while (filters.length > 0) {
-    const options = { filter: anyOf(filters), attributes: ['cn'], paged: true }
-    const { searchEntries } = await client.search(config.groupBaseDn || config.baseDn, options)
-    const found = searchEntries.filter(({ dn }) => !groups.has(dn))
-    for (const entry of found) groups.set(entry.dn, { dn: entry.dn, name: textsOf(entry, ['cn'])[0] ?? entry.dn })
-    if (groups.size > MAX_GROUPS)
-      throw new ApiError('unavailable', `${user.dn} is in more than ${MAX_GROUPS} groups. Narrow the group base DN.`)
-    filters = found.flatMap(containing)
-  }
-  return [...groups.values()]
-}
+): Promise<DirectoryUser | undefined> => onlyUser(config, await candidates(client, config, withSubject(subject)))
 
 export async function exists(client: Client, dn: string): Promise<boolean> {
   try {

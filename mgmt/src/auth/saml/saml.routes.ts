@@ -8,7 +8,7 @@ import { cookieOf } from '../authenticate.ts'
 import { clientOf, noteLogin, originOf } from '../caller.ts'
 import { settingsRoutes } from '../settings.routes.ts'
 import { SsoRedirect } from '../sso/sso.schema.ts'
-import { SamlSettings, SamlUpdate } from './saml.schema.ts'
+import { SamlSettings, SamlStatus, SamlUpdate } from './saml.schema.ts'
 import type { SamlService } from './saml.service.ts'
 
 const COOKIE = '__Host-lqx-saml'
@@ -81,11 +81,26 @@ export const samlRoutes =
         },
       },
       async (request, reply) => {
-        const login = auth.begin(await saml.complete(secretOf(request)), clientOf(request))
+        const user = await saml.complete(secretOf(request))
+        const login = auth.begin(user.name, clientOf(request), user.login)
         noteLogin(request, login.session)
         reply.header('set-cookie', [login.cookie, cookie('', 0)])
         return login.session
       },
+    )
+
+    api.get(
+      '/settings/saml/status',
+      {
+        config: { permission: 'settings:read' },
+        schema: {
+          operationId: 'getSamlStatus',
+          summary: 'Get the signing certificates of the SAML provider, and when its metadata was loaded',
+          tags: ['settings'],
+          response: { 200: SamlStatus },
+        },
+      },
+      () => saml.status(),
     )
 
     settingsRoutes(api, {

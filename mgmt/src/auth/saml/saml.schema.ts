@@ -1,7 +1,14 @@
 import { z } from 'zod'
+import { Timestamp } from '../../core/api/common.schema.ts'
 import { GroupRoles } from '../external.rules.ts'
 
 const ENTITY_ID = 'urn:limiquantix'
+export const MAX_METADATA = 128 * 1024
+
+function isHttpsUrl(text: string): boolean {
+  const url = URL.parse(text)
+  return url?.protocol === 'https:' && url.username === '' && url.password === ''
+}
 
 const common = {
   enabled: z.boolean(),
@@ -15,8 +22,21 @@ const common = {
     .meta({ description: 'Identifies this installation at the provider' }),
   metadata: z
     .string()
-    .max(128 * 1024)
-    .meta({ description: 'Metadata (XML) of the identity provider' }),
+    .max(MAX_METADATA)
+    .default('')
+    .meta({ description: 'Metadata (XML) of the identity provider; not used with `metadataUrl`' }),
+  metadataUrl: z
+    .string()
+    .trim()
+    .max(2048)
+    .refine(text => text === '' || isHttpsUrl(text), 'enter a URL that starts with https://, without a password')
+    .optional()
+    .meta({ description: 'The hosts load the metadata from there every hour, and so learn of new certificates' }),
+  metadataCa: z
+    .string()
+    .max(64 * 1024)
+    .optional()
+    .meta({ description: 'CA certificates (PEM) for `metadataUrl`; by default public CAs' }),
   groupsAttribute: z
     .string()
     .trim()
@@ -35,6 +55,25 @@ export const SamlSettings = z.strictObject({
   issuer: z.string().meta({ description: 'Entity ID of the provider, from its metadata' }),
 })
 export type SamlSettings = z.infer<typeof SamlSettings>
+
+export const SamlCertificate = z.strictObject({
+  subject: z.string(),
+  validTo: Timestamp,
+  keyBits: z.number().int(),
+  fingerprint256: z.string(),
+})
+export type SamlCertificate = z.infer<typeof SamlCertificate>
+
+export const SamlStatus = z.strictObject({
+  certificates: z
+    .array(SamlCertificate)
+    .meta({ description: 'With which the provider signs; empty while SAML is off' }),
+  lastRefresh: z
+    .strictObject({ at: Timestamp, error: z.string().nullable() })
+    .nullable()
+    .meta({ description: 'When this host last tried to load the metadata from its URL' }),
+})
+export type SamlStatus = z.infer<typeof SamlStatus>
 
 export const NO_SAML: SamlSettings = {
   enabled: false,

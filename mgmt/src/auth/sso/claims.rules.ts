@@ -57,6 +57,9 @@ function whyGroupsUnknown({ idToken, userInfoFailure }: Identity, groupsClaim: s
   return `The ID token has no claim "${groupsClaim}", and the UserInfo endpoint of the provider refused the request. An administrator must add the groups to the ID token.`
 }
 
+/** How the user has authenticated at the provider. */
+export const methodsIn = ({ idToken }: Identity): string[] => [idToken.amr, idToken.acr].flat().flatMap(textsIn)
+
 /** The user in the claims of a provider. Throws when a part is missing because the provider is failing. */
 export function userFrom(
   identity: Identity,

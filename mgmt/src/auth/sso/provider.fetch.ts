@@ -22,7 +22,7 @@ function unreachable(url: string, reason: string, cause: unknown): ApiError {
 }
 
 /** `fetch` that trusts the CAs of the settings: only HTTPS, no redirects, and responses of limited size. */
-export function createFetch(ca: string | null) {
+export function createFetch(ca: string | null, settings = 'Settings → Single sign-on') {
   const trust = trusting(ca)
   return async (url: string, { method, headers, body }: Options): Promise<Response> => {
     const { hostname, port } = new URL(url)
@@ -54,7 +54,7 @@ export function createFetch(ca: string | null) {
       const text = !isUntrusted(error)
         ? message
         : ca === null
-          ? `The certificate of ${hostname} was not issued by a public CA. Enter the certificate of its CA in Settings → Single sign-on.`
+          ? `The certificate of ${hostname} was not issued by a public CA. Enter the certificate of its CA in ${settings}.`
           : `${message} Enter the certificate of the CA that issued it, or none for a public CA.`
       throw new ApiError('unavailable', text, { cause: error })
     }

@@ -53,8 +53,8 @@ export const ssoRoutes =
       async (request, reply) => {
         const secret = cookieOf(request.headers.cookie, COOKIE)
         const { query } = request.body
-        const name = await sso.complete({ query, secret, origin: originOf(request) }, request.ip)
-        const login = auth.begin(name, clientOf(request))
+        const user = await sso.complete({ query, secret, origin: originOf(request) }, request.clientAddress)
+        const login = auth.begin(user.name, clientOf(request), user.login)
         noteLogin(request, login.session)
         reply.header('set-cookie', [login.cookie, cookie('', 0)])
         return login.session

@@ -4,10 +4,12 @@ import type { Level } from '../../core/level/level.ts'
 import { randomSecret } from '../../core/lib/secrets.ts'
 import { admit, endSessionsOf } from '../admission.ts'
 import { checkCa } from '../check-ca.ts'
+import { hasSecondFactor } from '../external.rules.ts'
 import { requireLevelFor } from '../role-level.ts'
+import type { ProviderLogin } from '../sessions.ts'
 import type { Throttle } from '../throttle.ts'
 import type { UserStore } from '../user.store.ts'
-import { userFrom } from './claims.rules.ts'
+import { methodsIn, userFrom } from './claims.rules.ts'
 import type { LoginSecrets, ProviderClient } from './provider.client.ts'
 import { rolesInDoubt } from './sso.rules.ts'
 import type { SsoConfig, SsoSettings, SsoUpdate } from './sso.schema.ts'
@@ -73,11 +75,11 @@ export function createSsoService(
       return { url: await provider.loginUrl(requireOn(), `${origin}${RETURN_PATH}`, secretsOf(secret)), secret }
     },
 
-    /** Returns the name of the user whom the provider has identified. */
+    /** Returns the user whom the provider has identified. */
     async complete(
       { query, secret, origin }: { query: string; secret: string | undefined; origin: string },
       address: string,
-    ): Promise<string> {
+    ): Promise<{ name: string; login: ProviderLogin }> {
       const config = requireOn()
       const returned = new URL(`${origin}${RETURN_PATH}`)
       returned.search = query
@@ -86,6 +88,7 @@ export function createSsoService(
         throw new ApiError('forbidden', 'This login was started in another window, or too long ago. Log in again.')
       }
       let name = ''
+      const login = { endsAt: null, hasSecondFactor: false, hasWeakSignature: false }
       await throttle.attempt(
         address,
         async () => {
@@ -100,11 +103,12 @@ export function createSsoService(
             settings: 'Settings → Single sign-on',
           } as const
           name = await admit(users, userFrom(identity, rules), admission)
+          login.hasSecondFactor = hasSecondFactor(methodsIn(identity))
           return true
         },
         true,
       )
-      return name
+      return { name, login }
     },
   }
 }

@@ -28,7 +28,7 @@ const wrongPasskey = () => new ApiError('unauthenticated', 'The passkey was not 
 export function createSecondFactorCheck(
   factors: FactorsStore,
   policy: Pick<SettingsStore<TwoFactorSettings>, 'current'>,
-  logins: Pick<Logins, 'entersPassword' | 'roleOf'>,
+  logins: Pick<Logins, 'entersPassword'> & { isAdministrator(name: string): boolean },
 ) {
   /** Counts by user instead of by address: six digits could be guessed from many addresses. */
   const guesses = createThrottle()
@@ -84,7 +84,7 @@ export function createSecondFactorCheck(
   const isRequired = (name: string): boolean => {
     const { requiredFor } = policy.current()
     if (requiredFor === 'none' || !logins.entersPassword(name)) return false
-    return requiredFor === 'everyone' || logins.roleOf(name) === 'administrator'
+    return requiredFor === 'everyone' || logins.isAdministrator(name)
   }
 
   return {
@@ -103,7 +103,7 @@ export function createSecondFactorCheck(
       if (code !== '') return await useRecoveryCode(name, recoveryHashOf(code))
 
       const passkey = usable[0] === undefined ? null : await requestOptions(usable[0].site, usable)
-      if (passkey !== null) challenges.set(passkey.challenge, name)
+      if (passkey !== null) challenges.set(passkey.challenge, name, name)
       const passkeySites = [...new Set(current.passkeys.map(({ site }) => site))]
       throw new ApiError(
         'second_factor_required',

@@ -25,11 +25,11 @@ export function stepOfCode(secret: string, code: string): number | undefined {
   return delta === null ? undefined : totp.counter({ timestamp }) + delta
 }
 
-/** Without characters that look alike. Sixteen of them are 79 bits, too many to guess even from the hash. */
+/** Without characters that look alike. Twenty-four of them are 118 bits, too many to guess even from the hash. */
 const ALPHABET = 'abcdefghjkmnpqrstuvwxyz23456789'
 const group = () => Array.from({ length: 4 }, () => ALPHABET[randomInt(ALPHABET.length)]).join('')
 
 export const newRecoveryCodes = (): string[] =>
-  Array.from({ length: 10 }, () => Array.from({ length: 4 }, group).join('-'))
+  Array.from({ length: 10 }, () => Array.from({ length: 6 }, group).join('-'))
 
 export const recoveryHashOf = (typed: string): string => hexHashOf(plainCode(typed))

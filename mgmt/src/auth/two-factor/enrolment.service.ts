@@ -78,7 +78,7 @@ export function createEnrolmentService({ factors, policy, logins, isRequired, le
     beginTotp(user: string, sessionId: string): { secret: string; uri: string } {
       level.check(...LEVEL)
       const totp = newTotp(`${user}@${hostName()}`)
-      newSecrets.set(sessionId, totp.secret)
+      newSecrets.set(sessionId, totp.secret, user)
       return totp
     },
 
@@ -110,7 +110,7 @@ export function createEnrolmentService({ factors, policy, logins, isRequired, le
         user,
         passkeys.filter(each => each.site === site),
       )
-      newPasskeys.set(user, { challenge: options.challenge, origin, site })
+      newPasskeys.set(user, { challenge: options.challenge, origin, site }, user)
       return { ...options }
     },
 

@@ -36,7 +36,7 @@ export const pairingRoutes =
           response: { 200: JoinedHost },
         },
       },
-      request => service.setUp(request.body, request.ip),
+      request => service.setUp(request.body, request.clientAddress),
     )
 
     api.post(
@@ -52,7 +52,7 @@ export const pairingRoutes =
           response: { 200: PairingResponse },
         },
       },
-      request => partner.pair(request.body, request.ip),
+      request => partner.pair(request.body, request.clientAddress),
     )
 
     api.post(

@@ -31,10 +31,9 @@ export function headersToForward(headers: IncomingHttpHeaders): OutgoingHttpHead
 }
 
 export function callerOf(request: FastifyRequest, because?: string): Caller {
-  const { principal, ip, id: requestId } = request
+  const { principal, clientAddress: address, id: requestId } = request
   if (principal === undefined) throw new Error(`${request.url} cannot be forwarded without a user`)
   const { id, name, role, via } = principal
-  const address = String(ip ?? '').replace(/^::ffff:/, '')
   return { id, name, role, via, address, requestId, ...(because === undefined ? {} : { because }) }
 }
 

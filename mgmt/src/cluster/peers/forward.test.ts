@@ -91,6 +91,17 @@ describe('a request to any host', () => {
     expect(gone.statusCode).toBe(202)
   })
 
+  it('is audited there with the address of the client behind a trusted proxy', async () => {
+    const change = { ...headers, 'if-match': '*', 'x-forwarded-for': '203.0.113.9' }
+    await a().send('PUT', '/api/v1/settings/security', change, { trustedProxies: ['127.0.0.1'] })
+    await a().send('PATCH', `/api/v1/vms/${vmOf(b()).id}`, change, { description: 'through a proxy' })
+    expect(
+      b()
+        .deps.audit.list(1e9, 20)
+        .find(({ action }) => action === 'vm.update')?.from,
+    ).toBe('203.0.113.9')
+  })
+
   it('relays tasks and events of kinds that only a newer version knows', async () => {
     const router = { kind: 'routers' as never, id: newId(), name: 'edge' }
     const seen: ApiEvent[] = []

@@ -70,6 +70,9 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'ip-protocol-rules': 3,
   'vpn-endpoint-names': 3,
   'vpn-preshared-keys': 3,
+  'ldap-user-filter': 3,
+  'saml-metadata-url': 3,
+  'security-settings': 3,
 }
 
 const ApiInfo = z

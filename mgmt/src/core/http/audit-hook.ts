@@ -1,6 +1,7 @@
 import type { FastifyInstance, FastifyRequest, onSendHookHandler, preHandlerHookHandler } from 'fastify'
+import { ApiError } from '../api/errors.ts'
+import { REFUSED_READ } from '../api/refused-read.ts'
 import { isDryRun } from './dry-run.ts'
-import { forwardedBy } from './forwarded.ts'
 
 export interface AuditEntry {
   /** Empty for a caller that is not authenticated. */
@@ -14,7 +15,7 @@ export interface AuditEntry {
 }
 
 export interface AuditLog<Details = never> {
-  /** Returns false when the entry was dropped because there were too many unauthenticated requests. */
+  /** Returns false when the entry was dropped because its caller has had too many refusals. */
   record(entry: AuditEntry, details?: Details): boolean
 }
 
@@ -38,6 +39,12 @@ function targetOf(request: FastifyRequest): string {
   return path.slice(0, MAX_TARGET)
 }
 
+/** To a caller who has only grants, what belongs to others is `not_found`. */
+const isRefusedRead = ({ principal, routeOptions }: FastifyRequest, { code }: ApiError): boolean =>
+  principal !== undefined &&
+  routeOptions.config.audit === undefined &&
+  (code === 'forbidden' || (code === 'not_found' && principal.role === 'none'))
+
 declare module 'fastify' {
   interface FastifyRequest {
     /** Address of the caller, read early: an HTTP/2 stream loses its socket when the response is sent. */
@@ -54,13 +61,19 @@ export function auditRequests<Details>(
   audit: AuditLog<Details>,
   observer?: RequestObserver<Details>,
 ): void {
-  let omitted = 0
-  const leaveOut = (first: object) => {
-    omitted += 1
-    if (omitted > 1) return
+  const omitted = new Map<string, number>()
+  const leaveOut = (first: AuditEntry) => {
+    const isFirst = omitted.size === 0
+    const who = first.who || 'anonymous'
+    omitted.set(who, (omitted.get(who) ?? 0) + 1)
+    if (!isFirst) return
     setTimeout(() => {
-      app.log.warn({ leftOut: omitted, first }, 'audit records of unauthenticated callers were dropped')
-      omitted = 0
+      const leftOut = omitted.values().reduce((sum, count) => sum + count)
+      app.log.warn(
+        { leftOut, by: Object.fromEntries(omitted), first },
+        'audit records of refused requests were dropped',
+      )
+      omitted.clear()
     }, WARN_EVERY_MS).unref()
   }
   const record = (request: FastifyRequest, action: string, status: number, payload: unknown) => {
@@ -71,27 +84,36 @@ export function auditRequests<Details>(
     const entry = { who, from: request.callerAddress, action, target, outcome, status, requestId: request.id } as const
     if (!audit.record(entry, observer?.after(request, target, status, payload))) leaveOut(entry)
   }
+  const tryRecord = (request: FastifyRequest, action: string, status: number, payload?: unknown) => {
+    try {
+      record(request, action, status, payload)
+    } catch (error) {
+      // The change cannot be undone, so the missing record is at least logged.
+      request.log.error({ err: error, action, requestId: request.id }, 'audit record was not written')
+    }
+  }
 
   app.decorateRequest('callerAddress', '')
   // Before the guard, because refused requests are recorded too.
   app.addHook('onRequest', (request, _reply, done) => {
     if (request.method !== 'GET' || request.headers.upgrade !== undefined || request.routeOptions.config.audit) {
-      // Dual-stack sockets show IPv4 addresses as IPv4-mapped IPv6 addresses.
-      request.callerAddress = String(forwardedBy(request.raw)?.address ?? request.ip ?? '').replace(/^::ffff:/, '')
+      request.callerAddress = request.clientAddress
+    }
+    done()
+  })
+  // An error hook costs nothing for the reads that succeed.
+  app.addHook('onError', (request, _reply, error, done) => {
+    if (error instanceof ApiError && isRefusedRead(request, error)) {
+      request.callerAddress ||= request.clientAddress
+      tryRecord(request, REFUSED_READ, error.status)
     }
     done()
   })
   app.addHook('onRoute', route => {
     const action = route.config?.audit
     if (action === undefined) return
-    const note = (request: FastifyRequest, status: number, payload?: unknown) => {
-      try {
-        record(request, route.config?.dryRun && isDryRun(request) ? `${action}.dry-run` : action, status, payload)
-      } catch (error) {
-        // The change cannot be undone, so the missing record is at least logged.
-        request.log.error({ err: error, action, requestId: request.id }, 'audit record was not written')
-      }
-    }
+    const note = (request: FastifyRequest, status: number, payload?: unknown) =>
+      tryRecord(request, route.config?.dryRun && isDryRun(request) ? `${action}.dry-run` : action, status, payload)
     const onResponse: onSendHookHandler = (request, reply, payload, done) => {
       note(request, reply.statusCode, payload)
       done()

@@ -62,7 +62,7 @@ it('all addresses of an IPv6 network count as one', () => {
 
 it('unanswered requests are limited, and their slots are freed', async () => {
   const app = Fastify({ forceCloseConnections: true })
-  limitRequests(app, 2)
+  limitRequests(app, { max: 2 })
   app.get('/never', () => new Promise(() => {}))
   app.get('/now', () => 'yes')
   await app.listen({ host: '127.0.0.1', port: 0 })
@@ -83,7 +83,7 @@ it('unanswered requests are limited, and their slots are freed', async () => {
 
 it('requests of one HTTP/2 connection are limited too', async () => {
   const app = Fastify({ http2: true })
-  limitRequests(app as unknown as FastifyInstance, 2)
+  limitRequests(app as unknown as FastifyInstance, { max: 2 })
   app.get('/never', () => new Promise(() => {}))
   app.get('/now', () => 'yes')
   await app.listen({ host: '127.0.0.1', port: 0 })

@@ -2,6 +2,7 @@ import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { subnetOf } from '../lib/subnet.ts'
+import { clientBehind, NO_PROXIES } from './client-address.ts'
 
 export const BODY_LIMIT = 1024 * 1024
 /** Maximum size of the header of one request. */
@@ -44,7 +45,7 @@ export function markAuthenticated(server: object, socket: Pick<Socket, 'remoteAd
  */
 export function limitConnections(
   server: Server,
-  { max = MAX_CONNECTIONS, perAddress = MAX_CONNECTIONS_PER_ADDRESS } = {},
+  { max = MAX_CONNECTIONS, perAddress = MAX_CONNECTIONS_PER_ADDRESS, isProxy = NO_PROXIES } = {},
 ): void {
   server.headersTimeout = 15_000
   server.requestTimeout = 3_600_000
@@ -53,9 +54,12 @@ export function limitConnections(
   const unknown = new Map<string, Socket>()
   unauthenticated.set(server, unknown)
   const acquire = counter(perAddress)
+  // Proxies carry the connections of many clients, and together they leave one share for direct ones.
+  const acquireForProxy = counter(max - perAddress)
   let open = 0
   server.on('connection', (socket: Socket) => {
-    const release = acquire(subnetOf(socket.remoteAddress ?? ''))
+    const address = socket.remoteAddress ?? ''
+    const release = isProxy(address) ? acquireForProxy('') : acquire(subnetOf(address))
     const oldest = open < max ? undefined : unknown.entries().next().value
     if (release === undefined || (open >= max && oldest === undefined)) {
       release?.()
@@ -81,10 +85,18 @@ export function limitConnections(
  * Limits the concurrent requests of one address: each takes memory until its response is read, and one HTTP/2
  * connection can start many. Requests above the limit are cut off without a response.
  */
-export function limitRequests(app: FastifyInstance, max = MAX_REQUESTS_PER_ADDRESS): void {
+export function limitRequests(
+  app: FastifyInstance,
+  { max = MAX_REQUESTS_PER_ADDRESS, isProxy = NO_PROXIES } = {},
+): void {
   const acquire = counter(max)
+  // A proxy opens a connection for each request.
+  const acquireBehindProxy = counter(Math.min(max, MAX_CONNECTIONS_PER_ADDRESS))
   app.addHook('onRequest', (request: FastifyRequest, reply, done) => {
-    const release = acquire(subnetOf(request.raw.socket.remoteAddress ?? ''))
+    const peer = request.raw.socket.remoteAddress ?? ''
+    const release = isProxy(peer)
+      ? acquireBehindProxy(subnetOf(clientBehind(peer, request.headers['x-forwarded-for'], isProxy)))
+      : acquire(subnetOf(peer))
     if (release === undefined) {
       reply.hijack()
       reply.raw.destroy()

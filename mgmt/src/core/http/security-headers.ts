@@ -15,8 +15,7 @@ const CONTENT_SECURITY_POLICY = [
 
 /**
  * Headers of all other responses, following the OWASP Secure Headers Project. They are constant, because computing them took
- * as long as the rest of a short request. There is no `Strict-Transport-Security`: with it, browsers do not allow users
- * to accept the self-signed certificate.
+ * as long as the rest of a short request. `Strict-Transport-Security` depends on the security settings.
  */
 export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   'content-security-policy': CONTENT_SECURITY_POLICY,

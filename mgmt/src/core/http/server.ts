@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import Fastify, { type FastifyInstance, type FastifyServerOptions, LogController } from 'fastify'
 import type { Logger } from 'pino'
 import { ApiError } from '../api/errors.ts'
+import { findClientAddresses, NO_PROXIES } from './client-address.ts'
 import { endConnectionsOnClose } from './connections.ts'
 import { errorBody, sendError } from './errors.ts'
 import { forwardedBy } from './forwarded.ts'
@@ -65,8 +66,12 @@ const options = (log: Logger): FastifyServerOptions => ({
  * The fastify instance. With a key pair: HTTPS with HTTP/2, and HTTP/1.1 for WebSockets and old clients on the same
  * port. Without one: plain HTTP/1.1, for tests and for development behind a proxy.
  */
-export function createServer(log: Logger, tls: TlsKeyPair | undefined): FastifyInstance {
-  if (tls === undefined) return Fastify({ ...options(log), http: { maxHeaderSize: MAX_HEADER_SIZE } })
+export function createServer(log: Logger, tls: TlsKeyPair | undefined, isProxy = NO_PROXIES): FastifyInstance {
+  if (tls === undefined) {
+    const plain = Fastify({ ...options(log), http: { maxHeaderSize: MAX_HEADER_SIZE } })
+    findClientAddresses(plain, isProxy)
+    return plain
+  }
   const secure = {
     ...options(log),
     http2: true,
@@ -82,10 +87,11 @@ export function createServer(log: Logger, tls: TlsKeyPair | undefined): FastifyI
   }
   // Routes use fastify's default types: requests of both protocols behave the same.
   const app = Fastify(secure as FastifyServerOptions)
-  limitConnections(app.server)
+  findClientAddresses(app, isProxy)
+  limitConnections(app.server, { isProxy })
   // Node reports a failed or timed-out handshake but keeps the connection open.
   app.server.on('tlsClientError', (_error: Error, socket: Socket) => socket.destroy())
-  limitRequests(app)
+  limitRequests(app, { isProxy })
   endConnectionsOnClose(app)
   return app
 }

@@ -56,6 +56,12 @@ export const HOST_MIGRATIONS: readonly Migration[] = [
       ALTER TABLE session ADD COLUMN address TEXT;
       ALTER TABLE session ADD COLUMN user_agent TEXT;
     `,
+  `
+      ALTER TABLE session ADD COLUMN ends_at INTEGER;
+      ALTER TABLE session ADD COLUMN second_factor INTEGER;
+      ALTER TABLE session ADD COLUMN weak_signature INTEGER;
+      CREATE INDEX session_user ON session (username, seen_at);
+    `,
 ]
 
 export function openHostDatabase(path: string): SqlDatabase {

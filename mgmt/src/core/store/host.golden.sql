@@ -28,7 +28,8 @@ CREATE INDEX link_time ON link (at, entry, kind, status, detail, who);
 CREATE TABLE session (
         token_hash BLOB PRIMARY KEY, username TEXT NOT NULL, role TEXT NOT NULL, created_at INTEGER NOT NULL,
         seen_at INTEGER NOT NULL
-      , password_set_at TEXT, address TEXT, user_agent TEXT) WITHOUT ROWID;
+      , password_set_at TEXT, address TEXT, user_agent TEXT, ends_at INTEGER, second_factor INTEGER, weak_signature INTEGER) WITHOUT ROWID;
+CREATE INDEX session_user ON session (username, seen_at);
 CREATE TABLE task (
         id TEXT PRIMARY KEY, status TEXT NOT NULL, created_at INTEGER NOT NULL, body TEXT NOT NULL
       ) WITHOUT ROWID;

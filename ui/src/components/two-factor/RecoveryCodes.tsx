@@ -20,7 +20,7 @@ export function RecoveryCodes({ codes, onClose }: { codes: readonly string[]; on
       onSubmit={onClose}
       onClose={onClose}
     >
-      <ul className="grid gap-1 font-mono sm:grid-cols-2">
+      <ul className="grid gap-1 font-mono">
         {codes.map(code => (
           <li key={code}>{code}</li>
         ))}

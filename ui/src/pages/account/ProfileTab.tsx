@@ -10,6 +10,7 @@ import { useStore } from '../../stores/create-store.ts'
 import { setTheme, type Theme, themeStore } from '../../stores/theme.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
+import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
@@ -23,12 +24,15 @@ function ChangePassword() {
   const [currentPassword, setCurrent] = useState('')
   const [newPassword, setNew] = useState('')
   const [repeated, setRepeated] = useState('')
+  const [revokeTokens, setRevokeTokens] = useState(false)
   const ready = currentPassword !== '' && newPassword.length >= MIN_LENGTH && newPassword === repeated
   const change = useAction({
     title: 'Change the password',
     quiet: true,
     done: 'Password changed; all other sessions were logged out',
-    run: () => api('POST', '/account/actions/change-password', { body: { currentPassword, newPassword } }),
+    run: () =>
+      api('POST', '/account/actions/change-password', { body: { currentPassword, newPassword, revokeTokens } }),
+    refresh: [['tokens']],
     onSuccess: session => {
       client.setQueryData(queries.session().queryKey, storeToken(session))
       setCurrent('')
@@ -57,6 +61,12 @@ function ChangePassword() {
         repeated={repeated}
         onPassword={setNew}
         onRepeated={setRepeated}
+      />
+      <Checkbox
+        label="Revoke my personal API tokens"
+        hint="Choose this if your account may have been used by someone else."
+        checked={revokeTokens}
+        onChange={setRevokeTokens}
       />
       <FormError error={change.error} />
       <div>

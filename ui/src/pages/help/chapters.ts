@@ -90,6 +90,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'single-sign-on',
       'saml',
       'ldap',
+      'security',
       'secrets',
       'maintenance',
       'updates',

@@ -20,6 +20,7 @@ import { paths, safeNext } from '../../util/paths.ts'
 import { AuthFrame } from './AuthFrame.tsx'
 import { EnrolPage } from './EnrolPage.tsx'
 import { pendingReturn } from './pending-return.ts'
+import { needsNewPassword, ReplacePassword } from './ReplacePassword.tsx'
 import { offerIn, SecondFactorForm } from './SecondFactorForm.tsx'
 import { SingleSignOn } from './SingleSignOn.tsx'
 
@@ -70,7 +71,7 @@ export function LoginPage() {
   const login = useAction({
     title: 'Log in',
     quiet: true,
-    run: () => api('POST', '/session', { body: { username, password } }),
+    run: (more: { newPassword?: string }) => api('POST', '/session', { body: { username, password, ...more } }),
     onSuccess: loggedIn,
   })
   const [isEnrolling, setEnrolling] = useState(false)
@@ -82,7 +83,7 @@ export function LoginPage() {
   if (session.isPending) return null
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    login.mutate()
+    login.mutate({})
   }
   const offer = offerIn(login.error)
   if (offer) {
@@ -90,8 +91,20 @@ export function LoginPage() {
       <AuthFrame title="Two-factor authentication" text={`Confirm that you are ${username}.`} host={setup?.hostName}>
         <SecondFactorForm
           offer={offer}
-          credentials={{ username, password }}
+          credentials={{ username, password, ...login.variables }}
           onSuccess={loggedIn}
+          onBack={login.reset}
+        />
+      </AuthFrame>
+    )
+  }
+  if (needsNewPassword(login.error) || login.variables?.newPassword !== undefined) {
+    return (
+      <AuthFrame title="Choose a password" text="An administrator has set your current one." host={setup?.hostName}>
+        <ReplacePassword
+          error={login.error}
+          busy={login.isPending}
+          onSubmit={newPassword => login.mutate({ newPassword })}
           onBack={login.reset}
         />
       </AuthFrame>

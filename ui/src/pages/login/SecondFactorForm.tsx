@@ -17,7 +17,7 @@ export const offerIn = (error: unknown): Offer | undefined =>
 
 type Props = {
   offer: Offer
-  credentials: { username: string; password: string }
+  credentials: { username: string; password: string; newPassword?: string }
   onSuccess: (session: Session) => void
   onBack: () => void
 }

@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { ADMINISTRATOR } from '../../../../mgmt/src/auth/user.rules.ts'
 import { useSession } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
+import { fieldErrors } from '../../api/errors.ts'
 import type { ApiToken, Role } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -59,22 +60,25 @@ function Form({ isPersonal, onClose, onCreated }: Props & { onCreated: (created:
   const [name, setName] = useState('')
   const [role, setRole] = useState<Role>('operator')
   const [lifetime, setLifetime] = useState<Lifetime>('90')
-  const username = useSession()?.username ?? ADMINISTRATOR
+  const [password, setPassword] = useState('')
+  const { username = ADMINISTRATOR, needsPasswordForTokens = false } = useSession() ?? {}
   const [owner, setOwner] = useState(username)
   const create = useAction({
     title: 'Create API token',
     quiet: true,
     run: () => {
-      if (isPersonal)
-        return api('POST', '/account/tokens', { body: { name: name.trim(), expiresInDays: Number(lifetime) } })
+      const common = { name: name.trim(), ...(password !== '' && { password }) }
+      if (isPersonal) return api('POST', '/account/tokens', { body: { ...common, expiresInDays: Number(lifetime) } })
       const expiresInDays = lifetime === 'never' ? null : Number(lifetime)
       return api('POST', '/tokens', {
-        body: { name: name.trim(), role, expiresInDays, ...(owner !== ADMINISTRATOR && { owner }) },
+        body: { ...common, role, expiresInDays, ...(owner !== ADMINISTRATOR && { owner }) },
       })
     },
     refresh: [['tokens']],
     onSuccess: onCreated,
   })
+  // The rule may have been turned on since this page was loaded.
+  const passwordError = fieldErrors(create.error).password
   return (
     <FormDialog
       onClose={onClose}
@@ -83,7 +87,7 @@ function Form({ isPersonal, onClose, onCreated }: Props & { onCreated: (created:
       action="Create"
       reason={name.trim() ? null : 'Enter a name first.'}
       submit={create}
-      requests={isPersonal ? null : undefined}
+      requests={isPersonal || password !== '' ? null : undefined}
     >
       <Field label="Name" hint="What uses it, for example “backup script”.">
         <Input maxLength={63} value={name} onChange={event => setName(event.target.value)} />
@@ -105,6 +109,17 @@ function Form({ isPersonal, onClose, onCreated }: Props & { onCreated: (created:
           onChange={setLifetime}
         />
       </Field>
+      {(needsPasswordForTokens || passwordError !== undefined || password !== '') && (
+        <Field label="Your password" error={passwordError}>
+          <Input
+            type="password"
+            autoComplete="current-password"
+            required
+            value={password}
+            onChange={event => setPassword(event.target.value)}
+          />
+        </Field>
+      )}
     </FormDialog>
   )
 }

@@ -13,6 +13,7 @@ import { SamlTab } from './providers/SamlTab.tsx'
 import { SsoTab } from './providers/SsoTab.tsx'
 import { SessionsTab } from './SessionsTab.tsx'
 import { SecretsTab } from './secrets/SecretsTab.tsx'
+import { SecurityTab } from './security/SecurityTab.tsx'
 import { movedToAccount, SETTINGS_TABS, type SettingsTab } from './settings-tabs.ts'
 import { TokensTab } from './TokensTab.tsx'
 import { UsersTab } from './UsersTab.tsx'
@@ -25,6 +26,7 @@ const CONTENT: Record<SettingsTab, ReactNode> = {
   'single-sign-on': <SsoTab />,
   saml: <SamlTab />,
   ldap: <LdapTab />,
+  security: <SecurityTab />,
   certificate: <CertificateTab />,
   secrets: <SecretsTab />,
   downloads: <DownloadsTab />,

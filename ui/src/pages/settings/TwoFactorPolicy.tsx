@@ -40,7 +40,7 @@ export function TwoFactorPolicy() {
         <Card title="Two-factor authentication">
           <Field
             label="Required for"
-            hint="Applies to local and LDAP users. For single sign-on, require it at the provider."
+            hint="Applies to local and LDAP users. Only Everyone includes the administrators of projects. For single sign-on, require it at the provider."
           >
             <Select
               className="max-w-60"

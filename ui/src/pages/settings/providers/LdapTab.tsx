@@ -16,6 +16,8 @@ const TYPES = [
 
 const fieldsOf = ({ hasBindPassword: _, ca, servers, ...rest }: LdapSettings) => ({
   ...rest,
+  userFilter: rest.userFilter ?? '',
+  loginAttribute: rest.loginAttribute ?? '',
   servers: servers.join(', '),
   ca: ca ?? '',
   bindPassword: '',
@@ -61,6 +63,20 @@ function LdapFields({ fields, change, errors, settings }: ProviderForm<Fields> &
         </Field>
         <Field label="Group base DN" error={errors.groupBaseDn} hint="Leave empty to use the base DN.">
           <Input value={fields.groupBaseDn} onChange={event => change({ groupBaseDn: event.target.value })} />
+        </Field>
+        <Field label="User filter" error={errors.userFilter} hint="Optional. Only users who match it can log in.">
+          <Input
+            placeholder="(objectClass=person)"
+            value={fields.userFilter}
+            onChange={event => change({ userFilter: event.target.value })}
+          />
+        </Field>
+        <Field label="Login attribute" error={errors.loginAttribute} hint="Optional. Holds the name that users enter.">
+          <Input
+            placeholder={fields.type === 'ldap' ? 'uid' : 'sAMAccountName'}
+            value={fields.loginAttribute}
+            onChange={event => change({ loginAttribute: event.target.value })}
+          />
         </Field>
         <Field label="Bind DN" error={errors.bindDn} hint="An account that can read users and groups.">
           <Input autoComplete="off" value={fields.bindDn} onChange={event => change({ bindDn: event.target.value })} />

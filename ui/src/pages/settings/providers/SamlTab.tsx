@@ -7,8 +7,13 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
 import { ProviderCard, type ProviderForm } from './ProviderCard.tsx'
 import { ReturnAddresses } from './ReturnAddresses.tsx'
+import { SamlCertificates } from './SamlCertificates.tsx'
 
-const fieldsOf = ({ issuer: _, ...fields }: SamlSettings) => fields
+const fieldsOf = ({ issuer: _, metadataUrl = '', metadataCa = '', ...fields }: SamlSettings) => ({
+  ...fields,
+  metadataUrl,
+  metadataCa,
+})
 type Fields = ReturnType<typeof fieldsOf>
 
 const put = (body: Fields, ifMatch: string) => api('PUT', '/settings/saml', { body, ifMatch })
@@ -26,22 +31,51 @@ function SamlFields({ fields, change, errors }: ProviderForm<Fields>) {
       >
         <Input value={fields.entityId} onChange={event => change({ entityId: event.target.value })} />
       </Field>
-      <Field label="Metadata of the provider (XML)" error={errors.metadata} required>
-        <TextArea
-          mono
-          rows={5}
-          spellCheck={false}
-          value={fields.metadata}
-          onChange={event => change({ metadata: event.target.value })}
+      <Field
+        label="Metadata URL"
+        error={errors.metadataUrl}
+        hint="Recommended: the hosts then learn of new certificates automatically. Without it, load the metadata below."
+      >
+        <Input
+          placeholder="https://login.example.com/saml/metadata"
+          value={fields.metadataUrl}
+          onChange={event => change({ metadataUrl: event.target.value })}
         />
       </Field>
-      <input
-        type="file"
-        accept=".xml"
-        aria-label="Load the metadata from a file"
-        className="text-ink-2 file:mr-2 file:rounded file:border file:px-2 file:py-1"
-        onChange={event => void event.target.files?.[0]?.text().then(metadata => change({ metadata }))}
-      />
+      {fields.metadataUrl.trim() === '' ? (
+        <>
+          <Field label="Metadata of the provider (XML)" error={errors.metadata} required>
+            <TextArea
+              mono
+              rows={5}
+              spellCheck={false}
+              value={fields.metadata}
+              onChange={event => change({ metadata: event.target.value })}
+            />
+          </Field>
+          <input
+            type="file"
+            accept=".xml"
+            aria-label="Load the metadata from a file"
+            className="text-ink-2 file:mr-2 file:rounded file:border file:px-2 file:py-1"
+            onChange={event => void event.target.files?.[0]?.text().then(metadata => change({ metadata }))}
+          />
+        </>
+      ) : (
+        <Field
+          label="CA certificate of the metadata URL (PEM)"
+          error={errors.metadataCa}
+          hint="For a private CA. Leave empty for public CAs."
+        >
+          <TextArea
+            mono
+            rows={3}
+            spellCheck={false}
+            value={fields.metadataCa}
+            onChange={event => change({ metadataCa: event.target.value })}
+          />
+        </Field>
+      )}
       <Field label="Groups attribute" error={errors.groupsAttribute}>
         <Input value={fields.groupsAttribute} onChange={event => change({ groupsAttribute: event.target.value })} />
       </Field>
@@ -62,6 +96,7 @@ export function SamlTab() {
           </ProviderCard>
         )}
       </QueryState>
+      {query.data?.enabled && <SamlCertificates />}
     </div>
   )
 }
