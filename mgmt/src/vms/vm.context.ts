@@ -24,6 +24,7 @@ import type { Layouts } from './layout/layouts.ts'
 import type { Checks } from './lifecycle/vm.checks.ts'
 import {
   AWAITING_REPAIR,
+  NOT_REPAIRED,
   NOT_RESTORED,
   RESTORING,
   SWITCHING_FILES,
@@ -67,6 +68,10 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   /** VMs whose guest was asked to shut down and has not done so yet. */
   readonly shuttingDown: Set<string>
   require(id: string): StoredVm
+  /** Undefined for a VM that is deleted, or belongs to another host. */
+  own(id: string): StoredVm | undefined
+  /** Calls `listener` for each VM of this host or its hypervisor now, and whenever the hypervisor reports a change. */
+  follow(listener: (id: string) => unknown): void
   view(record: StoredVm): Vm
   /** The power state in `view`, without the rest. */
   powerOf(record: Pick<StoredVm, 'id'>): PowerState
@@ -74,8 +79,8 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   presets(): Promise<ClusterPresets>
   whyNoVms: MaintenancePort['whyNoVms']
   whyNotHere: ProtectionPort['whyNotHere']
-  /** Defines a VM that another host has handed over, unless that is already done. */
-  settle(id: string): Promise<void>
+  /** Completes the arrival of a VM that another host has handed over, and the customisation of a clone. */
+  finishArrival(id: string): Promise<void>
   /** Drops what is cached about a deleted VM, and reports the deletion. */
   forget(id: string): void
   /** Whether a guest agent has responded in the VM before. */
@@ -121,12 +126,13 @@ export function createContext(
     layouts: Layouts
     sampler: Sampler
     guestAddresses: Pick<GuestAddresses, 'of'>
-    settle: VmContext['settle']
+    finishArrival: VmContext['finishArrival']
+    follow: VmContext['follow']
     hasAgent: VmContext['hasAgent']
     /** Why a clone did not get its own identity. */
     customisationProblem(id: string): string | undefined
     gate(): StepTools['gate']
-  } & Pick<StepTools, 'forgetSnapshots' | 'refuseInSnapshot' | 'refuseFrozen'>,
+  } & Pick<StepTools, 'deleteDependents' | 'refuseInSnapshot' | 'refuseFrozen'>,
 ): VmContext {
   const { records, observer, sampler, guestAddresses } = parts
   const { storage, networks } = ports
@@ -178,6 +184,11 @@ export function createContext(
     return all.length > 1 ? [...new Set(all)] : all
   }
 
+  const whyHeld = (id: string) => {
+    if (core.tasks.hasHold(id, RESTORING)) return NOT_RESTORED
+    return core.tasks.hasHold(id, AWAITING_REPAIR) ? NOT_REPAIRED : undefined
+  }
+
   const view = (record: StoredVm): Vm => {
     const [observed, point] = [observer.get(record.id), sampler.latest(record.id)]
     const taskId = core.tasks.holder(record.id)?.id ?? null
@@ -191,7 +202,7 @@ export function createContext(
       taskId,
       isShuttingDown: shuttingDown.has(record.id),
       drift: drift(record.id),
-      restoreProblem: taskId === null && core.tasks.hasHold(record.id, RESTORING) ? NOT_RESTORED : undefined,
+      restoreProblem: taskId === null ? whyHeld(record.id) : undefined,
       customisationProblem: parts.customisationProblem(record.id),
       hasAgent: parts.hasAgent(record.id),
       highAvailability: ports.protection.protectionOf(record.id),
@@ -226,7 +237,7 @@ export function createContext(
       finishRemovals: removalFinisher({ core, records, driver, storage, specOf }),
       checks: parts.checks,
       layouts: parts.layouts,
-      forgetSnapshots: parts.forgetSnapshots,
+      deleteDependents: parts.deleteDependents,
       refuseInSnapshot: parts.refuseInSnapshot,
       refuseFrozen: parts.refuseFrozen,
       invalidateDefinition: id => void specs.delete(id),
@@ -248,7 +259,7 @@ export function createContext(
       connectionsOf: async ids => await ports.connections.connectionsOf(ids),
       adopt: async connections => await ports.connections.adopt(connections),
     },
-    settle: parts.settle,
+    finishArrival: parts.finishArrival,
     hasAgent: parts.hasAgent,
     forget(id) {
       specs.delete(id)
@@ -270,6 +281,11 @@ export function createContext(
     },
 
     require: records.known,
+    own(id) {
+      const record = records.find(id)
+      return record !== undefined && core.owns(record) ? record : undefined
+    },
+    follow: parts.follow,
 
     assertCan(verb, record) {
       if (verb !== 'console') assertFree(record.id, verb)

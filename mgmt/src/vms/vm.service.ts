@@ -26,13 +26,13 @@ import { type ImportPreview, type ImportPreviewRequest, VmImport } from './impor
 import { previewImport } from './import/preview.ts'
 import { importVm } from './import/vm.import.ts'
 import { createLayouts } from './layout/layouts.ts'
+import { vmChanges } from './lifecycle/vm.changes.ts'
 import { createChecks } from './lifecycle/vm.checks.ts'
 import { createVm, deleteVm, previewVm } from './lifecycle/vm.create.ts'
-import { finishChanges } from './lifecycle/vm.defining.ts'
-import { adjust, previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
+import { previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
 import { requireLevelFor } from './lifecycle/vm.level.ts'
 import { RESTORING } from './lifecycle/vm.locks.ts'
-import { repairInterrupted } from './lifecycle/vm.recovery.ts'
+import { BY_THE_SERVICE } from './lifecycle/vm.tasks.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler, type Sampler } from './metrics/sampler.ts'
 import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts'
@@ -40,16 +40,15 @@ import { moveDisks } from './migration/disks/vm-disks.ts'
 import { volumeUsers } from './migration/disks/volume-users.ts'
 import { createMigrationService, type MigrationPlacement, type MigrationService } from './migration/index.ts'
 import { exportVm } from './ovf/vm.export.ts'
-import { autostart, startAgain } from './power/vm.autostart.ts'
+import { createAutostart } from './power/vm.autostart.ts'
 import { actOnVm, startForUser } from './power/vm.power.ts'
-import { finishReboots } from './power/vm.reboot.ts'
 import { runningOn, runningVms } from './power/vm.running.ts'
-import { createSpaceWatch } from './power/vm.space.ts'
+import { prepareRepairs } from './recovery/repair.ts'
+import { learnDefinition, repairAll, startBackgroundWork } from './recovery/startup.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
 import { refuseFrozen, refuseInSnapshot } from './snapshots/snapshot.checks.ts'
 import { createSnapshotService, type SnapshotService } from './snapshots/snapshot.service.ts'
 import { snapshotRecords } from './snapshots/snapshot.store.ts'
-import { openPortCloser } from './vlans/open-ports.ts'
 import { createContext, type VmPorts } from './vm.context.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { createObserver } from './vm.observer.ts'
@@ -125,25 +124,25 @@ export interface VmServiceOptions {
   repositories?: (() => RepositoryPort) | undefined
 }
 
-const BY_THE_SERVICE = { name: 'system' }
-
 function standalone(): never {
   throw new ApiError('illegal_state', 'This host is not in a cluster.')
 }
 
 /** `ports` are read when they are needed, so they may be set after this. */
 export function createVmService(
-  core: Core,
+  shared: Core,
   driver: VmDriver,
   ports: VmPorts,
   options: VmServiceOptions = {},
 ): VmService {
-  const closing = new AbortController()
-  const repaired = Promise.withResolvers<void>()
+  const core = { ...shared, workers: shared.workers.group() }
+  const { signal } = core.workers
+  const repaired = Promise.withResolvers<boolean>()
   const records = vmRecords(core)
   const snapshotStore = snapshotRecords(core)
   const observer = createObserver(driver, core.log)
-  const layouts = createLayouts(core, records, observer, closing.signal)
+  const layouts = createLayouts(core, records, observer)
+  const changes = vmChanges(core, records, observer)
   const anyRuns = () => [...observer.all()].some(vm => vm.power === 'running')
   const sampler = createSampler(driver, core, anyRuns, id => records.find(id)?.config)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
@@ -166,22 +165,23 @@ export function createVmService(
     // These call services that need the context themselves, and so are created after it.
     customisationProblem: id => customiser.problemOf(id),
     gate: () => failover.gate,
-    async forgetSnapshots(vm) {
+    async deleteDependents(vm) {
       await snapshots.forget(vm)
       await schedules.forget(vm.id)
       await seenAgents.forget(vm.id)
       await failover.forget(vm.id)
       await backups.forget(vm.id)
     },
-    async settle(id) {
-      await migration.settle(id)
+    async finishArrival(id) {
+      await migration.finishArrival(id)
       await customiser.finish(id)
     },
+    follow: changes.follow,
     hasAgent: seenAgents.has,
     refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, volumeId),
     refuseFrozen: (volumeId, path) => refuseFrozen(snapshotStore, volumeId, path),
   })
-  const closeOpenPorts = openPortCloser(context, networks, closing.signal)
+  const autostart = createAutostart(context)
   const snapshots = createSnapshotService(context, snapshotStore, storage)
   const schedules = createScheduleService(context, snapshots)
   const placement: MigrationPlacement = {
@@ -193,7 +193,7 @@ export function createVmService(
   }
   const cluster = { placement: () => ports.placement, protection: () => ports.protection }
   const failover: VmFailover = createVmFailover(
-    { ...context, ...cluster, schedules, snapshotsOf: snapshotStore.ofVm },
+    { ...context, ...cluster, schedules, autostart, snapshotsOf: snapshotStore.ofVm },
     { migrate: vm => migration.relocate(vm, BY_THE_SERVICE), finishMerges: snapshots.finishMerges },
     options.failoverTimes,
   )
@@ -215,30 +215,8 @@ export function createVmService(
   const guests = createGuestService(context, agentOf)
   const backups: VmBackups = createVmBackups({ ...context, networks, guests, agentOf, standbys }, options.repositories)
   const customiser = createCustomiser(context, agentOf, options)
-  const space = createSpaceWatch(context)
   const consoles = createConsoleSessions(driver)
   const screenshot = createScreenshots(driver)
-  const learn = (id: string) =>
-    context.learn(id).catch(error => core.log.warn({ err: error, vm: records.find(id)?.name }, 'incomplete VM'))
-  const notifyChanged = (id: string | undefined) => {
-    for (const each of id === undefined ? [...records.all()].map(record => record.id) : [id]) {
-      void repaired.promise.then(() => closeOpenPorts(each))
-      const record = records.find(each)
-      if (record === undefined || !core.owns(record)) continue
-      notifyUpdated(each)
-      customiser.look(each)
-      layouts.follow(each)
-      // Its guest may have released a disk.
-      if (observer.known)
-        context.tools
-          .finishRemovals(each)
-          .catch(error =>
-            core.log.warn({ err: error, vm: each }, 'a removed disk is detached when the VM next changes'),
-          )
-      const isOther = id !== undefined && observer.get(id) !== undefined && context.needsDefinition(id)
-      if (isOther) void learn(each).then(() => notifyUpdated(each))
-    }
-  }
   const ownRecords = () => [...records.all()].filter(core.owns)
   const view = (id: string): VmWithRevision => {
     const record = context.require(id)
@@ -255,64 +233,29 @@ export function createVmService(
     backups,
     async start() {
       await options.prepare?.()
-      await standbys.load(closing.signal)
-      await records.load(closing.signal)
-      await snapshotStore.load(closing.signal)
+      await standbys.load(signal)
+      await records.load(signal)
+      await snapshotStore.load(signal)
       await seenAgents.load()
-      snapshots.lockUnfinished()
-      await observer.start(notifyChanged)
-      networks.onMembersChange(() => void repaired.promise.then(() => ownRecords().map(({ id }) => closeOpenPorts(id))))
-      // Without the hypervisor nothing can be undone: the repair waits for it, and the rest of the service does not.
-      const own = ownRecords()
-      const unfinished = own.filter(record => record.phase !== 'ready').map(record => record.id)
-      const repair = observer.whenKnown().then(async () => {
-        await repairInterrupted(context, unfinished).finally(() => backups.recover(closing.signal))
-        await snapshots.recover()
-        await finishChanges(context, async id => {
-          if (observer.get(id)?.live) await adjust(context, context.require(id))
-        })
-      })
-      void repair.catch(() => {}).then(repaired.resolve)
-      if (observer.known) await repair
-      else repair.catch(error => core.log.error({ err: error }, 'interrupted tasks could not be repaired'))
-      for (const record of own) {
-        // A resource of a VM may be missing; the VM is listed all the same, and its start reports what is missing.
-        await learn(record.id)
-      }
+      await backups.load()
+      const repairVms = await prepareRepairs(context, snapshots, backups)
+      await observer.start(changes.notify)
+      repaired.resolve(repairAll(context, repairVms, backups))
+      // Without the hypervisor the repair waits, and the rest of the service does not.
+      if (observer.known) await repaired.promise
+      for (const { id } of ownRecords()) await learnDefinition(context, id)
       sampler.start()
       metricsMoves.start()
       guestAddresses.start()
       await guests.start()
-      // Not before the repair: a VM whose disks are about to move must not write to them.
-      void repair
-        .catch(() => {})
-        .then(() => finishReboots(context, (vm, action) => actOnVm(context, vm, action, BY_THE_SERVICE)))
-        .catch(error => core.log.error({ err: error }, 'interrupted reboots could not be finished'))
-        .then(customiser.start)
-        .then(() => diskMoves.start(closing.signal))
-        .catch(error => core.log.error({ err: error }, 'an interrupted move of a volume could not be finished'))
-        .then(() => storage.collectGarbage())
-        .catch(error => core.log.error({ err: error }, 'unused files could not be deleted'))
-        .then(() => autostart(context))
-        .catch(error => core.log.error({ err: error }, 'VMs could not be started with the host'))
-        .then(() => {
-          if (closing.signal.aborted) return
-          void migration.start(closing.signal)
-          void failover.supervise(closing.signal)
-          schedules.start()
-          space.start()
-          layouts.removeOrphans().catch(error => core.log.debug({ err: error }, 'layouts of deleted VMs remain'))
-          return snapshots.finishMerges()
-        })
+      const parts = { networks, layouts, customiser, diskMoves, autostart, migration, failover, schedules, snapshots }
+      startBackgroundWork(context, repaired.promise, parts)
     },
     async close() {
-      closing.abort()
-      schedules.close()
-      await space.close()
+      await core.workers.close()
       sampler.close()
       metricsMoves.close()
       guestAddresses.close()
-      guests.close()
       consoles.close()
       await observer.close()
       await driver.close()
@@ -394,7 +337,7 @@ export function createVmService(
     preview: migration.preview,
     async startAgain(ids, signal) {
       await repaired.promise
-      await startAgain(context, ids, signal)
+      await autostart.startAgain(ids, signal)
     },
   }
 }

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../api/errors.ts'
+import { retry } from '../lib/retry.ts'
 import type { TaskContext } from './task-engine.ts'
 
 const POLL_MS = 500
@@ -27,14 +27,11 @@ export async function whenUnlocked<T>(
   step: () => Promise<T>,
   waitMs = 300_000,
 ): Promise<T> {
-  const end = performance.now() + waitMs
-  for (let attempt = 0; ; attempt++) {
-    try {
-      return await step()
-    } catch (error) {
-      if (!isLocked(error) || performance.now() > end) throw error
-    }
-    if (attempt === 0) log(`Waiting for another task on ${name}`)
-    await delay(POLL_MS, undefined, { signal }).catch(() => signal.throwIfAborted())
+  let isWaiting = false
+  const when = (error: unknown) => {
+    if (isLocked(error) && !isWaiting) log(`Waiting for another task on ${name}`)
+    isWaiting = true
+    return isLocked(error)
   }
+  return await retry(step, { everyMs: POLL_MS, forMs: waitMs, signal, when })
 }

@@ -16,8 +16,6 @@ import { AUDIT_MS, checkpointName } from './driver/tracking.rules.ts'
 import { poolTracking } from './pool-tracking.ts'
 import { whileFrozen } from './quiesce.ts'
 
-const RELEASE_AGAIN_MS = 10_000
-
 /** The checks of a start: a backup of an outdated file would look like a good one. */
 async function prepareVolumes(
   { tools, observer }: BackupContext,
@@ -36,19 +34,6 @@ async function prepareVolumes(
   }
 }
 
-/** A capture that stays fills local storage and blocks snapshots, so a failure is retried in the background. */
-export async function releaseCapture(context: BackupContext, vmId: string): Promise<void> {
-  const { core, driver } = context
-  try {
-    await driver.backups.release(vmId)
-  } catch (error) {
-    core.log.warn({ err: error, vm: vmId }, 'a backup could not be ended yet')
-    // The next backup releases it first.
-    const again = () => core.tasks.holder(vmId)?.kind === 'vm.backup' || void releaseCapture(context, vmId)
-    setTimeout(again, RELEASE_AGAIN_MS).unref()
-  }
-}
-
 /** Backs up a VM, in a task that has locked it. */
 export async function backUp(
   context: BackupContext,
@@ -64,7 +49,7 @@ export async function backUp(
   const { repository, repositoryId } = await repositories.open(targetId)
   const elsewhere = await context.whyNotHere(vm.id)
   if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
-  await context.settle(vm.id)
+  await context.finishArrival(vm.id)
   const { included = [], excluded = [] } = Object.groupBy(remainingDisks(vm.config), ({ id }) =>
     excludedDiskIds.includes(id) ? 'excluded' : 'included',
   )
@@ -134,7 +119,7 @@ export async function backUp(
       .catch(error => task.log(`The next backup will read these blocks again: ${messageOf(error)}`))
     return { ...result, consistency }
   } finally {
-    await releaseCapture(context, vm.id)
+    await driver.release(vm.id).catch(() => context.releaseLater(vm.id))
     const names = (await current()).map(({ name }) => name)
     // An excluded disk may have been tracked before. Its pool may be offline, which must not fail the backup.
     const reachable = await Promise.all(excluded.map(disk => diskOf(context, disk).catch(() => [])))

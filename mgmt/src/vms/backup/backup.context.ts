@@ -18,6 +18,8 @@ export interface BackupContext extends VmContext {
   readonly standbys: StandbyStates
   agentOf(vmId: string): Ask
   repositories(): RepositoryPort
+  /** Releases the capture of a VM in the background, until that succeeds. */
+  releaseLater(vmId: string): void
 }
 
 export interface VolumeDisk extends BackupDisk {

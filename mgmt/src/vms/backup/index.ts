@@ -4,10 +4,12 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
+import type { RunContext } from '../../core/workers/workers.ts'
 import { RESTORING } from '../lifecycle/vm.locks.ts'
+import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
-import { backUp, releaseCapture } from './back-up.ts'
+import { backUp } from './back-up.ts'
 import type { BackupContext } from './backup.context.ts'
 import type { BackupRef, VmBackupPort } from './backup.port.ts'
 import { checkpointStore } from './checkpoint.store.ts'
@@ -15,35 +17,48 @@ import { readContents, volumeIn } from './contents.ts'
 import { diskName } from './disk-name.rules.ts'
 import { planBootTest, runBootTest } from './restore/boot-test.ts'
 import { exportedVms, stopExport } from './restore/exports.ts'
-import { interruptedReplacements, restoreInPlace, settleReplacement } from './restore/in-place.ts'
+import { finishReplacement, replacementJournal, restoreInPlace } from './restore/in-place.ts'
 import { continueRestore, linksOf, restoreInstantly } from './restore/instant.ts'
 import { createInTask, restoreAsNew } from './restore/new-vm.ts'
 import { networkFor } from './restore/settings.ts'
 import { createStandbys } from './standby/index.ts'
 
 export interface VmBackups extends VmBackupPort {
-  /** Ends, undoes or continues what a crash has interrupted. Nothing new starts before that. Never rejects. */
-  recover(closing: AbortSignal): Promise<void>
+  /** Reads which VMs depend on a backup. */
+  load(): Promise<void>
+  /** The VMs whose restore in place was interrupted. */
+  interruptedVms(): Promise<string[]>
+  /** Completes or undoes that restore. */
+  repair(vmId: string): Promise<void>
+  /** Ends or continues the captures and exports that a crash has left. Nothing new starts before the first attempt. */
+  recover(): Promise<void>
   /** Starts a VM whose instant start was interrupted, and continues the copy. */
   resume(vmId: string, by: Requestor): Promise<Task>
   /** Deletes the records about a VM that is being deleted. */
   forget(vmId: string): Promise<void>
 }
 
-const BY_THE_SERVICE = { name: 'system' }
 /** For the settings in a backup, which a request waits for. */
 const READ_MS = 120_000
+const RELEASE_MS = 10_000
 
 function noTargets(): never {
   throw new ApiError('illegal_state', 'This host has no backup targets.')
 }
 
 export function createVmBackups(
-  parts: Omit<BackupContext, 'repositories'>,
+  parts: Omit<BackupContext, 'repositories' | 'releaseLater'>,
   repositories: (() => RepositoryPort) | undefined,
 ): VmBackups {
-  const context: BackupContext = { ...parts, repositories: repositories ?? noTargets }
-  const { core, records } = context
+  const { core, driver, observer } = parts
+  // A capture that stays fills local storage and blocks snapshots.
+  const captures = core.workers.addKeyed('backup-captures', {
+    title: 'Ending the captures of finished backups',
+    // The next backup releases the capture first, and then has one of its own.
+    run: (id, { again }) =>
+      core.tasks.holder(id)?.kind === 'vm.backup' ? again(RELEASE_MS) : driver.backups.release(id),
+  })
+  const context: BackupContext = { ...parts, repositories: repositories ?? noTargets, releaseLater: captures.wake }
   const links = linksOf(context)
   const recovered = Promise.withResolvers<void>()
 
@@ -71,19 +86,16 @@ export function createVmBackups(
     result.catch(() => {})
     return { task, result }
   }
-  const recoverEach = async (ids: () => Promise<string[]>, recover: (id: string) => Promise<unknown>) => {
-    const report = (error: unknown) => core.log.error({ err: error }, 'an interrupted backup or restore remains')
-    try {
-      for (const id of await ids()) await recover(id).catch(report)
-    } catch (error) {
-      report(error)
-    }
-  }
-  const recoverExport = async (id: string) => {
-    const vm = records.find(id)
-    const isNeeded = vm !== undefined && core.owns(vm) && (await links.has(id))
-    await (isNeeded ? continueRestore(context, vm, BY_THE_SERVICE, { starts: false }) : stopExport(context, id))
-  }
+  const recoverExport = async (id: string, { signal }: RunContext) =>
+    await core.tasks.whenFree(id, signal, async () => {
+      const vm = context.own(id)
+      const isNeeded = vm !== undefined && core.tasks.hasHold(id, RESTORING)
+      await (isNeeded ? continueRestore(context, vm, BY_THE_SERVICE, { starts: false }) : stopExport(context, id))
+    })
+  const exports = core.workers.addKeyed('backup-exports', {
+    title: 'Recovering interrupted restores',
+    run: recoverExport,
+  })
 
   return {
     standbys: createStandbys(context, whenRecovered),
@@ -164,24 +176,30 @@ export function createVmBackups(
       core.tasks.setHold(vmId, RESTORING, false)
     },
 
-    async recover(signal) {
-      const withExports = async () => {
-        await links.follow((id, link) => core.tasks.setHold(id, RESTORING, link !== undefined), {
-          signal,
-          log: core.log,
-        })
-        const running = (await links.ids()).filter(id => !isOff(context.observer.get(id)))
-        return [...new Set([...(await exportedVms(context)), ...running])]
+    async load() {
+      const hold = (id: string, link: unknown) => core.tasks.setHold(id, RESTORING, link !== undefined)
+      await links.follow(hold, { signal: core.workers.signal, log: core.log })
+    },
+
+    interruptedVms: () => replacementJournal(context).ids(),
+
+    async repair(id) {
+      if (!(await replacementJournal(context).has(id))) return
+      const finish = () => finishReplacement(context, id, message => core.log.warn({ vm: id }, message))
+      await (context.own(id) ? context.edit(id, 'an interrupted restore is being finished', finish) : finish())
+    },
+
+    async recover() {
+      try {
+        if (repositories === undefined) return
+        await Promise.allSettled((await driver.backups.captured()).map(id => captures.run(id)))
+        const running = (await links.ids()).filter(id => !isOff(observer.get(id)))
+        const ids = [...(await exportedVms(context)), ...running]
+        for (const id of ids) exports.wake(id)
+        await Promise.allSettled(ids.filter(id => !core.tasks.isLocked(id)).map(id => exports.run(id)))
+      } finally {
+        recovered.resolve()
       }
-      if (repositories !== undefined) {
-        await recoverEach(context.driver.backups.captured, id => releaseCapture(context, id))
-        await recoverEach(withExports, recoverExport)
-        await recoverEach(
-          () => interruptedReplacements(context),
-          id => settleReplacement(context, id, message => core.log.warn({ vm: id }, message)),
-        )
-      }
-      recovered.resolve()
     },
   }
 }

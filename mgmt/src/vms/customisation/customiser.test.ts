@@ -43,7 +43,7 @@ const stored = async ({ core }: Awaited<ReturnType<typeof testVms>>) =>
 test('the agent gives a clone its own identity and users before it is connected, once', async () => {
   await using s = await original()
   // Its agent has responded.
-  await s.t.service.guests.look(s.id)
+  await s.t.service.guests.info(s.id)
   const copy = await s.clone({ access: { user: 'ada', password: 'correct horse', sshKeys: [KEY] } })
   const { config, state } = s.t.service.get(copy).vm
   expect(config.customisation).toEqual({ hostName: 'copy', user: 'ada' })

@@ -1,22 +1,20 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
+import { retry } from '../../core/lib/retry.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import type { Ask } from '../guest/agent.ts'
 import { runInGuest } from '../guest/guest.run.ts'
+import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import { isOff, powerCycle, SHUTDOWN_MS } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { customisationScript } from './script.rules.ts'
 
-const BY_THE_SERVICE = { name: 'system' }
 /** A guest boots within this time, even if it waits for its disconnected network or runs on an emulated CPU. */
 const AGENT_MS = 15 * 60_000
 const POLL_MS = 3_000
 /** New SSH host keys take a while on a slow processor. */
 const SCRIPT_SECONDS = 600
-/** For a VM that is locked by a change of its settings. */
-const RETRY_MS = 1_000
 
 /**
  * Customises clones of Linux VMs without cloud-init, through the guest agent at their first start. Until then
@@ -24,10 +22,7 @@ const RETRY_MS = 1_000
  * identity of the source VM.
  */
 export interface Customiser {
-  /** Before this, `look` does nothing. */
   start(): void
-  /** To be called when a VM has changed. */
-  look(vmId: string): void
   /** Connects a customised VM, which is about to start. */
   finish(vmId: string): Promise<void>
   /** Why the last attempt failed. */
@@ -44,33 +39,21 @@ export function createCustomiser(
   const { core, records, observer } = context
   /** One attempt per run of a VM: the next start tries again. */
   const attempts = new Map<string, { problem?: string }>()
-  let isStarted = false
 
   const untilAgentResponds = async (id: string, isCurrent: () => boolean, { signal }: TaskContext) => {
-    const deadline = Date.now() + agentMs
-    for (;;) {
-      const problem = await agentOf(id)('guest-ping', z.unknown()).then(
-        () => undefined,
-        error => error,
-      )
-      if (problem === undefined || !isCurrent()) return
-      if (Date.now() > deadline)
-        throw new ApiError(
-          'illegal_state',
-          `The guest agent did not respond within ${Math.ceil(agentMs / 60_000)} minutes. Install and start qemu-guest-agent in the guest, then restart it.`,
-          { cause: problem },
-        )
-      await delay(Math.min(POLL_MS, agentMs), undefined, { signal })
-    }
+    const ping = async () => isCurrent() && (await agentOf(id)('guest-ping', z.unknown()))
+    await retry(ping, { everyMs: POLL_MS, forMs: agentMs, signal }).catch(cause => {
+      signal.throwIfAborted()
+      if (!isCurrent()) return
+      const message = `The guest agent did not respond within ${Math.ceil(agentMs / 60_000)} minutes. Install and start qemu-guest-agent in the guest, then restart it.`
+      throw new ApiError('illegal_state', message, { cause })
+    })
   }
 
   const customise = async (id: string, attempt: object, task: TaskControl) => {
     // The VM can be switched off while this waits for its guest.
     task.unlock()
-    const pending = () => {
-      const vm = records.find(id)
-      return vm !== undefined && core.owns(vm) ? vm.config.customisation : undefined
-    }
+    const pending = () => context.own(id)?.config.customisation
     const isCurrent = () => attempts.get(id) === attempt && pending() !== undefined
     const assertOn = () => {
       if (pending() !== undefined && (!isCurrent() || isOff(observer.get(id))))
@@ -100,43 +83,39 @@ export function createCustomiser(
     await observer.refresh(id).catch(() => {})
   }
 
-  const begin = async (id: string, attempt: { problem?: string }) => {
-    // The task that creates and starts clones.
-    for (let holder = core.tasks.holder(id); holder !== undefined; holder = core.tasks.holder(id))
-      await core.tasks.wait(holder.id)
-    const vm = records.find(id)
-    if (vm === undefined || attempts.get(id) !== attempt) return
-    const title = `Customise the guest OS of ${vm.name}`
-    const run = (task: TaskControl) => customise(id, attempt, task)
-    const { error } = await core.tasks.wait((await context.task('vm.customise', title, vm, BY_THE_SERVICE, run)).id)
-    if (error === null) return
-    attempt.problem = error.message
-    core.events.resource('vms', id, 'updated')
+  const isDue = (id: string) => {
+    const vm = context.own(id)
+    const isRunning = vm?.phase === 'ready' && observer.get(id)?.power === 'running'
+    return isRunning && vm.config.customisation !== undefined && !attempts.has(id)
   }
 
-  const look = (id: string) => {
-    const vm = records.find(id)
-    const observed = observer.get(id)
-    if (vm?.config.customisation === undefined || isOff(observed)) return void attempts.delete(id)
-    if (!isStarted || vm.phase !== 'ready' || observed?.power !== 'running' || attempts.has(id)) return
-    const attempt = {}
-    attempts.set(id, attempt)
-    begin(id, attempt).catch(error => {
-      const isLocked = error instanceof ApiError && error.code === 'locked'
-      if (!isLocked) return core.log.error({ err: error, vm: vm.name }, 'a clone could not be customised')
-      setTimeout(() => {
-        if (attempts.get(id) === attempt) attempts.delete(id)
-        look(id)
-      }, RETRY_MS).unref()
+  const begin = async (id: string) => {
+    if (!isDue(id)) return
+    const vm = context.require(id)
+    await context.task('vm.customise', `Customise the guest OS of ${vm.name}`, vm, BY_THE_SERVICE, async task => {
+      const attempt: { problem?: string } = {}
+      attempts.set(id, attempt)
+      try {
+        await customise(id, attempt, task)
+      } catch (error) {
+        if (!task.signal.aborted && error instanceof Error) attempt.problem = error.message
+        throw error
+      }
     })
   }
 
   return {
     start() {
-      isStarted = true
-      for (const { id } of [...records.all()].filter(core.owns)) look(id)
+      const worker = core.workers.addKeyed('clone-customisation', {
+        title: 'Starting the customisation of clones',
+        // The task that creates and starts a clone has locked it.
+        run: (id, { signal }) => core.tasks.whenFree(id, signal, () => begin(id)),
+      })
+      context.follow(id => {
+        if (context.own(id)?.config.customisation === undefined || isOff(observer.get(id))) attempts.delete(id)
+        else if (isDue(id)) worker.wake(id)
+      })
     },
-    look,
     async finish(id) {
       if (records.find(id)?.config.customisation?.applied)
         await records.update(id, ({ config }) => ({ config: withoutCustomisation(config) }))

@@ -2,6 +2,7 @@ import type { Core } from '../../core/api/ports.ts'
 import type { VolumePort } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import type { SpecOf } from '../lifecycle/vm.spec.ts'
+import type { VmContext } from '../vm.context.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { VmRecords } from '../vm.store.ts'
@@ -19,7 +20,7 @@ const removedDisks = (config: VmConfig | undefined) => (config?.disks ?? []).fil
 /**
  * Returns a function that completes the removal of disks once the guest has released them or is off: it removes them
  * from definition and config, and deletes their volumes if requested. Disks that the guest still uses stay marked. It
- * is idempotent, so it continues after a crash.
+ * is idempotent, so it continues after a crash. The caller has locked the VM.
  */
 export function removalFinisher({
   core,
@@ -35,7 +36,7 @@ export function removalFinisher({
     )
     return live.disks.some(each => each.id === disk.id || each.path === path)
   }
-  const end = async (id: string) => {
+  return async id => {
     if (removedDisks(records.find(id)?.config).length === 0) return
     const observed = await driver.get(id)
     const record = records.find(id)
@@ -52,13 +53,14 @@ export function removalFinisher({
       core.events.resource('volumes', disk.volumeId, disk.removal === 'delete-volume' ? 'deleted' : 'updated')
     }
   }
-  const running = new Map<string, Promise<void>>()
-  return id => {
-    // After a call in progress, which may have checked before the guest released the disk.
-    const next = (running.get(id) ?? Promise.resolve()).catch(() => {}).then(() => end(id))
-    running.set(id, next)
-    const forget = () => void (running.get(id) === next && running.delete(id))
-    next.then(forget, forget)
-    return next
-  }
+}
+
+/** A guest may release a disk long after the task that removed it has ended. */
+export function followRemovals(context: VmContext): void {
+  const worker = context.core.workers.addKeyed('disk-removals', {
+    title: 'Detaching disks that guests have released',
+    run: (id, { signal }) =>
+      context.reconcile(id, 'a disk is being detached', signal, () => context.tools.finishRemovals(id)),
+  })
+  context.follow(id => context.observer.known && removedDisks(context.own(id)?.config).length > 0 && worker.wake(id))
 }

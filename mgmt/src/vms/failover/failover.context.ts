@@ -4,6 +4,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Step } from '../../core/kinds/transaction.ts'
 import { toMove } from '../migration/migration.rules.ts'
+import type { Autostart } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -15,10 +16,9 @@ export interface FailoverContext extends VmContext {
   placement(): PlacementPort
   protection(): ProtectionPort
   readonly schedules: Pick<ScheduleService, 'handover' | 'forget'>
+  readonly autostart: Pick<Autostart, 'startAgain'>
   snapshotsOf(vmId: string): StoredSnapshot[]
 }
-
-export const BY_THE_SERVICE = { name: 'system' }
 
 /** Hosts of a lower feature level ignore the records in `failover.kind.ts`. */
 export const LEVEL = 2

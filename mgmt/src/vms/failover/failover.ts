@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { afterAdoption } from '../migration/migration.plan.ts'
 import { toMove } from '../migration/migration.rules.ts'
 import { migrationStore, ownerOf } from '../migration/migration.store.ts'
-import { inStartOrder, startAgain } from '../power/vm.autostart.ts'
+import { inStartOrder } from '../power/vm.autostart.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { FailoverContext } from './failover.context.ts'
 import type { FailoverPort } from './failover.port.ts'
@@ -71,10 +71,9 @@ export function createFailover(
       )
       await Promise.all(lost.map(({ id }) => leftovers.discard(id)))
       const off = own.filter(({ id }) => isOff(observer.get(id)))
-      await startAgain(
-        context,
+      await context.autostart.startAgain(
         off.map(({ id }) => id),
-        new AbortController().signal,
+        core.workers.signal,
       )
     },
 

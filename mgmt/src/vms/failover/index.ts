@@ -1,7 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
+import { together } from '../../core/lib/together.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import type { StartGate } from '../power/start-gate.ts'
@@ -10,7 +10,14 @@ import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { createAdmission } from './admission.ts'
 import { type FailoverContext, isUnavailable, unchanged } from './failover.context.ts'
-import { arrivalRecord, disputedRecord, powerRecord, protectedRecord, restartRecord } from './failover.kind.ts'
+import {
+  arrivalRecord,
+  disputedRecord,
+  leftoverRecord,
+  powerRecord,
+  protectedRecord,
+  restartRecord,
+} from './failover.kind.ts'
 import type { FailoverPort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
 import { createFailover } from './failover.ts'
 import { createFirmwareStates } from './firmware-states.ts'
@@ -33,21 +40,21 @@ export interface VmFailover extends FailoverPort, TakeOverPreviewPort {
   atRisk(): Promise<VmAtRisk[]>
   /** Deletes the records of a VM that is being deleted. */
   forget(vmId: string): Promise<void>
-  /** Watches the VMs of this host until `signal` is aborted. */
-  supervise(signal: AbortSignal): Promise<void>
+  /** Begins to watch the VMs of this host. */
+  start(): Promise<void>
 }
 
 /** The part of high availability that works on VMs. */
 export function createVmFailover(
   context: FailoverContext,
-  parts: { migrate(vm: StoredVm): Promise<Task>; finishMerges(vmId: string): Promise<void> },
+  parts: { migrate(vm: StoredVm): Promise<Task>; finishMerges(vmId: string): void },
   times = FAILOVER_TIMES,
 ): VmFailover {
   const { core, records, observer } = context
   const firmware = createFirmwareStates(context)
   const power = createPowerStates(context)
   const replication = createReplication(context, { firmware, power })
-  const restarter = createRestarter(context, parts.migrate)
+  const restarter = createRestarter(context, parts.migrate, times.roundMs)
   const leftovers = createLeftovers(context)
   const reassignment = createReassignment(context, firmware)
   const arrivals = openRecords(core.store, arrivalRecord)
@@ -61,9 +68,9 @@ export function createVmFailover(
   /** The failed host may have been merging a snapshot. */
   const finishArrivals = async () => {
     for (const { id } of own(await arrivals.ids())) {
-      if ((await migrationStore(core).get(id)) !== undefined || core.tasks.holder(id) !== undefined) continue
+      if ((await migrationStore(core).get(id)) !== undefined || core.tasks.isLocked(id)) continue
       await arrivals.delete(id)
-      parts.finishMerges(id).catch(report)
+      parts.finishMerges(id)
     }
   }
 
@@ -79,11 +86,7 @@ export function createVmFailover(
   const round = async () => {
     if (!observer.known) return
     const vms = [...records.all()].filter(vm => core.owns(vm) && vm.phase === 'ready')
-    await leftovers.discardNoted().catch(report)
-    // A start or a migration takes long.
-    restarter.look(vms).catch(report)
-    await finishArrivals()
-    await replication.update(vms)
+    await together([leftovers.discardNoted(), restarter.check(vms), finishArrivals(), replication.update(vms)])
   }
 
   return {
@@ -123,13 +126,22 @@ export function createVmFailover(
       for (const each of [...byVm, disputed]) if (await each.has(vmId)) await each.delete(vmId)
     },
 
-    async supervise(signal) {
-      removeOrphans().catch(report)
-      for (;;) {
-        await delay(times.roundMs, undefined, { signal, ref: false }).catch(() => {})
-        if (signal.aborted) return
-        await round().catch(error => signal.aborted || report(error))
+    async start() {
+      const { workers, log } = core
+      // Without high availability, only its remaining records and those of a manual recovery need rounds.
+      const stored = new Set<string>()
+      for (const [index, each] of [...byVm, openRecords(core.store, leftoverRecord)].entries()) {
+        const note = (id: string, record: unknown) => void stored[record ? 'add' : 'delete'](`${index} ${id}`)
+        await each.follow(note, { signal: workers.signal, log })
       }
+      workers.add('protected-vms', {
+        title: 'Watching protected VMs',
+        everyMs: times.roundMs,
+        maxRetryMs: times.roundMs,
+        when: () => context.protection().activeGeneration() !== undefined || stored.size > 0 || restarter.hasCrashes(),
+        run: round,
+      })
+      workers.recover('unused-failover-records', { title: 'Deleting the state of deleted VMs', run: removeOrphans })
     },
   }
 }

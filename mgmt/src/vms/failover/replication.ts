@@ -18,7 +18,6 @@ export function createReplication(
   const { core, observer } = context
   const marks = openRecords(core.store, protectedRecord)
   const known = new Map<string, { key: string; until: number; isEligible: boolean }>()
-  const failing = new Set<string>()
 
   const mark = async ({ id, config }: StoredVm, isActive: boolean, isProtected: boolean) => {
     const isMarked = await marks.has(id)
@@ -49,20 +48,17 @@ export function createReplication(
     /** A start changes the record, even if it fails, or the VM is off again before the next round. */
     invalidate: (vmId: string): void => void known.delete(vmId),
 
-    /** Throws `unavailable` without quorum. */
+    /** Throws `unavailable` at once without quorum, and the failure of a single VM after the others. */
     async update(vms: readonly StoredVm[]): Promise<void> {
       const ids = new Set(vms.map(({ id }) => id))
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
-      for (const vm of vms) {
-        try {
-          await update(vm, context.protection().activeGeneration())
-          failing.delete(vm.id)
-        } catch (error) {
-          if (isUnavailable(error)) throw error
-          if (!failing.has(vm.id)) core.log.warn({ err: error, vm: vm.name }, 'its state is not replicated')
-          failing.add(vm.id)
-        }
-      }
+      let failure: Error | undefined
+      for (const vm of vms)
+        await update(vm, context.protection().activeGeneration()).catch(cause => {
+          if (isUnavailable(cause)) throw cause
+          failure ??= new Error(`The state of ${vm.name} is not replicated: ${cause.message}`, { cause })
+        })
+      if (failure !== undefined) throw failure
     },
   }
 }

@@ -1,17 +1,21 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { openRecords, type Revised } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { unlessLocked } from '../../core/tasks/when-unlocked.ts'
+import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff, startVm } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { BY_THE_SERVICE, type FailoverContext, hasLevel, isUnavailable, unchanged } from './failover.context.ts'
+import { type FailoverContext, hasLevel, isUnavailable, unchanged } from './failover.context.ts'
 import { type Restarts, restartRecord } from './failover.kind.ts'
 import { countOn, nextStep, RESTARTS_PER_HOST, recent } from './restart.rules.ts'
 
 export interface Restarter {
-  /** Takes the next step for each of these VMs that is down. Resolves when these steps have ended. */
-  look(vms: readonly StoredVm[]): Promise<void>
+  /** Begins the next step for each of these VMs that is down. */
+  check(vms: readonly StoredVm[]): Promise<void>
+  /** Whether `check` has to note the beginning or the end of a crash. */
+  hasCrashes(): boolean
   /** A VM has started, by whatever means. */
   started(vmId: string): Promise<void>
   /** A VM does not start on this host, and has to be tried on another one. */
@@ -20,16 +24,18 @@ export interface Restarter {
   ignore(vmIds: readonly string[]): void
 }
 
-const isLocked = (error: unknown) => error instanceof ApiError && error.code === 'locked'
-
 /** Restarts protected VMs whose guest has panicked or whose QEMU has died: a few times here, then on another host. */
-export function createRestarter(context: FailoverContext, migrate: (vm: StoredVm) => Promise<Task>): Restarter {
+export function createRestarter(
+  context: FailoverContext,
+  migrate: (vm: StoredVm) => Promise<Task>,
+  retryMs: number,
+): Restarter {
   const { core, observer } = context
   const records = openRecords(core.store, restartRecord)
   const migrations = migrationStore(core)
   /** Crashes from before a VM was protected, and those caused by fencing. */
   const ignored = new Set<string>()
-  const busy = new Set<string>()
+  const { signal } = core.workers
 
   const put = async (vm: StoredVm, value: Restarts, stored: Revised<Restarts> | undefined) => {
     const steps = [unchanged(context, vm), records.putting(vm.id, value, stored?.revision ?? 0)]
@@ -46,24 +52,30 @@ export function createRestarter(context: FailoverContext, migrate: (vm: StoredVm
 
   const restart = async (vm: StoredVm, attempt: number) => {
     const title = `Restart ${vm.name} after a failure`
-    const { id } = await context.task('vm.restart', title, vm, BY_THE_SERVICE, async task => {
+    const run = async (task: TaskContext) => {
       task.log(`High availability: attempt ${attempt} of ${RESTARTS_PER_HOST} on this host`)
       try {
         if (isOff(await observer.refresh(vm.id))) await startVm(context, vm.id)
       } finally {
         await observer.refresh(vm.id)
       }
-    })
-    await core.tasks.wait(id)
+    }
+    const task = await core.tasks.whenFree(vm.id, signal, () =>
+      context.task('vm.restart', title, vm, BY_THE_SERVICE, run),
+    )
+    await core.tasks.wait(task.id, signal)
   }
 
-  /** Its new host finds the record, and starts it. */
+  /** False when no other host takes the VM. Its new host finds the record, and starts it. */
   const isRelocated = async (vm: StoredVm) => {
     try {
-      const { status, error } = await core.tasks.wait((await migrate(vm)).id)
+      const task = await unlessLocked(migrate(vm))
+      // The next round tries again.
+      if (task === undefined) return true
+      const { status, error } = await core.tasks.wait(task.id, signal)
       return status === 'succeeded' || error?.code === 'interrupted'
     } catch (error) {
-      if (isLocked(error) || isUnavailable(error)) throw error
+      if (signal.aborted || isUnavailable(error)) throw error
       core.log.warn({ err: error, vm: vm.name }, 'no other host can take a VM that keeps failing')
       return false
     }
@@ -79,19 +91,23 @@ export function createRestarter(context: FailoverContext, migrate: (vm: StoredVm
     const observed = await observer.refresh(id)
     if (!isOff(observed) || (state !== 'due' && observed?.power !== 'crashed')) return
     const attempts = recent(stored?.value.attempts ?? [], Date.now())
-    const step = nextStep(attempts, hostId)
-    if (step === 'restart') {
+    const action = nextStep(attempts, hostId)
+    if (action === 'restart') {
       const next = [...attempts, { hostId, at: new Date().toISOString() }]
       if (await put(vm, { attempts: next, state: 'due' }, stored)) await restart(vm, countOn(next, hostId))
       return
     }
-    if (step === 'relocate' && (!(await put(vm, { attempts, state: 'due' }, stored)) || (await isRelocated(vm)))) return
+    if (action === 'relocate' && (!(await put(vm, { attempts, state: 'due' }, stored)) || (await isRelocated(vm))))
+      return
     core.log.warn({ vm: vm.name }, 'a protected VM keeps failing, and stays off until it is started manually')
     await put(vm, { attempts, state: 'abandoned' }, await records.get(id))
   }
 
-  const lookAt = async (vm: StoredVm, stored: Restarts | undefined) => {
-    const { id, config } = vm
+  const step = async (id: string) => {
+    const stored = (await records.get(id))?.value
+    const vm = context.own(id)
+    if (vm === undefined) return void ignored.delete(id)
+    const { config } = vm
     const observed = observer.get(id)
     const isCrashed = observed?.power === 'crashed'
     if (!isCrashed) ignored.delete(id)
@@ -108,25 +124,18 @@ export function createRestarter(context: FailoverContext, migrate: (vm: StoredVm
     if (isProtected && (hasFailed || stored?.state === 'due')) await recover(vm)
   }
 
+  // A start or a migration takes long, so each VM has its own turns.
+  const title = 'Restarting protected VMs that have crashed'
+  const worker = core.workers.addKeyed('vm-restarts', { title, retryMs, run: step })
+
   return {
     started,
+    hasCrashes: () => ignored.size > 0 || [...observer.all()].some(({ power }) => power === 'crashed'),
 
-    async look(vms) {
-      const stored = new Map((await records.listReadable()).map(({ id, value }) => [id, value]))
-      const due = vms.filter(({ id }) => stored.has(id) || ignored.has(id) || observer.get(id)?.power === 'crashed')
-      const steps = due.map(async vm => {
-        if (busy.has(vm.id)) return
-        busy.add(vm.id)
-        try {
-          await lookAt(vm, stored.get(vm.id))
-        } catch (error) {
-          const level = isLocked(error) || isUnavailable(error) ? 'debug' : 'warn'
-          core.log[level]({ err: error, vm: vm.name }, 'a protected VM is not restarted yet')
-        } finally {
-          busy.delete(vm.id)
-        }
-      })
-      await Promise.all(steps)
+    async check(vms) {
+      const crashed = vms.filter(({ id }) => observer.get(id)?.power === 'crashed').map(({ id }) => id)
+      const stored = (await records.listReadable()).map(({ id }) => id).filter(context.own)
+      for (const id of [...crashed, ...stored, ...ignored]) worker.wake(id)
     },
 
     async relocate(vmId) {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import { pollUntil, retry } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/vm.power.ts'
@@ -33,11 +34,9 @@ async function awaitTurn({ core, records, require }: VmContext, vmId: string, ta
   task.log(`Waiting for ${earlier.map(({ name }) => name).join(', ')}, which the start order puts first`)
   const migrations = migrationStore(core)
   // A VM that is stuck must not keep the later ones off.
-  const end = performance.now() + times.lockedMs + 1000 * delaysBefore(require(vmId), [...records.all()])
-  for (const { id } of earlier) {
-    while ((await migrations.get(id)) !== undefined && performance.now() < end)
-      await delay(times.pollMs, undefined, { signal })
-  }
+  const forMs = times.lockedMs + 1000 * delaysBefore(require(vmId), [...records.all()])
+  const haveStarted = async () => (await Promise.all(earlier.map(({ id }) => migrations.get(id)))).every(each => !each)
+  await pollUntil(haveStarted, { everyMs: times.pollMs, forMs, signal })
   const seconds = delayAfter(earlier)
   if (seconds === 0) return
   task.log(`Waiting for the start delay of ${seconds} s`)
@@ -49,16 +48,14 @@ export async function startAfterFailure(context: VmContext, vmId: string, task: 
   await awaitTurn(context, vmId, task, times)
   const began = performance.now()
   let reason = ''
-  for (;;) {
-    try {
-      return await startVm(context, vmId)
-    } catch (error) {
-      const isTemporary = isLockedDisk(error) || (await context.whyNotHere(vmId)) !== undefined
-      if (performance.now() - began >= (isTemporary ? times.lockedMs : times.failingMs)) throw error
-      const message = error instanceof Error ? error.message : String(error)
-      if (message !== reason) task.log(`It cannot start yet: ${message}`)
-      reason = message
-      await delay(times.retryMs, undefined, { signal: task.signal })
-    }
-  }
+  let isTemporary = false
+  const start = () =>
+    startVm(context, vmId).catch(async error => {
+      isTemporary = isLockedDisk(error) || (await context.whyNotHere(vmId)) !== undefined
+      if (error.message !== reason) task.log(`It cannot start yet: ${error.message}`)
+      reason = error.message
+      throw error
+    })
+  const when = () => performance.now() - began < (isTemporary ? times.lockedMs : times.failingMs)
+  await retry(start, { everyMs: times.retryMs, signal: task.signal, when })
 }

@@ -65,7 +65,7 @@ export function guestRoutes(guests: GuestService): Routes {
         },
         config: { permission: 'vms:read' },
       },
-      async request => await guests.look(request.params.id),
+      async request => await guests.info(request.params.id),
     )
 
     api.post(

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { ExecStatus, OsInfo, Pid } from './agent.parse.ts'
 import type { Ask } from './agent.ts'
 import { GUEST_LIMITS } from './guest.rules.ts'
@@ -23,24 +23,20 @@ export async function runInGuest(ask: Ask, { command, input, timeoutSeconds }: G
   const [path = '', ...arg] = typeof command === 'string' ? await shellFor(ask, command) : command
   const given = { path, arg, 'capture-output': true, 'input-data': Buffer.from(input).toString('base64') }
   const { pid } = await ask('guest-exec', Pid, given)
-  const deadline = Date.now() + timeoutSeconds * 1000
-  for (;;) {
-    const status = await ask('guest-exec-status', ExecStatus, { pid })
-    if (status.exited) {
-      const [stdout, stderr] = [decode(status['out-data']), decode(status['err-data'])]
-      const isCut = [stdout, stderr].some(text => text.length > GUEST_LIMITS.output)
-      return {
-        exitCode: status.exitcode ?? null,
-        stdout: stdout.slice(0, GUEST_LIMITS.output),
-        stderr: stderr.slice(0, GUEST_LIMITS.output),
-        truncated: isCut || status['out-truncated'] === true || status['err-truncated'] === true,
-      }
-    }
-    if (Date.now() > deadline)
-      throw new ApiError(
-        'illegal_state',
-        `The command is still running after ${timeoutSeconds} seconds. It continues in the guest; its output is lost.`,
-      )
-    await delay(POLL_MS)
+  const exitStatus = () => ask('guest-exec-status', ExecStatus, { pid }).then(status => status.exited && status)
+  const status = await pollUntil(exitStatus, { everyMs: POLL_MS, forMs: timeoutSeconds * 1000 })
+  if (status === undefined)
+    throw new ApiError(
+      'illegal_state',
+      `The command is still running after ${timeoutSeconds} seconds. It continues in the guest; its output is lost.`,
+    )
+  const stdout = decode(status['out-data'])
+  const stderr = decode(status['err-data'])
+  const isCut = [stdout, stderr].some(text => text.length > GUEST_LIMITS.output)
+  return {
+    exitCode: status.exitcode ?? null,
+    stdout: stdout.slice(0, GUEST_LIMITS.output),
+    stderr: stderr.slice(0, GUEST_LIMITS.output),
+    truncated: isCut || status['out-truncated'] === true || status['err-truncated'] === true,
   }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
+import { cachedByKey } from '../../core/lib/cached.ts'
 import type { VmContext } from '../vm.context.ts'
 import { Time } from './agent.parse.ts'
 import type { Ask } from './agent.ts'
@@ -9,7 +10,7 @@ import { readGuest } from './guest.info.ts'
 import { runInGuest } from './guest.run.ts'
 import type { Guest, GuestCommand, GuestOutput } from './guest.schema.ts'
 
-/** How long results are reused: several users may look at one page. */
+/** How long results are reused: several users may have one page open. */
 const FRESH_MS = 5_000
 
 /** Two clocks count as equal within this time, because a query takes a moment. */
@@ -17,7 +18,7 @@ const SAME_TIME_MS = 5_000
 
 /** The system inside a VM, through its guest agent. All throw `illegal_state` while no agent responds. */
 export interface GuestService {
-  look(vmId: string): Promise<Guest>
+  info(vmId: string): Promise<Guest>
   run(vmId: string, command: GuestCommand): Promise<GuestOutput>
   readFile(vmId: string, path: string): Promise<Buffer>
   writeFile(vmId: string, path: string, content: Buffer): Promise<void>
@@ -29,7 +30,6 @@ export interface GuestService {
   freeze(vmId: string, seconds: number): Promise<void>
   thaw(vmId: string): Promise<void>
   start(): Promise<void>
-  close(): void
 }
 
 export function createGuestService(
@@ -37,28 +37,19 @@ export function createGuestService(
   agentOf: (vmId: string) => Ask,
 ): GuestService {
   const freezer = createFreezer(context.core, agentOf)
-  const looks = new Map<string, { at: number; startedAt: string | null; guest: Promise<Guest> }>()
   const stateOf = (vmId: string) => context.view(context.require(vmId)).state
   const agent = (vmId: string) => {
     if (stateOf(vmId).power !== 'running') throw new ApiError('illegal_state', 'Not possible: the VM is not running.')
     return agentOf(vmId)
   }
+  const infos = cachedByKey(key => readGuest(agentOf(key.slice(0, key.indexOf(' ')))), FRESH_MS)
+  // A script that waits for the agent after a revert must not get the reply of the previous boot.
+  const keyOf = (vmId: string) => `${vmId} ${stateOf(vmId).startedAt}`
   const done = z.unknown()
   return {
-    look(vmId) {
-      const ask = agent(vmId)
-      const known = looks.get(vmId)
-      // A script that waits for the agent after a revert must not get the reply of the previous boot.
-      const { startedAt } = stateOf(vmId)
-      if (known?.startedAt === startedAt && Date.now() - known.at < FRESH_MS) return known.guest
-      const look = { at: Number.POSITIVE_INFINITY, startedAt, guest: readGuest(ask) }
-      looks.set(vmId, look)
-      const ended = () => {
-        look.at = Date.now()
-        setTimeout(() => looks.get(vmId) === look && looks.delete(vmId), FRESH_MS).unref()
-      }
-      look.guest.then(ended, ended)
-      return look.guest
+    info(vmId) {
+      agent(vmId)
+      return infos(keyOf(vmId))
     },
     run: async (vmId, command) => await runInGuest(agent(vmId), command),
     readFile: async (vmId, path) => await readGuestFile(agent(vmId), path),
@@ -73,15 +64,14 @@ export function createGuestService(
     async freeze(vmId, seconds) {
       agent(vmId)
       await freezer.freeze(vmId, seconds)
-      looks.delete(vmId)
+      infos.forget(keyOf(vmId))
     },
     async thaw(vmId) {
       agent(vmId)
       await freezer.thaw(vmId)
-      looks.delete(vmId)
+      infos.forget(keyOf(vmId))
     },
     start: freezer.resume,
-    close: freezer.close,
     async setTime(vmId) {
       const ask = agent(vmId)
       await ask('guest-set-time', done, { time: Date.now() * 1e6 }).catch(async error => {
@@ -89,7 +79,7 @@ export function createGuestService(
         const time = await ask('guest-get-time', Time)
         if (Math.abs(time / 1e6 - Date.now()) > SAME_TIME_MS) throw error
       })
-      looks.delete(vmId)
+      infos.forget(keyOf(vmId))
     },
   }
 }

@@ -18,7 +18,7 @@ test('a guest with an agent reports its system, runs commands and stores files',
   await using t = await testVms()
   const id = await t.make({ start: true, cloudInit: { user: 'ada' } })
   const { guests } = t.service
-  expect(await guests.look(id)).toMatchObject({ agent: true, hostName: 'web-1', users: [{ name: 'ada' }] })
+  expect(await guests.info(id)).toMatchObject({ agent: true, hostName: 'web-1', users: [{ name: 'ada' }] })
   expect(await guests.run(id, command('echo hello'))).toMatchObject({ exitCode: 0, stdout: '/bin/sh -c echo hello\n' })
   expect(await guests.run(id, command(['/bin/true', 'a b']))).toMatchObject({ stdout: '/bin/true a b\n' })
   const content = Buffer.alloc(150_000, 'abc')
@@ -30,10 +30,10 @@ test('a guest with an agent reports its system, runs commands and stores files',
 test('without an agent nothing is reported, and actions that need one say so', async () => {
   await using t = await testVms()
   const id = await t.make({ name: 'no-agent', start: true })
-  expect(await t.service.guests.look(id)).toMatchObject({ agent: false, system: null })
+  expect(await t.service.guests.info(id)).toMatchObject({ agent: false, system: null })
   await expect(t.service.guests.run(id, command('id'))).rejects.toMatchObject({ code: 'illegal_state' })
   await t.ended(t.service.power(id, 'stop', { name: 'admin' }))
-  expect(() => t.service.guests.look(id)).toThrow('is not running')
+  expect(() => t.service.guests.info(id)).toThrow('is not running')
 })
 
 test('what the agent reported is not reused after the VM was started again', async () => {
@@ -41,10 +41,10 @@ test('what the agent reported is not reused after the VM was started again', asy
   const id = await t.make({ start: true })
   const started = Date.now()
   await expect.poll(Date.now).toBeGreaterThan(started)
-  const before = await t.service.guests.look(id)
-  expect(await t.service.guests.look(id)).toBe(before)
+  const before = await t.service.guests.info(id)
+  expect(await t.service.guests.info(id)).toBe(before)
   for (const action of ['stop', 'start'] as const) await t.ended(t.service.power(id, action, { name: 'admin' }))
-  expect(await t.service.guests.look(id)).not.toBe(before)
+  expect(await t.service.guests.info(id)).not.toBe(before)
 })
 
 test('a frozen guest is thawed after its time, and by the next service when this one was killed', async () => {
@@ -52,7 +52,7 @@ test('a frozen guest is thawed after its time, and by the next service when this
   const id = await t.make({ start: true })
   const isFrozen = async () => await t.driver.askAgent(id, { execute: 'guest-fsfreeze-status' }, 1)
   await t.service.guests.freeze(id, 1)
-  expect((await t.service.guests.look(id)).frozen).toBe(true)
+  expect((await t.service.guests.info(id)).frozen).toBe(true)
   await expect.poll(isFrozen).toBe('thawed')
   await t.service.guests.freeze(id, 60)
   await t.again()
@@ -86,7 +86,7 @@ test('oversized replies of a guest are truncated', async () => {
     'guest-network-get-interfaces': [{ name: 'eth0', 'ip-addresses': [{ 'ip-address': '<script>' }] }],
   }
   await using t = await withAgent(({ execute }) => lies[execute])
-  const guest = await t.guests.look(t.id)
+  const guest = await t.guests.info(t.id)
   expect(Guest.safeParse(guest).error).toBeUndefined()
   expect(guest.agentVersion).toMatch(/^\[31m9{200,252}$/)
   expect(guest.users).toHaveLength(64)

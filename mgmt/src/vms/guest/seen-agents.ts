@@ -6,10 +6,13 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 const agentRecord = defineRecord({ key: 'settings/agent-in-vm-', schema: z.strictObject({}), scope: 'host' })
 
 /** VMs whose guest agent has responded on this host: while a VM is off, its agent cannot be asked. */
-export function createSeenAgents({ hostStore, log }: Pick<Core, 'hostStore' | 'log'>) {
+export function createSeenAgents({ hostStore, workers }: Pick<Core, 'hostStore' | 'workers'>) {
   const records = openRecords(hostStore, agentRecord)
   const ids = new Set<string>()
-  let writing: Promise<unknown> = Promise.resolve()
+  const writer = workers.addKeyed('guest-agents', {
+    title: 'Recording which VMs have a guest agent',
+    run: vmId => (ids.has(vmId) ? records.put(vmId, {}) : records.delete(vmId)),
+  })
   return {
     has: (vmId: string) => ids.has(vmId),
     async load(): Promise<void> {
@@ -18,14 +21,10 @@ export function createSeenAgents({ hostStore, log }: Pick<Core, 'hostStore' | 'l
     note(vmId: string): void {
       if (ids.has(vmId)) return
       ids.add(vmId)
-      writing = writing
-        .then(() => records.put(vmId, {}))
-        .catch(error => log.warn({ err: error, vm: vmId }, 'could not record that the VM has a guest agent'))
+      writer.wake(vmId)
     },
     async forget(vmId: string): Promise<void> {
-      if (!ids.delete(vmId)) return
-      await writing
-      await records.delete(vmId)
+      if (ids.delete(vmId)) await writer.run(vmId)
     },
   }
 }

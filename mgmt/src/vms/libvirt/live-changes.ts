@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { isLeaving } from '../../system/libvirt/virsh-error.ts'
 import { unplugPort } from '../../system/network/ovs.ts'
@@ -46,13 +47,11 @@ export async function adjustLive(virsh: Virsh, spec: VmSpec): Promise<unknown[]>
     if (changes === undefined) return await virsh.setCpus(id, count)
     for (const change of changes) await virsh.setCpu(id, change.id, change.enable)
   }
-  const isReleased = async (mac: string) => {
-    for (let poll = 0; poll < RELEASE_POLLS; poll++) {
-      if (hardwareIn(parseXml(await virsh.dumpXml(id, 'live'))).nics.every(nic => nic.mac !== mac)) return true
-      await delay(POLL_MS)
-    }
-    return false
-  }
+  const isReleased = (mac: string) =>
+    pollUntil(async () => hardwareIn(parseXml(await virsh.dumpXml(id, 'live'))).nics.every(nic => nic.mac !== mac), {
+      everyMs: POLL_MS,
+      attempts: RELEASE_POLLS,
+    })
   const plugNic = async (nic: Nic) => {
     // Read again: an earlier change may have taken or freed a port.
     const devices = find(parseXml(await virsh.dumpXml(id, 'live')), 'devices')

@@ -4,7 +4,7 @@ import type { Core } from '../../core/api/ports.ts'
 import { assertOwn } from '../../core/store/own.ts'
 import type { Hold } from '../../core/tasks/locks.ts'
 import type { VmVerb } from '../vm.rules.ts'
-import type { VmRecords } from '../vm.store.ts'
+import type { StoredVm, VmRecords } from '../vm.store.ts'
 
 type VmHold = Hold & { allows: readonly (VmVerb | 'background')[] }
 
@@ -26,11 +26,16 @@ export const RESTORING: VmHold = {
   refusal: () => new ApiError('illegal_state', NOT_RESTORED),
 }
 
-/** See `Locks`. These throw `illegal_state` for a VM that belongs to another host. */
+export const NOT_REPAIRED =
+  'An interrupted snapshot or restore has not been repaired yet. The repair is retried automatically.'
+
+/** See `Locks`. */
 export interface VmLocks {
+  /** Also throws `illegal_state` for a VM that belongs to another host. So does `edit`. */
   assertFree(id: string, verb?: VmVerb): void
   edit<T>(id: string, operation: string, run: () => Promise<T>): Promise<T>
-  reconcile<T>(id: string, operation: string, signal: AbortSignal, run: () => Promise<T>): Promise<T>
+  /** Does nothing if, after the wait, the VM is deleted or belongs to another host. */
+  reconcile(id: string, operation: string, signal: AbortSignal, run: (vm: StoredVm) => Promise<void>): Promise<void>
 }
 
 export function vmLocks(core: Core, records: Pick<VmRecords, 'find'>): VmLocks {
@@ -43,7 +48,14 @@ export function vmLocks(core: Core, records: Pick<VmRecords, 'find'>): VmLocks {
   return {
     assertFree: (id, verb) => core.tasks.assertFree(ownVm(id), verb),
     edit: async (id, ...how) => await core.tasks.edit(ownVm(id), ...how),
-    reconcile: async (id, ...how) => await core.tasks.reconcile(ownVm(id), ...how),
+    async reconcile(id, operation, signal, run) {
+      const name = records.find(id)?.name
+      if (name === undefined) return
+      await core.tasks.reconcile({ kind: 'vms', id, name }, operation, signal, async () => {
+        const vm = records.find(id)
+        if (vm !== undefined && core.owns(vm)) await run(vm)
+      })
+    },
   }
 }
 

@@ -27,7 +27,7 @@ export interface StepTools {
   invalidateDefinition(id: string): void
   checks: Pick<Checks, 'host' | 'volume'>
   layouts: Pick<Layouts, 'save' | 'forget'>
-  forgetSnapshots(vm: StoredVm): Promise<void>
+  deleteDependents(vm: StoredVm): Promise<void>
   /** Throws `in_use` when a snapshot contains the volume. */
   refuseInSnapshot(volumeId: string): void
   /** Throws `illegal_state` when a snapshot contains the current file of a volume: its later data is missing. */
@@ -63,7 +63,7 @@ function executors({
   noteFiles,
   checks,
   finishRemovals,
-  forgetSnapshots,
+  deleteDependents,
   layouts,
   prepareCpu,
 }: StepTools): {
@@ -218,7 +218,7 @@ function executors({
       return undefined
     },
     async deleteSnapshots(_, vm) {
-      await forgetSnapshots(vm)
+      await deleteDependents(vm)
       return undefined
     },
     async deleteVolumes({ volumeIds }) {

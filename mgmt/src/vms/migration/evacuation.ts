@@ -1,4 +1,4 @@
-import { once, setMaxListeners } from 'node:events'
+import { setMaxListeners } from 'node:events'
 import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
@@ -85,14 +85,12 @@ export function createEvacuation(
     const { signal, log } = batch.task
     for (let attempt = 1; !signal.aborted; attempt++) {
       const holder = core.tasks.holder(id)
-      if (holder?.kind === 'vm.backup') {
-        log(`Cancelling the task "${holder.title}"`)
-        cancel(holder.id)
-      }
+      if (holder?.kind === 'vm.backup') log(`Cancelling the task "${holder.title}"`)
       // Otherwise a VM that is already being migrated would be shut down.
       if (holder !== undefined && ['vm.migrate', 'vm.arrive', 'vm.backup'].includes(holder.kind)) {
         onQueued()
-        await Promise.race([core.tasks.wait(holder.id), once(signal, 'abort')])
+        await core.tasks.preempt(id, 'vm.backup')
+        await core.tasks.wait(holder.id, signal).catch(() => {})
       }
       // It may have been changed, stopped or deleted in the meantime.
       const vm = records.find(id)

@@ -76,12 +76,12 @@ export function createMigrationService(
   return {
     ...createEvacuation(context, { migrate, optionsOf }),
     obstacles,
-    settle: recovery.settle,
+    finishArrival: recovery.finishArrival,
     returns: createReturns(context, parts.members),
-    async start(signal) {
+    async start() {
       peers.serveStreams(liveTarget.serve)
-      await recovery.start(signal)
-      await queue.start(signal)
+      queue.start()
+      await recovery.start()
     },
     migrate: async (vmId, wanted, by) => (await migrate(context.require(vmId), wanted, by)).task,
     relocate: async (vm, by) => (await migrate(vm, {}, by, { isUrgent: true })).task,

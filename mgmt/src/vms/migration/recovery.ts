@@ -1,6 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { RunContext } from '../../core/workers/workers.ts'
+import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import { disksAvailable } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { VmContext } from '../vm.context.ts'
@@ -11,8 +12,8 @@ import type { LiveSource } from './source.live.ts'
 import type { LiveTarget } from './target.live.ts'
 import type { Target } from './target.ts'
 
-const BY_THE_SERVICE = { name: 'system' }
 const RETRY_MS = 500
+const MAX_RETRY_MS = 10_000
 
 /**
  * Drives each migration whose record names this host from its phase to its end. A handover from another host and a
@@ -20,9 +21,9 @@ const RETRY_MS = 500
  */
 export interface Recovery {
   /** For a task that needs the VM now: advances its migration, if any, until only a start remains. */
-  settle(vmId: string): Promise<void>
-  /** Follows the records until `signal` is aborted. */
-  start(signal: AbortSignal): Promise<void>
+  finishArrival(vmId: string): Promise<void>
+  /** Begins to follow the records. */
+  start(): Promise<void>
 }
 
 export function createRecovery(
@@ -38,8 +39,7 @@ export function createRecovery(
   const { core, driver, records, observer } = context
   const { liveSource, liveTarget, target, states } = parts
   const migrations = migrationStore(core)
-  /** Of the service. */
-  let closing = new AbortController().signal
+  const { workers, log } = core
 
   /** Deletes what this host still has of a VM that another one owns. */
   const removeTraces = async (vmId: string) => {
@@ -49,13 +49,13 @@ export function createRecovery(
     await observer.refresh(vmId)
   }
 
-  const settle: Recovery['settle'] = async vmId => {
+  const finishArrival: Recovery['finishArrival'] = async vmId => {
     const migration = await migrations.get(vmId)
     const vm = records.find(vmId)
     if (migration === undefined || vm === undefined || !core.owns(migration) || !core.owns(vm)) return
     if (migration.phase === 'starting') return
     if (migration.phase === 'sending') {
-      if ((await liveSource.resolve(vmId, { signal: closing, log: () => {} })) === 'stayed') return
+      if ((await liveSource.resolve(vmId, { signal: workers.signal, log() {} })) === 'stayed') return
     } else {
       if (await target.adopt(vm, migration)) return
       const owner = await ownerOf(core.store, 'vms', vmId)
@@ -73,64 +73,45 @@ export function createRecovery(
       if (outcome === 'migrated') await removeTraces(vmId)
       return
     }
-    await settle(vmId)
+    await finishArrival(vmId)
     const next = afterAdoption(migration)
     if (next !== undefined) await target.start(vmId, next, task)
   }
 
-  /** False when it has to be retried: the VM is locked, or its record or the pools of its disks are not available yet. */
-  const attempt = async (vmId: string): Promise<boolean> => {
+  const advance = async (vmId: string, { signal, again }: RunContext) => {
     const migration = await migrations.get(vmId)
-    if (migration === undefined || !core.owns(migration)) return true
-    const vm = records.find(vmId)
-    if (vm === undefined && (await ownerOf(core.store, 'vms', vmId)) === undefined) {
-      // The VM was deleted.
-      await migrations.delete(vmId)
-      return true
-    }
-    if (vm === undefined || !core.owns(vm) || !observer.known) return false
+    if (migration === undefined || !core.owns(migration)) return
+    if (records.find(vmId) === undefined && (await ownerOf(core.store, 'vms', vmId)) === undefined)
+      return await migrations.delete(vmId)
+    const vm = context.own(vmId)
     const isSource = migration.phase === 'sending'
-    if (!isSource && !(await disksAvailable(context, vm))) return false
+    // The record of the VM, the hypervisor or the pools of its disks are not available yet.
+    if (vm === undefined || !observer.known || !(isSource || (await disksAvailable(context, vm))))
+      return again(RETRY_MS)
+    // The holder may be the migration itself, so its record is read again.
+    if (core.tasks.isLocked(vmId)) return await core.tasks.whenFree(vmId, signal, () => again(0))
     const title = isSource
       ? `Recover the interrupted migration of ${vm.name}`
       : `Take over ${vm.name} from ${migration.sourceName}`
-    try {
-      const task = await context.task('vm.arrive', title, vm, BY_THE_SERVICE, task => complete(vmId, migration, task))
-      const { error } = await core.tasks.wait(task.id)
-      // Until it is known which host has the VM, neither may start it.
-      return !isSource || error === null
-    } catch (error) {
-      if (error instanceof ApiError && error.code === 'locked') return false
-      throw error
-    }
-  }
-
-  const driven = new Set<string>()
-  const drive = async (vmId: string, signal: AbortSignal) => {
-    if (driven.has(vmId)) return
-    driven.add(vmId)
-    try {
-      while (!signal.aborted && !(await attempt(vmId))) await delay(RETRY_MS, undefined, { signal, ref: false })
-    } catch (error) {
-      if (!signal.aborted) core.log.error({ err: error, vm: vmId }, 'a migration is left to the next start of its VM')
-    } finally {
-      driven.delete(vmId)
-    }
+    const task = await context.task('vm.arrive', title, vm, BY_THE_SERVICE, task => complete(vmId, migration, task))
+    const { error } = await core.tasks.wait(task.id, signal)
+    // Until it is known which host has the VM, neither may start it. Other failures are left to its next start.
+    if (error !== null && (isSource || error.code === 'unavailable')) throw new Error(`${title}: ${error.message}`)
   }
 
   return {
-    settle,
-    async start(signal) {
-      closing = signal
-      await states
-        .cleanUp()
-        .catch(error => core.log.warn({ err: error }, 'snapshot states of earlier migrations cannot be deleted'))
+    finishArrival,
+    async start() {
+      const title = 'Deleting the snapshot states of earlier migrations'
+      await workers.recover('migrated-snapshot-states', { title, run: states.cleanUp }).attempted
       await liveTarget.start()
+      const timing = { retryMs: RETRY_MS, maxRetryMs: MAX_RETRY_MS }
+      const worker = workers.addKeyed('migrations', { title: 'Completing migrations', ...timing, run: advance })
       const changed = (vmId: string, exists: boolean) => {
-        if (exists) void drive(vmId, signal)
+        if (exists) worker.wake(vmId)
         liveTarget.review(vmId)
       }
-      await migrations.follow(changed, { signal, log: core.log })
+      await migrations.follow(changed, { signal: workers.signal, log })
     },
   }
 }

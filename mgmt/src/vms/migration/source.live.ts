@@ -1,7 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { StreamPort } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Pace } from '../../core/lib/pace.ts'
+import { retry } from '../../core/lib/retry.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
@@ -18,7 +18,7 @@ import { migrationStore, ownerOf } from './migration.store.ts'
 const RETRY_MS = 1_000
 const IMAGES_MS = 24 * 3600 * 1000
 /** A target host that does not respond learns from the record what it has to do. */
-const TELL_MS = 15_000
+const REQUEST_MS = 15_000
 
 type Task = Pick<TaskContext, 'signal' | 'log' | 'progress'>
 
@@ -64,8 +64,8 @@ export function createLiveSource(
     openStream: (hostId, path, signal) => peers.openStream(hostId, path, signal, 'migration'),
   }
 
-  const tell = async (targetId: string, vmId: string, what: PeerRequest) => {
-    const { stream } = await request(peers, targetId, pathOf(vmId, what), AbortSignal.timeout(TELL_MS))
+  const ask = async (targetId: string, vmId: string, what: PeerRequest) => {
+    const { stream } = await request(peers, targetId, pathOf(vmId, what), AbortSignal.timeout(REQUEST_MS))
     stream.destroy()
   }
 
@@ -73,7 +73,7 @@ export function createLiveSource(
   const commit = async (vmId: string, targetId: string, { signal, log }: Pick<Task, 'signal' | 'log'>) => {
     let isResumed = false
     const resume = async () => {
-      isResumed ||= await tell(targetId, vmId, 'resume').then(
+      isResumed ||= await ask(targetId, vmId, 'resume').then(
         () => true,
         error => {
           core.log.warn({ err: error, vm: vmId }, 'a migrated VM is not resumed yet')
@@ -81,24 +81,23 @@ export function createLiveSource(
         },
       )
     }
-    for (;;) {
+    const handOver = async () => {
       const migration = await migrations.get(vmId)
       const vm = records.find(vmId)
       // The last commit has succeeded, whatever the response was.
-      if (migration?.phase !== 'sending' || vm === undefined || !core.owns(migration)) break
+      if (migration?.phase !== 'sending' || vm === undefined || !core.owns(migration)) return
       try {
         const { sourceName, hostState, revision, copies } = migration
         const next = { phase: 'resuming', hostId: targetId, sourceName, hostState } as const
         await migrations.handOver({ vm, snapshots: snapshotsOf(vmId), next, revision, copies })
-        break
       } catch (error) {
         core.log.warn({ err: error, vm: vm.name }, 'the handover of a migrated VM is not recorded yet')
         if (!isResumed) log('The cluster cannot record the new host yet')
         await resume()
-        if (signal.aborted && signal.reason !== CANCELLED) throw error
-        await delay(RETRY_MS)
+        throw error
       }
     }
+    await retry(handOver, { everyMs: RETRY_MS, when: () => !signal.aborted || signal.reason === CANCELLED })
     await resume()
   }
 
@@ -124,7 +123,7 @@ export function createLiveSource(
       return 'migrated'
     }
     // The copy on the target host may keep the disks locked.
-    await tell(migration.targetId, vmId, 'drop').catch(() => {})
+    await ask(migration.targetId, vmId, 'drop').catch(() => {})
     const domain = await driver.get(vmId)
     if (domain?.power === 'paused') await driver.act(vmId, 'resume')
     if (domain?.live?.options.clipboard) await reconnectClipboard(vmId, task)
@@ -135,7 +134,7 @@ export function createLiveSource(
   return {
     resolve,
     prepareTracking: (...what) => prepareTracking(context, peers, ...what),
-    tryRequest: (vmId, targetId, what) => tell(targetId, vmId, what).catch(() => {}),
+    tryRequest: (vmId, targetId, what) => ask(targetId, vmId, what).catch(() => {}),
 
     async sendImages(vmId, targetId, signal) {
       const { stream } = await request(peers, targetId, pathOf(vmId, 'images'), signal, IMAGES_MS)

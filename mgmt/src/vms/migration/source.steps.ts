@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
 import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
@@ -25,7 +25,7 @@ const POLL_MS = 20
 export interface SourceTools {
   disks: Pick<DiskMoves, 'moveWithin' | 'transfer' | 'abortTransfer' | 'release'>
   live: Pick<LiveSource, 'send' | 'sendImages' | 'tryRequest' | 'prepareTracking'>
-  recovery: Pick<Recovery, 'settle'>
+  recovery: Pick<Recovery, 'finishArrival'>
   schedules: Pick<ScheduleService, 'handover' | 'forget'>
   states: Pick<SnapshotStates, 'pack'>
   snapshotsOf(vmId: string): StoredSnapshot[]
@@ -43,13 +43,7 @@ interface Run {
 
 type Executors = { [Kind in MoveStep['kind']]: (step: Extract<MoveStep, { kind: Kind }>) => Promise<void> }
 
-async function until(isOver: () => boolean | Promise<boolean>): Promise<boolean> {
-  for (const end = performance.now() + TARGET_MS; !(await isOver()); ) {
-    if (performance.now() > end) return false
-    await delay(POLL_MS)
-  }
-  return true
-}
+const until = (isOver: () => boolean | Promise<boolean>) => pollUntil(isOver, { everyMs: POLL_MS, forMs: TARGET_MS })
 
 function executors(context: VmContext, parts: SourceTools, { vm, target, task, bandwidth }: Run): Executors {
   const { core, records, driver, tools } = context
@@ -104,7 +98,7 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
 
     async release({ volumeIds }) {
       // Until the previous migration is complete, the VM has no firmware here that could be taken along.
-      await parts.recovery.settle(id)
+      await parts.recovery.finishArrival(id)
       for (const volumeId of volumeIds) await parts.disks.release(volumeId)
     },
 
@@ -153,7 +147,7 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
       } catch (error) {
         // The owner defines it. Without quorum, that is left to its next start.
         await parts.recovery
-          .settle(id)
+          .finishArrival(id)
           .catch(cause => core.log.warn({ err: cause, vm: vm.name }, 'a VM is not defined again yet'))
         throw error
       }
@@ -191,7 +185,7 @@ export async function runMove(context: VmContext, parts: SourceTools, plan: Move
       await parts.disks
         .abortTransfer(id)
         .catch(cause => context.core.log.warn({ err: cause, volume: id }, 'the target host keeps a copy of a volume'))
-    // Otherwise the target host deletes its copies when it next looks for leftovers.
+    // Otherwise the target host deletes its copies with its next check for leftovers.
     if (plan.transfers.length > 0) void parts.live.tryRequest(run.vm.id, run.target.id, 'cleanup')
     throw error
   }

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream'
 import type { PeerStream } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
 import { imagesOf } from '../devices/vm.media.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
@@ -32,8 +33,6 @@ interface Session {
   readonly ending: AbortController
   readonly connections: ReturnType<typeof receiveConnections>
 }
-
-const REVIEW_AGAIN_MS = 30_000
 
 const illegal = (message: string) => new ApiError('illegal_state', message)
 
@@ -69,17 +68,7 @@ export function createLiveTarget(context: VmContext): LiveTarget {
   }
 
   /** Requests for a VM are carried out one after another. */
-  const turns = new Map<string, Promise<unknown>>()
-  const inTurn = <T>(vmId: string, work: () => Promise<T>): Promise<T> => {
-    const turn = (turns.get(vmId) ?? Promise.resolve()).then(work, work)
-    const settled: Promise<void> = turn
-      .catch(() => {})
-      .then(() => {
-        if (turns.get(vmId) === settled) turns.delete(vmId)
-      })
-    turns.set(vmId, settled)
-    return turn
-  }
+  const inTurn = inTurnsByKey()
 
   const isAbandoned = async (vmId: string) => {
     if (sessions.has(vmId) || (await incoming.sourceOf(vmId)) === undefined) return false
@@ -95,19 +84,16 @@ export function createLiveTarget(context: VmContext): LiveTarget {
       if (await isAbandoned(vmId)) await ((await isOurs(vmId)) ? forget(vmId) : drop(vmId))
     })
   }
-  const review = (vmId: string): void => {
-    discardIfAbandoned(vmId).catch(error => {
-      core.log.warn({ err: error, vm: vmId }, 'the copy of a failed migration cannot be discarded')
-      if (error instanceof ApiError && error.code === 'unavailable') setTimeout(review, REVIEW_AGAIN_MS, vmId).unref()
-    })
-  }
+  const title = 'Discarding the copies of failed migrations'
+  const review = core.workers.addKeyed('migration-copies', { title, run: discardIfAbandoned }).wake
 
   const receive = async (vmId: string, from: string, stream: Duplex) => {
     const record = records.find(vmId)
     if (record?.hostId !== from) throw illegal('This VM belongs to another host.')
     const maintenance = context.whyNoVms(core.hostId)
     if (maintenance !== undefined) throw illegal(`Not possible: ${maintenance}`)
-    if (sessions.has(vmId) || core.tasks.holder(vmId) !== undefined)
+    core.tasks.assertFree({ kind: 'vms', id: vmId, name: record.name })
+    if (sessions.has(vmId))
       throw new ApiError('locked', 'An earlier migration of this VM has not finished yet. Try again in a moment.')
     await drop(vmId)
     if ((await driver.get(vmId)) !== undefined) throw illegal('The target host already has a VM with this id.')

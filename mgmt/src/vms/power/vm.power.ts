@@ -81,7 +81,7 @@ export async function startVm(context: VmContext, id: string): Promise<void> {
   const { driver, observer, tools } = context
   if (context.core.tasks.hasHold(id, RESTORING)) throw new ApiError('illegal_state', NOT_RESTORED)
   await refuseElsewhere(context, id)
-  await context.settle(id)
+  await context.finishArrival(id)
   await tools.finishRemovals(id)
   for (const { volumeId } of remainingDisks(context.require(id).config)) {
     if (await tools.storage.layers.ensurePermanentName(volumeId)) tools.invalidateDefinition(id)

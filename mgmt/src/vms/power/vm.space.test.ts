@@ -1,18 +1,24 @@
-import pino from 'pino'
-import { expect, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { testCore } from '../../testing/core.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
-import { createSpaceWatch } from './vm.space.ts'
+import { resumeWhenWritable } from './vm.space.ts'
+
+afterEach(() => void vi.useRealTimers())
 
 /** One paused VM with two disks. The pool of the second is full, and does not respond. */
 function paused(pausedFor: ObservedVm['pausedFor'], holder?: { kind: string }) {
-  const around = { hasSpace: false, responds: false, whyNotHere: undefined as string | undefined, now: 0 }
+  vi.useFakeTimers()
+  const core = testCore()
+  onTestFinished(() => core.workers.close())
+  const around = { hasSpace: false, responds: false, whyNotHere: undefined as string | undefined }
   const done: string[] = []
   const vm = { id: 'vm', name: 'vm', config: { disks: [{ volumeId: 'a' }, { volumeId: 'b' }] } }
   const observed = { power: 'paused', problem: 'paused', pausedFor }
   const context = {
-    core: { owns: () => true, log: pino({ enabled: false }), tasks: { holder: () => holder } },
-    records: { all: () => [vm] },
+    core: { ...core, tasks: { holder: () => holder, isLocked: () => holder !== undefined } },
+    own: () => vm,
+    follow: (listener: (id: string) => void) => listener(vm.id),
     observer: { get: () => observed, refresh: async () => observed },
     driver: {
       async act(_id: string, action: string) {
@@ -28,16 +34,15 @@ function paused(pausedFor: ObservedVm['pausedFor'], holder?: { kind: string }) {
       },
     },
     whyNotHere: async () => around.whyNotHere,
-    edit: (_id: string, _operation: string, run: () => Promise<void>) =>
-      holder ? Promise.reject(new Error('locked')) : run(),
+    reconcile: (_id: string, _operation: string, _signal: AbortSignal, run: () => Promise<void>) => run(),
   }
-  const watch = createSpaceWatch(context as unknown as VmContext, () => around.now)
-  const resumesAfter = async (change: Partial<typeof around>) => {
+  resumeWhenWritable(context as unknown as VmContext)
+  const resumesAfter = async (change: Partial<typeof around>, ms = 10_000) => {
     Object.assign(around, change)
-    await watch.look()
+    await vi.advanceTimersByTimeAsync(ms)
     return done.splice(0).includes('resume')
   }
-  return { resumesAfter, observed }
+  return { resumesAfter, observed, runs: () => core.workers.states()[0]?.runs }
 }
 
 test('a backup does not keep a VM paused, but other tasks do', async () => {
@@ -57,8 +62,8 @@ test('a VM whose storage failed resumes when it responds, and after another fail
   expect(await resumesAfter({ hasSpace: true })).toBe(false)
   expect(await resumesAfter({ responds: true })).toBe(true)
   observed.pausedFor = 'storage'
-  expect(await resumesAfter({ now: 59_000 })).toBe(false)
-  expect(await resumesAfter({ now: 60_000 })).toBe(true)
+  expect(await resumesAfter({}, 59_000)).toBe(false)
+  expect(await resumesAfter({}, 1_000)).toBe(true)
 })
 
 test.each(['space', 'storage'] as const)('a VM that another host may run is not resumed (%s)', async pausedFor => {
@@ -67,6 +72,8 @@ test.each(['space', 'storage'] as const)('a VM that another host may run is not 
   expect(await resumesAfter({ whyNotHere: undefined })).toBe(true)
 })
 
-test('a VM that a user or its watchdog paused stays paused', async () => {
-  expect(await paused(undefined).resumesAfter({ hasSpace: true, responds: true })).toBe(false)
+test('a VM that a user or its watchdog paused stays paused, and is not even checked', async () => {
+  const { resumesAfter, runs } = paused(undefined)
+  expect(await resumesAfter({ hasSpace: true, responds: true })).toBe(false)
+  expect(runs()).toBe(0)
 })

@@ -1,77 +1,59 @@
+import { ApiError } from '../../core/api/errors.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { ObservedVm } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 
-const LOOK_MS = 10_000
+const CHECK_MS = 10_000
 
-/** Storage that can be read may still fail a write. The guest is then not resumed in every round. */
+/** Storage that can be read may still fail a write. The guest is then not resumed after every check. */
 const RESUME_AGAIN_MS = 60_000
 
 /**
  * VMs that an I/O error has paused resume automatically when their pools have space or respond again. QEMU repeats the
  * failed requests, so no write is lost.
  */
-export function createSpaceWatch(context: VmContext, now = () => performance.now()) {
-  const { core, records, observer, driver, tools } = context
+export function resumeWhenWritable(context: VmContext): void {
+  const { core, observer, driver, tools } = context
   const notBefore = new Map<string, number>()
-  let timer: NodeJS.Timeout | undefined
-  let looking = Promise.resolve()
 
-  const hasSpace = async ({ config }: StoredVm) => {
-    for (const { volumeId } of remainingDisks(config)) {
-      if (!(await tools.storage.layers.ensureWritable(volumeId))) return false
+  const canWrite = async ({ config }: StoredVm, pausedFor: 'space' | 'storage') => {
+    const check = async (volumeId: string) =>
+      pausedFor === 'space'
+        ? await tools.storage.layers.ensureWritable(volumeId)
+        : await driver.isReadable((await tools.storage.volumeForVm(volumeId)).path)
+    try {
+      for (const { volumeId } of remainingDisks(config)) if (!(await check(volumeId))) return false
+      return true
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 'unavailable') return false
+      throw error
     }
-    return true
   }
-  const responds = async ({ config }: StoredVm) => {
-    for (const { volumeId } of remainingDisks(config)) {
-      if (!(await driver.isReadable((await tools.storage.volumeForVm(volumeId)).path))) return false
-    }
-    return true
-  }
-  const canWrite = async (vm: StoredVm, pausedFor: ObservedVm['pausedFor']) => {
-    if (pausedFor === 'space') return await hasSpace(vm)
-    return now() >= (notBefore.get(vm.id) ?? 0) && (await responds(vm))
-  }
-  const look = async () => {
-    for (const [id, time] of notBefore) if (time <= now()) notBefore.delete(id)
-    for (const vm of [...records.all()].filter(core.owns)) {
-      const pausedFor = observer.get(vm.id)?.pausedFor
-      if (pausedFor === undefined) continue
-      try {
-        // Storage and cluster often fail together, and another host may be running the VM by now.
-        if ((await context.whyNotHere(vm.id)) !== undefined || !(await canWrite(vm, pausedFor))) continue
-        const resume = async () => {
-          if ((await observer.refresh(vm.id))?.pausedFor !== pausedFor) return
-          // Again: the checks may have taken long.
-          if ((await context.whyNotHere(vm.id)) !== undefined) return
-          if (pausedFor === 'storage') notBefore.set(vm.id, now() + RESUME_AGAIN_MS)
-          await driver.act(vm.id, 'resume')
-          await observer.refresh(vm.id)
-          core.log.info({ vm: vm.name, pausedFor }, 'the VM was resumed: it can write to its disks again')
-        }
-        // A backup locks it for long, and does not mind.
-        await (core.tasks.holder(vm.id)?.kind === 'vm.backup'
-          ? resume()
-          : context.edit(vm.id, 'it is being resumed', resume))
-      } catch (error) {
-        // A task uses it, or its pool is offline: the next check tries again.
-        core.log.debug({ err: error, vm: vm.name }, 'a VM that an I/O error has paused still waits')
+
+  const worker = core.workers.addKeyed('paused-vms', {
+    title: 'Resuming VMs that an I/O error has paused',
+    pauseMs: CHECK_MS,
+    async run(id, { signal, again }) {
+      const vm = context.own(id)
+      const pausedFor = observer.get(id)?.pausedFor
+      if (vm === undefined || pausedFor === undefined) return
+      again(CHECK_MS)
+      if (pausedFor === 'storage' && performance.now() < (notBefore.get(id) ?? 0)) return
+      // Storage and cluster often fail together, and another host may be running the VM by now.
+      if ((await context.whyNotHere(id)) !== undefined || !(await canWrite(vm, pausedFor))) return
+      const resume = async () => {
+        if ((await observer.refresh(id))?.pausedFor !== pausedFor) return
+        // Again: the checks may have taken long.
+        if ((await context.whyNotHere(id)) !== undefined) return
+        if (pausedFor === 'storage') notBefore.set(id, performance.now() + RESUME_AGAIN_MS)
+        await driver.act(id, 'resume')
+        await observer.refresh(id)
+        core.log.info({ vm: vm.name, pausedFor }, 'the VM was resumed: it can write to its disks again')
       }
-    }
-  }
-
-  return {
-    look,
-    start() {
-      timer = setInterval(() => {
-        looking = looking.then(look)
-      }, LOOK_MS).unref()
+      // A backup locks the VM for long, and is not disturbed by this.
+      if (core.tasks.holder(id)?.kind === 'vm.backup') await resume()
+      else if (!core.tasks.isLocked(id)) await context.reconcile(id, 'it is being resumed', signal, resume)
     },
-    async close() {
-      clearInterval(timer)
-      await looking
-    },
-  }
+  })
+  context.follow(id => observer.get(id)?.pausedFor && worker.wake(id))
 }

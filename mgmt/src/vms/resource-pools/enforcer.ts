@@ -18,14 +18,16 @@ interface Sources {
 }
 
 /** Keeps the slices of this host in line with the resource pools. Without CPU limits and reservations, it has no timer. */
-export function createEnforcer(core: Pick<Core, 'store' | 'log' | 'hostId'>, driver: SliceDriver, sources: Sources) {
+export function createEnforcer(
+  core: Pick<Core, 'store' | 'workers' | 'log' | 'hostId'>,
+  driver: SliceDriver,
+  sources: Sources,
+) {
   const reader = readKind(core.store, resourcePoolKind)
-  const closing = new AbortController()
+  const workers = core.workers.group()
+  const { signal } = workers
   const applied = new Map<string, Slice>()
   let problem: string | undefined
-  let timer: NodeJS.Timeout | undefined
-  let running = Promise.resolve()
-  let isQueued = false
 
   /** Resolves with whether the result depends on where VMs run. */
   const apply = async (): Promise<boolean> => {
@@ -41,7 +43,7 @@ export function createEnforcer(core: Pick<Core, 'store' | 'log' | 'hostId'>, dri
       }))
     const slices = planSlices(pools, vms, { id: core.hostId, threads: sources.threads() })
     for (const slice of slices) {
-      if (closing.signal.aborted || isDeepStrictEqual(applied.get(slice.name), slice)) continue
+      if (signal.aborted || isDeepStrictEqual(applied.get(slice.name), slice)) continue
       await driver.configure(slice)
       applied.set(slice.name, slice)
     }
@@ -54,34 +56,24 @@ export function createEnforcer(core: Pick<Core, 'store' | 'log' | 'hostId'>, dri
     return isDivided
   }
 
-  const run = async () => {
-    isQueued = false
-    clearTimeout(timer)
-    if (closing.signal.aborted) return
-    try {
-      const isDivided = await apply()
-      problem = undefined
-      if (!isDivided) return
-    } catch (error) {
-      if (problem === undefined) core.log.warn({ err: error }, 'resource pools could not be applied')
-      problem = error instanceof Error ? error.message : String(error)
-    }
-    timer = setTimeout(request, REPLAN_MS).unref()
-  }
-
-  function request() {
-    if (!isQueued) running = running.then(run)
-    isQueued = true
-  }
+  const worker = workers.add('resource-pools', {
+    title: 'Applying resource pools',
+    alert: false,
+    async run({ again }) {
+      try {
+        if (await apply()) again(REPLAN_MS)
+        problem = undefined
+      } catch (error) {
+        problem = error instanceof Error ? error.message : String(error)
+        throw error
+      }
+    },
+  })
 
   return {
     /** Why the last attempt failed. */
     problem: () => problem,
-    start: () => reader.follow(request, { signal: closing.signal, log: core.log }),
-    async close() {
-      closing.abort()
-      await running
-      clearTimeout(timer)
-    },
+    start: () => reader.follow(() => worker.wake(), { signal, log: core.log }),
+    close: workers.close,
   }
 }

@@ -19,7 +19,6 @@ it.each([
   await using hosts = await protectedHosts()
   const { a, b } = hosts
   const id = await hosts.make('web', { start: false })
-  a.service.schedules.close()
   await scheduleStore(a.core.hostStore).put(id, { schedule: daily(), doneAt: Date.now() - missed * DAY_MS }, 0)
   await a.ended(a.service.power(id, 'start', BY))
   if (way === 'migration') await a.ended(a.service.migration.migrate(id, { live: true }, BY))

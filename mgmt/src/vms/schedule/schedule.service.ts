@@ -1,5 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { dueAround, isDue } from '../../core/lib/schedule.rules.ts'
+import { together } from '../../core/lib/together.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
 import { timesOf } from './schedule.rules.ts'
@@ -21,12 +24,9 @@ export interface ScheduleService {
   /** Takes the snapshots that are due; resolves when the tasks have started. */
   tick(): Promise<void>
   start(): void
-  close(): void
 }
 
 const TICK_MS = 30_000
-const BY_THE_SERVICE = { name: 'system' }
-const isBusy = (error: unknown) => error instanceof ApiError && error.code === 'locked'
 
 /**
  * Takes snapshots by schedule. Runs missed while the host was off or the VM was busy are replaced by a single one. A VM
@@ -37,42 +37,43 @@ export function createScheduleService(
   snapshots: Pick<SnapshotService, 'refuseTake' | 'takeScheduled'>,
   now: () => number = Date.now,
 ): ScheduleService {
-  const { core, records } = context
+  const { core } = context
   // Only the host of a VM acts on it, and keeps it when it joins or leaves a cluster.
   const store = scheduleStore(core.hostStore)
-  let timer: NodeJS.Timeout | undefined
 
-  const run = async (vmId: string, stored: StoredSchedule, revision: number) => {
-    const vm = records.find(vmId)
+  const run = async (vmId: string, stored: StoredSchedule, revision: number, signal: AbortSignal) => {
+    const vm = context.own(vmId)
     const { schedule, doneAt } = stored
-    const isOurs = vm !== undefined && core.owns(vm) && vm.phase === 'ready'
-    if (!isOurs || !schedule.enabled || vm.config.template === true) return
+    if (vm?.phase !== 'ready' || !schedule.enabled || vm.config.template === true) return
     // The clock was ahead: without this, no snapshot would be taken until that time is reached again.
     if (doneAt > now()) return void (await store.put(vmId, { schedule, doneAt: now() }, revision))
-    if (!isDue(timesOf(schedule), { doneAt, now: now() })) return
+    if (!isDue(timesOf(schedule), { doneAt, now: now() }) || core.tasks.isLocked(vmId)) return
     let refusal: unknown
     try {
       snapshots.refuseTake(vm)
     } catch (error) {
-      if (isBusy(error)) return
       refusal = error
     }
     // Recorded first: a snapshot that fails, or ends the service, is not retried until the next one is due.
     if (!(await store.put(vmId, { schedule, doneAt: now() }, revision))) return
     const title = `Take the scheduled snapshot of ${vm.name}`
-    await context.task('vm.scheduled-snapshot', title, vm, BY_THE_SERVICE, async task => {
+    const take = async (task: TaskContext) => {
       if (refusal !== undefined) throw refusal
-      await snapshots.takeScheduled(vm, schedule, task)
-    })
+      await snapshots.takeScheduled(context.require(vmId), schedule, task)
+    }
+    await core.tasks.whenFree(vmId, signal, () =>
+      context.task('vm.scheduled-snapshot', title, vm, BY_THE_SERVICE, take),
+    )
   }
 
-  const tick = async () => {
-    for (const { vmId, stored, revision } of await store.all()) {
-      await run(vmId, stored, revision).catch(error =>
-        core.log.error({ err: error, vm: vmId }, 'a scheduled snapshot was not taken'),
-      )
-    }
-  }
+  const worker = core.workers.add('scheduled-snapshots', {
+    title: 'Taking scheduled snapshots',
+    async run({ signal, again }) {
+      const all = await store.all()
+      if (all.length > 0) again(TICK_MS)
+      await together(all.map(({ vmId, stored, revision }) => run(vmId, stored, revision, signal)))
+    },
+  })
 
   const save = async (vmId: string, stored: StoredSchedule | null, revision: number) => {
     context.require(vmId)
@@ -80,10 +81,11 @@ export function createScheduleService(
     else if (!(await store.put(vmId, stored, revision)))
       throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
     core.events.resource('vms', vmId, 'updated')
+    worker.wake()
   }
 
   return {
-    tick,
+    tick: worker.run,
     all: async () => new Map((await store.all()).map(({ vmId, stored }) => [vmId, stored.schedule])),
     async get(vmId) {
       context.require(vmId)
@@ -102,11 +104,6 @@ export function createScheduleService(
       if (schedule !== undefined) await save(vmId, { schedule, doneAt }, (await store.get(vmId)).revision)
     },
     forget: store.delete,
-    start() {
-      const look = () => tick().catch(error => core.log.error({ err: error }, 'schedules cannot be read'))
-      void look()
-      timer = setInterval(() => void look(), TICK_MS).unref()
-    },
-    close: () => clearInterval(timer),
+    start: worker.wake,
   }
 }

@@ -6,7 +6,7 @@ import type { StoragePort } from '../../storage/storage.port.ts'
 import { emptyIfNotFound } from '../clones/vm.original.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
-import { AWAITING_REPAIR } from '../lifecycle/vm.locks.ts'
+import { REPAIR_RETRY_MS, repairInTask } from '../lifecycle/vm.tasks.ts'
 import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -44,15 +44,13 @@ export interface SnapshotService {
   takeScheduled(vm: StoredVm, how: { keep: number; quiesce: boolean }, task: Work): Promise<void>
   /** Removes all snapshots of a VM that is being deleted. It is idempotent. */
   forget(vm: StoredVm): Promise<void>
-  /** Marks the VMs with an unfinished snapshot operation; to be called before any access to VMs. */
-  lockUnfinished(): void
-  /** Completes operations during which the service was killed, except merges: a VM can be started before these. */
-  recover(): Promise<void>
-  /** Continues merges, which may take hours: those of one VM, or of all. */
-  finishMerges(vmId?: string): Promise<void>
+  /** The VMs with an operation during which the service was killed, except merges: a VM can be started before these. */
+  interruptedVms(): string[]
+  /** Completes or undoes these operations of one VM. */
+  repair(vmId: string, signal: AbortSignal): Promise<void>
+  /** Continues merges in the background, because they may take hours: those of one VM, or of all. */
+  finishMerges(vmId?: string): void
 }
-
-const BY_THE_SERVICE = { name: 'system' }
 
 export function createSnapshotService(
   vms: VmContext,
@@ -67,13 +65,13 @@ export function createSnapshotService(
     return snapshot
   }
   /** An operation of another host is completed by that host. */
-  const isUnfinished = (snapshot: StoredSnapshot) => {
-    const { phase, config } = snapshot
-    const isOver = phase === 'ready' && config.revert === undefined && vms.records.find(config.vmId) !== undefined
-    return !isOver && vms.core.owns(snapshot)
-  }
-  const isMerging = ({ phase, config }: StoredSnapshot) =>
-    phase === 'deleting' && config.revert === undefined && vms.records.find(config.vmId) !== undefined
+  const ownOf = (vmId: string) => snapshots.ofVm(vmId).filter(vms.core.owns)
+  const isInterrupted = ({ phase, config }: StoredSnapshot) =>
+    phase === 'creating' || config.revert !== undefined || vms.records.find(config.vmId) === undefined
+  const isMerging = ({ phase }: StoredSnapshot) => phase === 'deleting'
+  const isLeftByClones = ({ phase, config }: StoredSnapshot) => phase === 'ready' && config.forClones === true
+  const vmsWith = (isWanted: (snapshot: StoredSnapshot) => boolean) =>
+    [...snapshots.all()].filter(each => vms.core.owns(each) && isWanted(each)).map(({ config }) => config.vmId)
 
   /** Layers of the pools that contain the VM's disks. */
   const layersOf = async (volumeIds: readonly string[]) => {
@@ -160,60 +158,45 @@ export function createSnapshotService(
     }
   }
 
-  const recoverOne = async (snapshot: StoredSnapshot, task: Work) => {
+  /** Completes the unfinished operation on a snapshot, if there still is one. */
+  const finish = async (id: string, signal: AbortSignal) => {
+    const snapshot = snapshots.find(id)
+    if (snapshot === undefined || !vms.core.owns(snapshot)) return
+    const vm = vms.records.find(snapshot.config.vmId)
     // A version that does not know snapshots deleted the VM.
-    if (vms.records.find(snapshot.config.vmId) === undefined) return await forget(snapshot.config.vmId)
-    if (snapshot.phase === 'creating') return await recoverTake(context, snapshot)
-    if (snapshot.phase === 'deleting') return await deleteSnapshot(context, snapshot.id, task)
-    await recoverRevert(context, snapshot, task)
+    if (vm === undefined) return await forget(snapshot.config.vmId)
+    const title = `Finish the snapshot "${snapshot.config.title}" of ${vm.name}`
+    await repairInTask(vms, vm, { title, signal, cancellable: isMerging(snapshot) }, task => {
+      if (isMerging(snapshot)) return deleteSnapshot(context, id, task)
+      return snapshot.phase === 'creating' ? recoverTake(context, snapshot) : recoverRevert(context, snapshot, task)
+    })
   }
 
-  /**
-   * Marks snapshots for deletion that were taken for clones before the service was killed, unless a clone depends on
-   * them.
-   */
-  const deleteUnusedForClones = async () => {
-    for (const snapshot of [...snapshots.all()].filter(vms.core.owns)) {
-      if (snapshot.config.forClones !== true || snapshot.phase !== 'ready') continue
-      const { vmId } = snapshot.config
-      // Clones of it are being created right now.
-      if (vms.core.tasks.holder(vmId) !== undefined) continue
-      try {
-        await vms.edit(vmId, 'a snapshot for clones is being deleted', async () => {
-          await refuseBase(snapshot)
-          await snapshots.update(snapshot.id, { phase: 'deleting' })
+  /** A snapshot that was taken for clones before the service was killed is deleted, unless a clone depends on it. */
+  const deleteUnlessCloned = async (snapshot: StoredSnapshot) => {
+    try {
+      await refuseBase(snapshot)
+      await snapshots.update(snapshot.id, { phase: 'deleting' })
+    } catch (error) {
+      // The clone may be an incomplete one, whose removal is still to come.
+      const isFinal = [...vms.records.all()].every(vm => vm.phase === 'ready' || !vms.core.owns(vm))
+      if (!(error instanceof ApiError && error.code === 'in_use' && isFinal)) throw error
+      await context.note(snapshot.id, { forClones: undefined })
+    }
+  }
+
+  const merger = vms.core.workers.addKeyed('snapshot-merges', {
+    title: 'Finishing the deletion of snapshots',
+    maxRetryMs: REPAIR_RETRY_MS,
+    async run(vmId, { signal }) {
+      if (ownOf(vmId).some(isLeftByClones))
+        await vms.reconcile(vmId, 'a snapshot for clones is being checked', signal, async () => {
+          for (const snapshot of ownOf(vmId).filter(isLeftByClones)) await deleteUnlessCloned(snapshot)
         })
-      } catch (error) {
-        if (!(error instanceof ApiError) || error.code !== 'in_use')
-          vms.core.log.error({ err: error, snapshot: snapshot.id }, 'a snapshot for clones could not be deleted')
-        else await context.note(snapshot.id, { forClones: undefined })
-      }
-    }
-  }
-
-  /** Completes unfinished operations, in tasks that users can see. Failures are retried by the next start. */
-  const finish = async (which: (snapshot: StoredSnapshot) => boolean) => {
-    for (const snapshot of [...snapshots.all()].filter(which)) {
-      const { vmId, title } = snapshot.config
-      const vm = vms.records.find(vmId)
-      const run = async (task: Work) => await recoverOne(snapshot, task)
-      try {
-        if (vm === undefined) {
-          await run({ signal: new AbortController().signal, log: () => {}, progress: () => {} })
-          continue
-        }
-        if (snapshots.find(snapshot.id) === undefined) continue
-        const what = `Finish the snapshot "${title}" of ${vm.name}`
-        const task = await vms.task('vm.repair', what, vm, BY_THE_SERVICE, run)
-        const { error } = await vms.core.tasks.wait(task.id)
-        if (error !== null) vms.core.log.error({ taskId: task.id, error }, 'a snapshot could not be finished')
-      } catch (error) {
-        vms.core.log.error({ err: error, snapshot: snapshot.id }, 'a snapshot could not be finished')
-      }
-      // While merges wait for their turn, other tasks may use the VM.
-      if (!isMerging(snapshot)) vms.core.tasks.setHold(vmId, AWAITING_REPAIR, false)
-    }
-  }
+      for (const { id } of ownOf(vmId).filter(isMerging))
+        await vms.core.tasks.whenFree(vmId, signal, () => finish(id, signal))
+    },
+  })
 
   return {
     async list(vmId) {
@@ -272,7 +255,8 @@ export function createSnapshotService(
 
     async remove(vmId, id, by) {
       const [vm, snapshot] = [vms.require(vmId), find(vmId, id)]
-      vms.assertCan('snapshot', vm)
+      // Deleting a snapshot whose repair keeps failing is the way out of `AWAITING_REPAIR`, which allows this verb.
+      vms.assertCan(isInterrupted(snapshot) ? 'editHardware' : 'snapshot', vm)
       await refuseBase(snapshot)
       await requireSpaceForMerge(context, snapshot)
       const title = `Delete the snapshot "${snapshot.config.title}" of ${vm.name}`
@@ -333,16 +317,12 @@ export function createSnapshotService(
 
     forget: async ({ id }) => await forget(id),
 
-    lockUnfinished() {
-      for (const snapshot of snapshots.all())
-        if (isUnfinished(snapshot) && !isMerging(snapshot))
-          vms.core.tasks.setHold(snapshot.config.vmId, AWAITING_REPAIR, true)
+    interruptedVms: () => vmsWith(isInterrupted),
+    async repair(vmId, signal) {
+      for (const { id } of ownOf(vmId).filter(isInterrupted)) await finish(id, signal)
     },
-    recover: async () => await finish(snapshot => isUnfinished(snapshot) && !isMerging(snapshot)),
-    async finishMerges(vmId) {
-      if (vmId === undefined) await deleteUnusedForClones()
-      const isWanted = ({ config }: StoredSnapshot) => vmId === undefined || config.vmId === vmId
-      await finish(snapshot => isWanted(snapshot) && isUnfinished(snapshot) && isMerging(snapshot))
+    finishMerges(vmId) {
+      for (const id of vmId ? [vmId] : vmsWith(each => isMerging(each) || isLeftByClones(each))) merger.wake(id)
     },
   }
 }

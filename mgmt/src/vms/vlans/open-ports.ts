@@ -1,22 +1,18 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { ApiError } from '../../core/api/errors.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import { hasWrongFilter } from './filters.rules.ts'
 import { hasOpenPort } from './open-ports.rules.ts'
 
-/** A VM is usually locked only briefly, by the task that started or migrated it. */
-const BUSY_MS = 500
-const RETRY_MS = 30_000
+/** The record of a VM that is migrating to this host changes without an event of the hypervisor. */
+const ARRIVING_MS = 500
 
 /**
  * Restricts the adapters of running VMs to the VLANs of their networks, and moves adapters into and out of the filter of
- * security groups, without a restart. Returns the function to call whenever a VM or the members of groups have changed.
+ * security groups, without a restart.
  */
-export function openPortCloser(context: VmContext, networks: NetworkPort, signal: AbortSignal) {
+export function closeOpenPorts(context: VmContext, networks: NetworkPort): void {
   const { core, records, observer, driver, tools } = context
-  const closing = new Set<string>()
 
   const isMisplaced = (id: string) => {
     const [record, observed] = [records.find(id), observer.get(id)]
@@ -49,28 +45,18 @@ export function openPortCloser(context: VmContext, networks: NetworkPort, signal
     throw new Error('the hypervisor has not changed the adapter', { cause: refused[0] })
   }
 
-  const closeWhenFree = async (id: string) => {
-    while (!signal.aborted && (await isOpen(id))) {
-      let pause = BUSY_MS
-      try {
-        return await context.reconcile(id, 'its network adapters are being updated', signal, () => close(id))
-      } catch (error) {
-        // This host must not change a VM that is still migrating to it.
-        const isBusy = error instanceof ApiError && (error.code === 'locked' || !core.owns(context.require(id)))
-        if (!isBusy) {
-          core.log.warn({ err: error, vm: id }, 'a network adapter is not restricted as it should be; trying again')
-          pause = RETRY_MS
-        }
-      }
-      await delay(pause, undefined, { signal, ref: false }).catch(() => {})
-    }
-  }
-
-  return (id: string): void => {
-    if (closing.has(id)) return
-    closing.add(id)
-    closeWhenFree(id)
-      .catch(error => core.log.debug({ err: error, vm: id }, 'the networks of a VM cannot be read'))
-      .finally(() => closing.delete(id))
-  }
+  const worker = core.workers.addKeyed('vm-adapters', {
+    title: 'Restricting network adapters to their VLANs and security groups',
+    async run(id, { signal, again }) {
+      if (!(await isOpen(id))) return
+      if (context.own(id) === undefined) return again(ARRIVING_MS)
+      await context.reconcile(id, 'its network adapters are being updated', signal, async () => {
+        if (await isOpen(id)) await close(id)
+      })
+    },
+  })
+  context.follow(worker.wake)
+  networks.onMembersChange(() => {
+    for (const { id } of observer.all()) worker.wake(id)
+  })
 }

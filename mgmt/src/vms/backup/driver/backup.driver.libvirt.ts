@@ -1,8 +1,8 @@
 import { freemem } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { DiskSource } from '../../../backups/repository.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
+import { pollUntil } from '../../../core/lib/retry.ts'
 import * as bitmaps from '../../../system/disks/qemu-img.bitmaps.ts'
 import type { NbdServer } from '../../../system/disks/qemu-nbd.ts'
 import { listNames, removeTree } from '../../../system/files/files.ts'
@@ -139,15 +139,11 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
   }
 
   const endJob = async (vmId: string) => {
-    const deadline = performance.now() + END_MS
     if (!(await jobs.isBackingUp(virsh, vmId))) return
     // It may be ending already.
     const cause = await jobs.abortBackup(virsh, vmId).catch((error: unknown) => error)
-    while (await jobs.isBackingUp(virsh, vmId)) {
-      if (performance.now() > deadline)
-        throw new ApiError('unavailable', 'The hypervisor has not ended the backup of this VM.', { cause })
-      await delay(POLL_MS)
-    }
+    if (await pollUntil(async () => !(await jobs.isBackingUp(virsh, vmId)), { everyMs: POLL_MS, forMs: END_MS })) return
+    throw new ApiError('unavailable', 'The hypervisor has not ended the backup of this VM.', { cause })
   }
 
   const idsIn = async (root: string) => (await listNames(root)).map(name => name.slice(PROFILE.length))

@@ -1,8 +1,9 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import { pollUntil } from '../../../core/lib/retry.ts'
 import { usableBytesIn } from '../../../storage/storage.rules.ts'
 import { spaceOf } from '../../../system/files/files.ts'
 
-const LOOK_MS = 200
+const POLL_MS = 200
 
 const scratchIsFull = () =>
   new ApiError(
@@ -17,16 +18,11 @@ const scratchIsFull = () =>
 export async function watchScratch(directory: string, onFull: (error: ApiError) => void): Promise<() => void> {
   const isFull = async () => usableBytesIn(await spaceOf(directory)) === 0
   if (await isFull()) throw scratchIsFull()
-  let isWatching = true
-  const stop = () => {
-    isWatching = false
-    clearInterval(timer)
-  }
-  const look = async () => {
-    if (!(await isFull().catch(() => true)) || !isWatching) return
-    stop()
-    onFull(scratchIsFull())
-  }
-  const timer = setInterval(() => void look(), LOOK_MS)
-  return stop
+  const stopping = new AbortController()
+  const { signal } = stopping
+  pollUntil(() => isFull().catch(() => true), { everyMs: POLL_MS, signal }).then(
+    () => signal.aborted || onFull(scratchIsFull()),
+    () => {},
+  )
+  return () => stopping.abort()
 }

@@ -33,19 +33,16 @@ const replacementRecord = defineRecord({
   }),
   scope: 'host',
 })
-const journalOf = ({ core }: BackupContext) => openRecords(core.hostStore, replacementRecord)
-
-export const interruptedReplacements = (context: BackupContext): Promise<string[]> => journalOf(context).ids()
+export const replacementJournal = ({ core }: BackupContext) => openRecords(core.hostStore, replacementRecord)
 
 /** Completes a restore that was committed, and removes the remains of any other. Idempotent. */
-export async function settleReplacement(context: BackupContext, vmId: string, log: TaskContext['log']): Promise<void> {
+export async function finishReplacement(context: BackupContext, vmId: string, log: TaskContext['log']): Promise<void> {
   const { core, records, driver, observer, tools } = context
-  const journal = journalOf(context)
+  const journal = replacementJournal(context)
   const entry = (await journal.get(vmId))?.value
   if (entry === undefined) return
-  const found = records.find(vmId)
   // Written again, so that a commit with an unknown outcome cannot take effect later.
-  const vm = found && core.owns(found) ? await records.update(vmId, {}) : undefined
+  const vm = context.own(vmId) && (await records.update(vmId, {}))
   const isCommitted = vm !== undefined && vm.config.generationId === entry.generationId
   if (isCommitted && isOff(await driver.get(vmId))) {
     using _hold = switchFiles(core, vmId)
@@ -100,14 +97,14 @@ export async function restoreInPlace(
   const replaced = vm.config.disks.filter(disk => restored.some(({ id }) => id === disk.id))
 
   const run = async (task: TaskContext) => {
-    await context.settle(vm.id)
-    await settleReplacement(context, vm.id, task.log)
+    await context.finishArrival(vm.id)
+    await finishReplacement(context, vm.id, task.log)
     for (const note of settings?.notes ?? []) task.log(note)
     for (const { id, name } of excluded) {
       const consequence = disks.some(disk => disk.id === id) ? 'it keeps its current data' : 'the VM lacks it'
       task.log(`The disk ${name} was excluded from the backup, so ${consequence}`)
     }
-    await journalOf(context).put(vm.id, {
+    await replacementJournal(context).put(vm.id, {
       generationId: config.generationId,
       newVolumeIds: restored.map(({ volumeId }) => volumeId),
       oldVolumeIds: replaced.map(({ volumeId }) => volumeId),
@@ -122,7 +119,7 @@ export async function restoreInPlace(
         task.log('Disks that were added after the backup are detached, and kept as volumes')
       await records.update(vm.id, { config })
     } finally {
-      await settleReplacement(context, vm.id, task.log)
+      await finishReplacement(context, vm.id, task.log)
     }
     if (!wanted.start) return
     task.log('Starting the VM')

@@ -147,7 +147,7 @@ export async function continueRestore(
       const backup = (await linksOf(context).get(vm.id))?.value
       if (backup === undefined) return
       if (starts) {
-        await context.settle(vm.id)
+        await context.finishArrival(vm.id)
         await context.driver.define(await context.tools.specOf(vm))
         await start(context, vm, await startExport(context, vm.id, backup, task), task)
       }

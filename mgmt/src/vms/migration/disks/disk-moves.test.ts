@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { ApiError } from '../../../core/api/errors.ts'
 import { readSimDisk, writeSimDisk } from '../../../storage/driver/layer.sim.ts'
 import { createSimPool, type SimPool } from '../../../storage/driver/pool.driver.sim.ts'
@@ -173,28 +173,20 @@ it('continues in the file of a snapshot by another tool while the old files stil
 it('the old files are deleted as soon as their pool is back', async () => {
   let isAway = false
   const away = () => Promise.reject(new ApiError('unavailable', 'The server does not respond.'))
-  const closing = new AbortController()
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
-  try {
-    await using s = await setUp(pool => ({
-      ...pool,
-      space: () => (isAway ? away() : pool.space()),
-      deleteVolume: volume => (isAway ? away() : pool.deleteVolume(volume)),
-    }))
-    const { volumes } = s.t.records
-    await s.other.createVolume(s.volumeId, 8 * MIB, new AbortController().signal)
-    await volumes.update(s.volumeId, ({ config }) => ({ config: { ...config, leftIn: { poolId: s.otherId } } }))
-    isAway = true
-    await s.t.diskMoves.start(closing.signal)
-    expect(await s.other.listVolumeIds()).toEqual([s.volumeId])
-    isAway = false
-    vi.advanceTimersByTime(60_000)
-    await expect.poll(() => s.other.listVolumeIds()).toEqual([])
-    await expect.poll(async () => (await volumes.require(s.volumeId)).config.leftIn).toBeUndefined()
-  } finally {
-    closing.abort()
-    vi.useRealTimers()
-  }
+  await using s = await setUp(pool => ({
+    ...pool,
+    space: () => (isAway ? away() : pool.space()),
+    deleteVolume: volume => (isAway ? away() : pool.deleteVolume(volume)),
+  }))
+  const { volumes } = s.t.records
+  await s.other.createVolume(s.volumeId, 8 * MIB, new AbortController().signal)
+  await volumes.update(s.volumeId, ({ config }) => ({ config: { ...config, leftIn: { poolId: s.otherId } } }))
+  isAway = true
+  await s.t.diskMoves.start(10)
+  expect(await s.other.listVolumeIds()).toEqual([s.volumeId])
+  isAway = false
+  await expect.poll(() => s.other.listVolumeIds()).toEqual([])
+  await expect.poll(async () => (await volumes.require(s.volumeId)).config.leftIn).toBeUndefined()
 })
 
 it('becomes thick and thin again while its VM is off, and is not changed while that is on', async () => {

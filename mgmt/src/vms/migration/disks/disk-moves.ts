@@ -1,9 +1,11 @@
 import type { ResourceRef } from '../../../core/api/common.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Core, Requestor } from '../../../core/api/ports.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { MoveStatus, SentVolume, VolumeCopy, VolumeMovePort } from '../../../storage/migration/move.port.ts'
+import { volumeKind } from '../../../storage/storage.kind.ts'
 import type { VolumeMove } from '../../../storage/storage.schema.ts'
 import type { Mirror, VolumeUsers } from './volume-users.ts'
 
@@ -30,12 +32,12 @@ export interface DiskMoves {
   release(volumeId: string): Promise<void>
   /** Continues interrupted moves. Those that have to wait for a pool or a running VM are skipped. */
   recover(): Promise<void>
-  /** Recovers now, and then periodically until `signal` is aborted. */
-  start(signal: AbortSignal): Promise<void>
+  /** Recovers now, and then periodically. Resolves after the first attempt. */
+  start(recoverMs?: number): Promise<void>
 }
 
 export function createDiskMoves(
-  core: Pick<Core, 'store' | 'tasks' | 'log'>,
+  core: Pick<Core, 'store' | 'tasks' | 'workers' | 'log'>,
   moves: VolumeMovePort,
   users: VolumeUsers,
 ): DiskMoves {
@@ -258,12 +260,24 @@ export function createDiskMoves(
       refuseUnfinished(status, reason)
     },
 
-    async start(signal) {
-      if (signal.aborted) return
-      const retry = () => recover().catch(error => core.log.warn({ err: error }, 'moves cannot be recovered now'))
-      const timer = setInterval(() => void retry(), RECOVER_MS).unref()
-      signal.addEventListener('abort', () => clearInterval(timer), { once: true })
-      await recover()
+    async start(recoverMs = RECOVER_MS) {
+      const volumes = readKind(core.store, volumeKind)
+      let mayHaveMoves = true
+      const changed = () => {
+        mayHaveMoves = true
+      }
+      const worker = core.workers.add('volume-moves', {
+        title: 'Finishing interrupted moves of volumes',
+        everyMs: recoverMs,
+        when: () => mayHaveMoves,
+        async run() {
+          mayHaveMoves = false
+          if ((await volumes.list()).some(({ config }) => config.leftIn !== undefined)) changed()
+          await recover()
+        },
+      })
+      await volumes.follow(changed, { signal: core.workers.signal, log: core.log })
+      await worker.run().catch(() => {})
     },
   }
 }

@@ -21,7 +21,10 @@ async function setUp(wrap = (store: Store) => store) {
     cores.map(({ hostId }, index) => ({ id: hostId, name: hostId, state: states[index] ?? expect.fail() }))
   const service = (index: number) => {
     const core = cores[index] ?? expect.fail()
-    const queue = createMigrationQueue({ ...core, store: wrap(core.store) }, { hostStatuses })
+    const queue = createMigrationQueue(
+      { ...core, workers: core.workers.group(), store: wrap(core.store) },
+      { hostStatuses },
+    )
     const send = (targetId: string, { check = async () => {}, isUrgent = false } = {}) => {
       const ticket = queue.enter({ vmId: newId(), hostId: core.hostId, targetId, cpus: 1, memoryMiB: 1, isOn: true })
       const [cancel, outcome] = [new AbortController(), Promise.withResolvers<string>()]
@@ -107,6 +110,6 @@ test.each(['fails', 'is rolled back', 'restarts its service'])('a host that %s f
   expect(await waiting.outcome).toBe('maxIncoming')
   if (what === 'fails') states[0] = { status: 'offline', version: '2.0.0' }
   else if (what === 'is rolled back') states[0] = { status: 'online', version: '1.0.0' }
-  else await service(0).queue.start(new AbortController().signal)
+  else service(0).queue.start()
   await waiting.admitted
 })

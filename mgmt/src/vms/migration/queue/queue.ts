@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { IncomingVm, PlacementPort } from '../../../cluster/placement/placement.port.ts'
 import type { Reservation } from '../../../cluster/placement/reservation.kind.ts'
 import { isValid, toIncoming } from '../../../cluster/placement/reservation.rules.ts'
@@ -12,7 +11,6 @@ import { migrationSettings } from './settings.ts'
 
 /** While migrations wait, other hosts may free a slot or fail, and the limits may change. */
 const POLL_MS = 1_000
-const CLEANUP_RETRY_MS = 10_000
 /** The target host's list of VMs reaches this host a moment after a migration has ended. */
 const LISTED_MS = 5_000
 
@@ -40,7 +38,7 @@ export interface MigrationQueue {
   /** The VMs that this host is sending, and those that it has just sent and that are still there. */
   incoming(hostOf: (vmId: string) => string | undefined): IncomingVm[]
   /** Deletes the reservations that an earlier service has left. */
-  start(signal: AbortSignal): Promise<void>
+  start(): void
 }
 
 interface Entry {
@@ -52,7 +50,7 @@ interface Entry {
 }
 
 export function createMigrationQueue(
-  core: Pick<Core, 'store' | 'log' | 'owns'>,
+  core: Pick<Core, 'store' | 'workers' | 'log' | 'owns'>,
   placement: Pick<PlacementPort, 'hostStatuses'>,
 ): MigrationQueue {
   const store = queueStore(core.store)
@@ -61,10 +59,11 @@ export function createMigrationQueue(
   const entries = new Map<string, Entry>()
   const arrived = new Set<Reservation>()
   const inTurn = inTurns()
-  let closing: AbortSignal | undefined
+  /** The reservations of finished migrations. A commit of unknown outcome may not be in this host's copy yet. */
+  const finished = new Set<string>()
 
   const waiting = () => [...entries.values()].filter(({ waiter }) => waiter !== undefined)
-  const settle = (entry: Entry, outcome?: { error: unknown }) => {
+  const endWait = (entry: Entry, outcome?: { error: unknown }) => {
     if (outcome === undefined) entry.waiter?.resolve()
     else entry.waiter?.reject(outcome.error)
     entry.waiter = undefined
@@ -96,45 +95,39 @@ export function createMigrationQueue(
     } catch (error) {
       // A short loss of quorum must not empty the queue.
       if (!isNew && error instanceof ApiError && error.code === 'unavailable') return false
-      settle(entry, { error })
+      endWait(entry, { error })
       return true
     }
     entry.reservation = next
     entry.stored = 'yes'
-    if (limit === undefined) settle(entry)
+    if (limit === undefined) endWait(entry)
     else waiter.onQueued(limit, limits[limit])
     return true
   }
 
-  let wakeUp: AbortController | undefined
-  const serve = async () => {
-    if (wakeUp !== undefined) return wakeUp.abort()
-    try {
-      while (waiting().length > 0) {
-        wakeUp = new AbortController()
-        const { signal } = wakeUp
-        if (!(await inTurn(advance))) await delay(POLL_MS, undefined, { signal, ref: false }).catch(() => {})
+  const server = core.workers.add('migration-queue', {
+    title: 'Admitting queued migrations',
+    when: () => waiting().length > 0,
+    async run({ again }) {
+      try {
+        again((await inTurn(advance)) ? 0 : POLL_MS)
+      } catch (error) {
+        for (const entry of waiting()) endWait(entry, { error })
       }
-    } catch (error) {
-      for (const entry of waiting()) settle(entry, { error })
-    } finally {
-      wakeUp = undefined
-    }
-  }
+    },
+  })
 
-  /** Deletes these records, and all others of this host that belong to no migration. */
-  const cleanUp = async (...ids: string[]): Promise<void> => {
-    try {
-      await inTurn(async () => {
+  const cleaner = core.workers.add('migration-reservations', {
+    title: 'Deleting the reservations of finished migrations',
+    run: () =>
+      inTurn(async () => {
         const left = (await store.read()).reservations.filter(({ id, value }) => core.owns(value) && !entries.has(id))
-        for (const id of new Set([...ids, ...left.map(each => each.id)])) await store.delete(id)
-      })
-    } catch (error) {
-      if (closing === undefined || closing.aborted) return
-      core.log.warn({ err: error }, 'the reservations of finished migrations cannot be deleted yet')
-      setTimeout(() => void cleanUp(...ids), CLEANUP_RETRY_MS).unref()
-    }
-  }
+        for (const id of new Set([...finished, ...left.map(each => each.id)])) {
+          await store.delete(id)
+          finished.delete(id)
+        }
+      }),
+  })
 
   return {
     incoming: hostOf =>
@@ -153,8 +146,8 @@ export function createMigrationQueue(
           signal.throwIfAborted()
           const { promise, resolve, reject } = Promise.withResolvers<void>()
           entry.waiter = { ...admission, resolve, reject }
-          signal.addEventListener('abort', () => settle(entry, { error: signal.reason }), { once: true })
-          void serve()
+          signal.addEventListener('abort', () => endWait(entry, { error: signal.reason }), { once: true })
+          server.wake()
           await promise
         },
         async release(hasArrived = false) {
@@ -163,15 +156,15 @@ export function createMigrationQueue(
             arrived.add(reservation)
             setTimeout(() => arrived.delete(reservation), LISTED_MS).unref()
           }
-          if (entry.stored !== 'no') await cleanUp(entry.id)
-          void serve()
+          if (entry.stored !== 'no') {
+            finished.add(entry.id)
+            await cleaner.run().catch(() => {})
+          }
+          server.wake()
         },
       }
     },
 
-    async start(signal) {
-      closing = signal
-      await cleanUp()
-    },
+    start: cleaner.wake,
   }
 }

@@ -1,11 +1,12 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { affinityRuleKind } from '../../../cluster/affinity/affinity.kind.ts'
 import { HOST_PROBLEMS } from '../../../cluster/placement/placement.rules.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { MemberPort } from '../../../core/api/peers.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { parseStored } from '../../../core/lib/parse-stored.ts'
+import { retry } from '../../../core/lib/retry.ts'
 import { askPeer, runOnPeer } from '../../../core/tasks/run-on-peer.ts'
+import { whenUnlocked } from '../../../core/tasks/when-unlocked.ts'
 import { inStartOrder } from '../../power/vm.autostart.ts'
 import type { VmContext } from '../../vm.context.ts'
 import type { VmReturnPort } from '../migration.port.ts'
@@ -14,15 +15,15 @@ import { migrationSettings } from '../queue/settings.ts'
 import { type Origin, originStore } from './origin.store.ts'
 import { planReturn, whyNotReturn } from './return.rules.ts'
 
-/** Without progress for this long, a host that does not respond or a VM that is busy is no longer waited for. */
-const PATIENCE_MS = 120_000
-const RETRY_MS = { first: 500, max: 10_000 }
+/** Without progress for this long, a host that does not respond is no longer waited for. */
+const STALLED_MS = 120_000
+const PAUSES = { everyMs: 500, maxEveryMs: 10_000 }
 const RESPONSE_MS = 60_000
 
 /** Other hosts learn with a delay that this one has exited maintenance mode, or is back after a restart. */
 const isOutdated = (problem: string) =>
   [HOST_PROBLEMS.maintenance, HOST_PROBLEMS.offline].some(text => problem.endsWith(` ${text}.`))
-const isTemporary = (error: unknown) => !(error instanceof ApiError) || ['unavailable', 'locked'].includes(error.code)
+const isTemporary = (error: unknown) => !(error instanceof ApiError) || error.code === 'unavailable'
 
 /** Brings evacuated VMs back. Their current hosts run the migrations, on ordinary requests that any version serves. */
 export function createReturns(
@@ -76,21 +77,19 @@ export function createReturns(
     async migrateBack(hostId, { signal, log, progress }, isResumed) {
       const all = await evacuated(hostId)
       const failed: string[] = []
-      let [done, progressAt] = [0, performance.now()]
-      const patiently = async (origin: Origin) => {
-        for (let pauseMs = RETRY_MS.first; ; pauseMs = Math.min(2 * pauseMs, RETRY_MS.max)) {
-          try {
-            const reason = await migrateBack(origin, signal)
-            progressAt = performance.now()
-            return reason
-          } catch (error) {
-            // A migration that an earlier service requested may have completed in the meantime.
-            if (records.find(origin.vmId)?.hostId === hostId) return undefined
-            // After an interruption, a VM cannot be migrated until both hosts have cleaned up.
-            const mayPass = isResumed || isTemporary(error)
-            if (signal.aborted || !mayPass || performance.now() - progressAt > PATIENCE_MS) throw error
-            await delay(pauseMs, undefined, { signal })
-          }
+      let done = 0
+      let progressAt = performance.now()
+      // After an interruption, a VM cannot be migrated until both hosts have cleaned up.
+      const when = (error: unknown) => (isResumed || isTemporary(error)) && performance.now() - progressAt <= STALLED_MS
+      const attempt = async (name: string, origin: Origin) => {
+        try {
+          const reason = await whenUnlocked(name, { signal, log }, () => migrateBack(origin, signal))
+          progressAt = performance.now()
+          return reason
+        } catch (error) {
+          // A migration that an earlier service requested may have completed in the meantime.
+          if (records.find(origin.vmId)?.hostId === hostId) return undefined
+          throw error
         }
       }
       const remaining = all.values()
@@ -98,7 +97,7 @@ export function createReturns(
         for (const { vm, origin, reason } of remaining) {
           if (signal.aborted) return
           try {
-            const stays = reason ?? (await patiently(origin))
+            const stays = reason ?? (await retry(() => attempt(vm.name, origin), { ...PAUSES, signal, when }))
             log(stays === undefined ? `"${vm.name}" was migrated back` : `"${vm.name}" stays where it is: ${stays}`)
           } catch (error) {
             if (signal.aborted) return

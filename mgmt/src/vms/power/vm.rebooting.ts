@@ -1,0 +1,35 @@
+import { BY_THE_SERVICE, REPAIR_RETRY_MS } from '../lifecycle/vm.tasks.ts'
+import type { VmContext } from '../vm.context.ts'
+import { actOnVm } from './vm.power.ts'
+import { rebootJournal } from './vm.reboot.ts'
+
+/** Continues the reboots during which the service ended. Resolves when those of unlocked VMs were attempted once. */
+export async function finishReboots(context: VmContext): Promise<void> {
+  const { core } = context
+  const journal = rebootJournal(core)
+  const worker = core.workers.addKeyed('vm-reboots', {
+    title: 'Finishing interrupted reboots',
+    maxRetryMs: REPAIR_RETRY_MS,
+    async run(id, { signal, again }) {
+      if (!(await journal.has(id))) return
+      if (core.tasks.isLocked(id)) return await core.tasks.whenFree(id, signal, () => again(0))
+      // It may have been migrated to another host, which starts it.
+      const vm = context.own(id)
+      const state = vm && context.view(vm).state
+      // The task writes the note again, and removes it.
+      if (vm && state?.power === 'running' && state.restartRequired)
+        return await actOnVm(context, vm, 'reboot', BY_THE_SERVICE)
+      if (vm && state?.power === 'off' && context.whyNoVms(vm.hostId) === undefined) {
+        const { error } = await core.tasks.wait((await actOnVm(context, vm, 'start', BY_THE_SERVICE)).id, signal)
+        // Any other failure needs a user, who sees the task.
+        if (error?.code === 'unavailable' || error?.code === 'interrupted') throw new Error(error.message)
+      }
+      await journal.delete(id)
+    },
+  })
+  // After a boot of the host, VMs are off for another reason.
+  if (await context.driver.isAutostartDue()) for (const id of await journal.ids()) await journal.delete(id)
+  const ids = await journal.ids()
+  for (const id of ids) worker.wake(id)
+  await Promise.allSettled(ids.filter(id => !core.tasks.isLocked(id)).map(id => worker.run(id)))
+}
