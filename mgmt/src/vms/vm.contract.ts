@@ -151,12 +151,13 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
     test('a guest without an agent gives no reply, and says so', async () => {
       const asked = driver.askAgent(spec.id, { execute: 'guest-info' }, 2)
       await expect(asked).rejects.toMatchObject({ code: 'illegal_state' })
+      expect(await driver.connectedAgents()).not.toContain(spec.id)
     })
 
     test('counters exist and increase', async () => {
       const sample = async () => (await driver.samples()).find(each => each.id === spec.id)
       const first = await sample()
-      expect(first).toBeDefined()
+      expect(first).toMatchObject({ diskReadOps: expect.any(Number), netRxBytes: expect.any(Number) })
       await expect.poll(async () => (await sample())?.cpuTimeNs).toBeGreaterThan(first?.cpuTimeNs ?? 0)
     })
 

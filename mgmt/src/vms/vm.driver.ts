@@ -294,9 +294,11 @@ export interface VmDriver extends RunningMoves {
    * when no agent replies in time, or when it refuses.
    */
   askAgent(id: string, command: AgentCommand, timeoutSeconds: number): Promise<unknown>
+  /** The running VMs in which `askAgent` can succeed. Finding them involves no guest. */
+  connectedAgents(): Promise<string[]>
   /** A password as guests store it, salted. */
   hashPassword(password: string): Promise<string>
-  /** Follows the hypervisor until aborted; reconnects automatically and then yields `all`. */
+  /** Follows the hypervisor until aborted, or until the connection is lost. The first event is `all`. */
   events(signal: AbortSignal): AsyncIterable<VmDriverEvent>
   /** True from the boot of the host until `autostartDone`: the time to start the VMs with autostart. */
   isAutostartDue(): Promise<boolean>

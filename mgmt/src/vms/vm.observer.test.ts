@@ -4,8 +4,8 @@ import { testVms } from '../testing/vms.ts'
 import type { VmDriver } from './vm.driver.ts'
 
 /** A driver whose next `get` can be delayed, or made to fail. */
-function testVmsWithSlowLook() {
-  let next: ((look: ReturnType<VmDriver['get']>) => ReturnType<VmDriver['get']>) | undefined
+function testVmsWithSlowRead() {
+  let next: ((reading: ReturnType<VmDriver['get']>) => ReturnType<VmDriver['get']>) | undefined
   const opening = testVms({
     wrapDriver: driver => ({
       ...driver,
@@ -21,8 +21,8 @@ function testVmsWithSlowLook() {
     /** The next `get` reads now, and returns when the function is called that this resolves to. */
     holdNext(): Promise<() => void> {
       return new Promise(resolve => {
-        next = async look => {
-          const seen = await look
+        next = async reading => {
+          const seen = await reading
           await new Promise<void>(response => resolve(response))
           return seen
         }
@@ -37,7 +37,7 @@ function testVmsWithSlowLook() {
 }
 
 test('a late result does not replace a newer one', async () => {
-  const slow = testVmsWithSlowLook()
+  const slow = testVmsWithSlowRead()
   await using t = await slow.opening
   const id = await t.make()
   const power = () => t.service.get(id).vm.state.power
@@ -45,15 +45,28 @@ test('a late result does not replace a newer one', async () => {
   const held = slow.holdNext()
   t.driver.simulate.power(id, 'paused')
   const response = await held
-  t.driver.simulate.power(id, 'off')
-  await expect.poll(power).toBe('off')
+  await t.ended(t.service.power(id, 'stop', { name: 'admin' }))
+  expect(power()).toBe('off')
   response()
   await nextTurn()
   expect(power()).toBe('off')
 })
 
+test('a VM about which the hypervisor is slow does not delay the others', async () => {
+  const slow = testVmsWithSlowRead()
+  await using t = await slow.opening
+  const starting = await t.make({ name: 'starting' })
+  const other = await t.make({ name: 'other' })
+  const held = slow.holdNext()
+  t.driver.simulate.power(starting, 'running')
+  const respond = await held
+  t.driver.simulate.power(other, 'running')
+  await expect.poll(() => t.service.get(other).vm.state.power, { timeout: 5_000 }).toBe('running')
+  respond()
+})
+
 test('a single failed refresh leaves nothing unknown for long', async () => {
-  const slow = testVmsWithSlowLook()
+  const slow = testVmsWithSlowRead()
   await using t = await slow.opening
   const id = await t.make()
   slow.failNext(new Error('the connection is gone'))

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import type { Logger } from 'pino'
+import { unlessAborted } from '../core/lib/deadline.ts'
+import type { StreamSpec, Worker, Workers } from '../core/workers/workers.ts'
 import type { ObservedVm, VmDriver } from './vm.driver.ts'
 
 /** Interval of a full refresh, in case an event was lost. */
@@ -11,6 +12,8 @@ const SECOND_READ_MS = 10_000
 const DEBOUNCE_MS = 25
 /** Delay before the next attempt when the hypervisor does not respond. */
 const RETRY_MS = 3_000
+/** The event stream ends with each restart of the hypervisor's service, which takes only a moment. */
+const RECONNECT = { retryMs: 250, maxRetryMs: 10_000 }
 
 export type ChangeListener = (id: string | undefined) => void
 
@@ -33,13 +36,11 @@ export interface VmObserver {
   whenKnown(): Promise<void>
   /** `onChange` is called when a VM was changed, added or removed; with undefined when all may have changed. */
   start(onChange: ChangeListener): Promise<void>
-  close(): Promise<void>
 }
 
-export function createObserver(driver: VmDriver, log: Logger): VmObserver {
+export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
   const seen = new Map<string, ObservedVm>()
   const waiting = new Set<() => void>()
-  const closing = new AbortController()
   const changedIds = new Set<string>()
   /**
    * Refreshes overlap and may finish in another order than they began, so the result of an older one is ignored. The
@@ -47,61 +48,60 @@ export function createObserver(driver: VmDriver, log: Logger): VmObserver {
    */
   const refreshOf = new Map<string, number>()
   let onChange: ChangeListener = () => {}
-  let looks = 0
+  let refreshes = 0
   let known = false
-  let timer: NodeJS.Timeout | undefined
-  let following: Promise<void> = Promise.resolve()
+  let hasReconnected = false
+  let readingAll: Worker | undefined
 
   const notify = (id: string | undefined) => {
     onChange(id)
-    for (const look of waiting) look()
+    for (const check of waiting) check()
   }
-  const note = (id: string, vm: ObservedVm | undefined, look: number) => {
-    if ((refreshOf.get(id) ?? 0) > look) return
-    refreshOf.set(id, look)
+  const note = (id: string, vm: ObservedVm | undefined, sequence: number) => {
+    if ((refreshOf.get(id) ?? 0) > sequence) return
+    refreshOf.set(id, sequence)
     if (isDeepStrictEqual(seen.get(id), vm)) return
     if (vm === undefined) seen.delete(id)
     else seen.set(id, vm)
     notify(id)
   }
-  const lost = (error: unknown) => {
-    if (closing.signal.aborted) return
-    log.warn({ err: error }, 'the hypervisor is not responding')
-    if (!known) return
-    known = false
-    notify(undefined)
+  const markUnknown = (error: unknown): never => {
+    if (known && !workers.signal.aborted) {
+      known = false
+      notify(undefined)
+    }
+    throw error
   }
   const readAll = async () => {
-    const look = ++looks
-    const vms = await driver.list()
+    const sequence = ++refreshes
+    const vms = await unlessAborted(driver.list(), workers.signal).catch(markUnknown)
     const wasKnown = known
     known = true
     const ids = new Set(vms.map(vm => vm.id))
-    for (const id of [...seen.keys()]) if (!ids.has(id)) note(id, undefined, look)
-    for (const vm of vms) note(vm.id, vm, look)
+    for (const id of [...seen.keys()]) if (!ids.has(id)) note(id, undefined, sequence)
+    for (const vm of vms) note(vm.id, vm, sequence)
     if (!wasKnown) notify(undefined)
   }
-  const readUntilKnown = async () => {
-    while (!closing.signal.aborted) {
-      try {
-        return await readAll()
-      } catch (error) {
-        lost(error)
-        await delay(RETRY_MS, undefined, { signal: closing.signal }).catch(() => {})
-      }
-    }
-  }
-  /** Handles a failed refresh. Without a known state, another read is already in progress. */
-  const recover = async (error: unknown) => {
-    const wasKnown = known
-    lost(error)
-    if (wasKnown) await readUntilKnown()
-  }
   const read = async (id: string) => {
-    const look = ++looks
+    const sequence = ++refreshes
     const vm = await driver.get(id)
-    note(id, vm, look)
+    note(id, vm, sequence)
     return vm
+  }
+  const readingChanged = workers.addKeyed('vm-changes', {
+    title: 'Reading the state of changed VMs',
+    async run(id, { signal }) {
+      await delay(DEBOUNCE_MS, undefined, { signal })
+      if (!changedIds.delete(id)) return
+      await unlessAborted(read(id), signal).catch(error => {
+        readingAll?.wake()
+        markUnknown(error)
+      })
+    },
+  })
+  const refreshSoon = (id: string) => {
+    changedIds.add(id)
+    readingChanged.wake(id)
   }
   const refresh = async (id: string) => {
     // Events until now need no refresh of their own.
@@ -113,26 +113,22 @@ export function createObserver(driver: VmDriver, log: Logger): VmObserver {
       throw error
     }
   }
-  const refreshSoon = (id: string) => {
-    changedIds.add(id)
-    timer ??= setTimeout(async () => {
-      timer = undefined
-      for (const each of [...changedIds]) if (changedIds.delete(each)) await read(each).catch(recover)
-    }, DEBOUNCE_MS)
-  }
-  const follow = async () => {
-    for await (const event of driver.events(closing.signal)) {
-      if (event.type === 'changed') {
-        refreshSoon(event.id)
-        continue
+  const follow: StreamSpec['run'] = async ({ signal, connected }) => {
+    try {
+      for await (const event of driver.events(signal)) {
+        if (event.type === 'changed') {
+          refreshSoon(event.id)
+          continue
+        }
+        connected()
+        hasReconnected = true
+        readingAll?.wake()
       }
-      await readUntilKnown()
-      clearTimeout(settled)
-      settled = setTimeout(() => void readAll().catch(recover), SECOND_READ_MS).unref()
+    } finally {
+      // Only a read can tell whether the hypervisor still responds.
+      readingAll?.wake()
     }
   }
-  let settled: NodeJS.Timeout | undefined
-  let refreshTimer: NodeJS.Timeout | undefined
 
   return {
     get known() {
@@ -144,19 +140,19 @@ export function createObserver(driver: VmDriver, log: Logger): VmObserver {
 
     async until(id, condition, ms, signal) {
       const { promise, resolve } = Promise.withResolvers<boolean>()
-      const look = () => {
+      const check = () => {
         if (known && condition(seen.get(id))) resolve(true)
       }
       const deadline = setTimeout(() => resolve(false), ms)
       const stop = () => resolve(false)
       signal.addEventListener('abort', stop, { once: true })
-      waiting.add(look)
-      look()
+      waiting.add(check)
+      check()
       try {
         return await promise
       } finally {
         clearTimeout(deadline)
-        waiting.delete(look)
+        waiting.delete(check)
         signal.removeEventListener('abort', stop)
         signal.throwIfAborted()
       }
@@ -164,30 +160,33 @@ export function createObserver(driver: VmDriver, log: Logger): VmObserver {
 
     whenKnown() {
       const { promise, resolve } = Promise.withResolvers<void>()
-      const look = () => {
+      const check = () => {
         if (!known) return
-        waiting.delete(look)
+        waiting.delete(check)
         resolve()
       }
-      waiting.add(look)
-      look()
+      waiting.add(check)
+      check()
       return promise
     },
 
     async start(listener) {
       onChange = listener
+      readingAll = workers.add('vm-states', {
+        title: 'Reading the state of all VMs',
+        everyMs: REFRESH_MS,
+        retryMs: RETRY_MS,
+        maxRetryMs: RETRY_MS,
+        async run({ again }) {
+          const needsSecondRead = hasReconnected
+          hasReconnected = false
+          await readAll()
+          if (needsSecondRead) again(SECOND_READ_MS)
+        },
+      })
       // The first refresh is awaited, but an unresponsive hypervisor must not prevent the service from starting.
-      await readAll().catch(lost)
-      following = follow().catch(error => log.error({ err: error }, 'the event stream of the hypervisor ended'))
-      refreshTimer = setInterval(() => void readAll().catch(recover), REFRESH_MS).unref()
-    },
-
-    async close() {
-      closing.abort()
-      clearTimeout(timer)
-      clearInterval(refreshTimer)
-      await following
-      clearTimeout(settled)
+      await readingAll.run().catch(() => {})
+      workers.addStream('vm-events', { title: 'Following the events of VMs', ...RECONNECT, run: follow })
     },
   }
 }

@@ -140,11 +140,12 @@ export function createVmService(
   const repaired = Promise.withResolvers<boolean>()
   const records = vmRecords(core)
   const snapshotStore = snapshotRecords(core)
-  const observer = createObserver(driver, core.log)
+  const observer = createObserver(driver, core.workers)
   const layouts = createLayouts(core, records, observer)
   const changes = vmChanges(core, records, observer)
   const anyRuns = () => [...observer.all()].some(vm => vm.power === 'running')
-  const sampler = createSampler(driver, core, anyRuns, id => records.find(id)?.config)
+  const configOf = (id: string) => records.find(id)?.config
+  const sampler = createSampler(driver, core, anyRuns, configOf)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance } = ports
   const folders = createFolderService(core)
@@ -154,7 +155,7 @@ export function createVmService(
   const agentOf = createAgents(driver, seenAgents.note)
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
-  const guestAddresses = createGuestAddresses(agentOf, runningIds, notifyUpdated, id => records.find(id)?.config)
+  const guestAddresses = createGuestAddresses(core.workers, driver, { agentOf, runningIds, configOf, notifyUpdated })
   const context = createContext(core, driver, ports, {
     records,
     observer,
@@ -253,11 +254,7 @@ export function createVmService(
     },
     async close() {
       await core.workers.close()
-      sampler.close()
-      metricsMoves.close()
-      guestAddresses.close()
       consoles.close()
-      await observer.close()
       await driver.close()
     },
 

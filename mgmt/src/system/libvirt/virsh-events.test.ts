@@ -13,5 +13,15 @@ test('notices that virsh has ended while the reader was busy', async () => {
   expect((await events.next()).value).toBe('connected')
   virsh.stdin.end()
   await once(virsh, 'close')
-  expect((await events.next()).value).toBe('lost')
+  expect((await events.next()).done).toBe(true)
+})
+
+test('reports why virsh could not connect', async () => {
+  const virsh = spawn('cat')
+  vi.mocked(start).mockReturnValueOnce(virsh)
+  const first = virshEvents('test:///default', new AbortController().signal).next()
+  virsh.stderr.emit('data', 'error: failed to connect to the hypervisor\n')
+  virsh.emit('close')
+  virsh.stdin.end()
+  await expect(first).rejects.toThrow('failed to connect to the hypervisor')
 })

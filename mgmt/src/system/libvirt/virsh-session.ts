@@ -55,11 +55,11 @@ export class VirshSession {
     })
     this.#child.stdout.setEncoding('utf8').on('data', (text: string) => {
       this.#stdout += text
-      this.#settle()
+      this.#readReply()
     })
     this.#child.stderr.setEncoding('utf8').on('data', (text: string) => {
       this.#stderr += text
-      this.#settle()
+      this.#readReply()
     })
     const ended = (cause?: unknown) => {
       this.end()
@@ -106,7 +106,7 @@ export class VirshSession {
     this.#onEnd()
   }
 
-  #settle(): void {
+  #readReply(): void {
     const running = this.#running
     if (running === undefined) return
     const reply = running.frame.read(this.#stdout, this.#stderr, PROMPT)

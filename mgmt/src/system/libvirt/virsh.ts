@@ -36,39 +36,39 @@ const escaped = (character: string): string => `\\u${character.charCodeAt(0).toS
  */
 export class Virsh {
   readonly uri: string
-  readonly #looks: VirshPool
+  readonly #queries: VirshPool
   readonly #changes: VirshPool
   readonly #guests: VirshPool
 
   constructor(uri = 'qemu:///system') {
     this.uri = uri
-    this.#looks = new VirshPool(uri, READ_SESSIONS)
+    this.#queries = new VirshPool(uri, READ_SESSIONS)
     this.#changes = new VirshPool(uri, WRITE_SESSIONS)
     this.#guests = new VirshPool(uri, GUEST_SESSIONS)
   }
 
   close(): void {
-    this.#looks.close()
+    this.#queries.close()
     this.#changes.close()
     this.#guests.close()
   }
 
   /** All domains, running or not. */
   async list(): Promise<{ id: string; name: string }[]> {
-    return parseDomainList(await this.#look({ name: 'list', options: ['--all', '--uuid', '--name'] }))
+    return parseDomainList(await this.#query({ name: 'list', options: ['--all', '--uuid', '--name'] }))
   }
 
   /** Domains that are on, paused ones included. */
   async active(): Promise<{ id: string; name: string; isPaused: boolean }[]> {
     const options = ['--uuid', '--name']
-    const all = parseDomainList(await this.#look({ name: 'list', options }))
-    const paused = parseDomainList(await this.#look({ name: 'list', options: [...options, '--state-paused'] }))
+    const all = parseDomainList(await this.#query({ name: 'list', options }))
+    const paused = parseDomainList(await this.#query({ name: 'list', options: [...options, '--state-paused'] }))
     return all.map(domain => ({ ...domain, isPaused: paused.some(({ id }) => id === domain.id) }))
   }
 
   /** Definition as XML: the current one, or with `inactive` the one for the next start. */
   async dumpXml(domain: string, which: 'live' | 'inactive'): Promise<string> {
-    return await this.#look({ name: 'dumpxml', options: which === 'inactive' ? ['--inactive'] : [], args: [domain] })
+    return await this.#query({ name: 'dumpxml', options: which === 'inactive' ? ['--inactive'] : [], args: [domain] })
   }
 
   /** Like `dumpXml`, undefined when there is no such domain. */
@@ -115,7 +115,7 @@ export class Virsh {
    */
   async describe(domain: string): Promise<{ stats: DomainStats | undefined; inactive: string; live: string }> {
     const args = [domain]
-    const [stats = '', inactive = '', live = ''] = await this.#lookAt([
+    const [stats = '', inactive = '', live = ''] = await this.#queryAll([
       { name: 'domstats', options: ['--raw', '--state'], args },
       { name: 'dumpxml', options: ['--inactive'], args },
       { name: 'dumpxml', args },
@@ -125,7 +125,7 @@ export class Virsh {
 
   /** The definition for the next start, and whether that continues from memory that another tool saved. */
   async nextStart(domain: string): Promise<{ xml: string; isSaved: boolean }> {
-    const [xml = '', saved = ''] = await this.#lookAt([
+    const [xml = '', saved = ''] = await this.#queryAll([
       { name: 'dumpxml', options: ['--inactive'], args: [domain] },
       // `virsh managedsave`
       { name: 'list', options: ['--all', '--with-managed-save', '--uuid', '--name'] },
@@ -165,18 +165,26 @@ export class Virsh {
   /** State of all domains, running or not; or of one. */
   async states(domain?: string): Promise<DomainStats[]> {
     const args = domain === undefined ? [] : [domain]
-    return parseDomainStats(await this.#look({ name: 'domstats', options: ['--raw', '--state'], args }))
+    return parseDomainStats(await this.#query({ name: 'domstats', options: ['--raw', '--state'], args }))
   }
 
   /** The disks of a running domain whose last request has failed, one on each line. */
   async diskErrors(domain: string): Promise<string> {
-    return await this.#look({ name: 'domblkerror', args: [domain] })
+    return await this.#query({ name: 'domblkerror', args: [domain] })
   }
 
-  /** Counters of all running domains in one call. */
-  async stats(): Promise<DomainStats[]> {
-    const options = ['--raw', '--list-active', '--nowait', '--cpu-total', '--balloon', '--block', '--interface']
-    return parseDomainStats(await this.#look({ name: 'domstats', options }))
+  /** What QEMU counts for the memory and the disks of these domains, or of all running ones. It may return others too. */
+  async stats(domains?: readonly string[]): Promise<DomainStats[]> {
+    const options = ['--raw', '--nowait', '--balloon', '--block']
+    if (domains === undefined)
+      return parseDomainStats(await this.#query({ name: 'domstats', options: [...options, '--list-active'] }))
+    try {
+      return parseDomainStats(await this.#query({ name: 'domstats', options, args: domains }))
+    } catch (error) {
+      // One domain that is gone fails the whole command.
+      if (isNotFound(error)) return await this.stats()
+      throw error
+    }
   }
 
   /** Adds the device described by `xml` to the running domain. */
@@ -251,12 +259,12 @@ export class Virsh {
     return typeof reply === 'object' && reply !== null && 'return' in reply ? reply.return : undefined
   }
 
-  #look(command: VirshCommand): Promise<string> {
-    return this.#looks.run(command, SHORT_MS)
+  #query(command: VirshCommand): Promise<string> {
+    return this.#queries.run(command, SHORT_MS)
   }
 
-  async #lookAt([first, ...and]: readonly [VirshCommand, ...VirshCommand[]]): Promise<string[]> {
-    return (await this.#look({ ...first, and })).split('\0')
+  async #queryAll([first, ...and]: readonly [VirshCommand, ...VirshCommand[]]): Promise<string[]> {
+    return (await this.#query({ ...first, and })).split('\0')
   }
 
   #run(command: VirshCommand, timeoutMs = SHORT_MS): Promise<string> {

@@ -81,9 +81,9 @@ export async function hasKvm(): Promise<boolean> {
 
 /** Names of the physical interfaces, including paravirtual devices. */
 export function listHardwareInterfaces(directory = '/sys/class/net'): string[] {
-  const names = readdirSync(directory)
-  return names
-    .filter(name => existsSync(`${directory}/${name}/device`))
+  // A host has one of libvirt's taps for each network adapter of its VMs.
+  return readdirSync(directory)
+    .filter(name => !/^vnet\d+$/.test(name) && existsSync(`${directory}/${name}/device`))
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
 }
 

@@ -1,3 +1,6 @@
+import { unlessAborted } from '../../core/lib/deadline.ts'
+import type { Workers } from '../../core/workers/workers.ts'
+import type { VmDriver } from '../vm.driver.ts'
 import { reachableAddresses } from './addresses.rules.ts'
 import { Interfaces, interfacesOf } from './agent.parse.ts'
 import type { Ask } from './agent.ts'
@@ -10,45 +13,59 @@ const MAX_CONCURRENT = 4
 export interface GuestAddresses {
   of(vmId: string): readonly string[]
   /** Queries the agents of all running VMs once. */
-  look(): Promise<void>
+  refresh(): Promise<void>
   start(): void
-  close(): void
 }
 
-/** The addresses of guests, as reported by their agents. `onChange` is called for VMs whose addresses have changed. */
+export interface Guests {
+  agentOf(vmId: string): Ask
+  /** This host's running VMs. */
+  runningIds(): string[]
+  configOf(vmId: string): { nics: readonly { mac: string }[] } | undefined
+  /** Called for a VM whose addresses have changed. */
+  notifyUpdated(vmId: string): void
+}
+
+/** The addresses of guests, as reported by their agents. */
 export function createGuestAddresses(
-  agentOf: (vmId: string) => Ask,
-  running: () => string[],
-  onChange: (vmId: string) => void,
-  configOf: (vmId: string) => { nics: readonly { mac: string }[] } | undefined,
+  workers: Pick<Workers, 'add' | 'signal'>,
+  driver: Pick<VmDriver, 'connectedAgents'>,
+  guests: Guests,
 ): GuestAddresses {
   const known = new Map<string, string[]>()
-  let timer: NodeJS.Timeout | undefined
-  let isLooking = false
-  const ask = async (vmId: string) => {
-    const replies = await agentOf(vmId)('guest-network-get-interfaces', Interfaces).catch(() => [])
-    const addresses = reachableAddresses(interfacesOf(replies), configOf(vmId)?.nics ?? [])
+  const note = (vmId: string, addresses: string[]) => {
     if (addresses.join() === (known.get(vmId) ?? []).join()) return
     known.set(vmId, addresses)
-    onChange(vmId)
+    guests.notifyUpdated(vmId)
   }
-  const look = async () => {
-    if (isLooking) return
-    isLooking = true
-    const ids = running()
-    for (const vmId of known.keys()) if (!ids.includes(vmId)) known.delete(vmId)
-    const next = async (): Promise<void> => {
-      for (let vmId = ids.pop(); vmId !== undefined; vmId = ids.pop()) await ask(vmId)
+  const ask = async (vmId: string) => {
+    // A guest may hang or lie, which is no failure of the host.
+    const replies = await guests
+      .agentOf(vmId)('guest-network-get-interfaces', Interfaces)
+      .catch(() => [])
+    note(vmId, reachableAddresses(interfacesOf(replies), guests.configOf(vmId)?.nics ?? []))
+  }
+  const refresh = async () => {
+    const running = new Set(guests.runningIds())
+    for (const vmId of known.keys()) if (!running.has(vmId)) known.delete(vmId)
+    if (running.size === 0) return
+    const connected = running.intersection(new Set(await driver.connectedAgents()))
+    for (const vmId of running.difference(connected)) note(vmId, [])
+    const waiting = connected.values()
+    const askInTurn = async () => {
+      for (const vmId of waiting) if (!workers.signal.aborted) await ask(vmId)
     }
-    await Promise.all(Array.from({ length: MAX_CONCURRENT }, next))
-    isLooking = false
+    await Promise.all(Array.from({ length: MAX_CONCURRENT }, askInTurn))
   }
   return {
     of: vmId => known.get(vmId) ?? [],
-    look,
+    refresh,
     start() {
-      timer = setInterval(() => void look(), INTERVAL_MS).unref()
+      workers.add('guest-addresses', {
+        title: 'Asking guests for their IP addresses',
+        everyMs: INTERVAL_MS,
+        run: ({ signal }) => unlessAborted(refresh(), signal),
+      })
     },
-    close: () => clearInterval(timer),
   }
 }

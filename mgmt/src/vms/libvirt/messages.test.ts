@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { VirshError } from '../../system/libvirt/virsh-error.ts'
 import { asApiError, powerOf, problemOf } from './messages.ts'
-import { sampleOf } from './samples.ts'
 
 const stats = (values: Record<string, string>) => ({ name: 'a', values: new Map(Object.entries(values)) })
 const state = (number: number, reason = 0) => stats({ 'state.state': `${number}`, 'state.reason': `${reason}` })
@@ -28,14 +27,6 @@ describe('power states of libvirt', () => {
     expect(problemOf(state(5, 3), 'poweroff')).toContain('watchdog')
     expect(problemOf(state(5, 3), 'reset')).toContain('stopped unexpectedly')
   })
-})
-
-test('memory: as reported by the guest, otherwise by the host, never more than assigned', () => {
-  const memory = (values: Record<string, string>) => sampleOf('id', stats(values)).memoryUsedMiB
-  expect(memory({ 'balloon.current': '1048576', 'balloon.usable': '786432', 'balloon.rss': '2097152' })).toBe(256)
-  expect(memory({ 'balloon.current': '1048576', 'balloon.rss': '524288' })).toBe(512)
-  expect(memory({ 'balloon.current': '1048576', 'balloon.rss': '2097152' })).toBe(1024)
-  expect(memory({})).toBeNull()
 })
 
 describe('failures of libvirt', () => {

@@ -11,7 +11,8 @@ import {
   removeVariables,
   startedAt,
 } from '../../system/libvirt/libvirt-files.ts'
-import { qemuWaiting } from '../../system/libvirt/qemu-waiting.ts'
+import { qemuCounters } from '../../system/libvirt/qemu-counters.ts'
+import { runningDomains } from '../../system/libvirt/running-domains.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { isLeaving, isNotRunning } from '../../system/libvirt/virsh-error.ts'
 import { virshEvents } from '../../system/libvirt/virsh-events.ts'
@@ -40,7 +41,7 @@ import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
 import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
 import { refuseNeededDevices } from './pci.ts'
-import { sampleOf } from './samples.ts'
+import { libvirtSamples } from './samples.ts'
 import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
 
 /** How long a running guest may take to release a disk. */
@@ -77,9 +78,10 @@ class LibvirtDriver implements VmDriver {
   readonly expectVm: VmDriver['expectVm']
   readonly openChannel: VmDriver['openChannel']
   readonly endExpecting: VmDriver['endExpecting']
-  /** Ids by name as last read: events and statistics of libvirt identify domains by name. */
+  readonly samples: VmDriver['samples']
+  /** Ids by name as last read: the events of libvirt identify domains by name. */
   readonly #ids = new Map<string, string>()
-  readonly #waiting = qemuWaiting()
+  readonly #running = runningDomains()
   readonly #inactive = domainParser()
   readonly #live = domainParser()
   readonly #eventWatchers = new Set<() => void>()
@@ -106,6 +108,8 @@ class LibvirtDriver implements VmDriver {
     this.expectVm = running.expectVm
     this.openChannel = running.openChannel
     this.endExpecting = running.endExpecting
+    const counters = qemuCounters()
+    this.samples = libvirtSamples(virsh, () => counters(this.#running()))
   }
 
   async close(): Promise<void> {
@@ -276,14 +280,8 @@ class LibvirtDriver implements VmDriver {
     await changeMedia(this.#virsh, id, path)
   }
 
-  async samples() {
-    const stats = await this.#virsh.stats()
-    if (stats.some(each => !this.#ids.has(each.name))) await this.#learnNames()
-    const waiting = this.#waiting(stats.map(({ name }) => name))
-    return stats.flatMap((each, index) => {
-      const id = this.#ids.get(each.name)
-      return id === undefined ? [] : [sampleOf(id, each, waiting[index])]
-    })
+  async connectedAgents(): Promise<string[]> {
+    return this.#running().flatMap(({ id, isAgentConnected }) => (isAgentConnected ? [id] : []))
   }
 
   async openConsole(id: string, which: 'vnc' | 'serial', signal: AbortSignal): Promise<Duplex> {
@@ -322,8 +320,8 @@ class LibvirtDriver implements VmDriver {
 
   async *events(signal: AbortSignal): AsyncIterable<VmDriverEvent> {
     for await (const event of virshEvents(this.#virsh.uri, signal)) {
-      for (const look of this.#eventWatchers) look()
-      if (event === 'connected' || event === 'lost') {
+      for (const wake of this.#eventWatchers) wake()
+      if (event === 'connected') {
         yield { type: 'all' }
         continue
       }

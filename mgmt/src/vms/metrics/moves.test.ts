@@ -60,6 +60,5 @@ test('they stay while the new host does not accept them, and are deleted with th
   present.clear()
   moves.forget('a')
   expect(core.metrics.rows('a')).toHaveLength(0)
-  moves.close()
   await core.close()
 })

@@ -3,6 +3,7 @@ import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
+import type { RunContext } from '../../core/workers/workers.ts'
 import type { VmRecords } from '../vm.store.ts'
 import type { Sampler } from './sampler.ts'
 
@@ -11,7 +12,8 @@ const MAX_ROWS = 4_000
 export const MAX_BYTES = 2 * 1024 ** 2
 
 const SEND_MS = 60_000
-const RETRY_MS = 3_600_000
+const RETRY_MS = 60_000
+const HOUR_MS = 3_600_000
 
 export const MovedMetrics = z.strictObject({
   rows: z
@@ -27,58 +29,58 @@ export interface MetricsMoves {
   forget(vmId: string): void
   receive(vmId: string, metrics: MovedMetrics): void
   start(): void
-  close(): void
 }
 
 export function createMetricsMoves(
-  { log, metrics, owns }: Pick<Core, 'log' | 'metrics' | 'owns'>,
+  { metrics, owns, workers }: Pick<Core, 'metrics' | 'owns' | 'workers'>,
   records: Pick<VmRecords, 'find' | 'all'>,
   sampler: Pick<Sampler, 'forget' | 'release'>,
   peers: () => MemberPort | undefined,
 ): MetricsMoves {
-  const closing = new AbortController()
-  let timer: NodeJS.Timeout | undefined
-
   const hostOf = (vmId: string) => {
     const vm = records.find(vmId)
     return vm === undefined || owns(vm) ? undefined : vm.hostId
   }
 
-  const send = async (vmId: string) => {
-    const [hostId, members, rows] = [hostOf(vmId), peers(), metrics.rows(vmId)]
-    if (hostId === undefined || members === undefined || rows.length === 0) return
-    const texts = rows.map(row => ({ ...row, averages: Buffer.from(row.averages).toString('base64') }))
-    const signal = AbortSignal.any([closing.signal, AbortSignal.timeout(SEND_MS)])
-    const request = { method: 'PUT', path: `/api/v1/vms/${vmId}/metrics`, body: { rows: texts }, signal }
-    try {
-      await askPeer(members, hostId, request)
-      // It may already have migrated back.
-      if (hostOf(vmId) !== undefined) metrics.forget(vmId)
-    } catch (error) {
-      if (!closing.signal.aborted)
-        log.info({ err: error, vm: vmId }, 'the metrics of a migrated VM could not be transferred')
-    }
+  const send = async (vmId: string, { signal: stopping }: RunContext) => {
+    const hostId = hostOf(vmId)
+    const members = peers()
+    if (hostId === undefined || members === undefined) return
+    const rows = metrics.rows(vmId).map(row => ({ ...row, averages: Buffer.from(row.averages).toString('base64') }))
+    if (rows.length === 0) return
+    const signal = AbortSignal.any([stopping, AbortSignal.timeout(SEND_MS)])
+    await askPeer(members, hostId, { method: 'PUT', path: `/api/v1/vms/${vmId}/metrics`, body: { rows }, signal })
+    // It may already have migrated back.
+    if (hostOf(vmId) !== undefined) metrics.forget(vmId)
   }
+  const sending = workers.addKeyed('vm-metrics-transfer', {
+    title: 'Sending the metrics of migrated VMs to their new hosts',
+    retryMs: RETRY_MS,
+    maxRetryMs: HOUR_MS,
+    // A host that does not respond has an alert of its own, and one with an earlier version refuses until it is updated.
+    alert: false,
+    run: send,
+  })
 
   return {
     forget(vmId) {
       if (hostOf(vmId) === undefined) return sampler.forget(vmId)
       sampler.release(vmId)
-      void send(vmId)
+      sending.wake(vmId)
     },
     receive(vmId, { rows }) {
       const loads = rows.map(row => ({ ...row, averages: Buffer.from(row.averages, 'base64') }))
       metrics.merge(vmId, VM_SERIES.length, loads)
     },
     start() {
-      const sendAll = async () => {
-        for (const { id } of [...records.all()]) if (!closing.signal.aborted) await send(id)
-      }
-      timer = setInterval(() => void sendAll(), RETRY_MS).unref()
-    },
-    close() {
-      closing.abort()
-      clearInterval(timer)
+      workers.add('vm-metrics-leftovers', {
+        title: 'Finding metrics of VMs that are on other hosts',
+        everyMs: HOUR_MS,
+        run() {
+          for (const { id } of records.all())
+            if (hostOf(id) !== undefined && metrics.rows(id).length > 0) sending.wake(id)
+        },
+      })
     },
   }
 }

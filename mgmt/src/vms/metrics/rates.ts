@@ -1,3 +1,4 @@
+import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import type { VmCounters } from '../../monitoring.port.ts'
 import type { VmSample } from '../vm.driver.ts'
 import type { VmPoint } from './series.ts'
@@ -31,18 +32,20 @@ const isNewStart = (before: Readings, { cpuTimeNs }: VmSample): boolean =>
  * time.
  */
 export function readingsAfter(before: Readings, at: number, sample: VmSample): Readings {
-  const fresh = COUNTERS.flatMap(counter => {
+  const readings: { [K in Counter]?: { at: number; value: number } } = isNewStart(before, sample) ? {} : { ...before }
+  for (const counter of COUNTERS) {
     const value = sample[counter]
-    return value === null ? [] : [[counter, { at, value }] as const]
-  })
-  return { ...(isNewStart(before, sample) ? {} : before), ...Object.fromEntries(fresh) }
+    if (value !== null) readings[counter] = { at, value }
+  }
+  return readings
 }
 
 /** Rates since the last readings; NaN when not known. Undefined without an earlier sample since the VM was started. */
 export function pointSince(before: Readings, at: number, sample: VmSample, cpus: number): VmPoint | undefined {
   if (before.cpuTimeNs === undefined || isNewStart(before, sample)) return undefined
   const rate = (counter: Counter): number => {
-    const [now, last] = [sample[counter], before[counter]]
+    const now = sample[counter]
+    const last = before[counter]
     // A sum decreases when a device is removed.
     if (now === null || last === undefined || at <= last.at || now < last.value) return Number.NaN
     return (now - last.value) / ((at - last.at) / 1000)
@@ -69,8 +72,9 @@ export function pointSince(before: Readings, at: number, sample: VmSample, cpus:
 /** Replaces missing values of a point by those of an earlier one. */
 export function filled(point: VmPoint, earlier: VmPoint | undefined): VmPoint {
   if (earlier === undefined) return point
-  const known = Object.entries(point).filter(([, value]) => !Number.isNaN(value))
-  return { ...earlier, ...Object.fromEntries(known) }
+  const complete = { ...point }
+  for (const name of VM_SERIES) if (Number.isNaN(point[name])) complete[name] = earlier[name]
+  return complete
 }
 
 /** The known counters, with times in seconds. */

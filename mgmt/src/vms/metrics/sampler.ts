@@ -1,6 +1,6 @@
-import type { Logger } from 'pino'
 import type { Metrics } from '../../core/api/common.schema.ts'
-import type { MetricsArchive } from '../../core/metrics/archive.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { unlessAborted } from '../../core/lib/deadline.ts'
 import { FINE_SECONDS, History } from '../../core/metrics/history.ts'
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import type { RecentLoad, VmCounters } from '../../monitoring.port.ts'
@@ -9,6 +9,8 @@ import type { VmConfig } from '../vm.schema.ts'
 import { countersOf, filled, pointSince, type Readings, readingsAfter } from './rates.ts'
 import { recentLoad, type Trail, trailAfter } from './recent.ts'
 import type { VmPoint } from './series.ts'
+
+const SAMPLE_MS = FINE_SECONDS * 1000
 
 export interface Sampler {
   /** The latest known values of a running VM. */
@@ -25,62 +27,46 @@ export interface Sampler {
   /** Drops the high-resolution values of the last hour; the archive is not affected. */
   release(id: string): void
   start(): void
-  close(): void
 }
 
 /**
- * Samples all running VMs every five seconds with one call to the hypervisor, and pauses while none runs. `configOf`
+ * Samples all running VMs every five seconds and pauses while none runs. `configOf`
  * returns undefined for VMs of other tools.
  */
 export function createSampler(
   driver: Pick<VmDriver, 'samples'>,
-  { log, metrics }: { log: Logger; metrics: MetricsArchive },
+  core: Pick<Core, 'metrics' | 'workers'>,
   anyRuns: () => boolean,
   configOf: (id: string) => VmConfig | undefined,
 ): Sampler {
-  const history = new History(VM_SERIES, metrics)
+  const history = new History(VM_SERIES, core.metrics)
   let before = new Map<string, Readings>()
   let latest = new Map<string, VmPoint>()
   let trails = new Map<string, Trail>()
   let resident = new Map<string, number | undefined>()
-  let busy = false
-  let timer: NodeJS.Timeout | undefined
 
-  const tick = async () => {
-    if (busy) return
-    if (!anyRuns()) {
-      before.clear()
-      latest.clear()
-      trails.clear()
-      resident.clear()
-      return
-    }
-    busy = true
-    try {
-      const samples = await driver.samples()
-      const at = Date.now()
-      const points = new Map<string, VmPoint>()
-      const readings = new Map<string, Readings>()
-      const longer = new Map<string, Trail>()
-      for (const sample of samples) {
-        const [last, config] = [before.get(sample.id) ?? {}, configOf(sample.id)]
-        const point = config && pointSince(last, at, sample, config.cpus)
-        if (config !== undefined && point !== undefined) {
-          points.set(sample.id, point)
-          longer.set(sample.id, trailAfter(trails.get(sample.id), config, { at, point, disks: sample.disks }))
-        }
-        readings.set(sample.id, readingsAfter(last, at, sample))
+  const sampleAll = async () => {
+    // The counters are read when the call begins, however long a busy hypervisor then takes.
+    const at = Date.now()
+    const samples = anyRuns() ? await unlessAborted(driver.samples(), core.workers.signal) : []
+    const points = new Map<string, VmPoint>()
+    const readings = new Map<string, Readings>()
+    const longer = new Map<string, Trail>()
+    for (const sample of samples) {
+      const last = before.get(sample.id) ?? {}
+      const config = configOf(sample.id)
+      const point = config && pointSince(last, at, sample, config.cpus)
+      if (config !== undefined && point !== undefined) {
+        points.set(sample.id, point)
+        longer.set(sample.id, trailAfter(trails.get(sample.id), config, { at, point, disks: sample.disks }))
       }
-      before = readings
-      trails = longer
-      resident = new Map(samples.map(({ id, residentMiB }) => [id, residentMiB ?? resident.get(id)]))
-      latest = new Map([...points].map(([id, point]) => [id, filled(point, latest.get(id))]))
-      if (points.size > 0) history.add(Math.round(at / 1000), points)
-    } catch (error) {
-      log.warn({ err: error }, 'VMs could not be sampled')
-    } finally {
-      busy = false
+      readings.set(sample.id, readingsAfter(last, at, sample))
     }
+    before = readings
+    trails = longer
+    resident = new Map(samples.map(({ id, residentMiB }) => [id, residentMiB ?? resident.get(id)]))
+    latest = new Map([...points].map(([id, point]) => [id, filled(point, latest.get(id))]))
+    if (points.size > 0) history.add(Math.round(at / 1000), points)
   }
 
   return {
@@ -92,8 +78,15 @@ export function createSampler(
     forget: id => history.forget(id),
     release: id => history.release(id),
     start() {
-      timer = setInterval(() => void tick(), FINE_SECONDS * 1000).unref()
+      core.workers.add('vm-metrics', {
+        title: 'Measuring the load of VMs',
+        everyMs: SAMPLE_MS,
+        retryMs: SAMPLE_MS,
+        maxRetryMs: SAMPLE_MS,
+        // One more run after the last VM has stopped drops its values.
+        when: () => before.size > 0 || anyRuns(),
+        run: sampleAll,
+      })
     },
-    close: () => clearInterval(timer),
   }
 }

@@ -4,6 +4,8 @@ import type { AgentCommand, VmSpec } from '../vm.driver.ts'
 /** The driver's error when no agent runs in the guest. */
 export const noAgent = () => new ApiError('illegal_state', 'The guest agent is not responding.')
 
+export const hasAgent = (spec: VmSpec): boolean => spec.cdromPath === null && !/no-agent|keeps-disks/.test(spec.name)
+
 const GIB = 2 ** 30
 
 /** An address above those of the simulated hosts, which differs between most guests. */
@@ -19,7 +21,7 @@ export function createSimAgent() {
 
   return (spec: VmSpec, { execute, arguments: given = {} }: AgentCommand): unknown => {
     // A VM that is being installed from a CD has no system yet.
-    if (spec.cdromPath !== null || /no-agent|keeps-disks/.test(spec.name)) throw noAgent()
+    if (!hasAgent(spec)) throw noAgent()
     const file = open.get(Number(given.handle))
     const content = Buffer.from(files.get(`${spec.id} ${file?.path}`) ?? '')
     switch (execute) {

@@ -9,7 +9,7 @@ import { pendingChanges } from '../hardware/hardware.ts'
 import type { Layout } from '../layout/layout.schema.ts'
 import type { ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { PowerState, VmAction } from '../vm.schema.ts'
-import { createSimAgent, noAgent } from './agent.ts'
+import { createSimAgent, hasAgent, noAgent } from './agent.ts'
 import { simFailures } from './failures.ts'
 import { simAdjust } from './live.ts'
 import { simSampler } from './load.ts'
@@ -282,6 +282,8 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       if (vm.power !== 'running') throw noAgent()
       return agent(vm.spec, command)
     },
+    connectedAgents: async () =>
+      [...vms].flatMap(([id, vm]) => (vm.power === 'running' && hasAgent(vm.spec) ? [id] : [])),
     hashPassword: async password => `$6$simulated$${hash('sha512', password)}`,
     async *events(signal) {
       const either = AbortSignal.any([signal, closing.signal])
