@@ -6,6 +6,7 @@ import type { Api, Routes } from './core/api/http.ts'
 import { eventRoutes } from './core/events/index.ts'
 import { auditRequests } from './core/http/audit-hook.ts'
 import { guardRoutes } from './core/http/auth-guard.ts'
+import { limitCallers, limitTasks } from './core/http/caller-limits.ts'
 import { connectionOf, recordConnectionTimes } from './core/http/connections.ts'
 import { guardDryRuns } from './core/http/dry-run.ts'
 import { acceptEmptyBodies } from './core/http/empty-bodies.ts'
@@ -70,6 +71,8 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
     setupDone: deps.auth.setupDone,
     allowedOrigins: config.allowedOrigins,
   })
+  // Injected requests have no connection.
+  if (tls !== undefined) limitCallers(app)
   guardDryRuns(app, core.level)
   resolveNames(app, nameLookups(deps))
   deps.access.guard.beforeForwarding(app)
@@ -85,6 +88,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   peers.forward(app, { holdings, withoutHost, own })
   peers.serve({ ready: () => app.ready(), routing: (request, response) => app.routing(request, response), upgrades })
   deps.access.guard.afterForwarding(app)
+  limitTasks(app, core.tasks.mayStart)
   registerIdempotency(app, deps.hostDb)
 
   let pair = tls

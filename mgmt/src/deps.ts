@@ -32,6 +32,7 @@ import { stopInOrder } from './core/lib/stop-in-order.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
 import { openHostKeyring } from './core/secrets/host-keyring.ts'
+import { asOwnGroup, type HolderNamed } from './core/shares/share.rules.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import { type ExchangeableStore, exchangeableStore } from './core/store/exchangeable.ts'
 import { openHostDatabase } from './core/store/host-database.ts'
@@ -89,7 +90,10 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   const hostDb = openHostDatabase(join(config.stateDir, 'host.db'))
   const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log)
   const events = createEventHub()
-  const tasks = createTaskRunner(hostDb, events, log)
+  /** Users and projects are opened last. */
+  let holders: HolderNamed = asOwnGroup
+  const holderNamed: HolderNamed = name => holders(name)
+  const tasks = createTaskRunner(hostDb, events, log, { holderNamed })
   const workers = createWorkers(events, log)
   const sim = config.mode === 'sim' ? createSimulation(config, version, store) : undefined
   const hostDriver = sim?.hosts ?? createLinuxHostDriver({ ...config, version })
@@ -170,6 +174,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     signal: closing.signal,
     held: heldResources(core, features),
   })
+  holders = access.holderNamed
   const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)
   await seed.applyPassword(accounts, sessions)
   setupCode = (await accounts.exists()) ? undefined : await codeFile.readOrCreate()

@@ -8,6 +8,7 @@ import { createGrantServices } from './grants/grant.service.ts'
 import type { HeldResources } from './guard/context.ts'
 import { createGuard } from './guard/hooks.ts'
 import { withinProjects } from './guard/names.ts'
+import { createHolders } from './holders.ts'
 import { createInventory } from './inventory.ts'
 import { followPolicy } from './policy.ts'
 import { projectRoutes } from './projects/project.routes.ts'
@@ -29,13 +30,15 @@ interface Context {
 export async function openAccess({ core, directory, held, signal }: Context) {
   const policy = await followPolicy(core, directory, signal)
   const inventory = createInventory(core, signal)
-  const context = { policy, inventory, held }
+  const holders = createHolders(policy, inventory, directory)
+  const context = { policy, inventory, held, holders }
   const grants = createGrantServices(core, policy, inventory, directory)
   const effective = createEffectiveService(policy, inventory, directory, grants.describe)
   const [projects, transfer] = [createProjectService(core, inventory), createTransferService(core, inventory)]
   return {
     guard: createGuard(context),
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),
+    holderNamed: holders.named,
     permissionsOf: effective.ofUser,
     revokeGrants: grants.revokeAll,
     restorers: accessRestorers(core, projects, grants),

@@ -7,6 +7,7 @@ import { readKind } from '../core/kinds/kind-reader.ts'
 import { newId } from '../core/lib/id.ts'
 import { inTurns } from '../core/lib/in-turn.ts'
 import { allSteps } from '../core/lib/together.ts'
+import { requireStoredShare } from '../core/shares/share.rules.ts'
 import { withFreeName } from '../core/store/own.ts'
 import type { NetworkUsagePort } from '../vms/vm.port.ts'
 import { attachmentOf, switchOf } from './attachment.rules.ts'
@@ -45,6 +46,8 @@ export interface NetworkService extends Service, NetworkPort {
 const CHECK_EVERY_MS = 30_000
 /** Guests can change leases at any rate. */
 const LEASES_PAUSE_MS = 250
+
+const LIMIT = { max: 5_000, noun: 'network', advice: 'Delete unused ones.' }
 
 const failed = (name: string, cause: unknown) =>
   cause instanceof ApiError
@@ -318,6 +321,7 @@ export function createNetworkService(
     create: ({ name, projectId, config }) =>
       inTurn(async () => {
         await requireSupported(config)
+        requireStoredShare(await records.list(), { projectId }, LIMIT)
         return await make(name, config, false, projectId)
       }),
 

@@ -1,4 +1,5 @@
 import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
+import type { Holder } from '../core/shares/share.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
@@ -26,7 +27,7 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
     peers: () => ports.peers,
     repositories: () => ports.repositories,
   })
-  const openScreen = (id: string, signal: AbortSignal) => service.openConsole(id, 'vnc', signal)
+  const openScreen = (id: string, signal: AbortSignal, holder: Holder) => service.openConsole(id, 'vnc', signal, holder)
   // Several simulations run on one computer.
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
   const limits = migrationSettings(core)

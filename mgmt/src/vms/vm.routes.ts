@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
-import { listedFor, requestorOf } from '../core/api/access.ts'
+import { holderOf, listedFor, requestorOf } from '../core/api/access.ts'
 import { DryRunQuery, Id, IdParams, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Api, Routes } from '../core/api/http.ts'
@@ -317,7 +317,7 @@ export function vmRoutes(service: VmService): Routes {
         config: { permission: 'vms:console' },
       },
       async (request, reply) => {
-        const png = await service.screenshot(request.params.id)
+        const png = await service.screenshot(request.params.id, holderOf(request))
         return reply.type('image/png').send(png)
       },
     )

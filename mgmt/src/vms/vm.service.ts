@@ -4,6 +4,7 @@ import { ApiError } from '../core/api/errors.ts'
 import type { MemberPort } from '../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
+import type { Holder } from '../core/shares/share.rules.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
 import { standbyStates } from './backup/standby/state.ts'
@@ -106,9 +107,9 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly sampled: Pick<Sampler, 'counters' | 'recent' | 'read'>
   /** Adds those of a VM that has moved here. */
   receiveMetrics(id: string, metrics: MovedMetrics): void
-  screenshot(id: string): Promise<Buffer>
+  screenshot(id: string, holder?: Holder): Promise<Buffer>
   /** Opens a console for one client. Throws `illegal_state` while the VM is off. */
-  openConsole(id: string, which: 'vnc' | 'serial', signal: AbortSignal): ReturnType<ConsoleSessions['open']>
+  openConsole: ConsoleSessions['open']
 }
 
 export interface VmServiceOptions {
@@ -152,7 +153,7 @@ export function createVmService(
   const standbys = standbyStates(core)
   const checks = createChecks(records, storage, networks, hosts, folders, maintenance, standbys)
   const seenAgents = createSeenAgents(core)
-  const agentOf = createAgents(driver, seenAgents.note)
+  const agentOf = createAgents(driver, seenAgents.note, id => records.find(id) ?? {})
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
   const guestAddresses = createGuestAddresses(core.workers, driver, { agentOf, runningIds, configOf, notifyUpdated })
@@ -310,13 +311,13 @@ export function createVmService(
     sampled: sampler,
     metrics: (id, seconds, end) => sampler.read(context.require(id).id, seconds, end),
     receiveMetrics: (id, metrics) => metricsMoves.receive(context.require(id).id, metrics),
-    async screenshot(id) {
+    async screenshot(id, holder) {
       context.assertCan('console', context.require(id))
-      return await screenshot(id)
+      return await screenshot(id, holder)
     },
-    async openConsole(id, which, signal) {
+    async openConsole(id, which, signal, holder) {
       context.assertCan('console', context.require(id))
-      return await consoles.open(id, which, signal)
+      return await consoles.open(id, which, signal, holder)
     },
 
     ...usage,

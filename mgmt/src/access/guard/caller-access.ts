@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import type { CallerAccess } from '../../core/api/access.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Principal } from '../../core/api/http.ts'
 import { UnresolvedNameError } from '../../core/http/names.ts'
 import type { Caller } from '../caller.ts'
 import { callOf, type GuardContext } from './context.ts'
@@ -51,6 +52,7 @@ const NO_CAPACITY = 'No host can run this VM. Reduce its size, or ask an adminis
 export const accessOf = (context: GuardContext, request: FastifyRequest): CallerAccess => ({
   has: permission => callOf(context, request).caller.has(permission),
   isMember: () => callOf(context, request).isMember,
+  holder: () => context.holders.of(request.principal as Principal),
 
   listFilter() {
     const { caller, operation, permission, isMember } = callOf(context, request)

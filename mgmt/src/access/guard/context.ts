@@ -5,6 +5,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Permission } from '../../core/api/permissions.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { callerWith } from '../caller.ts'
+import type { Holders } from '../holders.ts'
 import type { Inventory } from '../inventory.ts'
 import type { Policy } from '../policy.ts'
 import { OPERATIONS } from './operations.ts'
@@ -21,6 +22,7 @@ export interface GuardContext {
   policy: Policy
   inventory: Inventory
   held: HeldResources
+  holders: Holders
 }
 
 export type Call = ReturnType<typeof callOf>

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { ApiEvent } from '../events/event.schema.ts'
+import { asOwnGroup, type Holder } from '../shares/share.rules.ts'
 import type { ApiError } from './errors.ts'
 import { may, type Permission } from './permissions.ts'
 import type { Requestor } from './ports.ts'
@@ -14,6 +15,7 @@ export interface CallerAccess {
   has(permission: Permission): boolean
   /** The caller relies on a grant on a project, a folder or a VM. */
   isMember(): boolean
+  holder(): Holder
   /** Which items of this route's list the caller may see; undefined for all. */
   listFilter(): ((item: object) => boolean) | undefined
   /** The resources on which the caller has the route's permission; undefined for all. */
@@ -40,6 +42,12 @@ export const requestorOf = ({ principal, access }: Pick<FastifyRequest, 'princip
   name: principal?.name ?? 'unknown',
   isMember: access?.isMember() ?? false,
 })
+
+/** Whose share of a limit a request uses. */
+export function holderOf({ principal, access }: Pick<FastifyRequest, 'principal' | 'access'>): Holder {
+  const isAdministrator = principal?.role === 'administrator'
+  return access?.holder() ?? { ...asOwnGroup(principal?.id ?? ''), isAdministrator }
+}
 
 /** The filter of every list that members of projects can request. It also applies `?projectId`. */
 export function listedFor({ access, query }: FastifyRequest): (item: object) => boolean {

@@ -9,16 +9,17 @@ import { sendError } from '../http/errors.ts'
 import { eventRoutes } from './event.routes.ts'
 import { createEventHub } from './hub.ts'
 
-async function serve(limits: { maxStreams?: number; maxPerCaller?: number }) {
+async function serve({ maxStreams: total = 100, maxPerCaller = 100 }) {
+  const limits = { total, reserve: 0, perProject: total, perUser: total }
   const app = Fastify({ forceCloseConnections: true })
   app.setValidatorCompiler(validatorCompiler).setSerializerCompiler(serializerCompiler).setErrorHandler(sendError)
   app.decorateRequest('stillAllowed', () => true)
   app.addHook('onRequest', async request => {
     const name = String(request.headers.from)
-    request.principal = { id: name, name, role: 'viewer', via: 'token' }
+    request.principal = { id: name, name, role: 'administrator', via: 'token' }
   })
   const hub = createEventHub()
-  await app.register(async instance => eventRoutes(hub, limits)(instance as unknown as Api))
+  await app.register(async instance => eventRoutes(hub, { limits, maxPerCaller })(instance as unknown as Api))
   await app.listen({ host: '127.0.0.1', port: 0 })
   const { port } = app.server.address() as AddressInfo
   const open = async (from = 'somebody') => {

@@ -1,8 +1,9 @@
 import { z } from 'zod'
-import { callerMay } from '../api/access.ts'
+import { holderOf } from '../api/access.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
 import { forwardedBy } from '../http/forwarded.ts'
+import { createShares } from '../shares/shares.ts'
 import { ApiEvent } from './event.schema.ts'
 import { eventStream } from './event-stream.ts'
 import type { NumberedEventHub } from './hub.ts'
@@ -16,8 +17,7 @@ const Headers = z.looseObject({
 
 const MEMBER_HEARTBEAT_MS = 3_000
 
-/** The part of the streams that members of projects can take, so that they cannot lock out administrators. */
-const SHARE_OF_MEMBERS = 0.75
+export const EVENT_STREAMS = { total: 320, reserve: 64, perProject: 64, perUser: 32 }
 
 export const eventRoutes =
   (
@@ -26,13 +26,14 @@ export const eventRoutes =
       heartbeatMs = 15_000,
       hold = (): (() => void) => () => {},
       maxBuffered = 1024 * 1024,
-      maxStreams = 256,
+      limits = EVENT_STREAMS,
       maxPerCaller = 32,
     } = {},
   ): Routes =>
   api => {
     /** Open streams with their callers. */
     const open = new Map<{ destroy(): unknown }, string | undefined>()
+    const shares = createShares(limits)
     // Streams never end on their own: closing the server would wait for them.
     api.addHook('preClose', async () => {
       for (const stream of open.keys()) stream.destroy()
@@ -58,8 +59,8 @@ export const eventRoutes =
       (request, reply) => {
         const caller = request.principal?.id
         const own = [...open.values()].filter(each => each === caller).length
-        const limit = callerMay(request, 'events:read') ? maxStreams : maxStreams * SHARE_OF_MEMBERS
-        if (open.size >= limit || own >= maxPerCaller) {
+        const releaseShare = own < maxPerCaller ? shares.take(holderOf(request)) : undefined
+        if (releaseShare === undefined) {
           throw new ApiError('unavailable', 'Too many event streams are open. Close some, then try again.')
         }
         const lastId = request.headers['last-event-id']
@@ -79,6 +80,7 @@ export const eventRoutes =
         const release = isMember ? () => {} : hold()
         stream.once('close', () => {
           open.delete(stream)
+          releaseShare()
           release()
         })
         return (

@@ -152,3 +152,24 @@ describe('Idempotency-Key', () => {
     await t.close()
   })
 })
+
+it('a flood of keys displaces only the responses of its own caller', async () => {
+  const app = Fastify()
+  app.addHook('onRequest', async request => {
+    const name = String(request.headers.from)
+    request.principal = { id: name, name, role: name === 'admin' ? 'administrator' : 'none', via: 'token' }
+  })
+  const db = openHostDatabase(':memory:')
+  registerIdempotency(app, db, Date.now, { total: 10, reserve: 2, perProject: 4, perUser: 4 })
+  app.post('/things', async () => ({}))
+  const isReplayed = async (from: string, key: string) => {
+    const { headers } = await app.inject({ method: 'POST', url: '/things', headers: { from, 'idempotency-key': key } })
+    return headers['idempotency-replayed'] === 'true'
+  }
+  for (const other of ['admin', 'zoe']) await isReplayed(other, 'first')
+  for (let index = 0; index < 20; index++) await isReplayed('ana', `key-${index}`)
+  expect(db.prepare('SELECT key FROM idempotency').all()).toHaveLength(6)
+  for (const other of ['admin', 'zoe']) expect(await isReplayed(other, 'first'), other).toBe(true)
+  expect(await isReplayed('ana', 'key-19')).toBe(true)
+  expect(await isReplayed('ana', 'key-0')).toBe(false)
+})

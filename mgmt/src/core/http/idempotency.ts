@@ -6,12 +6,18 @@ import type {
   preHandlerAsyncHookHandler,
   RouteOptions,
 } from 'fastify'
+import { holderOf } from '../api/access.ts'
 import { ApiError } from '../api/errors.ts'
+import { createShares, type Release } from '../shares/shares.ts'
 import type { SqlDatabase } from '../store/database.ts'
 import { isDryRun } from './dry-run.ts'
 
 const KEEP_MS = 24 * 3_600_000
 const MAX_BODY = 256 * 1024
+/** A stored response counts once for each of these. */
+const UNIT_BYTES = 4_096
+/** Beyond these, the oldest responses of whoever has most are forgotten early. */
+export const STORED_RESPONSES = { total: 50_000, reserve: 20_000, perProject: 5_000, perUser: 2_500 }
 const KEY = /^[\x21-\x7e]{1,128}$/
 
 interface Row {
@@ -48,7 +54,12 @@ function keyOf(request: FastifyRequest): string | undefined {
  * A POST that is repeated with the same `Idempotency-Key` within 24 hours gets the first response and has no further
  * effect, per caller. Only successes are stored: failed requests may be retried.
  */
-export function registerIdempotency(app: FastifyInstance, db: SqlDatabase, now: () => number = Date.now): void {
+export function registerIdempotency(
+  app: FastifyInstance,
+  db: SqlDatabase,
+  now: () => number = Date.now,
+  limits = STORED_RESPONSES,
+): void {
   const find = db.prepare<[string], Row>('SELECT fingerprint, status, location, body FROM idempotency WHERE key = ?')
   const claim = db.prepare<[string, string, number]>(
     'INSERT OR IGNORE INTO idempotency (key, fingerprint, created_at) VALUES (?, ?, ?)',
@@ -57,7 +68,15 @@ export function registerIdempotency(app: FastifyInstance, db: SqlDatabase, now: 
     'UPDATE idempotency SET status = ?, location = ?, body = ? WHERE key = ?',
   )
   const release = db.prepare<[string]>('DELETE FROM idempotency WHERE key = ? AND status IS NULL')
-  const expire = db.prepare<[number]>('DELETE FROM idempotency WHERE created_at < ?')
+  const expire = db.prepare<[number], string>('DELETE FROM idempotency WHERE created_at < ? RETURNING key').pluck()
+  const remove = db.prepare<[string]>('DELETE FROM idempotency WHERE key = ?')
+  const shares = createShares(limits)
+  /** Responses from before the start of the service are not counted, and only expire. */
+  const slots = new Map<string, Release>()
+  const forget = (key: string) => {
+    slots.get(key)?.()
+    slots.delete(key)
+  }
   // Requests that were interrupted by a crash may be retried.
   db.exec('DELETE FROM idempotency WHERE status IS NULL')
 
@@ -69,7 +88,7 @@ export function registerIdempotency(app: FastifyInstance, db: SqlDatabase, now: 
     if (key === undefined || isDryRun(request)) return
     const text = `${request.method} ${request.url}\n${JSON.stringify(request.body, withoutSecrets)}`
     const fingerprint = createHash('sha256').update(text).digest('base64')
-    expire.run(now() - KEEP_MS)
+    for (const expired of expire.all(now() - KEEP_MS)) forget(expired)
     if (claim.run(key, fingerprint, now()).changes > 0) {
       request.idempotencyKey = key
       return
@@ -100,6 +119,12 @@ export function registerIdempotency(app: FastifyInstance, db: SqlDatabase, now: 
     if (!isSuccess || body.length > MAX_BODY) return void release.run(key)
     const location = reply.getHeader('location')
     keep.run(reply.statusCode, typeof location === 'string' ? location : null, body, key)
+    const evict = () => {
+      remove.run(key)
+      forget(key)
+    }
+    forget(key)
+    slots.set(key, shares.add(holderOf(request), { evict, weight: Math.ceil((body.length + 1) / UNIT_BYTES) }))
   }
 
   app.addHook('onRoute', route => {

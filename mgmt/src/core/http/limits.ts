@@ -1,5 +1,4 @@
-import type { Server } from 'node:http'
-import type { Socket } from 'node:net'
+import type { Server, Socket } from 'node:net'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { subnetOf } from '../lib/subnet.ts'
 import { clientBehind, NO_PROXIES } from './client-address.ts'
@@ -47,9 +46,8 @@ export function limitConnections(
   server: Server,
   { max = MAX_CONNECTIONS, perAddress = MAX_CONNECTIONS_PER_ADDRESS, isProxy = NO_PROXIES } = {},
 ): void {
-  server.headersTimeout = 15_000
-  server.requestTimeout = 3_600_000
-  server.keepAliveTimeout = 75_000
+  // These only affect an HTTP server.
+  Object.assign(server, { headersTimeout: 15_000, requestTimeout: 3_600_000, keepAliveTimeout: 75_000 })
 
   const unknown = new Map<string, Socket>()
   unauthenticated.set(server, unknown)

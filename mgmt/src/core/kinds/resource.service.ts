@@ -1,6 +1,7 @@
 import { ApiError } from '../api/errors.ts'
 import type { Core } from '../api/ports.ts'
 import { type InProject, inProjectOf } from '../api/project-id.ts'
+import { requireStoredShare } from '../shares/share.rules.ts'
 import type { Kind, Resource, ResourceOf, Scope } from './declarations.ts'
 import { type KindStore, type KindStoreOptions, type NewResource, openKind } from './kind-store.ts'
 
@@ -12,7 +13,7 @@ export type CreateBody<C> = C & { name: string }
 export type UpdateBody<C> = { [K in keyof CreateBody<C>]?: CreateBody<C>[K] | undefined }
 
 export interface ResourceRules<C, R, Item> extends Pick<KindStoreOptions<C, R>, 'check'> {
-  /** How many there can be, and what to do when there are that many. */
+  /** How many there can be, with a share for each project if they are `inProjects`, and what to do when there are that many. */
   limit?: { max: number; advice: string }
   /** The resources as the API shows them, in the same order. */
   view(resources: R[]): Item[] | Promise<Item[]>
@@ -38,10 +39,14 @@ export function createResourceService<C extends object, S extends PlainScope, It
   { limit, check, view }: ResourceRules<C, ResourceOf<C, S>, Item>,
 ): ResourceService<C, ResourceOf<C, S>, Item> {
   type R = ResourceOf<C, S>
+  const requireBelow = async ({ max, advice }: NonNullable<typeof limit>, added: R) => {
+    if (kind.inProjects) return requireStoredShare(await store.list(), added, { max, advice, noun: kind.noun })
+    if ((await store.ids()).length >= max)
+      throw new ApiError('illegal_state', `The limit of ${max} ${kind.noun}s has been reached. ${advice}`)
+  }
   const store: KindStore<C, R> = openKind(core, kind, {
     async check(next, before) {
-      if (limit !== undefined && before === undefined && (await store.ids()).length >= limit.max)
-        throw new ApiError('illegal_state', `The limit of ${limit.max} ${kind.noun}s has been reached. ${limit.advice}`)
+      if (limit !== undefined && before === undefined) await requireBelow(limit, next)
       return await check?.(next, before)
     },
   })

@@ -51,6 +51,18 @@ describe('task runner', () => {
     await short.close(1000)
   })
 
+  it('keeps the tasks of others, however many one requestor starts', async () => {
+    const short = createTaskRunner(db, hub, log, { pruneEvery: 10, keepTasks: 20 })
+    const run = async (requestor: string) =>
+      await short.wait((await short.start({ ...spec(), requestor }, async () => {})).id)
+    const others = [await run('admin'), await run('zoe')]
+    const first = await run('ana')
+    for (let index = 0; index < 60; index++) await run('ana')
+    for (const { id, requestor } of others) expect(short.get(id).requestor).toBe(requestor)
+    expect(() => short.get(first.id)).toThrow('There is no task')
+    await short.close(1000)
+  })
+
   it('continues a task that the end of the service has interrupted, under the same id', async () => {
     const first = gate()
     const { id } = await tasks.start(spec(), async context => {

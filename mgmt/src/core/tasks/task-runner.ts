@@ -3,6 +3,8 @@ import type { Logger } from 'pino'
 import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError, notFound } from '../api/errors.ts'
 import type { EventHub } from '../events/event-hub.ts'
+import { asOwnGroup, type Holder } from '../shares/share.rules.ts'
+import { createShares, type Release } from '../shares/shares.ts'
 import type { SqlDatabase } from '../store/database.ts'
 import { createLocks } from './locks.ts'
 import { failed, interrupted, newTask, now, succeeded, withLine } from './running-task.ts'
@@ -14,11 +16,15 @@ import { CANCELLED, type TaskControl, type TaskEngine, type TaskSpec } from './t
 const PUBLISH_EVERY_MS = 500
 /** Old tasks are deleted once per this many new ones. */
 const PRUNE_EVERY = 500
+/** The tasks of administrators are not limited. */
+export const RUNNING_TASKS = { total: 1_000, reserve: 0, perProject: 200, perUser: 100 }
 
 /** The engine with what the composition root and the task routes need. */
 export interface TaskRunner extends TaskEngine {
   get(id: string): Task
   list: TaskStore['list']
+  /** False while a user or their project has too many tasks that are pending or running. */
+  mayStart(holder: Holder): boolean
   /** Aborts running tasks and waits for them, at most `graceMs` milliseconds. No task starts afterwards. */
   close(graceMs: number): Promise<void>
 }
@@ -29,6 +35,7 @@ interface Running {
   why?: 'cancel' | 'stop'
   timer?: NodeJS.Timeout
   ended: Promise<Task>
+  releaseShare?: Release
 }
 
 /** What a task keeps when it is resumed after a service restart. */
@@ -39,10 +46,11 @@ export function createTaskRunner(
   db: SqlDatabase,
   events: EventHub,
   log: Logger,
-  { pruneEvery = PRUNE_EVERY, keepTasks = KEEP_TASKS } = {},
+  { pruneEvery = PRUNE_EVERY, keepTasks = KEEP_TASKS, holderNamed = asOwnGroup } = {},
 ): TaskRunner {
   const store = taskStore(db)
   const running = new Map<string, Running>()
+  const shares = createShares(RUNNING_TASKS)
   const notify = ({ kind, id }: ResourceRef) => events.resource(kind, id, 'updated')
   const get = (id: string): Task => {
     const task = running.get(id)?.task ?? store.get(id)
@@ -62,7 +70,7 @@ export function createTaskRunner(
     }
   }
   const persist = (task: Task) => logOnFailure('a task was not persisted', () => store.update(task))
-  const prune = () => logOnFailure('old tasks could not be deleted', () => store.prune(keepTasks))
+  const prune = () => logOnFailure('old tasks could not be deleted', () => store.prune(keepTasks, holderNamed))
 
   for (const task of store.unfinished()) persist(interrupted(task))
   prune()
@@ -114,6 +122,7 @@ export function createTaskRunner(
     clearTimeout(entry.timer)
     entry.task = ended
     taskLocks.release(ended)
+    entry.releaseShare?.()
     running.delete(ended.id)
     publish(ended)
     notifyTargets(ended)
@@ -138,6 +147,8 @@ export function createTaskRunner(
     if (before === undefined) store.insert(task)
     else store.update(task)
     const entry: Running = { task, abort: new AbortController(), ended: Promise.resolve(task) }
+    const holder = holderNamed(task.requestor)
+    if (!holder.isAdministrator) entry.releaseShare = shares.add(holder)
     running.set(task.id, entry)
     taskLocks.take(task)
     events.task(task)
@@ -176,6 +187,7 @@ export function createTaskRunner(
     },
 
     get,
+    mayStart: shares.isAvailable,
 
     list(filter) {
       const { items, total } = store.list(filter)

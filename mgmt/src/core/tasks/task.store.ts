@@ -1,4 +1,5 @@
 import { parseStored } from '../lib/parse-stored.ts'
+import { type Count, type HolderNamed, surplusOf } from '../shares/share.rules.ts'
 import type { SqlDatabase } from '../store/database.ts'
 import { Task, type TaskStatus } from './task.schema.ts'
 
@@ -59,9 +60,13 @@ export function taskStore(db: SqlDatabase) {
   const forgetOld = db.prepare<[number]>(
     "DELETE FROM task WHERE created_at < ? AND status NOT IN ('pending', 'running')",
   )
-  const forgetMany = db.prepare<[number]>(
-    `DELETE FROM task WHERE status NOT IN ('pending', 'running')
-       AND id <= (SELECT id FROM task ORDER BY id DESC LIMIT 1 OFFSET ?)`,
+  const ended = "FROM task WHERE status NOT IN ('pending', 'running')"
+  const countEnded = db.prepare<[], number>(`SELECT count(*) ${ended}`).pluck()
+  const byRequestor = db.prepare<[], Count>(
+    `SELECT body ->> 'requestor' AS name, count(*) AS count ${ended} GROUP BY 1`,
+  )
+  const forgetOldestOf = db.prepare<[string, number]>(
+    `DELETE FROM task WHERE id IN (SELECT id ${ended} AND body ->> 'requestor' = ? ORDER BY id LIMIT ?)`,
   )
 
   return {
@@ -87,9 +92,11 @@ export function taskStore(db: SqlDatabase) {
       }
     },
     unfinished: () => unfinished.all().map(parse),
-    prune: db.transaction((keepTasks: number) => {
+    /** Beyond `keepTasks`, those who have most tasks lose their oldest. */
+    prune: db.transaction((keepTasks: number, holderNamed: HolderNamed) => {
       forgetOld.run(Date.now() - KEEP_DAYS * 86_400_000)
-      forgetMany.run(keepTasks)
+      if ((countEnded.get() ?? 0) <= keepTasks) return
+      for (const [name, count] of surplusOf(byRequestor.all(), holderNamed, keepTasks)) forgetOldestOf.run(name, count)
     }),
   }
 }

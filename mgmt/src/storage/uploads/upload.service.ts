@@ -4,6 +4,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { isSameProject } from '../../core/api/project-id.ts'
 import { newId } from '../../core/lib/id.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
+import { requireStoredShare } from '../../core/shares/share.rules.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { type DownloadSource, redactedUrl } from '../download/download.schema.ts'
 import type { ImageService } from '../images/image.service.ts'
@@ -25,6 +26,8 @@ export interface UploadService {
   /** Removes uploads of this host that were not continued for seven days. */
   expire(poolId: string): Promise<void>
 }
+
+const LIMIT = { max: 4_000, noun: 'unfinished upload', advice: 'Complete or cancel some.' }
 
 export function createUploadService(context: StorageContext, images: ImageService): UploadService {
   const { core, pools } = context
@@ -103,7 +106,10 @@ export function createUploadService(context: StorageContext, images: ImageServic
       const announced = (await uploads.list()).filter(other => isSameProject(other, input))
       const storageGiB = announced.reduce((sum, other) => sum + other.config.sizeBytes, sizeBytes) / 2 ** 30
       await checkQuota(core.store, input, { storageGiB })
-      const others = (await uploads.list()).filter(other => other.config.poolId === poolId)
+      const all = await uploads.list()
+      requireStoredShare(all, input, LIMIT)
+      // An announcement costs nothing, so those of another project must not block the pool.
+      const others = all.filter(other => other.config.poolId === poolId && isSameProject(other, input))
       const pendingBytes = await Promise.all(
         others.map(async o => Math.max(0, o.config.sizeBytes - (await offsetOf(o)))),
       )

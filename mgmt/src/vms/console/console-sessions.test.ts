@@ -1,6 +1,6 @@
 import { type Duplex, duplexPair } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
-import { type ConsoleSessions, createConsoleSessions } from './console-sessions.ts'
+import { CONSOLES, type ConsoleSessions, createConsoleSessions } from './console-sessions.ts'
 
 /** A guest's serial port whose other end the test holds, and how often it was opened. */
 function guest() {
@@ -75,7 +75,7 @@ test('a port that has already ended is opened once more, and then an error is re
 })
 
 test('the number of open consoles is limited, and a client that leaves makes room for another', async () => {
-  const sessions = createConsoleSessions({ openConsole: async () => duplexPair()[0] }, 2)
+  const sessions = createConsoleSessions({ openConsole: async () => duplexPair()[0] }, { ...CONSOLES, total: 2 })
   all.push(sessions)
   const first = await connect(sessions)
   await connect(sessions)

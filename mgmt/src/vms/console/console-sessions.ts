@@ -1,16 +1,18 @@
 import { type Duplex, duplexPair } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
+import { type Holder, SYSTEM } from '../../core/shares/share.rules.ts'
+import { createShares } from '../../core/shares/shares.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import { REPLAY_BYTES } from './replay.ts'
 
 /** A client with this much unread data is disconnected, so that it neither blocks the others nor fills the memory. */
 const MAX_UNREAD_BYTES = 1024 * 1024
-/** Maximum number of open consoles of all VMs. */
-const MAX_CONSOLES = 256
+/** The open consoles of all VMs. */
+export const CONSOLES = { total: 320, reserve: 64, perProject: 64, perUser: 32 }
 
 /** Consoles for several clients: each has its own screen connection, and all share the serial port of a VM. */
 export interface ConsoleSessions {
-  open(id: string, which: 'vnc' | 'serial', signal: AbortSignal): Promise<Duplex>
+  open(id: string, which: 'vnc' | 'serial', signal: AbortSignal, holder?: Holder): Promise<Duplex>
   close(): void
 }
 
@@ -22,14 +24,11 @@ interface Shared {
   recent: Buffer
 }
 
-export function createConsoleSessions(
-  driver: Pick<VmDriver, 'openConsole'>,
-  maxConsoles = MAX_CONSOLES,
-): ConsoleSessions {
+export function createConsoleSessions(driver: Pick<VmDriver, 'openConsole'>, limits = CONSOLES): ConsoleSessions {
   const ports = new Map<string, Promise<Shared>>()
   const open = new Map<string, Shared>()
   const closing = new AbortController()
-  let consoles = 0
+  const shares = createShares(limits)
 
   const openPort = async (id: string): Promise<Shared> => {
     const port = await driver.openConsole(id, 'serial', closing.signal)
@@ -103,12 +102,9 @@ export function createConsoleSessions(
   }
 
   return {
-    async open(id, which, signal) {
-      if (consoles >= maxConsoles) throw new ApiError('unavailable', 'Too many consoles are open. Close some first.')
-      consoles += 1
-      const leave = () => {
-        consoles -= 1
-      }
+    async open(id, which, signal, holder = SYSTEM) {
+      const leave = shares.take(holder)
+      if (leave === undefined) throw new ApiError('unavailable', 'Too many consoles are open. Close some first.')
       const either = AbortSignal.any([signal, closing.signal])
       try {
         const stream = await (which === 'vnc' ? driver.openConsole(id, 'vnc', either) : joinSerial(id, either))

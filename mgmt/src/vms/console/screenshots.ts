@@ -1,19 +1,26 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { type Holder, SYSTEM } from '../../core/shares/share.rules.ts'
+import { createShares } from '../../core/shares/shares.ts'
 import type { VmDriver } from '../vm.driver.ts'
 
 /** Concurrent screenshots: each is a process, and a file as large as the screen. */
-const MAX_AT_ONCE = 8
+export const SCREENSHOTS = { total: 20, reserve: 4, perProject: 8, perUser: 4 }
 
 /** Takes screenshots. Concurrent requests for the same VM share one. */
-export function createScreenshots(driver: Pick<VmDriver, 'screenshot'>): (id: string) => Promise<Buffer> {
+export function createScreenshots(driver: Pick<VmDriver, 'screenshot'>) {
   const taking = new Map<string, Promise<Buffer>>()
-  return async id => {
+  const shares = createShares(SCREENSHOTS)
+  return async (id: string, holder: Holder = SYSTEM): Promise<Buffer> => {
     const existing = taking.get(id)
     if (existing !== undefined) return await existing
-    if (taking.size >= MAX_AT_ONCE) {
+    const release = shares.take(holder)
+    if (release === undefined) {
       throw new ApiError('unavailable', 'Too many screenshots are being taken. Try again in a moment.')
     }
-    const picture = driver.screenshot(id).finally(() => taking.delete(id))
+    const picture = driver.screenshot(id).finally(() => {
+      taking.delete(id)
+      release()
+    })
     taking.set(id, picture)
     return await picture
   }

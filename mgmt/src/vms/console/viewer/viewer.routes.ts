@@ -1,3 +1,4 @@
+import { holderOf } from '../../../core/api/access.ts'
 import { IdParams } from '../../../core/api/common.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Routes } from '../../../core/api/http.ts'
@@ -31,7 +32,7 @@ export function viewerRoutes(service: Pick<VmService, 'get'>, viewers: Viewers):
         const reason = whyNot('console', vm)
         if (reason !== undefined) throw new ApiError('illegal_state', reason)
         const open = other && ((signal: AbortSignal) => other.connect('console/vnc', signal))
-        const access = await viewers.admit(vm.id, () => request.stillAllowed(), open)
+        const access = await viewers.admit(vm.id, () => request.stillAllowed(), holderOf(request), open)
         const file = viewerFile(vm.name, request.hostname, access)
         return reply
           .type('application/x-virt-viewer')

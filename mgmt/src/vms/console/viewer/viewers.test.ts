@@ -8,7 +8,7 @@ import { selfSigned } from '../../../system/openssl.ts'
 import { logIn, read } from '../../../testing/vnc-viewer.ts'
 import { simScreen } from '../../sim/rfb.ts'
 import { viewerFile } from './viewer-file.rules.ts'
-import { createViewers } from './viewers.ts'
+import { TICKETS, createViewers } from './viewers.ts'
 
 const opened: string[] = []
 const open = async (vmId: string, signal: AbortSignal): Promise<Duplex> => {
@@ -59,4 +59,17 @@ test('the file has what a viewer needs, whatever the name of the VM', () => {
     ...['[virt-viewer]', 'type=vnc', 'host=2001:db8::1', 'port=5900', 'username=u', 'password=p'],
     ...['title=a host=b', 'delete-this-file=1', ''],
   ])
+})
+
+test('a flood of connection files displaces only the oldest ones of its user', async () => {
+  const flooded = createViewers(open, pino({ level: 'silent' }), 0)
+  const admit = (user: string) =>
+    flooded.admit('web-1', () => true, { user, projectIds: [user], isAdministrator: false })
+  const ofZoe = await admit('zoe')
+  const oldest = await admit('ana')
+  for (let index = 0; index < TICKETS.total; index++) await admit('ana')
+  const [expired, valid] = await Promise.all([logIn(oldest), logIn(ofZoe)])
+  expect(expired.result).toBe(1)
+  expect(valid.result).toBe(0)
+  flooded.close()
 })

@@ -5,6 +5,9 @@ import { pipeline } from 'node:stream/promises'
 import type { Logger } from 'pino'
 import { ACCESS_CHECK_MS } from '../../../core/api/access.ts'
 import { ApiError } from '../../../core/api/errors.ts'
+import { limitConnections, markAuthenticated } from '../../../core/http/limits.ts'
+import { type Holder, SYSTEM } from '../../../core/shares/share.rules.ts'
+import { createShares, type Release } from '../../../core/shares/shares.ts'
 import type { IdentityPort } from '../../../host/certificate/certificate.port.ts'
 import { enterScreen, readLogin, sendResult } from './vencrypt.ts'
 
@@ -13,9 +16,10 @@ export const VIEWER_PORT = 5900
 /** Time within which the file has to be opened. */
 const TICKET_MS = 120_000
 const LOGIN_MS = 20_000
-/** Upper limit for pending connections, well above normal use. */
-const MAX_TICKETS = 256
-const MAX_CONNECTIONS = 256
+/** Connection files that have not been used yet. Beyond these, the oldest of whoever has most expire early. */
+export const TICKETS = { total: 320, reserve: 64, perProject: 64, perUser: 32 }
+/** Connections that have logged in also count as consoles, so these are more than those. */
+const CONNECTIONS = { max: 512, perAddress: 256 }
 
 type OpenScreen = (signal: AbortSignal) => Promise<Duplex>
 
@@ -23,6 +27,7 @@ interface Ticket {
   open: OpenScreen
   password: Buffer
   stillAllowed: () => boolean
+  release: Release
 }
 
 export interface ViewerAccess {
@@ -34,30 +39,32 @@ export interface ViewerAccess {
 /** Native VNC clients. The port is open only while a connection is expected or in use. */
 export interface Viewers {
   /** Admits one connection to the screen of a VM, for as long as `stillAllowed`. `open` is for one on another host. */
-  admit(vmId: string, stillAllowed: () => boolean, open?: OpenScreen): Promise<ViewerAccess>
+  admit(vmId: string, stillAllowed: () => boolean, holder?: Holder, open?: OpenScreen): Promise<ViewerAccess>
   close(): void
 }
 
 export function createViewers(
-  openScreen: (vmId: string, signal: AbortSignal) => Promise<Duplex>,
+  openScreen: (vmId: string, signal: AbortSignal, holder: Holder) => Promise<Duplex>,
   log: Logger,
   port = VIEWER_PORT,
   identity: IdentityPort['trustedContext'] = () => undefined,
 ): Viewers {
   const tickets = new Map<string, Ticket>()
+  const shares = createShares(TICKETS)
   const closing = new AbortController()
   let listening: Promise<Server> | undefined
 
   const listen = (): Promise<Server> => {
     const { promise, resolve, reject } = Promise.withResolvers<Server>()
-    const server = createServer(socket => void serve(socket))
-    server.maxConnections = MAX_CONNECTIONS
+    const server = createServer(socket => void serve(socket, server))
+    limitConnections(server, CONNECTIONS)
     server.once('error', reject)
     server.listen({ port }, () => resolve(server))
     return promise
   }
 
   const forget = (username: string) => {
+    tickets.get(username)?.release()
     tickets.delete(username)
     if (tickets.size > 0) return
     // Open connections continue.
@@ -73,12 +80,13 @@ export function createViewers(
     return ticket.stillAllowed() ? ticket : undefined
   }
 
-  const connect = async (socket: Socket, signal: AbortSignal) => {
+  const connect = async (socket: Socket, server: Server, signal: AbortSignal) => {
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(LOGIN_MS)])
     const { secured, username, password } = await readLogin(socket, deadline, identity())
     const ticket = redeem(username, password)
     if (ticket === undefined)
       return sendResult(secured, 'This connection file has expired or was already used. Download a new one.')
+    markAuthenticated(server, socket)
     let screen: Duplex
     try {
       screen = await ticket.open(signal)
@@ -96,11 +104,11 @@ export function createViewers(
     }
   }
 
-  const serve = async (socket: Socket) => {
+  const serve = async (socket: Socket, server: Server) => {
     const closed = new AbortController()
     socket.on('error', () => {}).once('close', () => closed.abort())
     try {
-      await connect(socket, AbortSignal.any([closed.signal, closing.signal]))
+      await connect(socket, server, AbortSignal.any([closed.signal, closing.signal]))
     } catch (error) {
       log.debug({ err: error }, 'a VNC client disconnected')
       socket.destroy()
@@ -108,15 +116,14 @@ export function createViewers(
   }
 
   return {
-    async admit(vmId, stillAllowed, open = signal => openScreen(vmId, signal)) {
-      if (tickets.size >= MAX_TICKETS)
-        throw new ApiError('unavailable', 'Too many consoles are being opened. Try again.')
+    async admit(vmId, stillAllowed, holder = SYSTEM, open = signal => openScreen(vmId, signal, holder)) {
       const username = randomBytes(8).toString('hex')
       const password = randomBytes(24).toString('base64url')
-      tickets.set(username, { open, password: Buffer.from(password), stillAllowed })
       const expire = () => {
         if (tickets.has(username)) forget(username)
       }
+      const release = shares.add(holder, { evict: expire })
+      tickets.set(username, { open, password: Buffer.from(password), stillAllowed, release })
       setTimeout(expire, TICKET_MS).unref()
       try {
         listening ??= listen()

@@ -1,0 +1,32 @@
+import type { Directory } from '../auth/directory.port.ts'
+import type { Principal } from '../core/api/http.ts'
+import { asOwnGroup, type Holder, type HolderNamed, SYSTEM } from '../core/shares/share.rules.ts'
+import type { Rights } from './grants/rights.rules.ts'
+import { SCOPED } from './grants/roles.rules.ts'
+import type { Inventory } from './inventory.ts'
+import type { Policy } from './policy.ts'
+
+export type Holders = ReturnType<typeof createHolders>
+
+/** Finds the user and the projects that a caller's use of shared limits counts against. */
+export function createHolders(policy: Policy, inventory: Inventory, directory: Directory) {
+  const holderWith = (user: string, rights: Rights): Holder => {
+    const scopeIds = new Set([...SCOPED].flatMap(permission => [...rights.scopesOf(permission)]))
+    const projectIds = new Set([...scopeIds].map(id => inventory.find(id)?.projectId ?? id))
+    return { user, projectIds: [...projectIds], isAdministrator: rights.allows('settings:write', []) }
+  }
+  const of = (principal: Pick<Principal, 'id' | 'role' | 'via'>): Holder => {
+    const token = principal.via === 'token' ? directory.token(principal.id) : undefined
+    return holderWith((token?.personal && token.owner) || principal.id, policy.rightsOf(principal))
+  }
+  const named: HolderNamed = name => {
+    // A personal token is called `token:<user>/<name>`, also when it has been deleted.
+    const [, user = name] = /^token:([^/]+)\//.exec(name) ?? []
+    if (directory.roleOfUser(user) !== undefined) return holderWith(user, policy.ofUser(user))
+    if (name === SYSTEM.user) return SYSTEM
+    const id = directory.tokenIds().find(each => `token:${directory.token(each)?.name}` === name)
+    const role = id && directory.roleOfToken(id)
+    return id && role ? of({ id, role, via: 'token' }) : asOwnGroup(user)
+  }
+  return { of, named }
+}
