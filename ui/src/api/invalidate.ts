@@ -22,7 +22,7 @@ const BATCH_MS = 250
 const PAUSE_MS_PER_ROW = 0.2
 /** Every host takes part in a request for the timeline. */
 const TIMELINE_PAUSE_MS = 2000
-/** Tasks that can leave a pending change, which the banner shows on every page. */
+/** Tasks that can leave or wait for a pending change, which the banner shows on every page. */
 const MAY_NEED_CONFIRMATION = ['certificate.order', 'backup-target.restore-settings']
 
 type Listed = { id: string }
@@ -87,7 +87,7 @@ export function createInvalidator(client: QueryClient) {
       if (!shown.has(task.id) || !isOpen(task)) mark(['tasks', 'list'])
       // Snapshots have no events of their own.
       if (task.kind.endsWith('snapshot') && !isOpen(task)) mark(['snapshots'])
-      if (MAY_NEED_CONFIRMATION.includes(task.kind) && !isOpen(task)) mark(['hosts', 'changes'])
+      if (MAY_NEED_CONFIRMATION.includes(task.kind)) mark(['hosts', 'changes'])
     }
   }
 

@@ -67,7 +67,9 @@ async function restoreAll(context: BackupContext, { report, selected, request, b
     if (item?.status === 'present') return task.log(`The ${titleOf(item)} is here already`)
     if (item?.create === undefined) throw new ApiError('illegal_state', item?.note ?? 'Its kind cannot be read now.')
     planner.restored(item, await item.create(runOf(item)))
-    task.log(`Restored the ${titleOf(item)}${item.note === null ? '' : `. ${item.note}`}`)
+    // The notes of infrastructure say what has to be done beforehand.
+    const note = item.restorer.group === 'infrastructure' ? null : item.note
+    task.log(`Restored the ${titleOf(item)}${note === null ? '' : `. ${note}`}`)
   }
 
   let done = 0
