@@ -15,6 +15,7 @@ import type { SystemSetting } from './core/api/system-setting.ts'
 import type { NumberedEventHub } from './core/events/index.ts'
 import type { Restorer } from './core/restore/restorer.ts'
 import type { HostKeyring } from './core/secrets/host-keyring.ts'
+import type { HolderNamed } from './core/shares/share.rules.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
@@ -66,6 +67,8 @@ export interface FeatureContext {
   /** Users and permissions are opened after the features. */
   accessRestorers(): Pick<Feature, 'restorers' | 'systemSettings'>
   samlStatus: MonitoringPort['saml']
+  /** Whose share of a limit the tasks and audit records of a requestor use. */
+  readonly holderNamed: HolderNamed
   /** The result of all health checks. */
   health(): Promise<HealthReport>
 }

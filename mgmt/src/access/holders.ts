@@ -1,4 +1,5 @@
 import type { Directory } from '../auth/directory.port.ts'
+import { userBehind } from '../auth/user.rules.ts'
 import type { Principal } from '../core/api/http.ts'
 import { asOwnGroup, type Holder, type HolderNamed, SYSTEM } from '../core/shares/share.rules.ts'
 import type { Rights } from './grants/rights.rules.ts'
@@ -20,8 +21,7 @@ export function createHolders(policy: Policy, inventory: Inventory, directory: D
     return holderWith((token?.personal && token.owner) || principal.id, policy.rightsOf(principal))
   }
   const named: HolderNamed = name => {
-    // A personal token is called `token:<user>/<name>`, also when it has been deleted.
-    const [, user = name] = /^token:([^/]+)\//.exec(name) ?? []
+    const user = userBehind(name)
     if (directory.roleOfUser(user) !== undefined) return holderWith(user, policy.ofUser(user))
     if (name === SYSTEM.user) return SYSTEM
     const id = directory.tokenIds().find(each => `token:${directory.token(each)?.name}` === name)

@@ -1,8 +1,8 @@
-import { text } from 'node:stream/consumers'
 import { once } from 'node:events'
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import { Agent, request } from 'node:https'
-import type { AddressInfo } from 'node:net'
+import type { AddressInfo, Socket } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { EVENT_STREAMS } from '../core/events/event.routes.ts'
@@ -42,7 +42,9 @@ beforeAll(async () => {
   const api = apiClient(t, headers)
   const vmIn = async (projectId: string) => {
     if (projectId !== 'default') await created(api, '/projects', { name: projectId, poolIds: ['local'] })
-    return (await api.createVm({ name: `${projectId}-vm`, projectId, memoryMiB: 256, disks: [{ sizeGiB: 1 }], start: true })).id
+    return (
+      await api.createVm({ name: `${projectId}-vm`, projectId, memoryMiB: 256, disks: [{ sizeGiB: 1 }], start: true })
+    ).id
   }
   const caller = (own: Caller['headers'], vmId: string) => ({ headers: own, vmId })
   const grantOn = (projectId: string) => ({ roleId: 'administrator', projectId })
@@ -153,7 +155,7 @@ it.each(['/vms', '/hosts'])('idle connections after a request for %s', async pat
     return socket
   }
   const others = [await idleConnection(zoe), await idleConnection(admin)]
-  const own = []
+  const own: Socket[] = []
   for (let index = 0; index < CONNECTIONS.perUser + 2; index++) own.push(await idleConnection(ana))
   await expect.poll(() => own.filter(({ destroyed }) => destroyed)).toEqual(own.slice(0, 2))
   expect(others.filter(({ destroyed }) => destroyed)).toEqual([])

@@ -1,4 +1,5 @@
 import { REFUSED_READ } from '../core/api/refused-read.ts'
+import { asOwnGroup, type Count, type HolderNamed, surplusOf } from '../core/shares/share.rules.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import type { AuditRecord } from './auth.schema.ts'
 import { userBehind } from './user.rules.ts'
@@ -6,8 +7,6 @@ import { userBehind } from './user.rules.ts'
 const KEEP_RECORDS = 200_000
 /** Limit for refused requests: callers without permissions must not displace the records of actual changes. */
 const KEEP_REFUSED = 20_000
-/** Limit for one caller, so that no caller can displace the records of others. */
-const KEEP_PER_CALLER = 100_000
 /** Limits are enforced once per this many records. */
 const PRUNE_EVERY = 1_000
 /** Refused unauthenticated requests that are recorded per minute, so that a flood displaces nothing. */
@@ -18,7 +17,7 @@ const BURSTS = { reads: 30, changes: 1_000 }
 interface Options<Details> {
   keepRecords?: number
   keepRefused?: number
-  keepOfOne?: number
+  holderNamed?: HolderNamed
   /** Called after the commit of each record. */
   written?(record: AuditRecord, details: Details | undefined): void
 }
@@ -27,12 +26,7 @@ interface Options<Details> {
 export function auditStore<Details = never>(
   db: SqlDatabase,
   now: () => number = Date.now,
-  {
-    keepRecords = KEEP_RECORDS,
-    keepRefused = KEEP_REFUSED,
-    keepOfOne: keepPerCaller = KEEP_PER_CALLER,
-    written,
-  }: Options<Details> = {},
+  { keepRecords = KEEP_RECORDS, keepRefused = KEEP_REFUSED, holderNamed = asOwnGroup, written }: Options<Details> = {},
   /** Called within the commit of each record. */
   chain: (record: AuditRecord, details: Details | undefined) => void = () => {},
 ) {
@@ -48,18 +42,19 @@ export function auditStore<Details = never>(
     `SELECT ${columns} FROM audit WHERE at < @at OR (at = @at AND id < @before) ORDER BY id DESC LIMIT @limit`,
   )
   const count = db.prepare<[], number>('SELECT count(*) FROM audit').pluck()
-  const prune = db.prepare<[number]>(
-    'DELETE FROM audit WHERE id <= (SELECT id FROM audit ORDER BY id DESC LIMIT 1 OFFSET ?)',
-  )
   const pruneRefused = db.prepare<[number]>(
     `DELETE FROM audit WHERE outcome = 'refused' AND id <=
        (SELECT id FROM audit WHERE outcome = 'refused' ORDER BY id DESC LIMIT 1 OFFSET ?)`,
   )
-  const ofUser = "(who = @user OR instr(who, 'token:' || @user || '/') = 1)"
-  const pruneOne = db.prepare<{ user: string; keep: number }>(
-    `DELETE FROM audit WHERE ${ofUser} AND id <=
-       (SELECT id FROM audit WHERE ${ofUser} ORDER BY id DESC LIMIT 1 OFFSET @keep)`,
+  const byCaller = db.prepare<[], Count>('SELECT who AS name, count(*) AS count FROM audit GROUP BY who')
+  const pruneOf = db.prepare<[string, number]>(
+    'DELETE FROM audit WHERE id IN (SELECT id FROM audit WHERE who = ? ORDER BY id LIMIT ?)',
   )
+  /** Those who have most records lose their oldest. */
+  const prune = db.transaction(() => {
+    if ((count.get() ?? 0) <= keepRecords) return
+    for (const [who, surplus] of surplusOf(byCaller.all(), holderNamed, keepRecords)) pruneOf.run(who, surplus)
+  })
   const write = db.transaction((record: Omit<AuditRecord, 'id'>, details: Details | undefined) => {
     const numbered = { id: Number(insert.run(record).lastInsertRowid), ...record }
     chain(numbered, details)
@@ -101,9 +96,7 @@ export function auditStore<Details = never>(
       sincePrune += 1
       if (sincePrune >= PRUNE_EVERY) {
         pruneRefused.run(keepRefused)
-        // A caller with that many records is most likely the current one.
-        pruneOne.run({ user, keep: keepPerCaller })
-        prune.run(keepRecords)
+        prune()
         sincePrune = 0
       }
       return true

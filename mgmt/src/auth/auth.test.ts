@@ -159,7 +159,7 @@ describe('audit', () => {
   })
 
   it('keeps the records of one caller, however many another one causes', () => {
-    const audit = auditStore(openHostDatabase(':memory:'), () => 0, { keepRecords: 5_000, keepOfOne: 100 })
+    const audit = auditStore(openHostDatabase(':memory:'), () => 0, { keepRecords: 5_000 })
     audit.record({ ...entry, who: 'admin', action: 'vm.delete', outcome: 'ok', status: 202 })
     for (let index = 0; index < 7_000; index++) audit.record({ ...entry, who: 'token:x', outcome: 'ok', status: 101 })
     expect(audit.list(2, 1)).toMatchObject([{ who: 'admin', action: 'vm.delete' }])

@@ -112,7 +112,7 @@ describe('the audit log', () => {
   })
 
   it('keeps the records of others, however many tokens a user makes changes with', () => {
-    const audit = auditStore(openHostDatabase(':memory:'), () => 0, { keepRecords: 1_500, keepOfOne: 100 })
+    const audit = auditStore(openHostDatabase(':memory:'), () => 0, { keepRecords: 1_500 })
     const change = (who: string) => audit.record({ ...entry, who, action: 'vm.start', outcome: 'ok' })
     change('admin')
     for (let time = 0; time < 2_000; time++) change(`token:mallory/${time}`)

@@ -23,6 +23,9 @@ const REQUEST = {
 } as const
 const day = (number: number) => new Date(number * 86_400_000).toISOString()
 
+/** Users whose names begin with the same letter are in one project. */
+const holderNamed = (user: string) => ({ user, projectIds: [user.charAt(0)], isAdministrator: user === 'admin' })
+
 /** A host that has recorded one request on each of the days 1 to 10. */
 function host() {
   const ref = { kind: 'hosts', id: newId(), name: 'alpha' }
@@ -40,12 +43,13 @@ function host() {
     backlog,
     host: () => ref,
     nameOf: async () => 'web-1',
-    dominates: limits.dominates,
+    holderNamed,
+    crowding: limits.crowding,
     recorded() {},
   }
   const recorder = createRecorder({ tasks, events, log }, parts)
   let today = 0
-  const audit = auditStore(db, () => today * 86_400_000, {}, recorder.request)
+  const audit = auditStore(db, () => today * 86_400_000, { holderNamed }, recorder.request)
   for (today = 1; today <= 10; today++) audit.record(REQUEST)
   const note = { kind: 'audit', status: 'succeeded', sentence: '', message: null, user: 'system', host: ref } as const
   const noteOf = (removed: Recorded['removed']): Recorded => ({
@@ -96,13 +100,15 @@ describe('retention', () => {
     expect(await problems()).toMatch(/record 7 is missing/)
   })
 
-  it('lets neither refused requests nor one caller displace other changes', async () => {
+  it('lets neither refused requests nor one project displace other changes', async () => {
     const { audit, prune, count, problems } = host()
     for (let index = 0; index < 500; index++) audit.record({ ...REQUEST, who: 'eve', outcome: 'refused', status: 403 })
     prune(0)
     expect([count("who = 'admin'"), count("who = 'eve'"), await problems()]).toEqual([10, 5, ''])
-    for (let index = 0; index < 600; index++) audit.record({ ...REQUEST, who: 'token:ci' })
+    for (let index = 0; index < 1_200; index++) audit.record({ ...REQUEST, who: `ci-${index}` })
+    audit.record(REQUEST)
     expect(count("chain IN (SELECT id FROM chain WHERE stream = 'bulk')")).toBeGreaterThan(100)
+    expect(count("who = 'admin' AND chain IN (SELECT id FROM chain WHERE stream = 'changes')")).toBe(11)
   })
 
   it('bounds the copies, which only grow at their end', () => {

@@ -28,7 +28,7 @@ const LAST_COPY_MS = 1_000
 /** A chore may be a task, which is listed each time. */
 const CHORE_RETRY_MS = 60_000
 
-export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureContext, ports: Ports) {
+export function timelineFeature({ core, hostDb, hostName: ownName, holderNamed }: FeatureContext, ports: Ports) {
   const { monitoring } = ports
   // The cluster is created together with this feature, so its port cannot be read yet.
   const peers: MemberPort = {
@@ -83,7 +83,15 @@ export function timelineFeature({ core, hostDb, hostName: ownName }: FeatureCont
     grown(count)
     copier.soon()
   }
-  const recorder = createRecorder(core, { chains, backlog, host, nameOf, dominates: limits.dominates, recorded })
+  const recorder = createRecorder(core, {
+    chains,
+    backlog,
+    host,
+    nameOf,
+    holderNamed,
+    crowding: limits.crowding,
+    recorded,
+  })
 
   const search = searchStore(hostDb, hostId)
   const timeline = createTimelineService({

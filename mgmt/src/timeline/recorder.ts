@@ -1,13 +1,14 @@
 import { setImmediate as breathe } from 'node:timers/promises'
 import type { AuditRecord } from '../auth/auth.schema.ts'
-import { userBehind } from '../auth/user.rules.ts'
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { newId } from '../core/lib/id.ts'
+import type { Holder, HolderNamed } from '../core/shares/share.rules.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { FeatureContext } from '../feature.ts'
 import type { BacklogStore } from './backlog.store.ts'
 import type { ChainStore, Stream } from './chain.store.ts'
 import { entryOfRequest, entryOfTask, objectsIn, type RequestDetails } from './entries.rules.ts'
+import type { RetentionStore } from './retention.store.ts'
 
 /** A task that ends within this time is recorded once, and tasks that end together share a commit. */
 const GATHER_MS = 500
@@ -20,7 +21,8 @@ interface Parts {
   backlog: BacklogStore
   host(): ResourceRef
   nameOf(kind: string, id: string): Promise<string | undefined>
-  dominates(who: string): boolean
+  holderNamed: HolderNamed
+  crowding: RetentionStore['crowding']
   /** Called with the number of new records. */
   recorded(count: number): void
 }
@@ -30,18 +32,27 @@ export function createRecorder(
   { tasks, events, log }: Pick<FeatureContext['core'], 'tasks' | 'events' | 'log'>,
   parts: Parts,
 ) {
-  const { chains, backlog, host, nameOf, dominates, recorded } = parts
+  const { chains, backlog, host, nameOf, holderNamed, crowding, recorded } = parts
   const waiting = new Map<string, Task>()
   const begun = new Set<string>()
-  const bulkCallers = new Set<string>()
+  const shares = new Map<Stream, { appended: number; isFull?(holder: Holder): boolean }>()
   let timer: NodeJS.Timeout | undefined
   let unsubscribe = () => {}
 
-  const streamOf = ({ id, who, outcome }: AuditRecord): Stream => {
+  /** The records of those who have had their share of a chain go to `bulk`. */
+  const withinShare = (stream: Stream, holder: Holder): Stream => {
+    const share = shares.get(stream) ?? { appended: 0 }
+    shares.set(stream, share)
+    if (++share.appended % CHECK_EVERY === 0) share.isFull = crowding(stream, holderNamed)
+    return share.isFull?.(holder) ? 'bulk' : stream
+  }
+  const streamOf = ({ who, outcome }: AuditRecord): Stream => {
     if (outcome === 'refused' || (outcome === 'failed' && who === 'anonymous')) return 'refusals'
-    const user = userBehind(who)
-    if (id % CHECK_EVERY === 0 && dominates(user)) bulkCallers.add(user)
-    return who === 'system' || bulkCallers.has(user) ? 'bulk' : 'changes'
+    return who === 'system' ? 'bulk' : withinShare('changes', holderNamed(who))
+  }
+  const streamOfTask = ({ requestor }: Task): Stream => {
+    const holder = holderNamed(requestor)
+    return holder.isAdministrator ? 'tasks' : withinShare('tasks', holder)
   }
   const chain = (record: AuditRecord, details: RequestDetails, more: { sealedAt?: string } = {}) => {
     chains.append(streamOf(record), { ...entryOfRequest(newId(), record, details, host()), ...more })
@@ -50,7 +61,7 @@ export function createRecorder(
   const chainTasks = (list: readonly Task[]) => {
     if (list.length === 0) return
     backlog.atOnce(() => {
-      for (const task of list) chains.append('tasks', entryOfTask(task, host()))
+      for (const task of list) chains.append(streamOfTask(task), entryOfTask(task, host()))
     })
     recorded(list.length)
   }

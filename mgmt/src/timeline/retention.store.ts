@@ -1,6 +1,8 @@
+import type { Count, Holder, HolderNamed } from '../core/shares/share.rules.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import type { ChainHead } from './chain.schema.ts'
 import { type Chain, type ChainStore, type Recorded, STREAMS, type Stream } from './chain.store.ts'
+import { crowdingIn } from './crowding.rules.ts'
 
 /** The newest records of one chain that another host keeps, and of all hosts together. */
 export const COPIED = { perChain: 50_000, total: 200_000 }
@@ -30,11 +32,9 @@ export function retentionStore(
     `DELETE FROM link WHERE id IN (SELECT id FROM link WHERE ${COPIES} ORDER BY id DESC LIMIT -1 OFFSET @keep)`,
   )
   const removeRecords = db.prepare<[string]>('DELETE FROM audit WHERE at < ? AND chained')
-  const countOf = db
-    .prepare<[string, string, string], number>(
-      'SELECT count(*) FROM link WHERE chain = ? AND (who = ? OR instr(who, ?) = 1)',
-    )
-    .pluck()
+  const countsIn = db.prepare<[string], Count>(
+    'SELECT who AS name, count(*) AS count FROM link WHERE chain = ? AND who IS NOT NULL GROUP BY who',
+  )
 
   const shorten = (chain: Chain, cutoff: string, noteOf: (removed: ChainHead, count: number) => Recorded) => {
     const isOwn = chain.hostId === hostId
@@ -61,11 +61,13 @@ export function retentionStore(
       removeRecords.run(cutoff)
     }),
 
-    /** Whether one caller, with their personal tokens, has made half of the changes that are kept. */
-    dominates(who: string): boolean {
-      const half = streams.changes / 2
-      const isLong = (chain: Chain) => chain.hostId === hostId && chain.stream === 'changes' && chain.seq >= half
-      return chains.all().some(chain => isLong(chain) && (countOf.get(chain.id, who, `token:${who}/`) ?? 0) >= half)
+    /** Who has had their share of one of this host's chains. */
+    crowding(stream: Stream, holderNamed: HolderNamed): (holder: Holder) => boolean {
+      // No share is full before the chain has a quarter of its length.
+      const isLong = (chain: Chain) =>
+        chain.hostId === hostId && chain.stream === stream && chain.seq >= streams[stream] / 4
+      const counts = chains.all().flatMap(chain => (isLong(chain) && !chain.closed ? countsIn.all(chain.id) : []))
+      return crowdingIn(counts, holderNamed, streams[stream])
     },
   }
 }

@@ -4,7 +4,6 @@ import { ApiError } from '../core/api/errors.ts'
 import type { MemberPort } from '../core/api/peers.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
-import type { Holder } from '../core/shares/share.rules.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import { createVmBackups, type VmBackups } from './backup/index.ts'
 import { standbyStates } from './backup/standby/state.ts'
@@ -107,7 +106,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly sampled: Pick<Sampler, 'counters' | 'recent' | 'read'>
   /** Adds those of a VM that has moved here. */
   receiveMetrics(id: string, metrics: MovedMetrics): void
-  screenshot(id: string, holder?: Holder): Promise<Buffer>
+  screenshot: ReturnType<typeof createScreenshots>
   /** Opens a console for one client. Throws `illegal_state` while the VM is off. */
   openConsole: ConsoleSessions['open']
 }

@@ -68,7 +68,7 @@ export function limitTasks(app: FastifyInstance, mayStart: (holder: Holder) => b
     )
   }
   app.addHook('onRoute', route => {
-    const startsTask = 202 in (route.schema?.response ?? {}) && route.schema?.operationId !== 'cancelTask'
+    const startsTask = Object.hasOwn(route.schema?.response ?? {}, 202) && route.schema?.operationId !== 'cancelTask'
     if (startsTask) route.preHandler = [route.preHandler ?? [], check].flat()
   })
 }

@@ -99,7 +99,10 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'console-menu',
     ],
   },
-  { title: 'Teams and customers', pages: ['permissions', 'projects', 'quotas', 'resource-pools', 'usage', 'hosting'] },
+  {
+    title: 'Teams and customers',
+    pages: ['permissions', 'projects', 'quotas', 'shared-limits', 'resource-pools', 'usage', 'hosting'],
+  },
   { title: 'Automation', pages: ['command-line', 'automation', 'api', 'terraform', 'ansible'] },
   {
     title: 'Monitoring',

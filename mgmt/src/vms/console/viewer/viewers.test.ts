@@ -8,7 +8,7 @@ import { selfSigned } from '../../../system/openssl.ts'
 import { logIn, read } from '../../../testing/vnc-viewer.ts'
 import { simScreen } from '../../sim/rfb.ts'
 import { viewerFile } from './viewer-file.rules.ts'
-import { TICKETS, createViewers } from './viewers.ts'
+import { createViewers, TICKETS } from './viewers.ts'
 
 const opened: string[] = []
 const open = async (vmId: string, signal: AbortSignal): Promise<Duplex> => {
@@ -69,7 +69,8 @@ test('a flood of connection files displaces only the oldest ones of its user', a
   const oldest = await admit('ana')
   for (let index = 0; index < TICKETS.total; index++) await admit('ana')
   const [expired, valid] = await Promise.all([logIn(oldest), logIn(ofZoe)])
-  expect(expired.result).toBe(1)
-  expect(valid.result).toBe(0)
+  expect(expired.result).toEqual([0, 0, 0, 1])
+  expect(valid.result).toEqual([0, 0, 0, 0])
+  valid.viewer.destroy()
   flooded.close()
 })
