@@ -8,7 +8,7 @@ import type { Release } from '../lib/releases.ts'
 
 const BUILD_MS = 1_800_000
 
-/** A clone, because the build takes its version from git. Inside the repository, where Node finds the packages. */
+/** A clone, because the build takes its version from git. */
 async function build(release: Release, source: string): Promise<void> {
   const run = (cwd: string, program: string, ...args: string[]) =>
     execFileSync(program, args, {
@@ -19,22 +19,24 @@ async function build(release: Release, source: string): Promise<void> {
     })
   run(inRepo('.'), 'git', 'clone', '--quiet', '--shared', '--no-checkout', '.', source)
   run(source, 'git', 'checkout', '--quiet', '--detach', release)
-  await symlink(inRepo('keys'), join(source, 'keys'))
+  for (const name of ['keys', 'node_modules']) await symlink(inRepo(name), join(source, name))
   run(source, process.execPath, 'image/build.ts')
 }
 
 /**
- * The disk image of a release, built by its own scripts unless it exists. It trusts the keys of the work tree, and so
+ * The disk image of a release, built by its own scripts unless it is cached. It trusts the keys of the work tree, and so
  * accepts an update to the version under test. Returns its path.
  */
 export async function releasedImage(release: Release): Promise<string> {
   await using _ = await buildLock(`image-${release}`)
-  const output = inRepo(`build/image-${release}`)
-  const [image, stamp, source] = [join(output, 'limiquantix.raw'), join(output, 'stamp'), join(output, 'source')]
+  const output = inRepo(`build/cache/image-${release}`)
+  const image = join(output, 'limiquantix.raw')
+  const stamp = join(output, 'stamp')
+  const source = inRepo(`build/source-${release}`)
   const keys = await inputsHash(inRepo('.'), ['keys/{update.pub,secure-boot.crt}'])
   if ((await readFile(stamp, 'utf8').catch(() => '')) === keys) return image
-  await rm(output, { recursive: true, force: true })
-  await mkdir(output)
+  for (const directory of [output, source]) await rm(directory, { recursive: true, force: true })
+  await mkdir(output, { recursive: true })
   await build(release, source)
   await rename(join(source, 'build/image/limiquantix.raw'), image)
   await rm(source, { recursive: true })
