@@ -1,5 +1,7 @@
 import { join } from 'node:path'
+import { noticesOf, writeNotices } from '../mgmt/scripts/notices.ts'
 import { writeCollection } from './ansible/package.ts'
+import { LIBRARIES } from './cli/bundle.ts'
 import { writeLqxPackage } from './cli/package.ts'
 import { writeProviderMirror } from './terraform/package.ts'
 
@@ -7,4 +9,9 @@ import { writeProviderMirror } from './terraform/package.ts'
 const [directory = 'build/ui'] = process.argv.slice(2)
 await writeLqxPackage(join(directory, 'downloads'))
 await writeCollection(join(directory, 'downloads'))
-await writeProviderMirror(join(directory, 'terraform/mirror'))
+const ofProvider = await writeProviderMirror(join(directory, 'terraform/mirror'))
+const ofLqx = noticesOf(
+  join(import.meta.dirname, '..'),
+  LIBRARIES.map(name => `node_modules/${name}`),
+)
+writeNotices(join(directory, 'notices/automation.json'), [...ofLqx, ...ofProvider])

@@ -3,6 +3,7 @@ import react from '@vitejs/plugin-react'
 import { defineConfig } from 'vite'
 import { docs } from './docs.ts'
 import { downloads } from './downloads.ts'
+import { bundledFiles, notices } from './notices.ts'
 import { precompress } from './precompress.ts'
 
 /** Where the service listens during development; its certificate is self-signed. */
@@ -11,7 +12,8 @@ const service = process.env.LIMIQUANTIX_SERVICE ?? 'https://127.0.0.1:9443'
 export default defineConfig({
   root: import.meta.dirname,
   base: '/',
-  plugins: [docs(), react(), tailwindcss(), downloads(), precompress()],
+  plugins: [docs(), react(), tailwindcss(), bundledFiles(), notices(), downloads(), precompress()],
+  worker: { plugins: () => [bundledFiles()] },
   server: {
     port: 5173,
     proxy: { '/api': { target: service, secure: false, ws: true, changeOrigin: true } },

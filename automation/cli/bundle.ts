@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { deriveCommands } from '../commands/derive.ts'
 
-const LIBRARIES = ['commander', 'ws']
+export const LIBRARIES = ['commander', 'ws']
 
 /** `lqx` as one script without dependencies, for Node.js 20 or later. `root` is the checkout. */
 export async function bundleLqx(root: string, modules = join(root, 'node_modules')): Promise<string> {

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto'
-import { globSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import { type Zippable, zipSync } from 'fflate'
 import document from '../../mgmt/openapi.json' with { type: 'json' }
+import { noticesOf, type PackageNotice } from '../../mgmt/scripts/notices.ts'
 import product from '../../package.json' with { type: 'json' }
 import { resourcesOf } from '../resources/derive.ts'
 
@@ -14,7 +15,7 @@ const PLATFORMS = ['linux_amd64', 'linux_arm64', 'darwin_amd64', 'darwin_arm64']
 const ROOT = join(import.meta.dirname, '../..')
 const UNIX = 3
 
-async function providerZip(): Promise<Uint8Array> {
+async function providerZip(): Promise<{ zip: Uint8Array; notices: PackageNotice[] }> {
   const { outputFiles, metafile } = await build({
     absWorkingDir: ROOT,
     entryPoints: [join(import.meta.dirname, 'main.ts')],
@@ -28,29 +29,28 @@ async function providerZip(): Promise<Uint8Array> {
     metafile: true,
     write: false,
   })
-  const packages = Object.keys(metafile.inputs).flatMap(
-    path => /.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
-  )
-  const licences = globSync(
-    ['.', ...new Set(packages)].map(each => `${each}/LICENSE*`),
-    { cwd: ROOT },
-  ).sort()
+  const notices = noticesOf(ROOT, Object.keys(metafile.inputs))
+  const licences = [
+    readFileSync(join(ROOT, 'LICENSE'), 'utf8'),
+    ...notices.map(({ name, text }) => `${name}\n\n${text}`),
+  ]
   const file = (text: string, mode = 0o100644): Zippable[string] => [Buffer.from(text), { os: UNIX, attrs: mode << 16 }]
   const files = {
     [PROGRAM]: file(outputFiles[0]?.text ?? '', 0o100755),
     // Otherwise that of the user's project would decide how Node reads the program.
     'package.json': file('{"type":"commonjs"}\n'),
-    LICENSES: file(licences.map(path => `${path}\n\n${readFileSync(join(ROOT, path), 'utf8')}`).join('\n\n')),
+    LICENSES: file(licences.join('\n\n')),
   }
-  return zipSync(files, { level: 9, mtime: new Date(2000, 0) })
+  return { zip: zipSync(files, { level: 9, mtime: new Date(2000, 0) }), notices }
 }
 
-/** Writes the provider in the layout of a network mirror. */
-export async function writeProviderMirror(directory: string): Promise<void> {
-  const zip = await providerZip()
+/** Writes the provider in the layout of a network mirror. Returns the notices of the packages in it. */
+export async function writeProviderMirror(directory: string): Promise<PackageNotice[]> {
+  const { zip, notices } = await providerZip()
   const hash = createHash('sha256').update(zip).digest()
-  // A lock file pins the checksum of a version, so two packages must not share one.
-  const version = [...product.version.split('.').slice(0, 2), hash.readUIntBE(0, 3)].join('.')
+  // A lock file pins the checksum of a version, so builds between two releases must not share one.
+  const ofBuild = [...product.version.split('.').slice(0, 2), hash.readUIntBE(0, 3)].join('.')
+  const version = process.env.LQX_RELEASE ? product.version : ofBuild
   const archive = { url: `${PROGRAM}_${version}.zip`, hashes: [`zh:${hash.toString('hex')}`] }
   const archives = Object.fromEntries(PLATFORMS.map(platform => [platform, archive]))
   const target = join(directory, SOURCE)
@@ -59,4 +59,5 @@ export async function writeProviderMirror(directory: string): Promise<void> {
   await writeFile(join(target, archive.url), zip)
   await writeFile(join(target, `${version}.json`), JSON.stringify({ archives }))
   await writeFile(join(target, 'index.json'), JSON.stringify({ versions: { [version]: {} } }))
+  return notices
 }

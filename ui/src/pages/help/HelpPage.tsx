@@ -8,6 +8,7 @@ import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
 import { helpChapters, helpPages, type HelpPage as Page } from './help-pages.ts'
 import { movedTo } from './moved.ts'
+import { Notices } from './Notices.tsx'
 
 /** A help page. Links within the documentation open in the UI, and the section in the URL is scrolled to. */
 function Article({ page }: { page: Page }) {
@@ -79,6 +80,7 @@ function Reader({ page }: { page: Page }) {
         <div>
           <PageHeader title={<span id="help-title">{page.title}</span>} />
           <Article key={page.name} page={page} />
+          {page.name === 'licences' && <Notices />}
         </div>
       </div>
     </div>
