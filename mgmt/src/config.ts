@@ -24,7 +24,7 @@ export const Config = z.strictObject({
   poolDir: Path.default('/srv/local'),
   /** Built user interface; null serves only the API. */
   uiDir: Path.nullable().default('/usr/share/limiquantix/ui'),
-  /** Public key that updates are verified with; without it, updates are refused. */
+  /** Public keys that updates are verified with. `withdrawn.pub` and `feed-url` are read from the same directory. */
   updateKeyFile: Path.default('/usr/lib/limiquantix/update.pub'),
   uplinkBridge: z.string().max(15).default('br-uplink'),
   logLevel: z.enum(['debug', 'info', 'warn', 'error', 'silent']).default('info'),

@@ -6,6 +6,7 @@ import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
 import type { ClusterLoadPort, PlacementPort } from './cluster/placement/placement.port.ts'
 import type { Roles } from './cluster/roles/roles.ts'
+import type { RollingPort } from './cluster/rolling/rolling.port.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
 import type { MemberPort } from './core/api/peers.ts'
@@ -98,6 +99,7 @@ export interface Ports {
   readonly extensions: ExtensionPort
   readonly maintenance: MaintenancePort & MaintenanceModePort
   readonly updates: UpdatePort
+  readonly rolling: RollingPort
   readonly cluster: ClusterPort
   readonly placement: PlacementPort & ClusterLoadPort
   readonly peers: PeerPort & MemberPort & StreamPort

@@ -43,6 +43,7 @@ import { proxyFeature } from './proxy/index.ts'
 import { secretsFeature } from './secrets/index.ts'
 import { storageFeature } from './storage/index.ts'
 import { timelineFeature } from './timeline/index.ts'
+import { updateFeedFeature } from './update-feed/index.ts'
 import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
@@ -111,6 +112,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     },
     get updates() {
       return features.updates.service
+    },
+    get rolling() {
+      return features.rollingRestart.service
     },
     get cluster() {
       return features.cluster.service
@@ -188,7 +192,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     routers: routersFeature(context, ports, networks.service),
     // Storage is reached over them.
     hostNetworks: hostNetworksFeature(context, ports),
-    extensions: await extensionsFeature(context, ports),
+    extensions: extensionsFeature(context, ports),
     // Pools may be on their disks.
     iscsi: iscsiFeature(context, ports),
     nvme: nvmeFeature(context, ports),
@@ -204,6 +208,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     logs: logsFeature(context, ports),
     support: supportFeature(context, ports),
     updates: await updatesFeature(context, ports),
+    updateFeed: await updateFeedFeature(context, ports),
     networkBoot: networkBootFeature(context, ports, hashPassword),
     mirror: mirrorFeature(context, ports),
     certificate: certificateFeature(context, ports),

@@ -23,6 +23,7 @@ import type { Router } from './network/routers/router.schema.ts'
 import type { NotificationChannel } from './notifications/channel.schema.ts'
 import type { Pool } from './storage/storage.schema.ts'
 import type { CephCluster } from './storage/types/ceph/cluster.schema.ts'
+import type { UpdateFeed } from './update-feed/feed.schema.ts'
 import type { VmAtRisk } from './vms/failover/failover.port.ts'
 import type { PowerState, Vm } from './vms/vm.schema.ts'
 
@@ -83,6 +84,7 @@ export interface MonitoringPort {
   nvme(hostId: string): Promise<HostNvme>
   time(hostId: string): Promise<TimeState>
   update(hostId: string): Promise<HostUpdate>
+  updateFeed(): Promise<UpdateFeed>
   /** Why this host cannot fence itself, while high availability is enabled. */
   fencingProblem(): string | undefined
   /** The management controllers of all hosts; none while high availability is disabled. */

@@ -30,6 +30,7 @@ export const monitoringPort = (
     | 'nvme'
     | 'time'
     | 'updates'
+    | 'updateFeed'
     | 'certificate'
     | 'cluster'
     | 'secrets'
@@ -68,6 +69,7 @@ export const monitoringPort = (
   nvme: hostId => features().nvme.service.get(hostId),
   time: async hostId => (await features().time.service.get(hostId)).time.state,
   update: async hostId => await features().updates.service.get(hostId),
+  updateFeed: () => features().updateFeed.service.get(),
   async bmcs() {
     const { service } = features().failover
     return service.activeGeneration() === undefined ? [] : await service.bmcs.list()

@@ -70,6 +70,7 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     { ...patch('/vpns/old-office', { peers: [{ ...site, endpoint: 'branch.invalid:51820' }] }), onlyRefused: true },
     patch('/vpns/old-office', { peers: [{ ...site, presharedKey: Buffer.alloc(32, 8).toString('base64') }] }),
     patch('/backup-jobs/old-nightly', { retries: 1 }),
+    { method: 'PUT', path: '/settings/update-feed', body: { enabled: false } },
     patch('/backup-jobs/old-nightly', { excludedDisks: [{ vmId: vmName, id: disks[1]?.id }] }),
     patch('/backup-jobs/old-nightly', { reportChannelIds: ['old-hook'] }),
     patch('/standby-vms/old-standby', { sourceInstallationId }),

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Cluster } from '../../mgmt/src/cluster/cluster.schema.ts'
 import type { RollingState } from '../../mgmt/src/cluster/rolling/rolling.schema.ts'
 import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
+import { feedServer } from '../../mgmt/src/testing/feed-server.ts'
 import { KEYS, testBundle } from '../../mgmt/src/testing/update-bundle.ts'
 import { SimService } from '../lib/service.ts'
 import { fixture } from './fixture.ts'
@@ -47,6 +48,21 @@ it('all hosts are updated with one file', async () => {
   await card.getByRole('button', { name: 'Close' }).waitFor({ timeout: 120_000 })
   expect(await versions()).toEqual(['9.0.0', '9.0.0'])
   await card.getByRole('button', { name: 'Close' }).click()
+})
+
+it('all hosts are updated to a version of the update feed', async () => {
+  await using server = await feedServer(KEYS.privateKey)
+  server.publish([server.add('9.1.0', testBundle('9.1.0'))])
+  await at.api.change('PUT', '/api/v1/settings/update-feed', { url: server.urlAt('127.0.0.1') })
+  const { page } = at.visitor
+  await page.getByRole('button', { name: 'Download and update' }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByText('Update to version 9.1.0 in this order').waitFor()
+  await at.visitor.screenshot('update all hosts from the feed')
+  await dialog.getByRole('button', { name: 'Update', exact: true }).click()
+  const card = page.getByRole('region', { name: 'Rolling update to version 9.1.0' })
+  await card.getByRole('button', { name: 'Close' }).click({ timeout: 120_000 })
+  expect(await versions()).toEqual(['9.1.0', '9.1.0'])
 })
 
 it('a restart of all hosts stops after the present one, and is not continued', async () => {

@@ -128,6 +128,7 @@ describe('in a cluster', () => {
       'PUT /api/v1/settings/security',
       'PUT /api/v1/settings/single-sign-on',
       'PUT /api/v1/settings/two-factor',
+      'PUT /api/v1/settings/update-feed',
     ])
   })
 })

@@ -22,6 +22,7 @@ import { routerProblems } from './router.rules.ts'
 import { samlProblems } from './saml.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
+import { feedProblems } from './update-feed.rules.ts'
 import { workerProblems } from './workers.rules.ts'
 
 /** A source of problems, which is polled. Users see its name when it keeps failing. */
@@ -221,6 +222,14 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       check: async () => (await port.storageFencing()).flatMap(storageFencingProblems),
     },
     backups: { kinds: ['backup'], every: MINUTE / 2, check: () => port.backupProblems() },
+    'update feed': {
+      kinds: ['update'],
+      every: MINUTE / 2,
+      async check() {
+        const own = port.hosts().find(({ id }) => id === cluster.hostId)
+        return own === undefined ? [] : feedProblems(own, cluster.members.length > 1, await port.updateFeed())
+      },
+    },
     'failover capacity': {
       kinds: ['memory'],
       every: MINUTE / 2,

@@ -1,9 +1,11 @@
-import { createHash, generateKeyPairSync, type KeyObject } from 'node:crypto'
+import { createHash, generateKeyPairSync } from 'node:crypto'
 import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
+import type { Signer, UpdateKeys } from '../core/lib/signatures.ts'
 import { encodeHead, type Manifest } from '../host/updates/bundle.format.ts'
 
 /** Small updates for tests: the real format with dummy content. */
 export const KEYS = generateKeyPairSync('ed25519')
+export const TRUSTED: UpdateKeys = { trusted: [KEYS.publicKey], withdrawn: [] }
 
 /** A PE file whose only section is the os-release. That of level 1 does not state a level. */
 export function kernelImage(version: string, level: number): Buffer {
@@ -23,7 +25,7 @@ export function kernelImage(version: string, level: number): Buffer {
 export function testBundle(
   version: string,
   { level = SUPPORTED_LEVEL, ...change }: Partial<Manifest> & { level?: number } = {},
-  key: KeyObject = KEYS.privateKey,
+  key: Signer = KEYS.privateKey,
 ): Buffer {
   const verity = Buffer.from(`hashes of ${version}`)
   const root = Buffer.from(`root of ${version}`.repeat(1000))

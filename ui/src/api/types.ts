@@ -364,6 +364,15 @@ export type AutomaticUnlock = {
   enabled: boolean
 }
 
+export type AvailableUpdate = {
+  version: string
+  releasedAt: string
+  summary: string
+  sizeBytes: number
+  /** Some version that is newer than a running one has security fixes */
+  hasSecurityFixes: boolean
+}
+
 export type BackedUpSettings = {
   hosts: Array<{
     /** id of the restic snapshot */
@@ -1618,6 +1627,13 @@ export type FailurePreview = {
   keepsQuorum: boolean | null
   /** Those that restart are in start order */
   vms: AffectedVm[]
+}
+
+export type FeedInstallRequest = {
+  /** A version that the feed lists */
+  version: string
+  /** In a cluster, migrate VMs if possible; the others are shut down, and start again after the restart */
+  moveVms?: boolean | undefined
 }
 
 export type FenceMethod = 'scsi-reservation' | 'ceph-blocklist'
@@ -5952,6 +5968,37 @@ export type TwoFactorStatus = {
 
 export type UnassignedMachineAction = 'wait' | 'install' | 'disk'
 
+export type UpdateFeed = {
+  /** The feed that hosts follow; null when there is none */
+  url: string | null
+  /** The feed that the image was built with */
+  defaultUrl: string | null
+  /** invalid: not signed with a trusted key, or unreadable; replayed: older than one that this host has read */
+  status: 'off' | 'checking' | 'current' | 'unreachable' | 'invalid' | 'replayed' | 'expired'
+  /** Why new versions may be missing */
+  problem: string | null
+  /** The last attempt to read the feed */
+  checkedAt: string | null
+  /** When the last accepted feed was signed */
+  issuedAt: string | null
+  /** The version to install next, if any host is behind */
+  available: AvailableUpdate | null
+}
+
+export type UpdateFeedSettings = {
+  /** false: hosts never check for new versions */
+  enabled: boolean
+  /** null for the feed that the image was built with, if any */
+  url: string | null
+}
+
+export type UpdateFeedSettingsInput = {
+  /** false: hosts never check for new versions */
+  enabled?: boolean | undefined
+  /** null for the feed that the image was built with, if any */
+  url?: string | null | undefined
+}
+
 export type UpdateFetchRequest = {
   /** URL that the host downloads it from; the signature of the update is verified */
   url: string
@@ -7536,6 +7583,10 @@ export interface Operations {
       }
       response: ChainVerdict
     }
+    '/cluster/update-feed': {
+      request: unknown
+      response: UpdateFeed
+    }
     '/effective-access': {
       request: {
         query?: {
@@ -8492,6 +8543,11 @@ export interface Operations {
       response: TwoFactorSettings
       etag: true
     }
+    '/settings/update-feed': {
+      request: unknown
+      response: UpdateFeedSettings
+      etag: true
+    }
     '/setup': {
       request: unknown
       response: SetupStatus
@@ -9309,6 +9365,19 @@ export interface Operations {
         body: ChainCopy
       }
       response: ChainHead
+    }
+    '/cluster/update-feed/actions/check': {
+      request: {
+        idempotencyKey?: string
+      }
+      response: UpdateFeed
+    }
+    '/cluster/update-feed/actions/install': {
+      request: {
+        body: FeedInstallRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
     }
     '/folders': {
       request: {
@@ -10615,6 +10684,13 @@ export interface Operations {
       }
       response: TwoFactorSettings
       etag: true
+    }
+    '/settings/update-feed': {
+      request: {
+        body: UpdateFeedSettingsInput
+        ifMatch: string
+      }
+      response: UpdateFeedSettings
     }
     '/vms/{id}/guest/file': {
       request: {

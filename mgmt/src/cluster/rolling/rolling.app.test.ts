@@ -5,8 +5,10 @@ import { Readable } from 'node:stream'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { feedServer } from '../../testing/feed-server.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
 import { KEYS, testBundle } from '../../testing/update-bundle.ts'
+import type { UpdateFeed } from '../../update-feed/feed.schema.ts'
 import type { RollingCheck, RollingRestart, RollingState } from './rolling.schema.ts'
 
 /** Whole services on simulated machines, which reboot without them. A service notices that within five seconds. */
@@ -61,6 +63,23 @@ test('one upload updates all hosts, the one that has it last', async () => {
   await bravo.caughtUp()
   expect(await current()).toMatchObject({ status: 'succeeded', error: null })
   expect((await check(true)).obstacles).toEqual(['Upload the update first.'])
+}, 300_000)
+
+test('one request downloads a version of the update feed and updates all hosts', async () => {
+  await using server = await feedServer(KEYS.privateKey)
+  server.publish([server.add('9.1.0', testBundle('9.1.0'))])
+  expect((await alpha.api('PUT', '/settings/update-feed', { url: server.urlAt('127.0.0.1') })).status).toBe(200)
+  // The other host reads the feed without a request.
+  const offered = async () => ((await bravo.api('GET', '/cluster/update-feed')).body as UpdateFeed).available?.version
+  await expect.poll(offered, SOON).toBe('9.1.0')
+  await expect.poll(async () => (await check(false)).obstacles, SOON).toEqual([])
+  const install = ['POST', '/cluster/update-feed/actions/install', { version: '9.1.0' }] as const
+  expect((await bravo.run(...install)).error).toBeNull()
+  expect((await bravo.api(...install)).body).toMatchObject({ message: expect.stringContaining('in progress') })
+  await expect.poll(async () => (await current(alpha))?.version, SOON).toBe('9.1.0')
+  for (const host of [alpha, bravo])
+    await expect.poll(async () => (await current(host))?.status, SOON).toBe('succeeded')
+  expect(await Promise.all([alpha, bravo].map(versionOf))).toEqual(['9.1.0', '9.1.0'])
 }, 300_000)
 
 test('the same task continues when the service that shows it has restarted', async () => {

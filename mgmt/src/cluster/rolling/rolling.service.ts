@@ -2,15 +2,14 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor, Service } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { RollingChecks } from './rolling.check.ts'
+import type { RollingPort } from './rolling.port.ts'
 import { continuePlan, isActive, newTurn, stopPlan, titleOf, viewOf } from './rolling.rules.ts'
-import type { Plan, RollingRequest, RollingState } from './rolling.schema.ts'
+import type { Plan, RollingState } from './rolling.schema.ts'
 import type { PlanStore, StoredPlan } from './rolling.store.ts'
 import type { RollingWorker } from './rolling.worker.ts'
 
-export interface RollingService extends Service, RollingChecks {
+export interface RollingService extends Service, RollingChecks, RollingPort {
   get(): Promise<RollingState>
-  /** Restarts all hosts one after another; returns the id of the task. Throws `illegal_state` with what stands against it. */
-  begin(request: RollingRequest, requestor: Requestor): Promise<string>
   /** Stops when the current host is done. Throws `illegal_state`. */
   stop(): Promise<RollingState>
   /** Continues after a failure or a stop, with a new task. Throws `illegal_state`. */
@@ -62,6 +61,11 @@ export function createRollingService(
     async get() {
       const found = await plans.get()
       return { current: found === undefined ? null : viewOf(found.plan) }
+    },
+
+    async requireReady() {
+      requireOver((await plans.get())?.plan)
+      requireOk((await checks.check(false)).obstacles)
     },
 
     async begin({ update, moveVms }, { name: requestor }) {

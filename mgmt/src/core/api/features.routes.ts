@@ -68,6 +68,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'declared-subnets': 3,
   'host-health': 1,
   'ip-protocol-rules': 3,
+  'update-feed': 3,
   'vpn-endpoint-names': 3,
   'vpn-preshared-keys': 3,
   'ldap-user-filter': 3,

@@ -1,5 +1,5 @@
-import { type KeyObject, sign, verify } from 'node:crypto'
 import { z } from 'zod'
+import { type Signer, signatureOf, signedBy, type UpdateKeys } from '../../core/lib/signatures.ts'
 import { ExtensionName } from './extension.schema.ts'
 
 /**
@@ -26,10 +26,10 @@ const ExtensionHead = z.strictObject({
 })
 export type ExtensionHead = z.infer<typeof ExtensionHead>
 
-export function encodeExtensionHead({ name, version, bytes, sha256 }: ExtensionHead, key: KeyObject): Buffer {
+export function encodeExtensionHead({ name, version, bytes, sha256 }: ExtensionHead, signer: Signer): Buffer {
   const words = `${MAGIC} ${name} ${version} ${bytes} ${sha256}`
   const head = Buffer.alloc(HEAD_BYTES)
-  head.write(`${words} ${sign(null, Buffer.from(words), key).toString('base64')}\n`)
+  head.write(`${words} ${signatureOf(Buffer.from(words), signer).toString('base64')}\n`)
   return head
 }
 
@@ -42,9 +42,9 @@ export function parseExtensionHead(block: Buffer): ExtensionHead | undefined {
 
 const lineOf = (block: Buffer) => block.toString('latin1', 0, Math.max(0, block.indexOf('\n')))
 
-/** True when this first block was signed with the key. */
-export function isSigned(block: Buffer, key: KeyObject): boolean {
+/** True when this first block was signed with a trusted key. */
+export function isSigned(block: Buffer, keys: UpdateKeys): boolean {
   const line = lineOf(block)
   const at = line.lastIndexOf(' ')
-  return verify(null, Buffer.from(line.slice(0, at)), key, Buffer.from(line.slice(at + 1), 'base64'))
+  return signedBy(Buffer.from(line.slice(0, at)), Buffer.from(line.slice(at + 1), 'base64'), keys) === 'trusted'
 }

@@ -56,7 +56,7 @@ export function createLinuxExtensionDriver(options: LinuxExtensionOptions): Exte
       await unmerge(name)
     },
     used,
-    receive: (_hostId, stream, key, accept) => uploads.receive(stream, key, accept),
+    receive: (_hostId, stream, keys, accept) => uploads.receive(stream, keys, accept),
     has: (_hostId, name, version) => uploads.has(name, version),
     async open(_hostId, name, version) {
       const uploaded = await uploads.open(name, version)

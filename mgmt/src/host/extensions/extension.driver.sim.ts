@@ -39,7 +39,7 @@ export function createSimExtensionDriver(options: SimExtensionOptions): Extensio
     activate: hostId => change(() => active.add(hostId)),
     deactivate: hostId => change(() => active.delete(hostId)),
     used: async hostId => (active.has(hostId) ? ['ceph'] : []),
-    receive: (hostId, stream, key, accept) => uploads(hostId).receive(stream, key, accept),
+    receive: (hostId, stream, keys, accept) => uploads(hostId).receive(stream, keys, accept),
     has: (hostId, name, wanted) => uploads(hostId).has(name, wanted),
     open: (hostId, name, wanted) => uploads(hostId).open(name, wanted),
   }

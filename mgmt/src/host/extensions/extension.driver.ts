@@ -1,5 +1,5 @@
-import type { KeyObject } from 'node:crypto'
 import type { Readable } from 'node:stream'
+import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import type { ExtensionName, ExtensionStatus } from './extension.schema.ts'
 import type { ExtensionHead } from './extension-file.schema.ts'
 
@@ -21,7 +21,7 @@ export interface ExtensionDriver {
   receive(
     hostId: string,
     stream: Readable,
-    key: KeyObject,
+    keys: UpdateKeys,
     accept: (head: ExtensionHead) => void,
   ): Promise<ExtensionHead>
   /** True when an extension for this version was uploaded. */

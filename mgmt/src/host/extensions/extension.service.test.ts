@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { KEYS } from '../../testing/update-bundle.ts'
+import { KEYS, TRUSTED } from '../../testing/update-bundle.ts'
 import { createSimExtensionDriver } from './extension.driver.sim.ts'
 import type { ExtensionDriver } from './extension.driver.ts'
 import type { ExtensionPeers } from './extension.peers.ts'
@@ -29,7 +29,7 @@ function serviceOn(change: Partial<ExtensionDriver> = {}, peers = alone, hostId 
   const events = { resource: (_kind: string, id: string) => void changed.push(id) } as never
   const driver = { ...createSimExtensionDriver({ directory, version: '1.0', hostIds: async () => HOSTS }), ...change }
   const core = { events, log: silent, hostId }
-  return { changed, service: createExtensionService(core, driver, hosts, KEYS.publicKey, peers, 1) }
+  return { changed, service: createExtensionService(core, driver, hosts, () => TRUSTED, peers, 1) }
 }
 
 it('activates and deactivates an extension of this host, or of another', async () => {

@@ -1,8 +1,8 @@
-import type { KeyObject } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { compareVersions } from '../updates/version.rules.ts'
 import type { ExtensionDriver } from './extension.driver.ts'
@@ -26,8 +26,8 @@ export function createExtensionService(
   core: Pick<Core, 'events' | 'log' | 'hostId'>,
   driver: ExtensionDriver,
   hosts: HostPort,
-  /** Verifies uploads; undefined when the host has no key. */
-  key: KeyObject | undefined,
+  /** Verify uploads. */
+  keys: () => UpdateKeys,
   peers: ExtensionPeers,
   retryMs = 5_000,
 ): ExtensionService {
@@ -47,13 +47,13 @@ export function createExtensionService(
 
   /** Copies an extension from another host of the cluster, so that one upload serves all hosts. */
   const searchOnce = async (name: ExtensionName, version: string): Promise<'stored' | 'none' | 'interrupted'> => {
-    if (key === undefined) return 'none'
+    if (keys().trusted.length === 0) return 'none'
     let isInterrupted = false
     for (const hostId of peers.hostIds().filter(id => id !== core.hostId)) {
       try {
         const file = await peers.open(hostId, name, version)
         if (file === undefined) continue
-        await driver.receive(core.hostId, file, key, head => {
+        await driver.receive(core.hostId, file, keys(), head => {
           if (head.name === name && head.version === version) return
           throw new ApiError('verification_failed', `This is ${head.name} for version ${head.version}.`)
         })
@@ -125,11 +125,11 @@ export function createExtensionService(
     },
     async receive(hostId, stream) {
       requireHost(hostId)
-      if (key === undefined) {
+      if (keys().trusted.length === 0) {
         throw new ApiError('illegal_state', 'This host was built without a key for updates: install it from an ISO.')
       }
       const running = await driver.version(hostId)
-      const { name } = await driver.receive(hostId, stream, key, head => {
+      const { name } = await driver.receive(hostId, stream, keys(), head => {
         // An extension for a newer version must be uploaded before an update that does not contain it.
         if (compareVersions(head.version, running) >= 0) return
         throw new ApiError(

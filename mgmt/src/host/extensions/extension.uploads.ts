@@ -1,9 +1,10 @@
-import { createHash, type KeyObject } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { createWriteStream } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { ApiError } from '../../core/api/errors.ts'
+import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import {
   isNoSpace,
   listNames,
@@ -42,7 +43,7 @@ const REASONS = {
 /** Streams an extension whose header passes `accept`, and throws at the end unless the content matches the header. */
 async function* verified(
   chunks: AsyncIterable<Buffer>,
-  key: KeyObject,
+  keys: UpdateKeys,
   accept: (head: ExtensionHead) => void,
 ): AsyncGenerator<Buffer, void> {
   let begin: Buffer = Buffer.alloc(0)
@@ -57,7 +58,7 @@ async function* verified(
       const block = begin.subarray(0, HEAD_BYTES)
       head = parseExtensionHead(block)
       if (head === undefined) throw failed(REASONS.not_an_extension)
-      if (!isSigned(block, key)) throw failed(REASONS.wrong_signature)
+      if (!isSigned(block, keys)) throw failed(REASONS.wrong_signature)
       accept(head)
       content = begin.subarray(HEAD_BYTES)
       yield block
@@ -84,7 +85,7 @@ export function extensionUploads(directory: string, { idleMs = IDLE_MS }: { idle
   const has = async (name: ExtensionName, version: string) => (await listNames(join(directory, version))).includes(name)
   return {
     /** Rejects with `verification_failed`, `no_space`, or the error of `accept`; what was there before is kept then. */
-    async receive(stream: Readable, key: KeyObject, accept: (head: ExtensionHead) => void): Promise<ExtensionHead> {
+    async receive(stream: Readable, keys: UpdateKeys, accept: (head: ExtensionHead) => void): Promise<ExtensionHead> {
       const incoming = join(directory, INCOMING)
       let head: ExtensionHead | undefined
       const take = (read: ExtensionHead) => {
@@ -93,7 +94,7 @@ export function extensionUploads(directory: string, { idleMs = IDLE_MS }: { idle
       }
       await makeDirectory(directory, 0o700)
       try {
-        const chunks = Readable.from(verified(withIdleTimeout(stream, idleMs), key, take), { objectMode: false })
+        const chunks = Readable.from(verified(withIdleTimeout(stream, idleMs), keys, take), { objectMode: false })
         await pipeline(chunks, createWriteStream(incoming, { mode: 0o600 }))
         if (head === undefined) throw failed(REASONS.not_an_extension)
         await makeDirectory(join(directory, head.version), 0o700)

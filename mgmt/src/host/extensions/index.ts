@@ -1,17 +1,15 @@
-import { createPublicKey } from 'node:crypto'
 import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
-import { readText } from '../../system/files/files.ts'
 import { createLinuxExtensionDriver } from './extension.driver.linux.ts'
 import { createSimExtensionDriver } from './extension.driver.sim.ts'
 import { extensionPeers } from './extension.peers.ts'
 import { extensionRoutes } from './extension.routes.ts'
 import { createExtensionService, type ExtensionService } from './extension.service.ts'
 
-export async function extensionsFeature(
+export function extensionsFeature(
   { core, config, sim, version }: FeatureContext,
   ports: Ports,
-): Promise<Feature<ExtensionService>> {
+): Feature<ExtensionService> {
   const directory = join(config.stateDir, 'extensions')
   const driver = sim
     ? createSimExtensionDriver({
@@ -22,13 +20,11 @@ export async function extensionsFeature(
         chaosPercent: sim.chaosPercent,
       })
     : createLinuxExtensionDriver({ directory })
-  const pem = await readText(config.updateKeyFile)
-  const key = pem === undefined ? undefined : createPublicKey(pem)
   const service = createExtensionService(
     core,
     driver,
     ports.hosts,
-    key,
+    () => ports.updates.keys,
     extensionPeers(() => ports.peers),
   )
   return { service, routes: [extensionRoutes(service)], supportData: { extensions: service.list } }

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { AuditRecord } from '../../auth/auth.schema.ts'
 import { testCore } from '../../testing/core.ts'
 import { confirmedAt } from '../../testing/level.ts'
-import { KEYS, testBundle } from '../../testing/update-bundle.ts'
+import { TRUSTED, testBundle } from '../../testing/update-bundle.ts'
 import { createSimKeyboardDriver } from '../keyboard/keyboard.driver.sim.ts'
 import { createKeyboardService } from '../keyboard/keyboard.service.ts'
 import { createSimSupportDriver } from '../support/support.driver.sim.ts'
@@ -36,7 +36,7 @@ beforeEach(async () => {
   const hosts = { hostIds: () => [core.hostId], hostName: () => 'alpha' }
   const driver = createSimUpdateDriver({ directory: join(directory, 'update'), version: '1.0.0' })
   const extensions = () => ({ requireFor: async () => {} })
-  const options = { key: KEYS.publicKey, architecture: 'x86-64', extensions, download }
+  const options = { keys: TRUSTED, architecture: 'x86-64', extensions, download }
   const supportDriver = createSimSupportDriver({ directory: join(directory, 'support') })
   const unused = () => {
     throw new Error('not used here')

@@ -1,5 +1,5 @@
-import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto'
 import { z } from 'zod'
+import { type Signer, signatureOf, signedBy, type UpdateKeys } from '../../core/lib/signatures.ts'
 
 /**
  * An update is one file: magic, length of the manifest (32 bits, little endian), the manifest as JSON, an Ed25519
@@ -44,18 +44,18 @@ export const totalBytes = ({ parts }: Manifest, headBytes: number): number =>
   PART_NAMES.reduce((sum, name) => sum + parts[name].bytes, headBytes)
 
 /** Everything before the parts. */
-export function encodeHead(manifest: Manifest, key: KeyObject): Buffer {
+export function encodeHead(manifest: Manifest, signer: Signer): Buffer {
   const json = Buffer.from(JSON.stringify(manifest))
   const length = Buffer.alloc(LENGTH_BYTES)
   length.writeUInt32LE(json.length)
   const signed = Buffer.concat([MAGIC, length, json])
-  return Buffer.concat([signed, sign(null, signed, key)])
+  return Buffer.concat([signed, signatureOf(signed, signer)])
 }
 
 export type Head =
   /** At least this many bytes are needed. */
   | { kind: 'short'; needed: number }
-  | { kind: 'refused'; reason: 'not_an_update' | 'wrong_signature' | 'unreadable' }
+  | { kind: 'refused'; reason: 'not_an_update' | 'wrong_signature' | 'withdrawn_key' | 'unreadable' }
   | { kind: 'read'; manifest: Manifest; headBytes: number }
 
 /** Readable reasons for a rejected head. */
@@ -63,11 +63,13 @@ export const HEAD_REASONS = {
   not_an_update: 'This file is not an update of LimiQuantix. Choose a file that ends in .lqxupdate.',
   wrong_signature:
     'This update was signed with another key than the one this host trusts, or it was changed on the way. Get a new copy from the publisher of your images.',
+  withdrawn_key:
+    'This update was signed with a key that has been withdrawn. Get a current version from the publisher of your images.',
   unreadable: 'This update has a newer format than this version supports. Install an intermediate version first.',
 } as const
 
 /** Parses and verifies the head from the first bytes of a file. */
-export function readHead(bytes: Buffer, key: KeyObject): Head {
+export function readHead(bytes: Buffer, keys: UpdateKeys): Head {
   const lengthAt = MAGIC.length
   const known = Math.min(bytes.length, lengthAt)
   if (!bytes.subarray(0, known).equals(MAGIC.subarray(0, known))) return { kind: 'refused', reason: 'not_an_update' }
@@ -76,9 +78,8 @@ export function readHead(bytes: Buffer, key: KeyObject): Head {
   if (length > MAX_MANIFEST_BYTES) return { kind: 'refused', reason: 'not_an_update' }
   const end = lengthAt + LENGTH_BYTES + length
   if (bytes.length < end + SIGNATURE_BYTES) return { kind: 'short', needed: end + SIGNATURE_BYTES }
-  if (!verify(null, bytes.subarray(0, end), key, bytes.subarray(end, end + SIGNATURE_BYTES))) {
-    return { kind: 'refused', reason: 'wrong_signature' }
-  }
+  const key = signedBy(bytes.subarray(0, end), bytes.subarray(end, end + SIGNATURE_BYTES), keys)
+  if (key !== 'trusted') return { kind: 'refused', reason: key === 'withdrawn' ? 'withdrawn_key' : 'wrong_signature' }
   const parsed = Manifest.safeParse(jsonOf(bytes.subarray(lengthAt + LENGTH_BYTES, end)))
   if (!parsed.success) return { kind: 'refused', reason: 'unreadable' }
   return { kind: 'read', manifest: parsed.data, headBytes: end + SIGNATURE_BYTES }
@@ -90,11 +91,4 @@ function jsonOf(bytes: Buffer): unknown {
   } catch {
     return undefined
   }
-}
-
-/** The public key in a PEM file. Throws when it is not an Ed25519 key. */
-export function publicKey(pem: string): KeyObject {
-  const key = createPublicKey(pem)
-  if (key.asymmetricKeyType !== 'ed25519') throw new Error('updates are signed with Ed25519 keys')
-  return key
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { download } from './download.ts'
-import { updateKey } from './key.ts'
+import { loadUpdateKeys } from './key.ts'
 import { createLinuxUpdateDriver } from './update.driver.linux.ts'
 import { updateRoutes } from './update.routes.ts'
 import { createUpdateService, type UpdateService } from './update.service.ts'
@@ -17,7 +17,7 @@ export async function updatesFeature(
 ): Promise<Feature<UpdateService>> {
   const driver = sim?.updates ?? createLinuxUpdateDriver({ directory: join(config.stateDir, 'update') })
   const service = createUpdateService(core, driver, ports.hosts, {
-    key: await updateKey(config.updateKeyFile),
+    keys: await loadUpdateKeys(config, core.log),
     architecture: ARCHITECTURES[process.arch] ?? process.arch,
     confirmed: levels.confirmed,
     extensions: () => ports.extensions,

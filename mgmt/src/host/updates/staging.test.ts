@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { KEYS, testBundle } from '../../testing/update-bundle.ts'
+import { TRUSTED, testBundle } from '../../testing/update-bundle.ts'
 import { stagingArea } from './staging.ts'
 
 let directory: string
@@ -21,7 +21,7 @@ const stream = (bytes: Buffer, piece = 7) =>
     })(),
   )
 const receive = (bytes: Buffer, piece?: number) =>
-  stagingArea(directory).receive(stream(bytes, piece), { key: KEYS.publicKey, accept: () => {} })
+  stagingArea(directory).receive(stream(bytes, piece), { keys: TRUSTED, accept: () => {} })
 
 describe('an upload of an update', () => {
   it.each([1, 7, 100_000])('is staged under the names that the transfers use, in pieces of %i bytes', async size => {
@@ -81,7 +81,7 @@ describe('an upload of an update', () => {
     await receive(testBundle('1.0'))
     const sender = new Readable({ read() {} })
     sender.push(bundle.subarray(0, -1))
-    const options = { key: KEYS.publicKey, accept: () => {} }
+    const options = { keys: TRUSTED, accept: () => {} }
     await expect(stagingArea(directory, { idleMs: 30 }).receive(sender, options)).rejects.toThrow(/was interrupted/)
     expect(sender.destroyed).toBe(true)
     expect(await readdir(directory)).toEqual(['staged'])
@@ -93,7 +93,7 @@ describe('an upload of an update', () => {
       throw new Error('not this one')
     }
     const area = stagingArea(directory)
-    await expect(area.receive(stream(bundle), { key: KEYS.publicKey, accept })).rejects.toThrow('not this one')
+    await expect(area.receive(stream(bundle), { keys: TRUSTED, accept })).rejects.toThrow('not this one')
     expect(await readdir(directory)).toEqual([])
   })
 
@@ -105,7 +105,7 @@ describe('an upload of an update', () => {
       })(),
     )
     const area = stagingArea(directory)
-    await expect(area.receive(broken, { key: KEYS.publicKey, accept: () => {} })).rejects.toThrow('the line is dead')
+    await expect(area.receive(broken, { keys: TRUSTED, accept: () => {} })).rejects.toThrow('the line is dead')
     expect(await readdir(directory)).toEqual([])
   })
 })

@@ -1,10 +1,10 @@
-import type { KeyObject } from 'node:crypto'
 import { createHash } from 'node:crypto'
 import { createWriteStream } from 'node:fs'
 import { mkdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
+import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import { isNoSpace, modifiedAt, readText, replaceFile, spaceOf, stream, sync } from '../../system/files/files.ts'
 import { IdleTimeoutError, withIdleTimeout } from '../../system/idle-timeout.ts'
 import { HEAD_REASONS, Manifest, PART_NAMES, type PartName, readHead, totalBytes } from './bundle.format.ts'
@@ -69,10 +69,10 @@ class Source {
   }
 }
 
-async function headOf(source: Source, key: KeyObject) {
+async function headOf(source: Source, keys: UpdateKeys) {
   let bytes: Buffer = Buffer.alloc(0)
   for (;;) {
-    const head = readHead(bytes, key)
+    const head = readHead(bytes, keys)
     if (head.kind === 'refused') throw failed(HEAD_REASONS[head.reason])
     if (head.kind === 'read') return { ...head, bytes }
     const piece = await source.next(head.needed - bytes.length)
@@ -112,7 +112,7 @@ async function writePart(
   } finally {
     file.destroy()
   }
-  if (hash.digest('hex') !== part.sha256) throw failed('The update was damaged during the transfer. Upload it again.')
+  if (hash.digest('hex') !== part.sha256) throw failed('The update was damaged during the transfer. Try again.')
 }
 
 async function* piecesOf(paths: readonly string[]): AsyncGenerator<Buffer, void> {
@@ -137,8 +137,8 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
   }
 
   const receive = async (source: Source, options: StageOptions): Promise<Manifest> => {
-    const { key, accept, progress, signal } = options
-    const { manifest, headBytes, bytes: head } = await headOf(source, key)
+    const { keys, accept, progress, signal } = options
+    const { manifest, headBytes, bytes: head } = await headOf(source, keys)
     accept(manifest)
     const total = totalBytes(manifest, headBytes)
     await rm(incoming, { recursive: true, force: true })
@@ -170,7 +170,7 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
       } catch (error) {
         await rm(incoming, { recursive: true, force: true })
         if (error instanceof IdleTimeoutError) {
-          throw new ApiError('unavailable', `The upload was interrupted: ${error.message}. Upload it again.`, {
+          throw new ApiError('unavailable', `The transfer was interrupted: ${error.message}. Try again.`, {
             cause: error,
           })
         }
@@ -218,8 +218,10 @@ export function stagingArea(directory: string, { idleMs = IDLE_MS }: { idleMs?: 
       await rm(staged, { recursive: true, force: true })
     },
 
-    async cleanUp(): Promise<void> {
+    async cleanUp(keys): Promise<void> {
       await rm(incoming, { recursive: true, force: true })
+      const head = await readFile(join(staged, HEAD)).catch(() => undefined)
+      if (head !== undefined && readHead(head, keys).kind !== 'read') await rm(staged, { recursive: true, force: true })
     },
   }
 }

@@ -1,5 +1,5 @@
-import type { KeyObject } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
+import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import { HEAD_REASONS, type Manifest, readHead, totalBytes } from './bundle.format.ts'
 import type { InspectedUpdate } from './update.schema.ts'
 import { compareVersions } from './version.rules.ts'
@@ -10,9 +10,9 @@ export interface UpdateTarget {
   architecture: string
 }
 
-/** The key that updates are verified with. Throws when this host has none. */
-export function requireKey(key: KeyObject | undefined): KeyObject {
-  if (key !== undefined) return key
+/** Throws when this host has no key to verify updates with. */
+export function requireKeys(keys: UpdateKeys): UpdateKeys {
+  if (keys.trusted.length > 0) return keys
   throw new ApiError('illegal_state', 'This host was built without a key for updates: install it from an ISO.')
 }
 
@@ -37,8 +37,8 @@ export function requireCompatible(manifest: Manifest, { running, architecture }:
 }
 
 /** Describes an update by its signed head. Throws if uploading the whole file would be refused. */
-export function inspectHead(bytes: Buffer, key: KeyObject | undefined, host: UpdateTarget): InspectedUpdate {
-  const head = readHead(bytes, requireKey(key))
+export function inspectHead(bytes: Buffer, keys: UpdateKeys, host: UpdateTarget): InspectedUpdate {
+  const head = readHead(bytes, requireKeys(keys))
   if (head.kind === 'refused') throw new ApiError('verification_failed', HEAD_REASONS[head.reason])
   if (head.kind === 'short') {
     throw new ApiError('verification_failed', 'The file is truncated. Upload it again.')

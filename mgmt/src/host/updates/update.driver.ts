@@ -1,5 +1,5 @@
-import type { KeyObject } from 'node:crypto'
 import type { Readable } from 'node:stream'
+import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import type { ExtensionName } from '../extensions/extension.schema.ts'
 import type { Manifest } from './bundle.format.ts'
 import type { SlotFacts } from './update.rules.ts'
@@ -16,7 +16,7 @@ export interface Staged {
 }
 
 export interface StageOptions {
-  key: KeyObject
+  keys: UpdateKeys
   /** Throws when an update with this manifest is not accepted. */
   accept(manifest: Manifest): void
   progress?: ((done: number, total: number) => void) | undefined
@@ -37,8 +37,8 @@ export interface StagingArea {
   /** Why an update of this size cannot be received; undefined when it can. */
   whyNoSpace(sizeBytes: number): Promise<string | undefined>
   discard(): Promise<void>
-  /** Cleans up after a crash. */
-  cleanUp(): Promise<void>
+  /** Cleans up after a crash, and discards an update whose key is no longer trusted. */
+  cleanUp(keys: UpdateKeys): Promise<void>
 }
 
 /** Access to the versions on a host. */

@@ -3,6 +3,8 @@ import { Timestamp } from '../../core/api/common.schema.ts'
 import { FeatureLevel } from '../../core/level/level.schema.ts'
 import { Version } from './bundle.format.ts'
 
+export { Version }
+
 /** The version in the other slot. */
 export const OtherVersion = z.strictObject({
   version: Version,

@@ -10,7 +10,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { testCore } from '../../testing/core.ts'
 import { confirmedAt } from '../../testing/level.ts'
-import { KEYS, testBundle } from '../../testing/update-bundle.ts'
+import { TRUSTED, testBundle } from '../../testing/update-bundle.ts'
 import { download } from './download.ts'
 import { createSimUpdateDriver } from './update.driver.sim.ts'
 import { createUpdateService, type UpdateService } from './update.service.ts'
@@ -26,12 +26,12 @@ let confirmed: ReturnType<typeof confirmedAt>
 let server: Server | undefined
 /** A system extension that the host uses, and that the update lacks. */
 let missing: string | undefined
-const make = (keys: { publicKey?: typeof KEYS.publicKey } = KEYS) => {
+const make = (keys = TRUSTED) => {
   const hosts = { hostIds: () => [core.hostId], hostName: () => 'alpha' }
   const requireFor = async (version: string) => {
     if (missing !== undefined) throw new ApiError('illegal_state', `${missing} for ${version}`)
   }
-  const options = { key: keys.publicKey, architecture: 'x86-64', extensions: () => ({ requireFor }), download }
+  const options = { keys, architecture: 'x86-64', extensions: () => ({ requireFor }), download }
   return createUpdateService(core, driver, hosts, { ...options, confirmed })
 }
 const receive = (bytes: Buffer) => service.receive(core.hostId, Readable.from([bytes]))
@@ -129,7 +129,7 @@ describe('an update', () => {
   })
 
   it('is refused without a key to verify it', async () => {
-    service = make({})
+    service = make({ trusted: [], withdrawn: [] })
     await expect(receive(testBundle('1.1.0'))).rejects.toMatchObject({ code: 'illegal_state' })
   })
 
@@ -318,7 +318,7 @@ describe('the feature level', () => {
   /** As a version of a lower level leaves the host: it has installed the running one. */
   async function afterUpdateFromLevel(level: number, to = RUNNING) {
     driver = createSimUpdateDriver({ directory, version: '0.9.0', level })
-    await driver.area(core.hostId).receive(Readable.from([testBundle(to)]), { key: KEYS.publicKey, accept() {} })
+    await driver.area(core.hostId).receive(Readable.from([testBundle(to)]), { keys: TRUSTED, accept() {} })
     await driver.install(core.hostId, 1, { progress() {}, signal: new AbortController().signal })
     driver.restart(core.hostId)
     confirmed = confirmedAt(level)

@@ -1,16 +1,16 @@
-import type { KeyObject } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import type { ConfirmedLevel } from '../../core/level/level.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { ExtensionPort } from '../extensions/extension.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import type { Manifest } from './bundle.format.ts'
-import { inspectHead, requireCompatible, requireKey } from './update.accept.ts'
-import type { Staged, UpdateDriver } from './update.driver.ts'
+import { inspectHead, requireCompatible, requireKeys } from './update.accept.ts'
+import type { Staged, StageOptions, UpdateDriver } from './update.driver.ts'
 import type { UpdatePort } from './update.port.ts'
 import { isOnTrial, outcomeOf, type SlotFacts } from './update.rules.ts'
 import type { HostUpdate, InspectedUpdate } from './update.schema.ts'
@@ -24,8 +24,6 @@ export interface UpdateService extends Service, UpdatePort {
   get(hostId: string): Promise<HostUpdate>
   /** Verifies the head of a bundle. Throws if `receive` would refuse the bundle because of it. */
   inspect(hostId: string, head: Buffer): Promise<InspectedUpdate>
-  /** Receives and verifies a bundle. Throws `verification_failed`, `no_space`, `illegal_state`, `locked`. */
-  receive(hostId: string, stream: Readable): Promise<HostUpdate>
   /** The same from a URL, as a task. */
   fetch(hostId: string, url: string, requestor: Requestor): Promise<Task>
   discard(hostId: string): Promise<void>
@@ -40,8 +38,7 @@ export interface UpdateService extends Service, UpdatePort {
 }
 
 export interface UpdateOptions {
-  /** Verifies updates; undefined when the host has no key. */
-  key: KeyObject | undefined
+  keys: UpdateKeys
   /** systemd's name. */
   architecture: string
   confirmed: ConfirmedLevel
@@ -54,7 +51,7 @@ export function createUpdateService(
   core: Pick<Core, 'hostStore' | 'level' | 'tasks' | 'events' | 'log' | 'hostId'>,
   driver: UpdateDriver,
   hosts: HostPort,
-  { key, architecture, confirmed, extensions, download }: UpdateOptions,
+  { keys, architecture, confirmed, extensions, download }: UpdateOptions,
 ): UpdateService {
   const records = updateStore(core.hostStore)
   /** A confirmation and a rollback each check that the other has not happened, so they must not overlap. */
@@ -112,15 +109,18 @@ export function createUpdateService(
   const receive = async (
     hostId: string,
     stream: Readable,
-    more: { progress?: (done: number, total: number) => void; signal?: AbortSignal } = {},
+    more: Partial<Omit<StageOptions, 'keys'>> = {},
   ): Promise<void> => {
-    const trusted = requireKey(key)
+    requireKeys(keys)
     // Before the first await, so that only one of two concurrent requests succeeds.
     receiving.add(hostId)
     try {
       const { running } = await driver.read(hostId)
-      const accept = (manifest: Manifest) => requireCompatible(manifest, { running, architecture })
-      await driver.area(hostId).receive(stream, { key: trusted, accept, ...more })
+      const accept = (manifest: Manifest) => {
+        more.accept?.(manifest)
+        requireCompatible(manifest, { running, architecture })
+      }
+      await driver.area(hostId).receive(stream, { ...more, keys, accept })
     } finally {
       receiving.delete(hostId)
     }
@@ -245,9 +245,12 @@ export function createUpdateService(
   }
 
   return {
+    keys,
+    architecture,
+    download,
     async start() {
       for (const hostId of hosts.hostIds()) {
-        await driver.area(hostId).cleanUp()
+        await driver.area(hostId).cleanUp(keys)
         for (const look of [resumeInstallation, logOutcome]) {
           await look(hostId).catch((error: unknown) => {
             const host = hosts.hostName(hostId)
@@ -271,13 +274,13 @@ export function createUpdateService(
     async inspect(hostId, head) {
       requireHost(hostId)
       const { running } = await driver.read(hostId)
-      return inspectHead(head, key, { running, architecture })
+      return inspectHead(head, keys, { running, architecture })
     },
 
-    async receive(hostId, stream) {
+    async receive(hostId, stream, options) {
       requireHost(hostId)
       requireFree(hostId)
-      await receive(hostId, stream)
+      await receive(hostId, stream, options)
       return await view(hostId)
     },
 

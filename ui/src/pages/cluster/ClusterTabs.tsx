@@ -3,6 +3,7 @@ import { useRecommendationCount } from '../../api/placement-queries.ts'
 import type { Cluster } from '../../api/types.ts'
 import { useSearchParam } from '../../components/page.ts'
 import { Tabs } from '../../ui/Tabs.tsx'
+import { AvailableVersion } from '../hosts/updates/AvailableVersion.tsx'
 import { BmcCard } from './bmc/BmcCard.tsx'
 import { CertificatesCard } from './CertificatesCard.tsx'
 import { FailoverCapacityCard } from './FailoverCapacityCard.tsx'
@@ -62,6 +63,7 @@ export function ClusterTabs({ cluster }: { cluster: Cluster }) {
       label: 'Updates',
       content: (
         <Cards>
+          <AvailableVersion />
           <RollingCard cluster={cluster} />
         </Cards>
       ),

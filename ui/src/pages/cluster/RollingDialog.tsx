@@ -4,7 +4,7 @@ import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { rollingCheck } from '../../api/rolling-queries.ts'
-import type { Cluster, RollingCheck } from '../../api/types.ts'
+import type { Cluster, RollingCheck, TaskAccepted } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { askEach, FRESH } from '../../plan/check.ts'
 import { PlanDialog } from '../../plan/PlanDialog.tsx'
@@ -15,7 +15,14 @@ import { shutdownsOf } from '../hosts/maintenance-plan.ts'
 import { SendFile } from '../hosts/updates/SendFile.tsx'
 import { rollingPlan } from './rolling-plan.ts'
 
-type Props = { cluster: Cluster; update: boolean; onClose: () => void }
+type Props = {
+  cluster: Cluster
+  /** With a file that is uploaded to this host. */
+  update: boolean
+  /** With a version that the host downloads first, in a task. */
+  fromFeed?: { version: string; onStarted(taskId: string): void }
+  onClose: () => void
+}
 
 /** What an evacuation would do to the running VMs of the hosts that restart. */
 function useVms(cluster: Cluster, check: RollingCheck | undefined) {
@@ -38,37 +45,46 @@ function useVms(cluster: Cluster, check: RollingCheck | undefined) {
 }
 
 /** Updates or restarts all hosts, after a check and the choice of what happens to their VMs. */
-export function RollingDialog({ cluster, update, onClose }: Props) {
+export function RollingDialog({ cluster, update, fromFeed, onClose }: Props) {
   const denied = useDenied('settings:write')
   const [vms, setVms] = useState<'move' | 'shut-down'>('move')
   const own = useQuery({ ...queries.update(cluster.hostId), enabled: update }).data
   const hasFile = !update || (own !== undefined && own.staged !== null)
   const check = useQuery({ ...rollingCheck(update), enabled: hasFile })
-  const start = useAction({
-    title: update ? 'Update all hosts' : 'Restart all hosts',
+  const checked = check.data && { ...check.data, version: fromFeed?.version ?? check.data.version }
+  const verb = update || fromFeed ? 'Update' : 'Restart'
+  const title = update || fromFeed ? 'Update all hosts' : 'Restart all hosts'
+  const moveVms = vms === 'move'
+  const start = useAction<void, TaskAccepted>({
+    title,
     quiet: true,
-    run: () => api('POST', '/cluster/rolling-restart', { body: { update, moveVms: vms === 'move' } }),
+    run: () =>
+      fromFeed
+        ? api('POST', '/cluster/update-feed/actions/install', { body: { version: fromFeed.version, moveVms } })
+        : api('POST', '/cluster/rolling-restart', { body: { update, moveVms } }),
     refresh: [['members'], ['tasks']],
-    onSuccess: onClose,
+    onSuccess({ taskId }) {
+      fromFeed?.onStarted(taskId)
+      onClose()
+    },
   })
   const discard = useAction({
     title: 'Discard the update',
     run: () => api('DELETE', '/hosts/{id}/update/bundle', { params: { id: cluster.hostId } }),
     refresh: [['hosts'], ['members']],
   })
-  const running = useVms(cluster, check.data)
-  const plan = hasFile && check.data && running.data ? rollingPlan(check.data, running.data, vms === 'move') : undefined
-  const shutdowns =
-    plan === undefined ? 0 : vms === 'move' ? shutdownsOf(running.data ?? []) : (running.data?.length ?? 0)
+  const running = useVms(cluster, checked)
+  const plan = hasFile && checked && running.data ? rollingPlan(checked, running.data, moveVms) : undefined
+  const shutdowns = plan === undefined ? 0 : moveVms ? shutdownsOf(running.data ?? []) : (running.data?.length ?? 0)
   const blocked = !hasFile ? 'Choose a file first' : check.data?.obstacles.length ? 'Remove the obstacles first' : null
   return (
     <PlanDialog
       onClose={onClose}
-      title={update ? 'Update all hosts' : 'Restart all hosts'}
+      title={title}
       description="One host at a time: each enters maintenance mode, restarts, and must be healthy before the next one begins."
       check={!hasFile ? null : check.error ? check : running}
       plan={plan}
-      action={`${update ? 'Update' : 'Restart'}${shutdowns > 0 ? `, shutting down ${plural(shutdowns, 'VM')}` : ''}`}
+      action={`${verb}${shutdowns > 0 ? `, shutting down ${plural(shutdowns, 'VM')}` : ''}`}
       danger
       reason={denied ?? blocked}
       secondary={

@@ -9,6 +9,7 @@ import { useAction } from '../../components/useAction.ts'
 import { Card } from '../../ui/Card.tsx'
 import { Switch } from '../../ui/Switch.tsx'
 import { ProxyCard } from './ProxyCard.tsx'
+import { UpdateFeedCard } from './UpdateFeedCard.tsx'
 
 function PrivateAddresses({ current }: { current: Tagged<DownloadSettings> }) {
   const denied = useDenied('settings:write')
@@ -36,7 +37,7 @@ function PrivateAddresses({ current }: { current: Tagged<DownloadSettings> }) {
   )
 }
 
-/** Allowed download sources, and the HTTP proxy. */
+/** Allowed download sources, the HTTP proxy, and the update feed. */
 export function DownloadsTab() {
   const query = useQuery(queries.downloadSettings())
   return (
@@ -47,6 +48,7 @@ export function DownloadsTab() {
         </QueryState>
       </Card>
       <ProxyCard />
+      <UpdateFeedCard />
     </div>
   )
 }

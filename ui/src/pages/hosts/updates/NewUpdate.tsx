@@ -23,7 +23,7 @@ import { formatBytes } from '../../../util/units.ts'
 import { SendFile } from './SendFile.tsx'
 
 /** Progress of a task until it ends. */
-function Progress({ taskId, label }: { taskId: string; label: string }) {
+export function Progress({ taskId, label }: { taskId: string; label: string }) {
   const { data: task } = useQuery({
     ...queries.task(taskId),
     refetchInterval: query => (query.state.data && !isOpen(query.state.data) ? false : 1000),

@@ -3,6 +3,7 @@ import { queries } from '../../../api/queries.ts'
 import type { Host } from '../../../api/types.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { LevelNotice } from '../../cluster/LevelNotice.tsx'
+import { AvailableVersion } from './AvailableVersion.tsx'
 import { Extensions } from './Extensions.tsx'
 import { NewUpdate } from './NewUpdate.tsx'
 import { LastUpdate, Versions } from './Versions.tsx'
@@ -15,6 +16,7 @@ export function UpdatesTab({ host }: { host: Host }) {
         <div className="flex flex-col gap-4 px-5 py-4">
           <LastUpdate host={host} update={data} />
           <LevelNotice />
+          <AvailableVersion />
           <div className="grid items-start gap-4 xl:grid-cols-2">
             <div className="flex flex-col gap-4">
               <Versions host={host} update={data} />
