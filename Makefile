@@ -1,8 +1,8 @@
 # LimiQuantix. `make help` lists what there is; every recipe calls one script.
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop power-off power-on image extensions iso pxe keys update-bundle test test-more test-due test-full tested check powercut dev screenshots bench clean
-export PORT MEMORY CPUS DISK_SIZE FRESH RUN_IN EMULATED_KVM PXE_URL
+.PHONY: help run stop power-off power-on image extensions iso pxe keys update-bundle release feed audit test test-more test-due test-full tested check powercut dev screenshots bench clean
+export PORT MEMORY CPUS DISK_SIZE FRESH RUN_IN EMULATED_KVM PXE_URL FEED_URL UPDATE_KEY UPDATE_SIGNER SECURE_BOOT_KEY
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -36,6 +36,15 @@ keys: ## Make the keys that updates, boot loader and kernel are signed with, onc
 
 update-bundle: ## Build build/limiquantix-VERSION.lqxupdate, which brings a host to this version
 	@scripts/node.sh image/update-bundle.ts
+
+release: ## Build dist/VERSION, everything that is published of a tagged version (FEED_URL=; see docs/releasing.md)
+	@scripts/node.sh image/release/main.ts
+
+feed: ## Sign the update feed in dist/ again, before it expires
+	@scripts/node.sh image/release/feed.ts
+
+audit: ## List the security fixes that the image, or the release of SBOM=, lacks; TRACKER= is Debian's JSON file
+	@scripts/node.sh image/release/audit.ts "$(TRACKER)" "$(SBOM)"
 
 test: ## Check the sources, build the image, and test the main path of each capability
 	@scripts/test.sh all

@@ -6,11 +6,13 @@ import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { FeedUrl } from '../mgmt/src/update-feed/feed.schema.ts'
 import { buildLock } from './build-lock.ts'
 import { inputsHash } from './inputs.ts'
 import { makeKeymaps } from './keymaps.ts'
 import { ensureKeys } from './keys.ts'
 import { IMAGE, IMAGE_STAMP, ROOT } from './paths.ts'
+import { requireKeys } from './signing.ts'
 
 /** Tests run with NODE_ENV=test, with which Vite would include React's slow development build. */
 const ENVIRONMENT = { ...process.env, NODE_ENV: 'production' }
@@ -33,12 +35,16 @@ function step(file: string, args: readonly string[]): Promise<void> {
 export async function ensureImage(): Promise<boolean> {
   await using _ = await buildLock('image')
   if (await ensureKeys()) console.log('==> created signing keys in keys/; keep them, see make keys')
-  const hash = await inputsHash(ROOT)
+  const { FEED_URL, LQX_RELEASE } = process.env
+  if (FEED_URL && !FeedUrl.safeParse(FEED_URL).success)
+    throw new Error(`FEED_URL must be an HTTP or HTTPS URL without a user name, not "${FEED_URL}"`)
+  const hash = [await inputsHash(ROOT), FEED_URL, LQX_RELEASE].filter(Boolean).join(' ')
   const stamp = await readFile(IMAGE_STAMP, 'utf8').catch(() => '')
   if (stamp === hash && existsSync(IMAGE)) {
     console.log('==> the image is up to date')
     return false
   }
+  requireKeys()
   console.log('==> packing the service')
   await step('npm', ['run', '--silent', 'build:service'])
   console.log('==> packing the UI')

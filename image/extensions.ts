@@ -10,9 +10,9 @@ import { ensureImage } from './build.ts'
 import { buildLock } from './build-lock.ts'
 import { appendTo, imageVersionOf, partitionsOf, SECTOR, sha256, wholeFile } from './disk-image.ts'
 import { inputsHash } from './inputs.ts'
-import { signingKey } from './keys.ts'
 import { IMAGE, IMAGE_STAMP, ROOT } from './paths.ts'
 import { program } from './qemu/program.ts'
+import { updateSigner } from './signing.ts'
 
 const NAME = 'ceph'
 const OUTPUT = join(ROOT, 'build/extensions')
@@ -36,7 +36,7 @@ export async function ensureExtension(): Promise<string> {
   const offset = String(root.start * SECTOR)
   const image = (await program(join(ROOT, 'scripts/extension.sh'), [NAME, offset], BUILD_MS)).trim()
   const { size: bytes } = await stat(image)
-  const head = encodeExtensionHead({ name: NAME, version, bytes, sha256: await sha256(image) }, await signingKey())
+  const head = encodeExtensionHead({ name: NAME, version, bytes, sha256: await sha256(image) }, updateSigner())
   await writeFile(`${output}.new`, head)
   await appendTo(`${output}.new`, [await wholeFile(image)])
   await rename(`${output}.new`, output)

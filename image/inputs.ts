@@ -19,11 +19,12 @@ const INPUTS = [
   'ui/{src,public}/**',
   'image/mkosi*',
   'image/mkosi.*/**',
-  'image/tools/*',
+  'image/{notices,tools}/*',
+  'LICENSE',
   'image/keymaps.ts',
   'kernel-config/*',
   'rootfs-overlay/**',
-  'keys/{update.pub,secure-boot.crt}',
+  'keys/{*.pub,secure-boot.crt}',
   'scripts/{apt-sources,boot-loader,ckbcomp,image,lib,mkosi,tools-tree,trixie}.sh',
 ]
 

@@ -10,8 +10,9 @@ import { fileURLToPath } from 'node:url'
 import { buildLock } from './build-lock.ts'
 import { appendTo, type Partition, partitionsOf, SECTOR, sha256, TYPES, wholeFile } from './disk-image.ts'
 import { ensureExtension } from './extensions.ts'
-import { IMAGE, IMAGE_ADDON_STUB, IMAGE_UKI, ROOT, SECURE_BOOT_CERTIFICATE, SECURE_BOOT_KEY } from './paths.ts'
+import { IMAGE, IMAGE_ADDON_STUB, IMAGE_UKI, ROOT } from './paths.ts'
 import { program } from './qemu/program.ts'
+import { signForFirmware } from './signing.ts'
 
 /** Volume id by which the initrd recognises the CD (65-limiquantix-medium.rules). */
 const VOLUME = 'LIMIQUANTIX'
@@ -121,14 +122,15 @@ export function withoutTime(pe: Buffer): Buffer {
 async function writeAddon(path: string, commandLine: string): Promise<void> {
   const words = `${path}.cmdline`
   await writeFile(words, `${commandLine}\0`)
+  const unsigned = `${path}.unsigned`
   const address = nextSectionAddress(await readFile(IMAGE_ADDON_STUB))
   await program('objcopy', [
     ...['--add-section', `.cmdline=${words}`, '--set-section-flags', '.cmdline=data,readonly'],
-    ...['--change-section-vma', `.cmdline=0x${address.toString(16)}`, IMAGE_ADDON_STUB, path],
+    ...['--change-section-vma', `.cmdline=0x${address.toString(16)}`, IMAGE_ADDON_STUB, unsigned],
   ])
-  await writeFile(path, withoutTime(await readFile(path)))
+  await writeFile(unsigned, withoutTime(await readFile(unsigned)))
   // With Secure Boot, unsigned add-ons are ignored.
-  await program('sbsign', ['--key', SECURE_BOOT_KEY, '--cert', SECURE_BOOT_CERTIFICATE, '--output', path, path])
+  signForFirmware(unsigned, path)
 }
 
 /** Writes the boot partition: the image's boot loader and kernel, the menu, and the add-on. */
@@ -158,6 +160,11 @@ const README = `LimiQuantix
 
 This medium boots in UEFI mode, as a CD or USB drive. "Install" shows a plan
 before it writes to a disk; the other entries run in memory and write to none.
+
+LimiQuantix is free software under the Apache License 2.0, and includes programs
+under the GNU GPL and other licences. Their notices, and the offer of their source
+code, are in the web UI under Help, "Licences and source code", and in
+/usr/share/doc of the system.
 `
 
 /** The version for all build outputs. */

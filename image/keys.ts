@@ -1,58 +1,63 @@
 /**
- * `make keys`: creates the two key pairs for images, once. One signs updates: an installed image only accepts those
- * with its own key. The other signs everything that firmware boots with Secure Boot. Back up the private keys, and keep
- * them secret.
+ * `make keys`: creates the key pairs for images, once. One signs updates, and a spare one can replace it: an installed
+ * image only accepts those two. The third signs everything that firmware boots with Secure Boot. A build needs only
+ * the public halves in keys/; docs/releasing.md says where the private ones can be.
  */
-import { createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
+import { generateKeyPairSync } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { SECURE_BOOT_CERTIFICATE, SECURE_BOOT_KEY, UPDATE_KEY, UPDATE_PUBLIC_KEY } from './paths.ts'
+import {
+  SECURE_BOOT_CERTIFICATE,
+  SECURE_BOOT_KEY,
+  SPARE_KEY,
+  SPARE_PUBLIC_KEY,
+  shown,
+  UPDATE_KEY,
+  UPDATE_PUBLIC_KEY,
+} from './paths.ts'
 import { program } from './qemu/program.ts'
 
 const KEYS = dirname(UPDATE_KEY)
 /** Firmware ignores the dates, but other tools check them. */
 const CERTIFICATE_DAYS = 7300
 
-/** True when a pair has to be created. Throws when only half of it exists. */
-function isMissing(secret: string, open: string): boolean {
-  if (existsSync(secret) === existsSync(open)) return !existsSync(secret)
-  throw new Error(`${KEYS} contains only one key of a pair; restore the other, or remove it`)
-}
-
-async function makeUpdateKeys(): Promise<void> {
+async function makeUpdateKeys(secret: string, open: string): Promise<void> {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
-  await writeFile(`${UPDATE_KEY}.new`, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 })
-  await writeFile(UPDATE_PUBLIC_KEY, publicKey.export({ type: 'spki', format: 'pem' }))
-  await rename(`${UPDATE_KEY}.new`, UPDATE_KEY)
+  await writeFile(`${secret}.new`, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 })
+  await writeFile(`${open}.new`, publicKey.export({ type: 'spki', format: 'pem' }))
 }
 
 /** All UEFI firmware supports RSA with 2048 bits. */
-async function makeSecureBootKeys(): Promise<void> {
-  const fresh = `${SECURE_BOOT_KEY}.new`
-  await rm(fresh, { force: true })
-  await writeFile(fresh, '', { mode: 0o600 })
+async function makeSecureBootKeys(secret: string, open: string): Promise<void> {
+  await writeFile(`${secret}.new`, '', { mode: 0o600 })
   await program('openssl', [
     ...['req', '-x509', '-newkey', 'rsa:2048', '-sha256', '-noenc', '-days', String(CERTIFICATE_DAYS)],
-    ...['-subj', '/CN=LimiQuantix Secure Boot/', '-keyout', fresh, '-out', SECURE_BOOT_CERTIFICATE],
+    ...['-subj', '/CN=LimiQuantix Secure Boot/', '-keyout', `${secret}.new`, '-out', `${open}.new`],
   ])
-  await rename(fresh, SECURE_BOOT_KEY)
 }
+
+const PAIRS = [
+  { secret: UPDATE_KEY, open: UPDATE_PUBLIC_KEY, make: makeUpdateKeys },
+  { secret: SPARE_KEY, open: SPARE_PUBLIC_KEY, make: makeUpdateKeys },
+  { secret: SECURE_BOOT_KEY, open: SECURE_BOOT_CERTIFICATE, make: makeSecureBootKeys },
+]
+
+/** The pairs whose public half is missing. A private key may be missing, because it can be kept elsewhere. */
+export const missingKeys = () => PAIRS.filter(({ open }) => !existsSync(open))
 
 /** Creates missing keys. Returns whether there were any. */
 export async function ensureKeys(): Promise<boolean> {
-  const [update, secureBoot] = [
-    isMissing(UPDATE_KEY, UPDATE_PUBLIC_KEY),
-    isMissing(SECURE_BOOT_KEY, SECURE_BOOT_CERTIFICATE),
-  ]
+  const missing = missingKeys()
   await mkdir(KEYS, { recursive: true, mode: 0o700 })
-  if (update) await makeUpdateKeys()
-  if (secureBoot) await makeSecureBootKeys()
-  return update || secureBoot
+  for (const { secret, open, make } of missing) {
+    if (existsSync(secret)) throw new Error(`${shown(open)} is missing; restore it, or remove ${shown(secret)}`)
+    await rm(`${secret}.new`, { force: true })
+    await make(secret, open)
+    for (const path of [secret, open]) await rename(`${path}.new`, path)
+  }
+  return missing.length > 0
 }
-
-/** The key that signs updates and extensions. */
-export const signingKey = async (): Promise<KeyObject> => createPrivateKey(await readFile(UPDATE_KEY))
 
 if (import.meta.main) {
   const made = await ensureKeys()

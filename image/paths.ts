@@ -11,9 +11,15 @@ export const IMAGE_UKI = join(ROOT, 'build/image/limiquantix.efi')
 /** The stub for add-ons that contain kernel parameters. */
 export const IMAGE_ADDON_STUB = join(ROOT, 'build/image/limiquantix.addon.stub')
 export const IMAGE_STAMP = join(ROOT, 'build/image/stamp')
+/** What `make release` writes, and `make clean` keeps. */
+export const DIST = join(ROOT, 'dist')
 /** The key that signs updates, and the one that the image verifies them with. */
 export const UPDATE_KEY = join(ROOT, 'keys/update.key')
 export const UPDATE_PUBLIC_KEY = join(ROOT, 'keys/update.pub')
+/** The pair that can replace it, and the public keys that hosts must no longer trust. */
+export const SPARE_KEY = join(ROOT, 'keys/spare.key')
+export const SPARE_PUBLIC_KEY = join(ROOT, 'keys/spare.pub')
+export const WITHDRAWN_KEYS = join(ROOT, 'keys/withdrawn.pub')
 /** The key that signs boot loader and kernel images, and the certificate that firmware has to trust for them. */
 export const SECURE_BOOT_KEY = join(ROOT, 'keys/secure-boot.key')
 export const SECURE_BOOT_CERTIFICATE = join(ROOT, 'keys/secure-boot.crt')

@@ -8,11 +8,8 @@ export const toolsTree = () => execFileSync(join(ROOT, 'scripts/tools-tree.sh'),
 
 /** Unpacks a file system with the tools that built the image: this computer's may not know its compression. */
 export function unpack(image: string, offset: number, root: string): void {
-  const tools = toolsTree()
-  const libraries = ['--library-path', join(tools, 'usr/lib/x86_64-linux-gnu')]
   const from = ['--overwrite', '--preserve', `--offset=${offset}`, image]
-  const unpacking = [...libraries, join(tools, 'usr/bin/fsck.erofs'), `--extract=${root}`, ...from]
-  execFileSync(join(tools, 'lib64/ld-linux-x86-64.so.2'), unpacking, { stdio: 'pipe' })
+  execFileSync(join(ROOT, 'scripts/tool.sh'), ['/usr/bin/fsck.erofs', `--extract=${root}`, ...from], { stdio: 'pipe' })
 }
 
 /** Unpacks the root file system of the built image. */

@@ -1,7 +1,8 @@
 /** `make update-bundle`: a signed file that updates a host to the version of the built image (adr/0018). */
-import { createHash, type KeyObject } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { open, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Signer } from '../mgmt/src/core/lib/signatures.ts'
 import { encodeHead, Manifest, PART_NAMES, type PartName } from '../mgmt/src/host/updates/bundle.format.ts'
 import {
   type Extent,
@@ -13,9 +14,9 @@ import {
   wholeFile,
 } from './disk-image.ts'
 import { ensureExtension } from './extensions.ts'
-import { signingKey } from './keys.ts'
 import { IMAGE, ROOT } from './paths.ts'
 import { program } from './qemu/program.ts'
+import { updateSigner } from './signing.ts'
 
 const extentOf = (path: string, { start, size }: Partition): Extent => ({
   path,
@@ -35,7 +36,7 @@ export interface BundleOptions {
   kernel: string
   /** System extension for this image; it is appended to the root file system, where earlier versions accept it. */
   extension?: string
-  key: KeyObject
+  key: Signer
   output: string
 }
 
@@ -80,7 +81,7 @@ if (import.meta.main) {
     const extension = await ensureExtension()
     const output = join(ROOT, 'build/limiquantix.lqxupdate')
     const kernel = join(ROOT, 'build/image/limiquantix.efi')
-    const version = await writeBundle({ image: IMAGE, kernel, extension, key: await signingKey(), output })
+    const version = await writeBundle({ image: IMAGE, kernel, extension, key: updateSigner(), output })
     const named = join(ROOT, `build/limiquantix-${version}.lqxupdate`)
     await rename(output, named)
     console.log(`==> update to ${version}: ${Math.round((await stat(named)).size / 1e6)} MB in ${named}`)

@@ -9,6 +9,7 @@
 # The version is fixed, since others may behave differently: 260 brought a choice in
 # the boot menu that no earlier one knew. A mirror keeps only the newest of Debian's
 # next release: where it has gone on, that one is taken, and the build says so.
+# A release is refused then.
 set -eu
 . "$(dirname -- "$0")/lib.sh"
 . "$ROOT/scripts/trixie.sh"
@@ -30,4 +31,8 @@ if [ ! -d "$unpacked" ]; then
   dpkg -x "$apt/download"/systemd-boot-efi_*.deb "$unpacked.new"
   mv "$unpacked.new" "$unpacked"
 fi
-echo "$unpacked/usr/lib/systemd/boot/efi/systemd-bootx64.efi"
+loader=$unpacked/usr/lib/systemd/boot/efi/systemd-bootx64.efi
+if [ -n "${LQX_RELEASE:-}" ] && ! grep -qF "LoaderInfo: systemd-boot $version " "$loader"; then
+  die "a release needs systemd-boot $version: test the mirror's version, and name it in scripts/boot-loader.sh"
+fi
+echo "$loader"

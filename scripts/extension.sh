@@ -16,13 +16,15 @@ output=$ROOT/build/extensions
 base=$output/base
 log=$output/$name.log
 kept=$(cache_dir)/extensions
+key=${SECURE_BOOT_KEY:-$ROOT/keys/secure-boot.key}
 
 # Of all that it is made of: the image's programs, its configuration, and the key.
 level=$(cat "$image/limiquantix.level")
-inputs=$(find "$ROOT/image/extensions/$name" "$ROOT/scripts/extension.sh" "$ROOT/keys/secure-boot.crt" -type f -exec cat {} + |
-  sha256sum | cut -c1-16)
+inputs=$(find "$ROOT/image/extensions/$name" "$ROOT/image/notices" "$ROOT/scripts/extension.sh" "$ROOT/keys/secure-boot.crt" \
+  -type f -exec cat {} + | sha256sum | cut -c1-16)
 result=$kept/$name-$level-$inputs.raw
-if [ -e "$result" ]; then
+# A release must not have the packages of an earlier day.
+if [ -e "$result" ] && [ -z "${LQX_RELEASE:-}" ]; then
   touch "$result"
   echo "$result"
   exit
@@ -32,7 +34,7 @@ fi
 mkdir -p "$output" "$kept/mkosi"
 rm -rf "$base"
 # With the tools that built the image: this machine's may not know its compression.
-"$tools/lib64/ld-linux-x86-64.so.2" --library-path "$tools/usr/lib/x86_64-linux-gnu" "$tools/usr/bin/fsck.erofs" \
+"$ROOT/scripts/tool.sh" /usr/bin/fsck.erofs \
   --extract="$base" --offset="$offset" --preserve "$image/limiquantix.raw" >"$log" 2>&1 ||
   die "the files of the image cannot be read; the reason is in ${log#"$ROOT"/}"
 tar -C "$base" -xf "$image/limiquantix.dpkg.tar"
@@ -40,7 +42,7 @@ tar -C "$base" -xf "$image/limiquantix.dpkg.tar"
 # A cache of its own: mkosi would delete the image's.
 if ! "$ROOT/scripts/mkosi.sh" "$ROOT/image/extensions/$name" "$output" --base-tree "$base" --tools-tree "$tools" \
   --cache-directory "$kept/mkosi" \
-  --verity-key "$ROOT/keys/secure-boot.key" --verity-certificate "$ROOT/keys/secure-boot.crt" \
+  --verity-key "$key" --verity-key-source "$(key_source "$key")" --verity-certificate "$ROOT/keys/secure-boot.crt" \
   --force build >"$log" 2>&1; then
   sed 's/.*\r//' "$log" | tail -n 8 >&2
   die "mkosi failed; the whole output is in ${log#"$ROOT"/}"

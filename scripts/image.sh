@@ -20,9 +20,10 @@ log=$output.log
 [ -f "$ROOT/build/keymaps/us.map" ] || die "build/keymaps is missing; run 'make image'"
 [ -f "$ui/index.html" ] || die "build/ui/index.html is missing; run 'npm run build:ui' first"
 
-for key in update.pub secure-boot.key secure-boot.crt; do
-  [ -f "$ROOT/keys/$key" ] || die "keys/$key is missing; run 'make keys' first"
+for name in update.pub spare.pub secure-boot.crt; do
+  [ -f "$ROOT/keys/$name" ] || die "keys/$name is missing; run 'make keys' first"
 done
+key=${SECURE_BOOT_KEY:-$ROOT/keys/secure-boot.key}
 
 # The version of the service in the words of file names and of systemd, where "+" has a meaning of its own. The boot
 # loader finds an entry by its name in lower case.
@@ -30,6 +31,11 @@ version=$(printf '%s' "${IMAGE_VERSION:-$(cat "$service/version")}" | tr '+A-Z' 
 
 loader=$("$ROOT/scripts/boot-loader.sh")
 tools=$("$ROOT/scripts/tools-tree.sh")
+loader_doc=${loader%/usr/*}/usr/share/doc/systemd-boot-efi
+keymap_doc=$("$ROOT/scripts/ckbcomp.sh")/usr/share/doc/xkb-data
+
+# source_of DOC: the source and the version of an unpacked package, from the changelog in its documentation.
+source_of() { zcat "$1/changelog.Debian.gz" | sed -n '1s/^\([^ ]*\) (\([^)]*\)).*/\1 \2/p'; }
 
 # What npm built, where it belongs in the image. Another image takes what the
 # first was made of, whatever npm builds by now.
@@ -40,8 +46,11 @@ if [ -z "${IMAGE_OUTPUT:-}" ] || [ ! -d "$tree" ]; then
   # What people type, as the manual says.
   ln -s ../lib/limiquantix/limiquantixd "$tree.new/usr/bin/limiquantix"
   install -m 0644 "$service/better_sqlite3.node" "$tree.new/usr/lib/limiquantix/better_sqlite3.node"
-  # Whose updates this image takes.
-  install -m 0644 "$ROOT/keys/update.pub" "$tree.new/usr/lib/limiquantix/update.pub"
+  # Whose updates this image takes, whose it takes no longer, and where it learns of them.
+  own=$tree.new/usr/lib/limiquantix
+  cat "$ROOT/keys/update.pub" "$ROOT/keys/spare.pub" | install -m 0644 /dev/stdin "$own/update.pub"
+  [ ! -f "$ROOT/keys/withdrawn.pub" ] || install -m 0644 "$ROOT/keys/withdrawn.pub" "$own/withdrawn.pub"
+  [ -z "${FEED_URL:-}" ] || printf '%s\n' "$FEED_URL" | install -m 0644 /dev/stdin "$own/feed-url"
   # Whose boot loaders and kernels its firmware is to trust.
   install -m 0644 "$ROOT/keys/secure-boot.crt" "$tree.new/usr/lib/limiquantix/secure-boot.crt"
   # Whose system extensions the host merges.
@@ -49,12 +58,22 @@ if [ -z "${IMAGE_OUTPUT:-}" ] || [ ! -d "$tree" ]; then
   cp -R "$ui/." "$tree.new/usr/share/limiquantix/ui/"
   cp -R "$ROOT/build/keymaps" "$tree.new/usr/share/keymaps"
   install -D -m 0644 "$loader" "$tree.new/usr/lib/systemd/boot/efi/systemd-bootx64.efi"
+  install -D -m 0644 "$ROOT/LICENSE" "$tree.new/usr/share/doc/limiquantix/copyright"
+  install -D -m 0644 "$loader_doc/copyright" "$tree.new/usr/share/doc/systemd-boot-loader/copyright"
+  install -D -m 0644 "$keymap_doc/copyright" "$tree.new/usr/share/doc/xkb-keymaps/copyright"
+  install -m 0644 "$service/notices.json" "$tree.new/usr/share/limiquantix/ui/notices/service.json"
   mv "$tree.new" "$tree"
 fi
 
+# A release must not have the packages of an earlier day: a second --force discards the cache of installed ones.
+[ -z "${LQX_RELEASE:-}" ] || set -- --force "$@"
+
 say "building the image (progress in ${log#"$ROOT"/})"
 if ! "$ROOT/scripts/mkosi.sh" "$ROOT/image" "$output" --image-version "$version" --extra-tree "$tree" \
-  --secure-boot-key "$ROOT/keys/secure-boot.key" --secure-boot-certificate "$ROOT/keys/secure-boot.crt" \
+  --secure-boot-key "$key" --secure-boot-key-source "$(key_source "$key")" \
+  --secure-boot-certificate "$ROOT/keys/secure-boot.crt" \
+  --environment "BOOT_LOADER_PACKAGE='systemd-boot-loader $(source_of "$loader_doc")'" \
+  --environment "KEYMAP_PACKAGE='xkb-keymaps $(source_of "$keymap_doc")'" \
   --tools-tree "$tools" --force "$@" build \
   >"$log" 2>&1; then
   # Progress bars are lines that end in a carriage return.

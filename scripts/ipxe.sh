@@ -10,5 +10,7 @@ set -eu
 . "$(dirname -- "$0")/lib.sh"
 
 unpacked=$(cache_dir)/ipxe
+# A release has the version whose source it lists.
+[ -z "${LQX_RELEASE:-}" ] || rm -rf "$unpacked"
 fetch_once "$unpacked" "$ROOT/scripts/unpack.sh" ipxe
 printf '%s\n' "$unpacked/usr/lib/ipxe/snponly.efi"

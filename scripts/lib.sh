@@ -53,4 +53,16 @@ extract_with_dependencies() (
   rm -rf "$directory/packages"
 )
 
+# key_source KEY: how mkosi loads a private key, which is a file or a pkcs11: URI.
+key_source() {
+  case $1 in
+  pkcs11:*) echo provider:pkcs11 ;;
+  *) echo file ;;
+  esac
+}
+
+# The PKCS #11 module among the tools that connects to the server at P11_KIT_SERVER_ADDRESS.
+# shellcheck disable=SC2034 # used by the scripts that source this
+PKCS11_CLIENT=/usr/lib/x86_64-linux-gnu/pkcs11/p11-kit-client.so
+
 ROOT=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)

@@ -36,6 +36,10 @@ sandbox=$ROOT/build/mkosi.sandbox
 mkdir -p "$sandbox/etc/apt/sources.list.d" "$cache/packages" "$cache/incremental" "$output"
 "$ROOT/scripts/apt-sources.sh" "$suite" main non-free-firmware >"$sandbox/etc/apt/sources.list.d/mkosi.sources"
 
+if [ -n "${P11_KIT_SERVER_ADDRESS:-}" ]; then
+  set -- --environment P11_KIT_SERVER_ADDRESS --environment "PKCS11_PROVIDER_MODULE=$PKCS11_CLIENT" "$@"
+fi
+
 version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$ROOT/package.json")
 export PYTHONPATH="$unpacked/usr/lib/python3/dist-packages"
 exec /usr/bin/python3 -m mkosi --directory "$config" \

@@ -10,6 +10,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'coming-from-vmware',
       'hardware',
       'tested',
+      'licences',
     ],
   },
   {
@@ -95,6 +96,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'maintenance',
       'updates',
       'upgrade-notes',
+      'releasing',
       'time',
       'console-menu',
     ],

@@ -1,0 +1,166 @@
+import { describe, expect, it } from 'vitest'
+import { findingsOf, needsRelease, reportOf } from './audit.rules.ts'
+import { isOlderInDebian } from './audit.ts'
+import { type Checkout, changesOf, whyNotRelease } from './preconditions.rules.ts'
+import { type DebianPackage, sbomOf, sourcesOf } from './sbom.rules.ts'
+
+const CHANGELOG = `# Changelog
+
+## 1.10.0 (2027-03-01)
+Adds [standby VMs](docs/standby-vms.md)
+and \`lqx\`.
+
+- More.
+
+## 1.9.0
+Fixes QEMU.
+### Security
+- CVE-2027-1
+
+## 1.8.0
+- Only a list.
+`
+
+describe('the changelog', () => {
+  it.each([
+    ['1.10.0', { summary: 'Adds standby VMs and lqx.', hasSecurityFixes: false }],
+    ['1.9.0', { summary: 'Fixes QEMU.', hasSecurityFixes: true }],
+    ['1.8.0', undefined],
+    ['1.1', undefined],
+  ])('describes version %s for the feed', (version, changes) => {
+    expect(changesOf(CHANGELOG, version)).toEqual(changes)
+  })
+})
+
+describe('a release', () => {
+  const ready: Checkout = {
+    versions: { 'package.json': '1.10.0' },
+    changes: [],
+    tagsOfHead: ['v1.10.0'],
+    tags: ['v1.9.0', 'v1.10.0', 'various'],
+    failedTests: [],
+    changelog: CHANGELOG,
+    missingKeys: [],
+  }
+
+  it('is made of a clean, tagged checkout', () => {
+    expect(whyNotRelease('1.10.0', ready)).toEqual([])
+  })
+
+  it.each<[Partial<Checkout>, string]>([
+    [{ changes: [' M Makefile', '?? notes'] }, 'has changes: Makefile, notes.'],
+    [{ tagsOfHead: ['v1.9.0'] }, 'does not have the tag v1.10.0'],
+    [{ tags: ['v2.0.0'] }, 'lower than 2.0.0'],
+    [{ versions: { 'ui/package.json': '1.9.0' } }, 'ui/package.json has the version 1.9.0'],
+    [{ failedTests: ['bios', 'update'] }, 'make test-due FILES=bios,update'],
+    [{ changelog: '## Unreleased\nText.' }, 'needs a section "## 1.10.0"'],
+    [{ missingKeys: ['keys/update.pub'] }, 'Keys are missing: keys/update.pub'],
+  ])('is refused with %j', (change, reason) => {
+    expect(whyNotRelease('1.10.0', { ...ready, ...change })).toEqual([expect.stringContaining(reason)])
+  })
+
+  it.each([
+    ['0.1.1', '0.2.0 or higher'],
+    ['1.0.0-rc1', 'three numbers'],
+  ])('cannot have the version %s', (version, reason) => {
+    expect(whyNotRelease(version, ready)).toContainEqual(expect.stringContaining(reason))
+  })
+})
+
+const debian = (name: string, source: string, version: string, builtUsing = ''): DebianPackage => ({
+  name,
+  version: `${version}+b1`,
+  architecture: 'amd64',
+  source,
+  sourceVersion: version,
+  builtUsing,
+})
+const react = { name: '@types/react', version: '19.0.0', licence: 'MIT' }
+const sbom = sbomOf('1.0.0', '2027-01-01T00:00:00.000Z', {
+  image: [
+    debian('libstdc++6', 'gcc-14', '14.2.0-19'),
+    debian('qemu-utils', 'qemu', '1:10.0.2+ds-2'),
+    debian('qemu-system-x86', 'qemu', '1:10.0.2+ds-2'),
+    debian('linux-image-amd64', 'linux-signed-amd64', '6.12.9+1', 'linux (= 6.12.9-1)'),
+    debian('etcd-server', 'etcd', '3.5.16-4', 'golang-1.24 (= 1.24.4-1), gcc-14 (= 14.2.0-19)'),
+    debian('systemd-boot-loader', 'systemd', '262-1'),
+  ],
+  extension: [debian('ceph-mon', 'ceph', '18.2.7-2')],
+  npm: [react, react],
+})
+
+describe('the SBOM', () => {
+  it('identifies each component once, by its package URL', () => {
+    const purls = sbom.components.map(({ purl }) => purl)
+    expect(purls.filter(purl => purl.startsWith('pkg:npm'))).toEqual(['pkg:npm/%40types/react@19.0.0'])
+    expect(purls[0]).toBe(
+      'pkg:deb/debian/libstdc%2B%2B6@14.2.0-19%2Bb1?arch=amd64&distro=trixie&upstream=gcc-14%4014.2.0-19',
+    )
+  })
+
+  it('leads to the sources of all packages, and of the code that they include', () => {
+    expect(sourcesOf(sbom).map(each => Object.values(each).join(' '))).toEqual([
+      'ceph 18.2.7-2 trixie false',
+      'etcd 3.5.16-4 trixie false',
+      'gcc-14 14.2.0-19 trixie false',
+      'golang-1.24 1.24.4-1 trixie true',
+      'linux 6.12.9-1 trixie false',
+      'linux-signed-amd64 6.12.9+1 trixie false',
+      'qemu 1:10.0.2+ds-2 trixie false',
+      'systemd 262-1 forky false',
+    ])
+  })
+})
+
+describe("Debian's security tracker", () => {
+  const fixedIn = (fixed_version: string, suite = 'trixie', urgency = 'not yet assigned') => ({
+    scope: 'local',
+    releases: { [suite]: { status: 'resolved', repositories: { [suite]: fixed_version }, fixed_version, urgency } },
+  })
+  const audit = (tracker: unknown) => findingsOf(sourcesOf(sbom), tracker, isOlderInDebian)
+
+  it.each([
+    ['1:10.0.2+ds-2+deb13u1', true],
+    ['1:10.0.11+ds-1', true],
+    ['2:1.0-1', true],
+    ['1:10.0.2+ds-2', false],
+    ['1:10.0.2+ds-2~deb13u1', false],
+    ['11.0-1', false],
+    ['0', false],
+  ])('with a fix of QEMU in %s, a release is needed: %s', (version, isNeeded) => {
+    expect(audit({ qemu: { 'CVE-2027-1': fixedIn(version) } }).some(needsRelease)).toBe(isNeeded)
+  })
+
+  it('is reported by what the publisher can do', () => {
+    const findings = audit({
+      linux: {
+        'CVE-2027-9': fixedIn('6.12.10-1'),
+        'CVE-2027-10': fixedIn('6.12.100-1'),
+        'CVE-2020-1': fixedIn('5.9-1'),
+      },
+      'golang-1.24': { 'CVE-2027-3': fixedIn('1.24.9-1') },
+      ceph: { 'CVE-2027-4': { releases: { trixie: { status: 'open', urgency: 'low', nodsa: 'Minor issue' } } } },
+      qemu: { 'CVE-2027-5': fixedIn('2:1-1', 'trixie', 'unimportant'), 'CVE-2027-6': fixedIn('2:1-1', 'sid') },
+      systemd: { 'CVE-2027-7': fixedIn('263-1', 'forky') },
+      apache2: { 'CVE-2027-8': fixedIn('9-1') },
+    })
+    expect(reportOf(findings)).toBe(`No fix in Debian yet:
+  ceph 18.2.7-2: CVE-2027-4
+
+Compiled into other packages, which Debian has to rebuild first:
+  golang-1.24 1.24.4-1, fixed in 1.24.9-1: CVE-2027-3
+
+Fixed in Debian, but not in this image:
+  linux 6.12.9-1, fixed in 6.12.100-1: CVE-2027-10, CVE-2027-9
+  systemd 262-1, fixed in 263-1: CVE-2027-7
+
+A release is needed.`)
+  })
+
+  it.each([{}, 'text', null, { qemu: [] }, { qemu: { 'CVE-2027-1': fixedIn('2:1-1', 'bookworm') } }])(
+    'is not replaced by another file: %#',
+    tracker => {
+      expect(() => audit(tracker)).toThrow("Debian's security tracker")
+    },
+  )
+})
