@@ -13,7 +13,7 @@ const INSTALL_MS = 600_000
 const OTHER_MS = 180_000
 
 /** Restarts the host, and waits until the version that it starts counts as healthy. */
-async function restartInto(context: StageContext, version: string): Promise<void> {
+export async function restartInto(context: StageContext, version: string): Promise<void> {
   await rebooted(context, await requestReboot(context))
   await context.api.login(PASSWORD)
   const isHealthy = async () => {

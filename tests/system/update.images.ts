@@ -4,11 +4,12 @@ import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { buildLock } from '../../image/build-lock.ts'
-import { appendTo, readExtent, wholeFile } from '../../image/disk-image.ts'
+import { appendTo, imageVersionOf, partitionsOf, readExtent, wholeFile } from '../../image/disk-image.ts'
 import { ensureExtension } from '../../image/extensions.ts'
 import { inputsHash } from '../../image/inputs.ts'
-import { signingKey } from '../../image/keys.ts'
 import { IMAGE, IMAGE_UKI } from '../../image/paths.ts'
+import { program } from '../../image/qemu/program.ts'
+import { updateSigner } from '../../image/signing.ts'
 import { writeBundle } from '../../image/update-bundle.ts'
 import { encodeExtensionHead, HEAD_BYTES } from '../../mgmt/src/host/extensions/extension-file.schema.ts'
 import type { Manifest } from '../../mgmt/src/host/updates/bundle.format.ts'
@@ -57,7 +58,7 @@ export interface Bundles {
 
 /** A small update without real content, for checks that refuse it before its parts are read. */
 export async function smallBundle(change: Partial<Manifest>, key?: KeyObject): Promise<Buffer> {
-  return testBundle(GOOD, change, key ?? (await signingKey()))
+  return testBundle(GOOD, change, key ?? updateSigner())
 }
 
 async function bundle(
@@ -65,7 +66,7 @@ async function bundle(
   options: Omit<Parameters<typeof writeBundle>[0], 'output' | 'key'>,
 ): Promise<string> {
   const output = inRepo(`build/${name}.lqxupdate`)
-  await writeBundle({ ...options, key: await signingKey(), output })
+  await writeBundle({ ...options, key: updateSigner(), output })
   return output
 }
 
@@ -85,7 +86,7 @@ export async function makeBundleWithCeph(): Promise<string> {
   const hash = createHash('sha256')
   for await (const chunk of readExtent(content)) hash.update(chunk)
   const head = { name: 'ceph', version: GOOD, bytes: content.bytes, sha256: hash.digest('hex') } as const
-  await writeFile(extension, encodeExtensionHead(head, await signingKey()))
+  await writeFile(extension, encodeExtensionHead(head, updateSigner()))
   await appendTo(extension, [content])
   return await bundle('with-ceph', { ...(await image('good', GOOD, [])), extension })
 }
@@ -94,6 +95,10 @@ export async function makeBundleWithCeph(): Promise<string> {
 export async function makeShippedBundle(): Promise<string> {
   return await bundle('shipped', { image: IMAGE, kernel: IMAGE_UKI })
 }
+
+/** The version of the image under test. */
+export const builtVersion = async (): Promise<string> =>
+  await imageVersionOf(IMAGE, partitionsOf(await program('sfdisk', ['--json', IMAGE])).esp)
 
 /** The same as `make update-bundle` creates it, with the extension. */
 export async function makeCompleteBundle(): Promise<string> {
