@@ -26,7 +26,12 @@ interface Options<Details> {
 export function auditStore<Details = never>(
   db: SqlDatabase,
   now: () => number = Date.now,
-  { keepRecords = KEEP_RECORDS, keepRefused = KEEP_REFUSED, holderNamed = asOwnGroup, written }: Options<Details> = {},
+  {
+    keepRecords = KEEP_RECORDS,
+    keepRefused = KEEP_REFUSED,
+    holderNamed = who => asOwnGroup(userBehind(who)),
+    written,
+  }: Options<Details> = {},
   /** Called within the commit of each record. */
   chain: (record: AuditRecord, details: Details | undefined) => void = () => {},
 ) {
