@@ -4,10 +4,11 @@ import { parseLeases } from '../system/network/dnsmasq.ts'
 import * as ip from '../system/network/ip.ts'
 import * as nft from '../system/network/nft.ts'
 import * as ovs from '../system/network/ovs.ts'
+import { flowsOf } from '../system/network/ovs-control.ts'
 import { ipv4AddressesOf } from '../system/network/reach.ts'
 import * as systemctl from '../system/systemd/systemctl.ts'
 import { renderDnsmasq, dnsmasqUnit as unit } from './dnsmasq.render.ts'
-import { renderGuard, UPLINK_FLOWS } from './guard/guard.render.ts'
+import { GUARD_TABLE, renderGuard, UPLINK_FLOWS, UPLINK_PRIORITY } from './guard/guard.render.ts'
 import { isUplinkBridge } from './host-networks/devices.rules.ts'
 import { gatewayOf, type NatConfig, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec, ObservedNetwork } from './network.driver.ts'
@@ -81,7 +82,7 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     if (!hasAddress) return down(`The bridge ${spec.bridge} is missing or has lost its address.`)
     const gateway = gatewayOf(config)
     const degraded = (problem: string): ObservedNetwork => ({ up: true, problem, gateway })
-    if (!(await nft.hasTable('inet', TABLE))) return degraded('The packet filter rules are missing.')
+    if ((await nft.listTable(TABLE)) === undefined) return degraded('The packet filter rules are missing.')
     if (!(await ip.isForwarding())) return degraded('The host does not forward packets (net.ipv4.ip_forward).')
     const wanted = await wantedDhcp(spec)
     if (wanted !== undefined && !systemctl.instanceRuns(unit(spec.id))) {
@@ -91,6 +92,20 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     return { up: true, problem: null, gateway }
   }
 
+  /** The last script for the guard's table, and how the kernel listed the table after it. */
+  let guarded: { script: string; listing: string } | undefined
+  /** By bridge, its flows after ours were added. */
+  const uplinkFlows = new Map<string, string>()
+
+  const guardBridge = async (bridge: string) => {
+    if ((await flowsOf(bridge)).join() === uplinkFlows.get(bridge)) return
+    await ovs.addFlows(bridge, UPLINK_FLOWS)
+    const flows = await flowsOf(bridge)
+    // The switch may have restarted in between.
+    const ours = flows.filter(flow => flow.startsWith(UPLINK_PRIORITY))
+    if (ours.length >= UPLINK_FLOWS.length) uplinkFlows.set(bridge, flows.join())
+  }
+
   return {
     uplinkBridge,
 
@@ -98,10 +113,17 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
       await nft.run(renderFilter(specs, uplinkBridge))
     },
 
-    guard: infrastructure => nft.run(renderGuard(infrastructure)),
+    async guard(infrastructure) {
+      const script = renderGuard(infrastructure)
+      if (script === guarded?.script && guarded.listing === (await nft.listTable(GUARD_TABLE))) return
+      await nft.run(script)
+      const listing = await nft.listTable(GUARD_TABLE)
+      guarded = listing === undefined ? undefined : { script, listing }
+    },
+    monitorFilter: nft.monitor,
     async guardUplink() {
       const further = (await ip.interfaceNames()).filter(isUplinkBridge)
-      for (const bridge of [uplinkBridge, ...further]) await ovs.addFlows(bridge, UPLINK_FLOWS)
+      for (const bridge of [uplinkBridge, ...further]) await guardBridge(bridge)
     },
     resolve: ipv4AddressesOf,
 
@@ -157,7 +179,7 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
       return [...bridges, ...others.map(id => ({ id, bridge: bridgeOf(id) }))]
     },
 
-    check: () => ovs.probeBridge(uplinkBridge),
+    check: async () => void (await flowsOf(uplinkBridge)),
 
     async hostSubnets() {
       const foreign = ip.addresses().filter(({ name }) => name !== 'lo' && !isOurBridge(name))

@@ -32,12 +32,14 @@ export function renderGuard({ members, storage }: Infrastructure): string {
   ])
 }
 
+export const UPLINK_PRIORITY = 'priority=100,'
+
 /**
  * OpenFlow rules for the uplink's bridge. An access port accepts a priority tag (VLAN ID 0) and removes it, which would
  * uncover a second tag of the guest's choice. So the tag is removed first, and the frame is judged by what remains.
  * Open vSwitch parses one tag, or two once ovn-controller has raised its `vlan-limit`; a further one shows as the EtherType.
  */
 export const UPLINK_FLOWS = [
-  'priority=100,vlan_tci=0x1000/0x1fff,actions=strip_vlan,resubmit(,0)',
-  ...['0x8100', '0x88a8'].map(tag => `priority=100,vlan_tci=0/0x1000,dl_type=${tag},actions=drop`),
+  `${UPLINK_PRIORITY}vlan_tci=0x1000/0x1fff,actions=strip_vlan,resubmit(,0)`,
+  ...['0x8100', '0x88a8'].map(tag => `${UPLINK_PRIORITY}vlan_tci=0/0x1000,dl_type=${tag},actions=drop`),
 ]

@@ -1,15 +1,9 @@
-import { connect } from 'node:net'
-import { z } from 'zod'
-import { readText } from '../files/files.ts'
-import { firstObject } from './ovsdb.ts'
+import { control } from './ovs-control.ts'
 
-/** The connections that Open vSwitch tracks. ovs-appctl(8) would write below /run, so this uses the control socket. */
+/** The connections that Open vSwitch tracks. */
 
-const RUN = '/run/openvswitch'
-const TIMEOUT_MS = 5_000
 /** A flush reads the whole table. */
 const FLUSH_MS = 60_000
-const Response = z.looseObject({ result: z.string().nullish(), error: z.unknown() })
 
 /** In the direction in which it was opened. */
 export interface TrackedConnection {
@@ -39,16 +33,6 @@ export const parseConnections = (dump: string): TrackedConnection[] =>
     const balanced = address !== undefined && { backend: { address, port: Number(backendPort) } }
     return [{ protocol, source, destination, sourcePort: Number(sourcePort), port: Number(port), ...balanced }]
   })
-
-async function control(method: string, params: readonly string[], timeoutMs = TIMEOUT_MS): Promise<string> {
-  const pid = Number(await readText(`${RUN}/ovs-vswitchd.pid`))
-  const socket = connect(`${RUN}/ovs-vswitchd.${pid}.ctl`).setEncoding('utf8')
-  socket.setTimeout(timeoutMs, () => socket.destroy(new Error('ovs-vswitchd does not respond')))
-  socket.write(JSON.stringify({ id: 0, method, params }))
-  const { result, error } = Response.parse(await firstObject(socket).finally(() => socket.destroy()))
-  if (typeof result !== 'string') throw new Error(`${method}: ${JSON.stringify(error)}`)
-  return result
-}
 
 export const trackedConnections = async (zone: number): Promise<TrackedConnection[]> =>
   parseConnections(await control('dpctl/dump-conntrack', [`zone=${zone}`]))

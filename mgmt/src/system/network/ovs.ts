@@ -40,14 +40,6 @@ export async function ensureBridge(name: string, mac: string, externalIds: Recor
   ])
 }
 
-/**
- * Throws unless ovs-vswitchd runs and has created this bridge. The database also contains bridges while nothing runs.
- * ovs-appctl(8) would write below /run, which this service cannot do.
- */
-export async function probeBridge(name: string): Promise<void> {
-  await exec('ovs-ofctl', [WAIT, 'probe', name])
-}
-
 /** Adds OpenFlow rules, or replaces those with the same match. They are lost when ovs-vswitchd ends. */
 export async function addFlows(bridge: string, flows: readonly string[]): Promise<void> {
   await exec('ovs-ofctl', [WAIT, 'add-flows', bridge, '-'], { input: `${flows.join('\n')}\n` })
