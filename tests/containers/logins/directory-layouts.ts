@@ -14,17 +14,19 @@ attributetype ( 1.2.840.113556.1.4.221 NAME 'sAMAccountName' ${TEXT} )
 attributetype ( 1.2.840.113556.1.4.656 NAME 'userPrincipalName' ${TEXT} )
 objectclass ( 1.2.840.113556.1.5.9 NAME 'user' AUXILIARY MAY ( sAMAccountName $ userPrincipalName ) )
 objectclass ( 1.2.840.113556.1.3.30 NAME 'computer' AUXILIARY )`
-const CONFIG = `overlay retcode\nretcode-indir on\naccess to * by dn.exact="${READER}" read by * auth`
+const CONFIG = `overlay retcode
+retcode-parent "ou=refused,${BASE}"
+retcode-item "uid=disabled" 53 op=bind
+retcode-item "uid=locked" 19 op=bind
+access to * by dn.exact="${READER}" read by * auth`
 
 const below = (parent: string, entry: string) => entry.replace(`,${BASE}\n`, `,${parent},${BASE}\n`)
 const unit = (ou: string) => `dn: ou=${ou},${BASE}\nobjectClass: organizationalUnit\nou: ${ou}\n`
-const refused = (uid: string, code: number) =>
-  `${person(uid, uid)}objectClass: errAuxObject\nerrCode: ${code}\nerrOp: bind\n`
 const account = (domain: string, name: string, upn: string) =>
   `${below(`dc=${domain}`, person(`${domain}-${name}`, name))}objectClass: user\nsAMAccountName: ${name}\nuserPrincipalName: ${upn}\n`
 
 const ENTRIES = [
-  ...['people', 'departments', 'apps'].map(unit),
+  ...['people', 'departments', 'apps', 'refused'].map(unit),
   ...['ada', 'eve', 'many'].map(uid => `${below('ou=people', person(uid, uid))}mail: ${uid}@mail.example\n`),
   below('ou=departments', group('it', 'uid=ada,ou=people')),
   below('ou=apps', group('vm-admins', 'cn=it,ou=departments')),
@@ -32,8 +34,7 @@ const ENTRIES = [
   ...Array.from({ length: 600 }, (_, index) => below('ou=apps', group(`team-${index}`, 'uid=many,ou=people'))),
   `dn: cn=compat,${BASE}\nobjectClass: organizationalRole\ncn: compat\n`,
   below('cn=compat', person('ada', 'ada')),
-  refused('disabled', 53),
-  refused('locked', 19),
+  ...['disabled', 'locked'].map(uid => below('ou=refused', person(uid, uid))),
   ...['eu', 'us'].map(dc => `dn: dc=${dc},${BASE}\nobjectClass: domain\ndc: ${dc}\n`),
   account('eu', 'jdoe', 'jdoe@eu.example.org'),
   account('us', 'jdoe', 'jdoe@us.example.org'),
@@ -95,6 +96,7 @@ export function directoryLayoutsStage(context: StageContext): void {
       await save()
       expect((await as('ada')).body.username).toBe('ada')
       for (const name of ['disabled', 'locked']) expect((await as(name)).status).toBe(401)
+      await expect(save({ bindDn: `uid=disabled,ou=refused,${BASE}` })).rejects.toThrow('LDAP result 53')
     })
 
     it('is searched with the filter and the attribute of the settings', async () => {
