@@ -1,7 +1,7 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import { refuseHeld, type StandbyStates } from './backup/standby/state.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
+import { refuseHeld, type StandbyStates } from './standby/standby.store.ts'
 import type { UsagePort } from './vm.port.ts'
 import { VM_RULES } from './vm.rules.ts'
 import type { PowerState } from './vm.schema.ts'

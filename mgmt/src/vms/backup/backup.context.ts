@@ -4,12 +4,12 @@ import type { NetworkPort } from '../../network/network.port.ts'
 import type { Ask } from '../guest/agent.ts'
 import type { GuestService } from '../guest/guest.service.ts'
 import { remainingDisks } from '../lifecycle/vm.spec.ts'
+import type { StandbyStates } from '../standby/standby.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { BackupRef } from './backup.port.ts'
 import { diskName } from './disk-name.rules.ts'
 import type { BackupDisk } from './driver/backup.driver.ts'
-import type { StandbyStates } from './standby/state.ts'
 
 /** Shared by backing up and restoring. */
 export interface BackupContext extends VmContext {

@@ -1,8 +1,8 @@
 import type { BackupResult } from '../../backups/repository.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { StandbyPort } from '../standby/standby.port.ts'
 import type { BackedUpVm, VmRestore } from './restore.schema.ts'
-import type { StandbyPort } from './standby/standby.port.ts'
 
 /** A backup on a target. */
 export interface BackupRef {

@@ -9,6 +9,7 @@ import { RESTORING } from '../lifecycle/vm.locks.ts'
 import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
+import { createStandbys } from '../standby/index.ts'
 import { backUp } from './back-up.ts'
 import type { BackupContext } from './backup.context.ts'
 import type { BackupRef, VmBackupPort } from './backup.port.ts'
@@ -21,7 +22,6 @@ import { finishReplacement, replacementJournal, restoreInPlace } from './restore
 import { continueRestore, linksOf, restoreInstantly } from './restore/instant.ts'
 import { createInTask, restoreAsNew } from './restore/new-vm.ts'
 import { networkFor } from './restore/settings.ts'
-import { createStandbys } from './standby/index.ts'
 
 export interface VmBackups extends VmBackupPort {
   /** Reads which VMs depend on a backup. */

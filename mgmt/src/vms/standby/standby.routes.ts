@@ -1,8 +1,8 @@
+import { requestorOf, tags } from '../../backups/targets/target.routes.ts'
 import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
-import { requestorOf, tags } from '../targets/target.routes.ts'
 import { StandbyVm, StandbyVmCreate, StandbyVmFailover, StandbyVmTestStart, StandbyVmUpdate } from './standby.schema.ts'
 import type { StandbyService } from './standby.service.ts'
 

@@ -1,7 +1,7 @@
+import { type BackupContext, BY_SCHEDULE, messageOf } from '../../backups/backup.context.ts'
+import type { Catalog } from '../../backups/catalog/catalog.ts'
+import type { TargetService } from '../../backups/targets/target.service.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
-import { type BackupContext, BY_SCHEDULE, messageOf } from '../backup.context.ts'
-import type { Catalog } from '../catalog/catalog.ts'
-import type { TargetService } from '../targets/target.service.ts'
 import type { StoredStandby } from './standby.kind.ts'
 import { noBackupOn, type StandbyService, UPDATE } from './standby.service.ts'
 

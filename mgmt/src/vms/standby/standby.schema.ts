@@ -1,7 +1,7 @@
 import { z } from 'zod'
+import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
-import { LIMITS } from '../../vms/hardware/limits.rules.ts'
-import { BackupInstallation } from '../catalog/backup.schema.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 
 export const StandbyVmConfig = z.strictObject({
   backupTargetId: Id,

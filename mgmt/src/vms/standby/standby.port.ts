@@ -1,8 +1,8 @@
-import type { HeldSource, StoredStandby } from '../../../backups/standby/standby.kind.ts'
-import type { StandbyVmFailover } from '../../../backups/standby/standby.schema.ts'
-import type { Requestor } from '../../../core/api/ports.ts'
-import type { Task } from '../../../core/tasks/task.schema.ts'
-import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { HeldSource, StoredStandby } from './standby.kind.ts'
+import type { StandbyVmFailover } from './standby.schema.ts'
 
 /** A backup on the target of a standby. */
 export interface StandbyUpdate {

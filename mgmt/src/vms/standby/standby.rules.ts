@@ -1,9 +1,9 @@
 import type { Problem } from '../../alerts/problems.rules.ts'
+import type { Backup } from '../../backups/catalog/backup.schema.ts'
+import { type Here, isFrom, likelySource, traceOf } from '../../backups/catalog/lineage.rules.ts'
+import { newestFirst } from '../../backups/jobs/retention.rules.ts'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { Backup } from '../catalog/backup.schema.ts'
-import { type Here, isFrom, likelySource, traceOf } from '../catalog/lineage.rules.ts'
-import { newestFirst } from '../jobs/retention.rules.ts'
 import type { Held, HeldSource, StandbyState, StoredStandby } from './standby.kind.ts'
 import type { StandbyVm, StandbyVmConfig } from './standby.schema.ts'
 

@@ -1,17 +1,11 @@
-import {
-  type Held,
-  type StandbyState,
-  type StoredStandby,
-  standbyKind,
-  standbyStateRecord,
-} from '../../../backups/standby/standby.kind.ts'
-import { standbyRef } from '../../../backups/standby/standby.rules.ts'
-import type { ResourceRef } from '../../../core/api/common.schema.ts'
-import { ApiError } from '../../../core/api/errors.ts'
-import type { Core } from '../../../core/api/ports.ts'
-import { openKind } from '../../../core/kinds/kind-store.ts'
-import { openRecords } from '../../../core/kinds/record-store.ts'
-import { joinWrites, transact } from '../../../core/kinds/transaction.ts'
+import type { ResourceRef } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { joinWrites, transact } from '../../core/kinds/transaction.ts'
+import { type Held, type StandbyState, type StoredStandby, standbyKind, standbyStateRecord } from './standby.kind.ts'
+import { standbyRef } from './standby.rules.ts'
 
 const EMPTY = { held: null, isSettled: true, spareVolumeIds: [], error: null, lastTest: null }
 

@@ -1,9 +1,9 @@
-import { ApiError } from '../../../core/api/errors.ts'
-import type { BackupContext } from '../backup.context.ts'
-import { passes } from '../restore/settings.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { BackupContext } from '../backup/backup.context.ts'
+import { passes } from '../backup/restore/settings.ts'
 import type { StandbyPort } from './standby.port.ts'
+import { volumeIdsOf } from './standby.store.ts'
 import { failOver, planFailover, startTest } from './start.ts'
-import { volumeIdsOf } from './state.ts'
 import { isHandedOver, settle, update } from './update.ts'
 
 /** `whenRecovered` resolves when the temporary VMs and exports that a crash has left are gone. */

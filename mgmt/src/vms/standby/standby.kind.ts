@@ -1,7 +1,7 @@
 import { z } from 'zod'
+import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord, type StoredRecord } from '../../core/kinds/declarations.ts'
-import { BackupInstallation } from '../catalog/backup.schema.ts'
 import { StandbyVmConfig, StandbyVmTestResult } from './standby.schema.ts'
 
 export type StoredStandby = StoredRecord<StandbyVmConfig>
