@@ -1,5 +1,5 @@
 import type { SetupPort } from './auth/setup.port.ts'
-import type { RepositoryPort } from './backups/repository.port.ts'
+import type { CatalogPort, RepositoryPort } from './backups/repository.port.ts'
 import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
@@ -104,6 +104,7 @@ export interface Ports {
   readonly placement: PlacementPort & ClusterLoadPort
   readonly peers: PeerPort & MemberPort & StreamPort
   readonly repositories: RepositoryPort
+  readonly backupCatalog: CatalogPort
   readonly restorers: readonly Restorer[]
   readonly proxy: ProxyPort
   readonly reports: ReportPort

@@ -47,6 +47,7 @@ import { updateFeedFeature } from './update-feed/index.ts'
 import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
+import { standbysFeature } from './vms/standby/index.ts'
 
 export type Features = Awaited<ReturnType<typeof createFeatures>>
 
@@ -136,6 +137,9 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     get repositories() {
       return features.backups.service
     },
+    get backupCatalog() {
+      return features.backups.service
+    },
     get reports() {
       return features.notifications.service
     },
@@ -173,6 +177,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const storage = storageFeature(context, ports)
   const disks = disksFeature(context, ports)
   const networks = networksFeature(context, ports)
+  const vms = vmsFeature(context, ports)
   /** In the order in which they start. */
   const features = {
     // The others may write to its store when they start.
@@ -202,9 +207,10 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     securityGroups: securityGroupsFeature(context, ports, networks.service),
     // VMs that start with the host may have devices that this makes.
     hardware: hardwareFeature(context, ports),
-    vms: vmsFeature(context, ports),
+    vms,
     resourcePools: resourcePoolsFeature(context, ports),
     backups: backupsFeature(context, ports),
+    standbys: standbysFeature(vms.service.backups.context, ports),
     logs: logsFeature(context, ports),
     support: supportFeature(context, ports),
     updates: await updatesFeature(context, ports),

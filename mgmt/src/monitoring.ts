@@ -85,7 +85,10 @@ export const monitoringPort = (
     hasUnreadableSecrets: (await features().secrets.service.list()).some(({ status }) => status === 'unreadable'),
   }),
   alerts: () => features().alerts.service.list(),
-  backupProblems: () => features().backups.service.problems(),
+  backupProblems: async () => [
+    ...(await features().backups.service.problems()),
+    ...(await features().standbys.service.problems()),
+  ],
   alertRules: async () => await readKind(store, alertRuleKind).list(),
   channels: async () => await features().notifications.service.list(),
   failedTasks: () =>

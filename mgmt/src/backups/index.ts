@@ -1,9 +1,6 @@
 import { join } from 'node:path'
 import type { Problem } from '../alerts/problems.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
-import { standbyRoutes } from '../vms/standby/standby.routes.ts'
-import { createStandbyScheduler } from '../vms/standby/standby.scheduler.ts'
-import { createStandbyService } from '../vms/standby/standby.service.ts'
 import type { BackupContext } from './backup.context.ts'
 import { type BackupStore, backupStore } from './backup.store.ts'
 import { bootTestRoutes } from './boot-tests/boot-test.routes.ts'
@@ -25,7 +22,7 @@ import { jobRoutes } from './jobs/job.routes.ts'
 import { createJobService } from './jobs/job.service.ts'
 import { createLedger } from './ledger/ledger.ts'
 import { jobProblems, targetProblems } from './problems.rules.ts'
-import type { RepositoryPort } from './repository.port.ts'
+import type { CatalogPort, RepositoryPort } from './repository.port.ts'
 import { createScheduler } from './scheduler.ts'
 import { createSettingsRestoreService } from './settings/restore.service.ts'
 import { settingsRoutes } from './settings/settings.routes.ts'
@@ -45,7 +42,7 @@ import { driveRoutes } from './usb/drive.routes.ts'
 import { createDriveService } from './usb/drive.service.ts'
 import { createRotation } from './usb/rotation.ts'
 
-export interface Backups extends RepositoryPort {
+export interface Backups extends RepositoryPort, CatalogPort {
   /** The problems of the whole installation, from the store alone. */
   problems(): Promise<Problem[]>
   /** Starts the tasks that are due. */
@@ -98,10 +95,6 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   const files = createFileService(core.hostId, sessions)
   const jobs = createJobService(context, { targets, catalog, backups, bootTests, settings })
   const scheduler = createScheduler(context, { jobs, targets, maintenance, passphrases, catalog, bootTests })
-  const standbys = createStandbyService(context, targets, catalog)
-  const standbyScheduler = createStandbyScheduler(context, { standbys, targets, catalog })
-  const problems = async () => [...(await problemsIn(store)), ...(await standbys.problems())]
-  const tick = () => scheduler.tick().then(standbyScheduler.tick)
 
   const open: RepositoryPort['open'] = async targetId => {
     const target = await targets.require(targetId)
@@ -120,8 +113,12 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
       engine,
       open,
       noteUnreadable: verification.noteUnreadable,
-      problems,
-      tick,
+      async backupsOn(targetId, { reread }) {
+        const target = await targets.require(targetId)
+        return { targetName: target.name, backups: await (reread ? catalog.reread : catalog.of)(target) }
+      },
+      problems: () => problemsIn(store),
+      tick: scheduler.tick,
       findBackup: backups.require,
       fileRestores: files,
     },
@@ -129,7 +126,6 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
       targetRoutes(targets, maintenance),
       passphraseRoutes(passphrases, targets),
       jobRoutes(jobs),
-      standbyRoutes(standbys),
       settingsRoutes(settings, createSettingsRestoreService(context, settings), targets),
       backupRoutes(backups, targets),
       holdRoutes(createHoldService(context, targets, catalog), targets),
@@ -140,7 +136,6 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
     background: {
       backups: { start: scheduler.start, close },
       'file restores': { start: sessions.recover, close: sessions.endAll },
-      'standby-vms': { start: standbyScheduler.start, close: async () => standbyScheduler.stop() },
     },
     restorers: [jobRestorer(store, jobs)],
     supportData: {

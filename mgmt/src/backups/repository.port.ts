@@ -1,3 +1,4 @@
+import type { Backup } from './catalog/backup.schema.ts'
 import type { BackupEngine, Repository } from './engine/engine.driver.ts'
 
 export type { BackupResult, DiskSource, ExportProblems, ExportRequest } from './engine/engine.driver.ts'
@@ -15,4 +16,9 @@ export interface RepositoryPort {
   open(targetId: string): Promise<{ repository: Repository; repositoryId: string }>
   /** Marks a backup as damaged, and keeps new backups from relying on these packs. */
   noteUnreadable(targetId: string, packs: readonly string[], backupId: string): Promise<void>
+}
+
+export interface CatalogPort {
+  /** The backups on a target. With `reread`, also those that another installation has just written. */
+  backupsOn(targetId: string, options: { reread: boolean }): Promise<{ targetName: string; backups: Backup[] }>
 }

@@ -20,6 +20,8 @@ export interface BackupContext extends VmContext {
   repositories(): RepositoryPort
   /** Releases the capture of a VM in the background, until that succeeds. */
   releaseLater(vmId: string): void
+  /** Resolves when the temporary VMs and exports that a crash has left are gone. Throws without the hypervisor. */
+  whenRecovered(): Promise<void>
 }
 
 export interface VolumeDisk extends BackupDisk {

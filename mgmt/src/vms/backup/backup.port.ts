@@ -1,7 +1,6 @@
 import type { BackupResult } from '../../backups/repository.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { StandbyPort } from '../standby/standby.port.ts'
 import type { BackedUpVm, VmRestore } from './restore.schema.ts'
 
 /** A backup on a target. */
@@ -39,7 +38,6 @@ export interface BootTestResult {
 
 /** Backup and restore of this host's VMs. All throw `ApiError` before they start a task, `locked` while a VM is busy. */
 export interface VmBackupPort {
-  readonly standbys: StandbyPort
   /**
    * Starts the task `vm.backup`, which locks the VM and can be cancelled. `result` settles when the task has ended, and
    * rejects with its error.

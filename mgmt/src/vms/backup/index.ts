@@ -3,13 +3,12 @@ import type { RepositoryPort } from '../../backups/repository.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import { CANCELLED } from '../../core/tasks/task-engine.ts'
+import { withResult } from '../../core/tasks/with-result.ts'
 import type { RunContext } from '../../core/workers/workers.ts'
 import { RESTORING } from '../lifecycle/vm.locks.ts'
 import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
-import { createStandbys } from '../standby/index.ts'
 import { backUp } from './back-up.ts'
 import type { BackupContext } from './backup.context.ts'
 import type { BackupRef, VmBackupPort } from './backup.port.ts'
@@ -24,6 +23,8 @@ import { createInTask, restoreAsNew } from './restore/new-vm.ts'
 import { networkFor } from './restore/settings.ts'
 
 export interface VmBackups extends VmBackupPort {
+  /** For standby VMs, which are made from backups. */
+  readonly context: BackupContext
   /** Reads which VMs depend on a backup. */
   load(): Promise<void>
   /** The VMs whose restore in place was interrupted. */
@@ -47,7 +48,7 @@ function noTargets(): never {
 }
 
 export function createVmBackups(
-  parts: Omit<BackupContext, 'repositories' | 'releaseLater'>,
+  parts: Omit<BackupContext, 'repositories' | 'releaseLater' | 'whenRecovered'>,
   repositories: (() => RepositoryPort) | undefined,
 ): VmBackups {
   const { core, driver, observer } = parts
@@ -58,33 +59,20 @@ export function createVmBackups(
     run: (id, { again }) =>
       core.tasks.holder(id)?.kind === 'vm.backup' ? again(RELEASE_MS) : driver.backups.release(id),
   })
-  const context: BackupContext = { ...parts, repositories: repositories ?? noTargets, releaseLater: captures.wake }
-  const links = linksOf(context)
   const recovered = Promise.withResolvers<void>()
 
   const whenRecovered = async () => {
-    if (!context.observer.known)
-      throw new ApiError('unavailable', 'The virtualisation service of the host is not responding.')
+    if (!observer.known) throw new ApiError('unavailable', 'The virtualisation service of the host is not responding.')
     await recovered.promise
   }
+  const context = { ...parts, repositories: repositories ?? noTargets, releaseLater: captures.wake, whenRecovered }
+  const links = linksOf(context)
   const read = async (backup: BackupRef, { salvage = false }: { salvage?: boolean | undefined } = {}) => {
     await whenRecovered()
     const timeout = AbortSignal.timeout(READ_MS)
     return await readContents(context, backup, timeout, { salvage }).catch(error => {
       throw timeout.aborted ? failure('unreachable') : error
     })
-  }
-  /** Starts a task, and hands out the outcome of the work in it once its locks are released. */
-  const withResult = async <T>(start: (keep: (work: Promise<T>) => Promise<void>) => Promise<Task>) => {
-    let outcome: Promise<T> | undefined
-    const task = await start(async work => {
-      outcome = work
-      await work
-    })
-    const result = core.tasks.wait(task.id).then(() => outcome ?? Promise.reject(CANCELLED))
-    // The task shows the error, so a caller may ignore it.
-    result.catch(() => {})
-    return { task, result }
   }
   const recoverExport = async (id: string, { signal }: RunContext) =>
     await core.tasks.whenFree(id, signal, async () => {
@@ -98,7 +86,7 @@ export function createVmBackups(
   })
 
   return {
-    standbys: createStandbys(context, whenRecovered),
+    context,
 
     async backUp(vmId, request, by) {
       await whenRecovered()
@@ -111,7 +99,7 @@ export function createVmBackups(
       context.assertCan('snapshot', vm)
       const volumeIds = vm.config.disks.map(({ volumeId }) => volumeId)
       const title = `Back up ${vm.name}`
-      return await withResult(keep =>
+      return await withResult(core.tasks, keep =>
         context.task('vm.backup', title, vm, by, task => keep(backUp(context, vm, request, task)), { volumeIds }),
       )
     },
@@ -154,7 +142,7 @@ export function createVmBackups(
       const plan = await planBootTest(context, contents)
       const spec = { kind: 'vm.boot-test', title: `Boot test of a backup of ${contents.name}`, by }
       const test = { backup, timeoutSeconds, hasAgent: contents.hasAgent, excludedDisks: contents.excludedDisks }
-      return await withResult(async keep => {
+      return await withResult(core.tasks, async keep => {
         const created = await createInTask(context, plan, spec, (_, task) =>
           keep(runBootTest(context, plan, test, task)),
         )

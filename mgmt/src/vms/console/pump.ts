@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream'
 import type { WebSocket } from 'ws'
 import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
+import { repeatEvery } from '../../core/lib/repeat.ts'
 
 /** Maximum amount of buffered data for a slow client before the guest's side is paused. */
 const HIGH_WATER = 256 * 1024
@@ -27,21 +28,21 @@ export function closeReason(text: string): string {
  */
 export function pump(socket: WebSocket, stream: Duplex, allowed: () => boolean, checkMs = CHECK_MS): void {
   let silent = 0
-  const access = setInterval(() => allowed() || end(CLOSE.loggedOut, 'Log in again.'), ACCESS_CHECK_MS).unref()
-  const check = setInterval(() => {
+  const access = repeatEvery(ACCESS_CHECK_MS, () => allowed() || end(CLOSE.loggedOut, 'Log in again.'))
+  const check = repeatEvery(checkMs, () => {
     // While the guest reads nothing, responses of the client are not read either.
     silent = socket.isPaused ? 0 : silent + 1
     if (silent > MAX_SILENT_CHECKS) socket.terminate()
     else socket.ping()
-  }, checkMs).unref()
+  })
   const heard = () => {
     silent = 0
   }
   socket.on('pong', heard)
 
   const end = (code: number, reason: string) => {
-    clearInterval(access)
-    clearInterval(check)
+    access.stop()
+    check.stop()
     stream.destroy()
     if (socket.readyState === socket.OPEN) socket.close(code, reason)
   }

@@ -59,6 +59,7 @@ export function removalFinisher({
 export function followRemovals(context: VmContext): void {
   const worker = context.core.workers.addKeyed('disk-removals', {
     title: 'Detaching disks that guests have released',
+    mayHang: true,
     run: (id, { signal }) =>
       context.reconcile(id, 'a disk is being detached', signal, () => context.tools.finishRemovals(id)),
   })

@@ -1,7 +1,7 @@
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
-import { together } from '../../core/lib/together.ts'
+import { allSteps } from '../../core/lib/together.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import type { StartGate } from '../power/start-gate.ts'
@@ -86,7 +86,12 @@ export function createVmFailover(
   const round = async () => {
     if (!observer.known) return
     const vms = [...records.all()].filter(vm => core.owns(vm) && vm.phase === 'ready')
-    await together([leftovers.discardNoted(), restarter.check(vms), finishArrivals(), replication.update(vms)])
+    await allSteps(
+      leftovers.discardNoted,
+      () => restarter.check(vms),
+      finishArrivals,
+      () => replication.update(vms),
+    )
   }
 
   return {

@@ -83,7 +83,8 @@ export function createEvacuation(
 
   const evacuate = async (id: string, batch: Batch, onQueued: () => void) => {
     const { signal, log } = batch.task
-    for (let attempt = 1; !signal.aborted; attempt++) {
+    for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      if (signal.aborted) return
       const holder = core.tasks.holder(id)
       if (holder?.kind === 'vm.backup') log(`Cancelling the task "${holder.title}"`)
       // Otherwise a VM that is already being migrated would be shut down.

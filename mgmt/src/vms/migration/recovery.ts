@@ -105,7 +105,7 @@ export function createRecovery(
       const title = 'Deleting the snapshot states of earlier migrations'
       await workers.recover('migrated-snapshot-states', { title, run: states.cleanUp }).attempted
       await liveTarget.start()
-      const timing = { retryMs: RETRY_MS, maxRetryMs: MAX_RETRY_MS }
+      const timing = { retryMs: RETRY_MS, maxRetryMs: MAX_RETRY_MS, mayHang: true }
       const worker = workers.addKeyed('migrations', { title: 'Completing migrations', ...timing, run: advance })
       const changed = (vmId: string, exists: boolean) => {
         if (exists) worker.wake(vmId)

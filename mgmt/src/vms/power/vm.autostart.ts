@@ -100,6 +100,7 @@ export function createAutostart(context: VmContext): Autostart {
     // A server with the disks may boot more slowly than the host, and the maintenance of the host may be over.
     on: ['pools', 'hosts'],
     when: () => deadlines.size > 0,
+    mayHang: true,
     async run({ signal, again }) {
       const ids = [...deadlines.keys()]
       const left = await startAll(ownOf(ids), signal)

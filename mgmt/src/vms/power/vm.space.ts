@@ -33,6 +33,7 @@ export function resumeWhenWritable(context: VmContext): void {
   const worker = core.workers.addKeyed('paused-vms', {
     title: 'Resuming VMs that an I/O error has paused',
     pauseMs: CHECK_MS,
+    mayHang: true,
     async run(id, { signal, again }) {
       const vm = context.own(id)
       const pausedFor = observer.get(id)?.pausedFor

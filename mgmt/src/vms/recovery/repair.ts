@@ -48,6 +48,7 @@ export async function prepareRepairs(
   const worker = core.workers.addKeyed('vm-repairs', {
     title: 'Repairing VMs after an interrupted operation',
     maxRetryMs: REPAIR_RETRY_MS,
+    mayHang: true,
     async run(id, { signal }) {
       await finishLifecycle(context, id, signal)
       await backups.repair(id)

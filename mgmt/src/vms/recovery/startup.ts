@@ -23,7 +23,7 @@ const awaitStep = (attempt: Promise<unknown>) => withDeadline(attempt, STEP_MS, 
 
 /** Starts a recovery, and waits for its first attempt. */
 const recover = ({ core }: Pick<VmContext, 'core'>, name: string, title: string, run: WorkerSpec['run']) =>
-  awaitStep(core.workers.recover(name, { title, run }).attempted)
+  awaitStep(core.workers.recover(name, { title, run, mayHang: true }).attempted)
 
 /** Waits for the hypervisor, without which nothing can be undone, and attempts each repair once. */
 export function repairAll(
@@ -49,6 +49,7 @@ export const learnDefinition = ({ core, learn, records }: VmContext, id: string)
 function followDefinitions(context: VmContext): void {
   const worker = context.core.workers.addKeyed('vm-definitions', {
     title: 'Comparing the definitions of VMs with their settings',
+    mayHang: true,
     async run(id) {
       await learnDefinition(context, id)
       if (context.own(id)) context.core.events.resource('vms', id, 'updated')

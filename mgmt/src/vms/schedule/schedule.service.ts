@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { dueAround, isDue } from '../../core/lib/schedule.rules.ts'
-import { together } from '../../core/lib/together.ts'
+import { oneByOne } from '../../core/lib/together.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
@@ -71,7 +71,7 @@ export function createScheduleService(
     async run({ signal, again }) {
       const all = await store.all()
       if (all.length > 0) again(TICK_MS)
-      await together(all.map(({ vmId, stored, revision }) => run(vmId, stored, revision, signal)))
+      await oneByOne(all, ({ vmId, stored, revision }) => run(vmId, stored, revision, signal))
     },
   })
 

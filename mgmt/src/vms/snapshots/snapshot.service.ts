@@ -188,6 +188,7 @@ export function createSnapshotService(
   const merger = vms.core.workers.addKeyed('snapshot-merges', {
     title: 'Finishing the deletion of snapshots',
     maxRetryMs: REPAIR_RETRY_MS,
+    mayHang: true,
     async run(vmId, { signal }) {
       if (ownOf(vmId).some(isLeftByClones))
         await vms.reconcile(vmId, 'a snapshot for clones is being checked', signal, async () => {

@@ -20,7 +20,7 @@ const run = async (path: string, body?: object): Promise<Task> => {
 }
 const done = async (path: string, body?: object) => expect((await run(path, body)).error).toBeNull()
 const state = async (): Promise<StandbyVm['state']> => (await send('GET', PATH)).state
-const problems = async () => (await t.deps.features.backups.service.problems()).map(({ title }) => title)
+const problems = async () => (await t.deps.features.standbys.service.problems()).map(({ title }) => title)
 const volumeIds = async (): Promise<string[]> => (await send('GET', '/volumes')).items.map(({ id }: Task) => id)
 const newestTime = async () => (await send('GET', `/backups?vmId=${sourceVmId}`)).items[0].time
 const whenCurrent = async () => {
@@ -30,6 +30,7 @@ const whenCurrent = async () => {
 const tickAt = async (time: string) => {
   vi.setSystemTime(`2040-03-${time}:00Z`)
   await t.deps.features.backups.service.tick()
+  await t.deps.features.standbys.service.tick()
 }
 
 beforeAll(async () => {

@@ -1,5 +1,5 @@
-import { requestorOf, tags } from '../../backups/targets/target.routes.ts'
 import { accepted } from '../../core/api/accepted.ts'
+import { requestorOf } from '../../core/api/access.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
@@ -15,7 +15,7 @@ export function standbyRoutes(standbys: StandbyService): Routes {
     remove: standbys.remove,
     summaries: { delete: 'Delete a standby VM with its disks' },
   })
-  const common = { tags, params: IdParams, response: { 202: TaskAccepted } }
+  const common = { tags: ['backups'], params: IdParams, response: { 202: TaskAccepted } }
   const writes = (verb: string) => ({ permission: 'backups:write', audit: `standby-vm.${verb}` }) as const
 
   return async api => {

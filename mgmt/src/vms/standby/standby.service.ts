@@ -1,16 +1,16 @@
-import { type BackupContext, messageOf } from '../../backups/backup.context.ts'
 import type { Backup } from '../../backups/catalog/backup.schema.ts'
-import type { Catalog } from '../../backups/catalog/catalog.ts'
-import { hereFor, thisInstallation } from '../../backups/catalog/lineage.ts'
-import type { TargetService } from '../../backups/targets/target.service.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { openRecords } from '../../core/kinds/record-store.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
-import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { withResult } from '../../core/tasks/with-result.ts'
+import type { Ports } from '../../feature.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import { type StandbyState, type StoredStandby, standbyKind, standbyStateRecord } from './standby.kind.ts'
+import type { BackupContext } from '../backup/backup.context.ts'
+import { passes } from '../backup/restore/settings.ts'
+import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
+import { type StandbyState, type StoredStandby, standbyKind } from './standby.kind.ts'
 import {
   backupsFor,
   type Judged,
@@ -21,21 +21,22 @@ import {
   statusOf,
 } from './standby.rules.ts'
 import type { StandbyVm, StandbyVmConfig, StandbyVmFailover } from './standby.schema.ts'
+import { failOver, planFailover, startTest } from './start.ts'
+import { deleteWithDisks, finishUpdate, update } from './update.ts'
 
 export const UPDATE = 'standby-vm.update'
 const TEST = 'standby-vm.test'
+const MAX_MESSAGE = 500
+const UNEXPECTED = 'An unexpected error occurred. See the logs of the host.'
 
 export type StandbyService = ReturnType<typeof createStandbyService>
 
 export const noBackupOn = (targetName: string) =>
   new ApiError('illegal_state', `"${targetName}" has no backup of the source VM. Check the job that backs it up.`)
 
-/** Standby VMs: which backup each one gets, and its tasks. The VM feature writes the disks and starts them. */
-export function createStandbyService(context: BackupContext, targets: TargetService, catalog: Catalog) {
-  const { core, ports, repositories } = context
-  const states = openRecords(core.store, standbyStateRecord)
-  const stateOf = async (id: string) => (await states.get(id))?.value
-  const vms = () => ports.vmBackups.standbys
+/** Standby VMs: which backup each one gets, and its tasks. */
+export function createStandbyService(context: BackupContext, ports: Pick<Ports, 'backupCatalog' | 'cluster'>) {
+  const { core, checks, standbys: states } = context
   /** The tests that are running on this host. */
   const tests = new Map<string, { vmId: string; end: AbortController }>()
 
@@ -47,7 +48,7 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
     ]
     const now = Date.now()
     return await Promise.all(
-      standbys.map(async standby => ({ standby, state: await stateOf(standby.id), networks, now })),
+      standbys.map(async standby => ({ standby, state: await states.get(standby), networks, now })),
     )
   }
 
@@ -74,66 +75,73 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
   const resources = createResourceService(core, standbyKind, {
     async check(next) {
       if (next.config.sourceInstallationId !== undefined) core.level.require(3, 'Choosing the source installation')
-      await vms().check(next)
+      for (const poolId of [next.config.poolId ?? undefined, ...next.config.diskMappings.map(each => each.poolId)]) {
+        await checks.pool(poolId)
+        // Only pools that store files have thick volumes.
+        if (await passes(() => checks.pool(poolId, 'thick'))) continue
+        const message = 'A standby VM needs local storage, a Disk pool or an NFS pool. Move its disks after a failover.'
+        throw new ApiError('invalid_request', message, { details: { field: 'poolId' } })
+      }
       return undefined
     },
     view: async standbys => (await judge(standbys)).map(viewOf),
   })
   const { store } = resources
 
-  const changed = async (id: string) => {
-    if (await store.has(id)) core.events.resource('standby-vms', id, 'updated')
-  }
-  /** Other hosts and the UI learn that it has begun and ended. */
-  const announce = async <T extends { id: string }>(standby: StoredStandby, task: T) => {
-    await changed(standby.id)
-    core.tasks
-      .wait(task.id)
-      .then(() => changed(standby.id))
-      .catch(() => {})
-    return task
-  }
-  const startTask = async (
+  const startTask = (
     standby: StoredStandby,
     spec: { kind: string; title: string; cancellable: boolean },
     by: Requestor,
     run: (task: TaskContext) => Promise<void>,
-  ) =>
-    await announce(
-      standby,
-      await core.tasks.start({ ...spec, targets: [standbyRef(standby)], requestor: by.name }, run),
-    )
+  ) => core.tasks.start({ ...spec, targets: [standbyRef(standby)], requestor: by.name }, run)
+
+  /** Stores why an update has failed, or with null that it has succeeded. Never rejects. */
+  const noteError = async (standby: StoredStandby, cause: unknown) => {
+    const isUnexpected = cause !== null && !(cause instanceof ApiError)
+    if (isUnexpected) core.log.warn({ err: cause, standby: standby.name }, 'a standby VM was not updated')
+    const error = isUnexpected ? UNEXPECTED : (cause?.message.slice(0, MAX_MESSAGE) ?? null)
+    try {
+      if ((await states.get(standby)).error !== error) await states.change(standby, { error })
+    } catch (err) {
+      core.log.debug({ err }, 'the status of a standby VM was not stored')
+    }
+  }
 
   /** An update may wait for a lost target for ever, and a failover or a deletion cannot. */
   const interrupt = (id: string) => core.tasks.preempt(id, UPDATE, TEST)
 
   /** A cancelled task does not wait for a target that hangs. */
   const listBackups = async (standby: StoredStandby, { signal }: TaskContext) => {
-    const target = await targets.require(standby.config.backupTargetId)
     signal.throwIfAborted()
     const aborted = Promise.withResolvers<never>()
     signal.addEventListener('abort', () => aborted.reject(signal.reason))
-    return { target, backups: await Promise.race([catalog.reread(target), aborted.promise]) }
+    return await Promise.race([
+      ports.backupCatalog.backupsOn(standby.config.backupTargetId, { reread: true }),
+      aborted.promise,
+    ])
   }
 
-  const choose = async (config: StandbyVmConfig, state: StandbyState | undefined, backups: readonly Backup[]) =>
-    backupsFor(config, state, backups, await hereFor(context, (await thisInstallation(context)).id, config.sourceVmId))
+  const choose = async (config: StandbyVmConfig, state: StandbyState | undefined, backups: readonly Backup[]) => {
+    const { id, hostId } = await ports.cluster.get()
+    const vmCreatedAt = context.records.find(config.sourceVmId)?.createdAt
+    return backupsFor(config, state, backups, { installationId: id ?? hostId, vmCreatedAt, now: Date.now() })
+  }
 
   const bringUpToDate = async (standby: StoredStandby, task: TaskContext) => {
     try {
-      await vms().settle(standby, task)
-      const { target, backups } = await listBackups(standby, task)
-      const { newest, held, isBehind } = await choose(standby.config, await stateOf(standby.id), backups)
-      if (newest === undefined) throw noBackupOn(target.name)
+      await finishUpdate(context, standby, task)
+      const { targetName, backups } = await listBackups(standby, task)
+      const { newest, held, isBehind } = await choose(standby.config, await states.get(standby), backups)
+      if (newest === undefined) throw noBackupOn(targetName)
       const wanted = isBehind ? newest : held
       if (wanted === undefined) task.log('The target has no newer backup')
       else {
         const source = sourceOf(wanted, standby.config)
-        await vms().update(standby, { backupId: wanted.id, time: wanted.time, sinceId: held?.id, source }, task)
+        await update(context, standby, { backupId: wanted.id, time: wanted.time, sinceId: held?.id, source }, task)
       }
-      await vms().noteError(standby, null)
+      await noteError(standby, null)
     } catch (error) {
-      if (!task.signal.aborted) await vms().noteError(standby, messageOf(context, error))
+      if (!task.signal.aborted) await noteError(standby, error)
       throw error
     }
   }
@@ -142,29 +150,27 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
     await interrupt(id)
     const standby = await store.require(id)
     const spec = { kind: 'standby-vm.delete', title: `Delete standby VM ${standby.name}`, cancellable: false }
-    let outcome: Promise<void> | undefined
-    const task = await startTask(standby, spec, { name: 'system' }, task => {
-      outcome = vms().remove(standby, task)
-      return outcome
-    })
-    await core.tasks.wait(task.id)
-    await (outcome ?? Promise.reject(CANCELLED))
+    const { result } = await withResult(core.tasks, keep =>
+      startTask(standby, spec, BY_THE_SERVICE, task => keep(deleteWithDisks(context, standby, task))),
+    )
+    await result
   }
 
   const requireSource = async (config: StandbyVmConfig) => {
-    const target = await targets.require(config.backupTargetId)
-    // Throws if only another host reaches it.
-    await repositories.open(target.config)
+    // Throws if only another host reaches the target.
+    await context.repositories().open(config.backupTargetId)
+    const list = (reread: boolean) => ports.backupCatalog.backupsOn(config.backupTargetId, { reread })
     const hasSource = async (all: Backup[]) => (await choose(config, undefined, all)).newest !== undefined
-    if ((await hasSource(await catalog.of(target))) || (await hasSource(await catalog.reread(target)))) return
+    const { targetName, backups } = await list(false)
+    if ((await hasSource(backups)) || (await hasSource((await list(true)).backups))) return
     if (config.sourceInstallationId === undefined)
-      throw new ApiError('invalid_request', noBackupOn(target.name).message, { details: { field: 'sourceVmId' } })
-    const message = `"${target.name}" has no backup of the source VM from this installation. Choose another.`
+      throw new ApiError('invalid_request', noBackupOn(targetName).message, { details: { field: 'sourceVmId' } })
+    const message = `"${targetName}" has no backup of the source VM from this installation. Choose another.`
     throw new ApiError('invalid_request', message, { details: { field: 'sourceInstallationId' } })
   }
 
   return {
-    stateOf,
+    noteError,
     choose,
     remove,
     resources: {
@@ -190,20 +196,21 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
     },
 
     /** For a paused standby, which must not get a newer backup. */
-    async settle(id: string, by: Requestor) {
+    async finishUpdate(id: string, by: Requestor) {
       const standby = await store.require(id)
       const spec = { kind: UPDATE, title: `Finish the update of standby VM ${standby.name}`, cancellable: true }
-      return await startTask(standby, spec, by, task => vms().settle(standby, task))
+      return await startTask(standby, spec, by, task => finishUpdate(context, standby, task))
     },
 
     async startTest(id: string, { minutes }: { minutes: number }, by: Requestor) {
       const standby = await store.require(id)
       const end = new AbortController()
-      const started = await vms().startTest(standby, { kind: TEST, seconds: minutes * 60, end: end.signal }, by)
+      await context.whenRecovered()
+      const started = await startTest(context, standby, { kind: TEST, seconds: minutes * 60, end: end.signal }, by)
       tests.set(id, { vmId: started.vmId, end })
       const forget = () => void tests.delete(id)
       core.tasks.wait(started.task.id).then(forget, forget)
-      await announce(standby, started.task)
+      core.events.resource('standby-vms', id, 'updated')
       return started
     },
 
@@ -217,7 +224,8 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
 
     async failOver(id: string, wanted: StandbyVmFailover, by: Requestor) {
       const standby = await store.require(id)
-      await vms().checkFailover(standby, wanted)
+      await context.whenRecovered()
+      await planFailover(context, standby, wanted)
       await interrupt(id)
       const spec = { kind: 'standby-vm.fail-over', title: `Fail over to standby VM ${standby.name}`, cancellable: true }
       return await startTask(standby, spec, by, async task => {
@@ -228,7 +236,7 @@ export function createStandbyService(context: BackupContext, targets: TargetServ
           const advice = 'To use the state that the standby has, fail over without the update.'
           throw new ApiError(cause.code, `${cause.message} ${advice}`, { cause })
         }
-        await vms().failOver(standby, wanted, by, task)
+        await failOver(context, standby, wanted, by, task)
       })
     },
   }

@@ -1,7 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { repeatEvery } from '../../core/lib/repeat.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { withResult } from '../../core/tasks/with-result.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { type Contents, parseContents } from '../backup/contents.ts'
 import { hasHalted, planBootTest, watchBoot, withExclusions } from '../backup/restore/boot-test.ts'
@@ -12,15 +14,17 @@ import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { Caller } from '../restrictions/restrictions.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { Held, StoredStandby } from './standby.kind.ts'
-import type { StandbyTest } from './standby.port.ts'
 import { mappingOf, standbyRef } from './standby.rules.ts'
 import type { StandbyVmFailover } from './standby.schema.ts'
-import { settle } from './update.ts'
+import { finishUpdate } from './update.ts'
 
 /** The two ways to start a standby: on overlays for a test, and on its own disks for good. */
 
 const AGENT_SECONDS = 600
-const LOOK_MS = 1_000
+const PROGRESS_MS = 1_000
+
+/** `kind` is that of its task; `end` ends it early, without failing. */
+type StandbyTest = { kind: string; seconds: number; end: AbortSignal }
 
 function volumeOf(held: Held, diskId: string): string {
   const disk = held.disks.find(({ id }) => id === diskId)
@@ -72,11 +76,11 @@ async function observe(
   const message = withExclusions(outcome.message, excludedDisks)
   task.log(message)
   await context.standbys.change(standby, { lastTest: { status, message, at: new Date().toISOString() } })
-  while (!end.aborted && elapsed() < seconds) {
-    task.signal.throwIfAborted()
-    progress()
-    if (await context.observer.until(vmId, hasHalted, LOOK_MS, task.signal)) return
-  }
+  if (end.aborted) return
+  using _progress = repeatEvery(PROGRESS_MS, progress)
+  await context.observer
+    .until(vmId, hasHalted, 1000 * (seconds - elapsed()), signal)
+    .catch(() => task.signal.throwIfAborted())
 }
 
 export async function startTest(context: BackupContext, standby: StoredStandby, test: StandbyTest, by: Requestor) {
@@ -86,7 +90,7 @@ export async function startTest(context: BackupContext, standby: StoredStandby, 
   const plan = await planBootTest(context, { ...contents, name: standby.name })
   const spec = { kind: test.kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] }
   return await createInTask(context, plan, spec, async (created, task) => {
-    await settle(context, standby, task)
+    await finishUpdate(context, standby, task)
     if ((await standbys.requireHeld(standby)).backupTime !== held.backupTime)
       throw new ApiError('locked', `"${standby.name}" has just been updated. Try again.`)
     const linked = await linkDisks(context, created, held, task)
@@ -132,14 +136,13 @@ export async function failOver(
   task: TaskContext,
 ): Promise<void> {
   const { core, standbys, tools } = context
-  await settle(context, standby, task)
+  await finishUpdate(context, standby, task)
   const { plan, start, backupTime } = await planFailover(context, standby, wanted, by)
   for (const { disk } of plan.disks) await tools.storage.refuseIncomplete(disk.volumeId, undefined)
   task.signal.throwIfAborted()
   const { name } = plan.record
   for (const note of plan.notes) task.log(note)
   task.log(`Creating ${name} from the state of ${backupTime}`)
-  let outcome: Promise<void> | undefined
   const complete = async ({ id }: StoredVm, own: TaskContext) => {
     await defineNewVm(context, plan)
     await runSteps(tools, id, [{ kind: 'setReady' }], own)
@@ -147,10 +150,9 @@ export async function failOver(
     if (start) await runSteps(tools, id, [{ kind: 'start' }], own)
   }
   const spec = { kind: 'vm.restore', title: `Create ${name} from its standby`, by }
-  const created = await createInTask(context, plan, spec, (vm, own) => {
-    outcome = complete(vm, own)
-    return outcome
-  })
-  await core.tasks.wait(created.task.id)
-  await (outcome ?? Promise.reject(new ApiError('illegal_state', `The creation of ${name} was cancelled.`)))
+  const { result } = await withResult(
+    core.tasks,
+    async keep => (await createInTask(context, plan, spec, (vm, own) => keep(complete(vm, own)))).task,
+  )
+  await result
 }

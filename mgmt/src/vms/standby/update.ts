@@ -10,8 +10,7 @@ import { diskName } from '../backup/disk-name.rules.ts'
 import { explainUnreadable, withExport } from '../backup/restore/exports.ts'
 import { forEachDisk } from '../backup/restore/volumes.ts'
 import { volumeName } from '../lifecycle/vm.plan.ts'
-import type { HeldDisk, StoredStandby } from './standby.kind.ts'
-import type { StandbyUpdate } from './standby.port.ts'
+import type { HeldDisk, HeldSource, StoredStandby } from './standby.kind.ts'
 import { standbyRef } from './standby.rules.ts'
 import { volumeIdsOf } from './standby.store.ts'
 
@@ -42,9 +41,11 @@ export async function isHandedOver({ records, standbys }: BackupContext, standby
   )
 }
 
-export async function settle(context: BackupContext, standby: StoredStandby, task: TaskContext): Promise<void> {
+/** Completes an update that was committed, and removes the remains of any other. Needs no target. */
+export async function finishUpdate(context: BackupContext, standby: StoredStandby, task: TaskContext): Promise<void> {
   const { standbys, tools } = context
   const { layers } = tools.storage
+  await context.whenRecovered()
   if (await isHandedOver(context, standby)) {
     await standbys.forget(standby)
     throw new ApiError('illegal_state', `"${standby.name}" has already failed over, and is an ordinary VM now.`)
@@ -68,6 +69,25 @@ export async function settle(context: BackupContext, standby: StoredStandby, tas
   }
   for (const volumeId of spareVolumeIds) await tools.storage.deleteVolume(volumeId)
   await standbys.change(standby, { isSettled: true, spareVolumeIds: [] })
+}
+
+export async function deleteWithDisks(
+  context: BackupContext,
+  standby: StoredStandby,
+  task: TaskContext,
+): Promise<void> {
+  const { standbys } = context
+  await context.whenRecovered()
+  if (!(await isHandedOver(context, standby))) {
+    const { held, spareVolumeIds } = await standbys.get(standby)
+    await standbys.change(standby, {
+      held: null,
+      isSettled: false,
+      spareVolumeIds: [...spareVolumeIds, ...volumeIdsOf(held)],
+    })
+    await finishUpdate(context, standby, task)
+  }
+  await standbys.forget(standby)
 }
 
 /** A volume is kept unless its disk has shrunk or is mapped to another pool, or it is no longer as it was written. */
@@ -103,15 +123,25 @@ async function writeOverlay(context: BackupContext, disk: PlannedDisk, socket: s
   const neededBytes = changedBytes + Math.min(changedBytes, unallocatedBytes)
   const { spareBytes } = await layers.space(volumeId)
   if (neededBytes > spareBytes) throw noSpace(neededBytes, spareBytes)
-  const [base, overlay] = [await fileOf(context, volumeId), await layers.nextFile(volumeId)]
+  const base = await fileOf(context, volumeId)
+  const overlay = await layers.nextFile(volumeId)
   await layers.add(volumeId, base, overlay)
   return { path: overlay.path, bytes: await driver.backups.writeChanges(changes, { base, overlay }, task) }
 }
 
+/**
+ * Applies a backup, after `finishUpdate`. However it ends, the standby has either its former state or the new one.
+ * `sinceId` is the backup that its disks equal now, if the target still has it.
+ */
 export async function update(
   context: BackupContext,
   standby: StoredStandby,
-  { backupId, time, sinceId, source }: StandbyUpdate,
+  {
+    backupId,
+    time,
+    sinceId,
+    source,
+  }: { backupId: string; time: string; sinceId: string | undefined; source: HeldSource | undefined },
   task: TaskContext,
 ): Promise<void> {
   const { core, standbys, tools } = context
@@ -176,9 +206,9 @@ export async function update(
     await standbys.change(standby, { held, spareVolumeIds })
   } catch (error) {
     // The next task repeats it.
-    await settle(context, standby, task).catch(() => {})
+    await finishUpdate(context, standby, task).catch(() => {})
     throw error
   }
   task.log(`Wrote ${formatSize(writtenBytes)}`)
-  await settle(context, standby, task)
+  await finishUpdate(context, standby, task)
 }

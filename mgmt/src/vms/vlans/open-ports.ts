@@ -47,6 +47,7 @@ export function closeOpenPorts(context: VmContext, networks: NetworkPort): void 
 
   const worker = core.workers.addKeyed('vm-adapters', {
     title: 'Restricting network adapters to their VLANs and security groups',
+    mayHang: true,
     async run(id, { signal, again }) {
       if (!(await isOpen(id))) return
       if (context.own(id) === undefined) return again(ARRIVING_MS)

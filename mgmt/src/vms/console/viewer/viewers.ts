@@ -6,6 +6,7 @@ import type { Logger } from 'pino'
 import { ACCESS_CHECK_MS } from '../../../core/api/access.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { limitConnections, markAuthenticated } from '../../../core/http/limits.ts'
+import { repeatEvery } from '../../../core/lib/repeat.ts'
 import { type Holder, SYSTEM } from '../../../core/shares/share.rules.ts'
 import { createShares, type Release } from '../../../core/shares/shares.ts'
 import type { IdentityPort } from '../../../host/certificate/certificate.port.ts'
@@ -93,13 +94,12 @@ export function createViewers(
     } catch (error) {
       return sendResult(secured, error instanceof ApiError ? error.message : 'The console could not be opened.')
     }
-    const check = setInterval(() => ticket.stillAllowed() || socket.destroy(), ACCESS_CHECK_MS).unref()
+    using _check = repeatEvery(ACCESS_CHECK_MS, () => ticket.stillAllowed() || socket.destroy())
     try {
       await enterScreen(screen, deadline)
       sendResult(secured)
       await pipeline(secured, screen, secured)
     } finally {
-      clearInterval(check)
       screen.destroy()
     }
   }

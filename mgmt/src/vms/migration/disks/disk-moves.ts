@@ -269,6 +269,7 @@ export function createDiskMoves(
       const worker = core.workers.add('volume-moves', {
         title: 'Finishing interrupted moves of volumes',
         everyMs: recoverMs,
+        mayHang: true,
         when: () => mayHaveMoves,
         async run() {
           mayHaveMoves = false
