@@ -15,13 +15,13 @@ import type { NetworkPort } from '../network/network.port.ts'
 import { candidateOf } from '../network/security/membership.rules.ts'
 import type { ConnectionPort } from '../network/security/security.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
-import { shownMedia } from './devices/vm.media.ts'
-import { removalFinisher } from './devices/vm.removal.ts'
+import { shownMedia } from './context/vm.media.ts'
+import { removalFinisher } from './context/vm.removal.ts'
 import type { GuestAddresses } from './guest/addresses.ts'
 import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/cluster-cpu.ts'
 import { whyHostCannotRun } from './hardware/presets.rules.ts'
 import type { Layouts } from './layout/layouts.ts'
-import type { Checks } from './lifecycle/vm.checks.ts'
+import type { Checks } from './context/vm.checks.ts'
 import {
   AWAITING_REPAIR,
   NOT_REPAIRED,
@@ -30,8 +30,8 @@ import {
   SWITCHING_FILES,
   type VmLocks,
   vmLocks,
-} from './lifecycle/vm.locks.ts'
-import { type SpecOf, specResolver } from './lifecycle/vm.spec.ts'
+} from './context/vm.locks.ts'
+import { type SpecOf, specResolver } from './context/vm.spec.ts'
 import type { StepTools } from './lifecycle/vm.steps.ts'
 import type { Sampler } from './metrics/sampler.ts'
 import { resourcePoolKind } from './resource-pools/resource-pool.kind.ts'

@@ -8,7 +8,7 @@ import { testVmBackups } from '../../testing/vm-backups.ts'
 import { BY } from '../../testing/vms.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { beforeCopyingTop } from './layer-changes.ts'
+import { beforeCopyingTop } from '../snapshots/layer-changes.ts'
 
 const BLOCK = 256 * 1024
 const block = (at: number): ByteRange[] => [{ offset: at * BLOCK, length: BLOCK }]

@@ -14,7 +14,7 @@ import { cloneNames, hostNameOfClone } from '../customisation/clone-names.rules.
 import { type Customise, customisationOfClones } from '../customisation/of-clones.ts'
 import { withoutAddresses } from '../devices/device-config.ts'
 import { withOwnIdentity } from '../devices/identity.ts'
-import { newMac } from '../lifecycle/vm.checks.ts'
+import { newMac } from '../context/vm.checks.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planClone } from '../lifecycle/vm.plan.ts'

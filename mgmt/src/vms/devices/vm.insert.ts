@@ -4,7 +4,7 @@ import { redefine } from '../lifecycle/vm.edit.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { DRIVES, type Drive } from './vm.media.ts'
+import { DRIVES, type Drive } from '../context/vm.media.ts'
 
 /** Images for the CD drives of a VM that only other hosts have. */
 export type RemoteMedia = { [Key in Drive]?: string }

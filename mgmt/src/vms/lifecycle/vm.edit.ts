@@ -4,7 +4,7 @@ import { candidateOf } from '../../network/security/membership.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import { changedDevices, checkChangedDevices, refuseChanged } from '../devices/device-config.ts'
 import { busOf } from '../devices/devices.rules.ts'
-import { DRIVES, type Drive, isImageHere, mediaHere } from '../devices/vm.media.ts'
+import { DRIVES, type Drive, isImageHere, mediaHere } from '../context/vm.media.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmVerb } from '../vm.rules.ts'
@@ -12,7 +12,7 @@ import type { Vm, VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { notingChange } from './vm.defining.ts'
 import { forPreview, requireLevelFor } from './vm.level.ts'
-import { withSettings } from './vm.settings.ts'
+import { withSettings } from '../hardware/vm.settings.ts'
 
 const HARDWARE = [
   ...Object.keys(HardwareOptions.shape),

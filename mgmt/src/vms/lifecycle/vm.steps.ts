@@ -4,13 +4,13 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { storedBus } from '../devices/devices.rules.ts'
 import type { Layouts } from '../layout/layouts.ts'
-import type { StartGate } from '../power/start-gate.ts'
+import type { StartGate } from '../context/start-gate.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
-import type { Checks } from './vm.checks.ts'
+import type { Checks } from '../context/vm.checks.ts'
 import { describeStep, type Step } from './vm.plan.ts'
-import type { SpecOf } from './vm.spec.ts'
+import type { SpecOf } from '../context/vm.spec.ts'
 
 export interface StepTools {
   /** Before each start: checks the pinning, and puts the current cluster baseline into the definition. */

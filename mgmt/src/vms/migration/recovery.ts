@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { RunContext } from '../../core/workers/workers.ts'
-import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
+import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import { disksAvailable } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { VmContext } from '../vm.context.ts'

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
-import { mediaHere } from '../devices/vm.media.ts'
+import { mediaHere } from '../context/vm.media.ts'
 import { isOff, startVm } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { VmContext } from '../vm.context.ts'

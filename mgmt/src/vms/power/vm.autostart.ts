@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { unlessLocked } from '../../core/tasks/when-unlocked.ts'
 import type { RunContext } from '../../core/workers/workers.ts'
-import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
+import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from './vm.power.ts'

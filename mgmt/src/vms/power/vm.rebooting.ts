@@ -1,4 +1,4 @@
-import { BY_THE_SERVICE, REPAIR_RETRY_MS } from '../lifecycle/vm.tasks.ts'
+import { BY_THE_SERVICE, REPAIR_RETRY_MS } from '../context/vm.tasks.ts'
 import type { VmContext } from '../vm.context.ts'
 import { actOnVm } from './vm.power.ts'
 import { rebootJournal } from './vm.reboot.ts'

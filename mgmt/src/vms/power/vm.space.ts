@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { remainingDisks } from '../lifecycle/vm.spec.ts'
+import { remainingDisks } from '../context/vm.spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 

@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
-import { emptyIfNotFound } from '../clones/vm.original.ts'
+import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { type SnapshotContext, sameFile } from './snapshot.context.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 

@@ -1,5 +1,5 @@
-import { switchFiles } from '../lifecycle/vm.locks.ts'
-import { remainingDisks } from '../lifecycle/vm.spec.ts'
+import { switchFiles } from '../context/vm.locks.ts'
+import { remainingDisks } from '../context/vm.spec.ts'
 import { withRunningHardware } from '../restrictions/saved-memory.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'

@@ -9,7 +9,7 @@ import type { Ports } from '../../feature.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { passes } from '../backup/restore/settings.ts'
-import { BY_THE_SERVICE } from '../lifecycle/vm.tasks.ts'
+import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import { type StandbyState, type StoredStandby, standbyKind } from './standby.kind.ts'
 import {
   backupsFor,

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Hardware } from '../domain-xml/spec.ts'
-import type { ClusterPresets } from '../hardware/cluster-cpu.ts'
-import { OPTION_PRESETS } from '../hardware/hardware.rules.ts'
-import { presetGrowth, presetSecurity } from '../hardware/presets.rules.ts'
+import type { ClusterPresets } from './cluster-cpu.ts'
+import { OPTION_PRESETS } from './hardware.rules.ts'
+import { presetGrowth, presetSecurity } from './presets.rules.ts'
 import type { VmConfig, VmUpdate } from '../vm.schema.ts'
 
 /** What the optional settings mean while they are not set. */
