@@ -94,7 +94,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
       return features.vms.service.failover
     },
     get protection() {
-      return features.failover.service
+      return failover.service
     },
     get vmBackups() {
       return features.vms.service.backups
@@ -121,10 +121,10 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
       return features.cluster.service
     },
     get placement() {
-      return features.cluster.service.peers
+      return cluster.service.peers
     },
     get peers() {
-      return features.cluster.service.peers
+      return cluster.service.peers
     },
     get certificate() {
       return features.certificate.service
@@ -177,11 +177,13 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const storage = storageFeature(context, ports)
   const disks = disksFeature(context, ports)
   const networks = networksFeature(context, ports)
+  const cluster = clusterFeature(context, ports)
+  const failover = failoverFeature(context, ports)
   const vms = vmsFeature(context, ports)
   /** In the order in which they start. */
   const features = {
     // The others may write to its store when they start.
-    cluster: clusterFeature(context, ports),
+    cluster,
     hosts,
     // Before any task starts.
     timeline: timelineFeature(context, ports),
@@ -189,7 +191,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     maintenance,
     rollingRestart: rollingRestartFeature(context, ports),
     // No VM starts before it is known whether another host has taken it over.
-    failover: failoverFeature(context, ports),
+    failover,
     firewall: firewallFeature(context, ports),
     // An unconfirmed change is reverted before the others start, which may take long.
     changes,

@@ -15,12 +15,6 @@ import type { NetworkPort } from '../network/network.port.ts'
 import { candidateOf } from '../network/security/membership.rules.ts'
 import type { ConnectionPort } from '../network/security/security.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
-import { shownMedia } from './context/vm.media.ts'
-import { removalFinisher } from './context/vm.removal.ts'
-import type { GuestAddresses } from './guest/addresses.ts'
-import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/cluster-cpu.ts'
-import { whyHostCannotRun } from './hardware/presets.rules.ts'
-import type { Layouts } from './layout/layouts.ts'
 import type { Checks } from './context/vm.checks.ts'
 import {
   AWAITING_REPAIR,
@@ -31,8 +25,14 @@ import {
   type VmLocks,
   vmLocks,
 } from './context/vm.locks.ts'
+import { shownMedia } from './context/vm.media.ts'
+import { removalFinisher } from './context/vm.removal.ts'
 import { type SpecOf, specResolver } from './context/vm.spec.ts'
-import type { StepTools } from './lifecycle/vm.steps.ts'
+import type { StepTools } from './context/vm.tools.ts'
+import type { GuestAddresses } from './guest/addresses.ts'
+import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/cluster-cpu.ts'
+import { whyHostCannotRun } from './hardware/presets.rules.ts'
+import type { Layouts } from './layout/layouts.ts'
 import type { Sampler } from './metrics/sampler.ts'
 import { resourcePoolKind } from './resource-pools/resource-pool.kind.ts'
 import { partitionOf, poolIdOf } from './resource-pools/tree.rules.ts'
@@ -79,8 +79,12 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   presets(): Promise<ClusterPresets>
   whyNoVms: MaintenancePort['whyNoVms']
   whyNotHere: ProtectionPort['whyNotHere']
-  /** Completes the arrival of a VM that another host has handed over, and the customisation of a clone. */
+  /** Completes what a VM needs before it is used: its arrival from another host, and the customisation of a clone. */
   finishArrival(id: string): Promise<void>
+  /** Where the parts above add their steps to `finishArrival` and to `tools.deleteDependents`. */
+  readonly hooks: Record<'arrival' | 'deletion', ((id: string) => Promise<void>)[]>
+  /** Why clones did not get their own identity. */
+  readonly customisationProblems: Map<string, string>
   /** Drops what is cached about a deleted VM, and reports the deletion. */
   forget(id: string): void
   /** Whether a guest agent has responded in the VM before. */
@@ -126,19 +130,20 @@ export function createContext(
     layouts: Layouts
     sampler: Sampler
     guestAddresses: Pick<GuestAddresses, 'of'>
-    finishArrival: VmContext['finishArrival']
     follow: VmContext['follow']
     hasAgent: VmContext['hasAgent']
-    /** Why a clone did not get its own identity. */
-    customisationProblem(id: string): string | undefined
-    gate(): StepTools['gate']
-  } & Pick<StepTools, 'deleteDependents' | 'refuseInSnapshot' | 'refuseFrozen'>,
+  } & Pick<StepTools, 'gate' | 'refuseInSnapshot' | 'refuseFrozen'>,
 ): VmContext {
   const { records, observer, sampler, guestAddresses } = parts
   const { storage, networks } = ports
   const specs = new Map<string, VmSpec>()
   const { assertFree, ...locks } = vmLocks(core, records)
   const shuttingDown = new Set<string>()
+  const customisationProblems = new Map<string, string>()
+  const hooks: VmContext['hooks'] = { arrival: [], deletion: [] }
+  const runHooks = async (name: keyof typeof hooks, id: string) => {
+    for (const hook of hooks[name]) await hook(id)
+  }
   const resolve = specResolver(storage, networks)
   /** Another tool may have taken a snapshot: the files in the definition are the volumes' current ones. */
   const noteFiles = async ({ id: vmId, config }: Pick<StoredVm, 'id' | 'config'>, observed: ObservedVm | undefined) => {
@@ -168,7 +173,8 @@ export function createContext(
   /** Comparing takes longest when many VMs are listed, and its result seldom changes. */
   const drifts = new WeakMap<ObservedVm, { spec: VmSpec | undefined; drift: string | undefined }>()
   const drift = (id: string): string | undefined => {
-    const [observed, spec] = [observer.get(id), specs.get(id)]
+    const observed = observer.get(id)
+    const spec = specs.get(id)
     if (observed === undefined) return undefined
     const known = drifts.get(observed)
     if (known !== undefined && known.spec === spec) return known.drift
@@ -190,7 +196,8 @@ export function createContext(
   }
 
   const view = (record: StoredVm): Vm => {
-    const [observed, point] = [observer.get(record.id), sampler.latest(record.id)]
+    const observed = observer.get(record.id)
+    const point = sampler.latest(record.id)
     const taskId = core.tasks.holder(record.id)?.id ?? null
     return viewOf(shownMedia(record, storage), {
       observed,
@@ -203,7 +210,7 @@ export function createContext(
       isShuttingDown: shuttingDown.has(record.id),
       drift: drift(record.id),
       restoreProblem: taskId === null ? whyHeld(record.id) : undefined,
-      customisationProblem: parts.customisationProblem(record.id),
+      customisationProblem: record.config.customisation && customisationProblems.get(record.id),
       hasAgent: parts.hasAgent(record.id),
       highAvailability: ports.protection.protectionOf(record.id),
       cpuPercent: rounded(point?.cpuPercent, 10),
@@ -220,9 +227,7 @@ export function createContext(
     observer,
     checks: parts.checks,
     tools: {
-      get gate() {
-        return parts.gate()
-      },
+      gate: parts.gate,
       records,
       driver,
       storage,
@@ -237,7 +242,7 @@ export function createContext(
       finishRemovals: removalFinisher({ core, records, driver, storage, specOf }),
       checks: parts.checks,
       layouts: parts.layouts,
-      deleteDependents: parts.deleteDependents,
+      deleteDependents: ({ id }) => runHooks('deletion', id),
       refuseInSnapshot: parts.refuseInSnapshot,
       refuseFrozen: parts.refuseFrozen,
       invalidateDefinition: id => void specs.delete(id),
@@ -250,7 +255,7 @@ export function createContext(
     virtualisation: ports.hosts.virtualisation,
     presets: () => clusterPresets(core, ports.placement.commonCpuLevel()),
     whyNoVms: ports.maintenance.whyNoVms,
-    whyNotHere: async vmId => await ports.protection.whyNotHere(vmId),
+    whyNotHere: vmId => ports.protection.whyNotHere(vmId),
     awaitNetworks: id => ports.networks.awaitConnected(records.find(id)?.config.nics ?? []),
     security: {
       isTracked: vm =>
@@ -259,7 +264,9 @@ export function createContext(
       connectionsOf: async ids => await ports.connections.connectionsOf(ids),
       adopt: async connections => await ports.connections.adopt(connections),
     },
-    finishArrival: parts.finishArrival,
+    finishArrival: id => runHooks('arrival', id),
+    hooks,
+    customisationProblems,
     hasAgent: parts.hasAgent,
     forget(id) {
       specs.delete(id)

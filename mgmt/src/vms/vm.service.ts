@@ -10,12 +10,19 @@ import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
 import { createScreenshots } from './console/screenshots.ts'
+import { vmChanges } from './context/vm.changes.ts'
+import { createChecks } from './context/vm.checks.ts'
+import { RESTORING } from './context/vm.locks.ts'
+import { shownMedia } from './context/vm.media.ts'
+import { BY_THE_SERVICE } from './context/vm.tasks.ts'
 import { createCustomiser } from './customisation/customiser.ts'
 import { createDeviceService, type DeviceService, type VmWithRevision } from './devices/device.service.ts'
 import { growDisk } from './devices/vm.devices.ts'
 import { insertLater, supersedeInserts } from './devices/vm.insert.ts'
-import { shownMedia } from './context/vm.media.ts'
-import { createVmFailover, type FailoverTimes, type VmFailover } from './failover/index.ts'
+import { createAdmission } from './failover/admission.ts'
+import { createVmFailover, type VmFailover } from './failover/index.ts'
+import { createPowerStates } from './failover/power-states.ts'
+import { type FailoverTimes, startAfterFailure } from './failover/start.ts'
 import { createFolderService, type FolderService } from './folders/folder.service.ts'
 import { createGuestAddresses } from './guest/addresses.ts'
 import { createAgents } from './guest/agent.ts'
@@ -25,19 +32,15 @@ import { type ImportPreview, type ImportPreviewRequest, VmImport } from './impor
 import { previewImport } from './import/preview.ts'
 import { importVm } from './import/vm.import.ts'
 import { createLayouts } from './layout/layouts.ts'
-import { vmChanges } from './context/vm.changes.ts'
-import { createChecks } from './context/vm.checks.ts'
 import { createVm, deleteVm, previewVm } from './lifecycle/vm.create.ts'
 import { previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
 import { requireLevelFor } from './lifecycle/vm.level.ts'
-import { RESTORING } from './context/vm.locks.ts'
-import { BY_THE_SERVICE } from './context/vm.tasks.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler, type Sampler } from './metrics/sampler.ts'
 import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts'
 import { moveDisks } from './migration/disks/vm-disks.ts'
 import { volumeUsers } from './migration/disks/volume-users.ts'
-import { createMigrationService, type MigrationPlacement, type MigrationService } from './migration/index.ts'
+import { createMigrationService, type MigrationService } from './migration/index.ts'
 import { exportVm } from './ovf/vm.export.ts'
 import { createAutostart } from './power/vm.autostart.ts'
 import { actOnVm, startForUser } from './power/vm.power.ts'
@@ -128,7 +131,7 @@ function standalone(): never {
   throw new ApiError('illegal_state', 'This host is not in a cluster.')
 }
 
-/** `ports` are read when they are needed, so they may be set after this. */
+/** Creates the parts from the lowest layer to the highest (see the README of the service). */
 export function createVmService(
   shared: Core,
   driver: VmDriver,
@@ -147,7 +150,7 @@ export function createVmService(
   const configOf = (id: string) => records.find(id)?.config
   const sampler = createSampler(driver, core, anyRuns, configOf)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
-  const { storage, networks, hosts, maintenance } = ports
+  const { storage, networks, hosts, maintenance, placement, protection, peers } = ports
   const folders = createFolderService(core)
   const standbys = standbyStates(core)
   const checks = createChecks(records, storage, networks, hosts, folders, maintenance, standbys)
@@ -156,6 +159,8 @@ export function createVmService(
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
   const guestAddresses = createGuestAddresses(core.workers, driver, { agentOf, runningIds, configOf, notifyUpdated })
+  const gateContext = { core, records, driver, placement, protection, snapshotsOf: snapshotStore.ofVm }
+  const power = createPowerStates(gateContext)
   const context = createContext(core, driver, ports, {
     records,
     observer,
@@ -163,41 +168,16 @@ export function createVmService(
     guestAddresses,
     layouts,
     sampler: { ...sampler, forget: metricsMoves.forget },
-    // These call services that need the context themselves, and so are created after it.
-    customisationProblem: id => customiser.problemOf(id),
-    gate: () => failover.gate,
-    async deleteDependents(vm) {
-      await snapshots.forget(vm)
-      await schedules.forget(vm.id)
-      await seenAgents.forget(vm.id)
-      await failover.forget(vm.id)
-      await backups.forget(vm.id)
-    },
-    async finishArrival(id) {
-      await migration.finishArrival(id)
-      await customiser.finish(id)
-    },
+    gate: { ...power, ...createAdmission(gateContext) },
     follow: changes.follow,
     hasAgent: seenAgents.has,
     refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, volumeId),
     refuseFrozen: (volumeId, path) => refuseFrozen(snapshotStore, volumeId, path),
   })
+  context.hooks.deletion.push(seenAgents.forget)
   const autostart = createAutostart(context)
   const snapshots = createSnapshotService(context, snapshotStore, storage)
   const schedules = createScheduleService(context, snapshots)
-  const placement: MigrationPlacement = {
-    otherHost: async (...wanted) => await ports.placement.otherHost(...wanted),
-    otherHosts: async (...of) => await ports.placement.otherHosts(...of),
-    hostToStartOn: async vm => await ports.placement.hostToStartOn(vm),
-    localResources: async vm => await ports.placement.localResources(vm),
-    hostStatuses: async () => await ports.placement.hostStatuses(),
-  }
-  const cluster = { placement: () => ports.placement, protection: () => ports.protection }
-  const failover: VmFailover = createVmFailover(
-    { ...context, ...cluster, schedules, autostart, snapshotsOf: snapshotStore.ofVm },
-    { migrate: vm => migration.relocate(vm, BY_THE_SERVICE), finishMerges: snapshots.finishMerges },
-    options.failoverTimes,
-  )
   const usage = usageOf(records, snapshotStore, context.powerOf, standbys)
   const diskMoves = createDiskMoves(core, storage.moves, volumeUsers(context, usage))
   const migration = createMigrationService(context, {
@@ -205,16 +185,19 @@ export function createVmService(
     schedules,
     placement,
     hostName: hosts.hostName,
-    peers: {
-      openStream: async (...to) => await ports.peers.openStream(...to),
-      serveStreams: serve => ports.peers.serveStreams(serve),
-    },
+    peers,
+    startAfterFailure: (id, task) => startAfterFailure(context, id, task, options.failoverTimes),
     members: options.peers ?? standalone,
     shutdownMs: options.shutdownMs,
     snapshots: snapshotStore,
   })
+  const failover = createVmFailover(
+    { ...context, ...gateContext, schedules, autostart },
+    { power, migrate: vm => migration.relocate(vm, BY_THE_SERVICE), finishMerges: snapshots.finishMerges },
+    options.failoverTimes,
+  )
   const guests = createGuestService(context, agentOf)
-  const backups: VmBackups = createVmBackups({ ...context, networks, guests, agentOf, standbys }, options.repositories)
+  const backups = createVmBackups({ ...context, networks, guests, agentOf, standbys }, options.repositories)
   const customiser = createCustomiser(context, agentOf, options)
   const consoles = createConsoleSessions(driver)
   const screenshot = createScreenshots(driver)

@@ -3,11 +3,12 @@ import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import type { VmDisk } from '../devices/device-config.schema.ts'
+import { diskOf } from '../context/vm.disks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
-import { isOff } from '../power/vm.power.ts'
+import type { VmDisk } from '../devices/device-config.schema.ts'
+import { isOff, refuseElsewhere } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type BackupContext, diskOf, messageOf } from './backup.context.ts'
+import { type BackupContext, messageOf } from './backup.context.ts'
 import type { Consistency, VmBackupRequest, VmBackupResult } from './backup.port.ts'
 import { checkpointStore } from './checkpoint.store.ts'
 import { filesToBackUp } from './contents.ts'
@@ -47,8 +48,7 @@ export async function backUp(
   const checkpoints = checkpointStore(core)
   const repositories = context.repositories()
   const { repository, repositoryId } = await repositories.open(targetId)
-  const elsewhere = await context.whyNotHere(vm.id)
-  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
+  await refuseElsewhere(context, vm.id)
   await context.finishArrival(vm.id)
   const { included = [], excluded = [] } = Object.groupBy(remainingDisks(vm.config), ({ id }) =>
     excludedDiskIds.includes(id) ? 'excluded' : 'included',

@@ -1,15 +1,10 @@
 import type { RepositoryPort } from '../../backups/repository.port.ts'
-import { notFound } from '../../core/api/errors.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import type { Ask } from '../guest/agent.ts'
 import type { GuestService } from '../guest/guest.service.ts'
-import { remainingDisks } from '../context/vm.spec.ts'
 import type { StandbyStates } from '../standby/standby.store.ts'
 import type { VmContext } from '../vm.context.ts'
-import type { StoredVm } from '../vm.store.ts'
 import type { BackupRef } from './backup.port.ts'
-import { diskName } from './disk-name.rules.ts'
-import type { BackupDisk } from './driver/backup.driver.ts'
 
 /** Shared by backing up and restoring. */
 export interface BackupContext extends VmContext {
@@ -23,24 +18,6 @@ export interface BackupContext extends VmContext {
   /** Resolves when the temporary VMs and exports that a crash has left are gone. Throws without the hypervisor. */
   whenRecovered(): Promise<void>
 }
-
-export interface VolumeDisk extends BackupDisk {
-  volumeId: string
-  poolId: string
-}
-
-export async function diskOf(
-  { tools }: VmContext,
-  { id, volumeId }: Pick<VolumeDisk, 'id' | 'volumeId'>,
-): Promise<VolumeDisk> {
-  const { path, format } = await tools.storage.volumeForVm(volumeId)
-  const poolId = tools.storage.describeVolume(volumeId)?.poolId
-  if (poolId === undefined) throw notFound('volume', volumeId)
-  return { id, name: diskName(id), file: { path, format }, volumeId, poolId }
-}
-
-export const disksOf = (context: VmContext, { config }: StoredVm): Promise<VolumeDisk[]> =>
-  Promise.all(remainingDisks(config).map(disk => diskOf(context, disk)))
 
 /** Never rejects: the failure of the restore is what the user has to see. */
 export const noteDamage = (context: BackupContext, { targetId, backupId }: BackupRef, packs: string[]): Promise<void> =>

@@ -1,9 +1,11 @@
 import { BlockMap } from '../../core/lib/block-map.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { FileInPool } from '../../storage/tracking/tracking.port.ts'
+import type { VolumeDisk } from '../context/vm.disks.ts'
+import { diskOf } from '../context/vm.disks.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { diskOf, messageOf, type VolumeDisk } from './backup.context.ts'
+import { messageOf } from './backup.context.ts'
 import { type Checkpoint, checkpointStore } from './checkpoint.store.ts'
 import { storesBitmaps } from './driver/tracking.rules.ts'
 

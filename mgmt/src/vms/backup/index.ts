@@ -35,8 +35,6 @@ export interface VmBackups extends VmBackupPort {
   recover(): Promise<void>
   /** Starts a VM whose instant start was interrupted, and continues the copy. */
   resume(vmId: string, by: Requestor): Promise<Task>
-  /** Deletes the records about a VM that is being deleted. */
-  forget(vmId: string): Promise<void>
 }
 
 /** For the settings in a backup, which a request waits for. */
@@ -67,6 +65,11 @@ export function createVmBackups(
   }
   const context = { ...parts, repositories: repositories ?? noTargets, releaseLater: captures.wake, whenRecovered }
   const links = linksOf(context)
+  context.hooks.deletion.push(async vmId => {
+    await checkpointStore(core).forget(vmId)
+    if (await links.has(vmId)) await links.delete(vmId)
+    core.tasks.setHold(vmId, RESTORING, false)
+  })
   const read = async (backup: BackupRef, { salvage = false }: { salvage?: boolean | undefined } = {}) => {
     await whenRecovered()
     const timeout = AbortSignal.timeout(READ_MS)
@@ -156,12 +159,6 @@ export function createVmBackups(
       const vm = context.require(vmId)
       context.assertCan('start', vm)
       return await continueRestore(context, vm, by, { starts: true })
-    },
-
-    async forget(vmId) {
-      await checkpointStore(core).forget(vmId)
-      if (await links.has(vmId)) await links.delete(vmId)
-      core.tasks.setHold(vmId, RESTORING, false)
     },
 
     async load() {

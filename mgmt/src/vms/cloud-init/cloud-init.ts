@@ -22,8 +22,8 @@ export async function storedCloudInit(
     typeof password === 'string' ? await driver.hashPassword(password) : password === null ? null : kept
   const networks = [network, ...(otherNetworks ?? current?.otherNetworks ?? [])]
   const form = { user, hostName, network, packages, guestAgent, userData, passwordHash }
-  const settled = withNetworks({ ...form, ...storedSshKeys(sshKeys) }, networks)
-  const changed = { ...settled, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
+  const stored = withNetworks({ ...form, ...storedSshKeys(sshKeys) }, networks)
+  const changed = { ...stored, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
   if (current === undefined) return changed
   // Saved without a change, it must not be applied again.
   const { changedAt, keepHostKeys } = current

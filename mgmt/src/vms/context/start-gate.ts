@@ -1,4 +1,3 @@
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 /** What high availability requires of the start of a VM. */
@@ -14,6 +13,4 @@ export interface StartGate {
   starting(vmId: string, start: () => Promise<void>): Promise<void>
   /** `later` without quorum; `never` for a VM that only a user may start. */
   mayAutostart(vmId: string): Promise<'now' | 'later' | 'never'>
-  /** Starts a VM that was taken from a failed host. If that fails, another host is tried. */
-  startAfterFailure(vmId: string, task: TaskContext): Promise<void>
 }

@@ -64,9 +64,9 @@ export function createChecks(
   standbys: Pick<StandbyStates, 'holderOf'>,
 ): Checks {
   /** A missing resource is an error in the request, not a 404. */
-  const refers = async <T>(field: string, look: Promise<T>): Promise<T> => {
+  const refers = async <T>(field: string, lookup: Promise<T>): Promise<T> => {
     try {
-      return await look
+      return await lookup
     } catch (error) {
       if (error instanceof ApiError && error.code === 'not_found') throw invalid(error.message, field)
       throw error

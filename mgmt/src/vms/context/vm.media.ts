@@ -1,9 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { ImagePort } from '../../storage/storage.port.ts'
-import type { StepTools } from '../lifecycle/vm.steps.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
+import type { StepTools } from './vm.tools.ts'
 
 /**
  * The images in the CD drives of a VM. Its record names them by the ids that they have on its host, where they may be copies;

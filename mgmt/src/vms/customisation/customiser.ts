@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
 import { retry } from '../../core/lib/retry.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
+import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { Ask } from '../guest/agent.ts'
 import { runInGuest } from '../guest/guest.run.ts'
-import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import { isOff, powerCycle, SHUTDOWN_MS } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -23,10 +23,6 @@ const SCRIPT_SECONDS = 600
  */
 export interface Customiser {
   start(): void
-  /** Connects a customised VM, which is about to start. */
-  finish(vmId: string): Promise<void>
-  /** Why the last attempt failed. */
-  problemOf(vmId: string): string | undefined
 }
 
 const withoutCustomisation = ({ customisation: _, ...config }: VmConfig): VmConfig => config
@@ -36,9 +32,9 @@ export function createCustomiser(
   agentOf: (vmId: string) => Ask,
   { agentMs = AGENT_MS, shutdownMs = 5 * SHUTDOWN_MS } = {},
 ): Customiser {
-  const { core, records, observer } = context
+  const { core, records, observer, customisationProblems: problems } = context
   /** One attempt per run of a VM: the next start tries again. */
-  const attempts = new Map<string, { problem?: string }>()
+  const attempts = new Map<string, object>()
 
   const untilAgentResponds = async (id: string, isCurrent: () => boolean, { signal }: TaskContext) => {
     const ping = async () => isCurrent() && (await agentOf(id)('guest-ping', z.unknown()))
@@ -93,16 +89,23 @@ export function createCustomiser(
     if (!isDue(id)) return
     const vm = context.require(id)
     await context.task('vm.customise', `Customise the guest OS of ${vm.name}`, vm, BY_THE_SERVICE, async task => {
-      const attempt: { problem?: string } = {}
+      const attempt = {}
       attempts.set(id, attempt)
       try {
         await customise(id, attempt, task)
       } catch (error) {
-        if (!task.signal.aborted && error instanceof Error) attempt.problem = error.message
+        const isCurrent = attempts.get(id) === attempt && !task.signal.aborted
+        if (isCurrent && error instanceof Error) problems.set(id, error.message)
         throw error
       }
     })
   }
+
+  // A customised VM is connected when it is about to start.
+  context.hooks.arrival.push(async id => {
+    if (records.find(id)?.config.customisation?.applied)
+      await records.update(id, ({ config }) => ({ config: withoutCustomisation(config) }))
+  })
 
   return {
     start() {
@@ -112,14 +115,11 @@ export function createCustomiser(
         run: (id, { signal }) => core.tasks.whenFree(id, signal, () => begin(id)),
       })
       context.follow(id => {
-        if (context.own(id)?.config.customisation === undefined || isOff(observer.get(id))) attempts.delete(id)
-        else if (isDue(id)) worker.wake(id)
+        if (context.own(id)?.config.customisation === undefined || isOff(observer.get(id))) {
+          attempts.delete(id)
+          problems.delete(id)
+        } else if (isDue(id)) worker.wake(id)
       })
     },
-    async finish(id) {
-      if (records.find(id)?.config.customisation?.applied)
-        await records.update(id, ({ config }) => ({ config: withoutCustomisation(config) }))
-    },
-    problemOf: id => (records.find(id)?.config.customisation ? attempts.get(id)?.problem : undefined),
   }
 }

@@ -1,11 +1,10 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { Vm } from '../vm.schema.ts'
 import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
 import type { VirtioPrepare, VirtioUndo } from './virtio.schema.ts'
-import { prepareVirtio, switchToVirtio, undoVirtio } from './virtio.ts'
+import { prepareVirtio, switchToVirtio, undoVirtio, type VirtioSnapshots } from './virtio.ts'
 import { addDisk, addNic, removeDisk, removeNic, updateDisk, updateNic } from './vm.devices.ts'
 
 /** A VM with the revision of its config, the source of its ETag. */
@@ -29,7 +28,7 @@ export interface DeviceService {
 
 export function createDeviceService(
   context: VmContext,
-  snapshots: SnapshotService,
+  snapshots: VirtioSnapshots,
   shutdownMs: number | undefined,
 ): DeviceService {
   const { require } = context

@@ -9,7 +9,7 @@ import { planAddDisk, planRemoveDisk } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import { isOff, SHUTDOWN_MS, shutDown, startVm } from '../power/vm.power.ts'
 import { notingReboot } from '../power/vm.reboot.ts'
-import type { SnapshotService } from '../snapshots/snapshot.service.ts'
+import type { SnapshotConfig } from '../snapshots/snapshot.kind.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -49,13 +49,20 @@ export async function prepareVirtio(
   })
 }
 
+/** What the switch needs of snapshots. */
+export interface VirtioSnapshots {
+  refuseTake(vm: StoredVm): void
+  takeBeforeVirtio(vm: StoredVm, task: TaskContext): Promise<void>
+  stateOf(vmId: string, id: string): Pick<SnapshotConfig, 'vm'>
+}
+
 /**
  * Changes all disks and adapters to VirtIO, after a snapshot. A running VM is shut down for that and started again, also
  * when the switch fails.
  */
 export async function switchToVirtio(
   context: VmContext,
-  snapshots: SnapshotService,
+  snapshots: VirtioSnapshots,
   vm: StoredVm,
   by: Requestor,
   shutdownMs = SHUTDOWN_MS,
@@ -91,7 +98,7 @@ export async function switchToVirtio(
 /** Gives a VM that is off the buses and models of a snapshot again. Unlike a revert, that keeps its data. */
 export async function undoVirtio(
   context: VmContext,
-  snapshots: SnapshotService,
+  snapshots: VirtioSnapshots,
   vm: StoredVm,
   { snapshotId }: VirtioUndo,
 ): Promise<void> {

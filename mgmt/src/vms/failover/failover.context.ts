@@ -11,13 +11,17 @@ import type { VmContext } from '../vm.context.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
 
+/** What decides whether a VM may start. It comes before `VmContext`, which has the gate. */
+export interface GateContext extends Pick<VmContext, 'core' | 'records' | 'driver'> {
+  readonly placement: PlacementPort
+  readonly protection: ProtectionPort
+  snapshotsOf(vmId: string): StoredSnapshot[]
+}
+
 /** Shared by the parts of high availability that work on VMs. */
-export interface FailoverContext extends VmContext {
-  placement(): PlacementPort
-  protection(): ProtectionPort
+export interface FailoverContext extends GateContext, VmContext {
   readonly schedules: Pick<ScheduleService, 'handover' | 'forget'>
   readonly autostart: Pick<Autostart, 'startAgain'>
-  snapshotsOf(vmId: string): StoredSnapshot[]
 }
 
 /** Hosts of a lower feature level ignore the records in `failover.kind.ts`. */
@@ -33,8 +37,8 @@ export const unchanged = (
 ): Step => readKind(core.store, vmKind).unchanged(id, revision)
 
 /** Whether another host has everything that a VM needs, apart from the images in its CD drives. */
-export async function isPortable(context: FailoverContext, vm: StoredVm): Promise<boolean> {
+export async function isPortable(context: GateContext, vm: StoredVm): Promise<boolean> {
   const { pciDevices = [], usbDevices = [] } = vm.config
   if (pciDevices.length + usbDevices.length > 0) return false
-  return (await context.placement().whyOnlyOnItsHost(toMove(vm, context.snapshotsOf(vm.id)))) === undefined
+  return (await context.placement.whyOnlyOnItsHost(toMove(vm, context.snapshotsOf(vm.id)))) === undefined
 }

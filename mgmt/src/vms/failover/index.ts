@@ -4,12 +4,10 @@ import { transact } from '../../core/kinds/transaction.ts'
 import { allSteps } from '../../core/lib/together.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { migrationStore } from '../migration/migration.store.ts'
-import type { StartGate } from '../context/start-gate.ts'
 import { isOff } from '../power/vm.power.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { createAdmission } from './admission.ts'
-import { type FailoverContext, isUnavailable, unchanged } from './failover.context.ts'
+import { type FailoverContext, unchanged } from './failover.context.ts'
 import {
   arrivalRecord,
   disputedRecord,
@@ -22,24 +20,18 @@ import type { FailoverPort, TakeOverPreviewPort, VmAtRisk } from './failover.por
 import { createFailover } from './failover.ts'
 import { createFirmwareStates } from './firmware-states.ts'
 import { createLeftovers } from './leftovers.ts'
-import { createPowerStates } from './power-states.ts'
+import type { PowerStates } from './power-states.ts'
 import { createReassignment } from './reassignment.ts'
 import { createVmRecovery, type VmRecoveryService } from './recovery.ts'
 import { createReplication } from './replication.ts'
 import { createRestarter } from './restarts.ts'
-import { START_TIMES, startAfterFailure } from './start.ts'
+import { FAILOVER_TIMES } from './start.ts'
 import { takeOverPreview } from './takeover-preview.ts'
-
-const FAILOVER_TIMES = { ...START_TIMES, roundMs: 2_000 }
-export type FailoverTimes = typeof FAILOVER_TIMES
 
 export interface VmFailover extends FailoverPort, TakeOverPreviewPort {
   readonly recovery: VmRecoveryService
-  readonly gate: StartGate
   /** For alerts. */
   atRisk(): Promise<VmAtRisk[]>
-  /** Deletes the records of a VM that is being deleted. */
-  forget(vmId: string): Promise<void>
   /** Begins to watch the VMs of this host. */
   start(): Promise<void>
 }
@@ -47,13 +39,12 @@ export interface VmFailover extends FailoverPort, TakeOverPreviewPort {
 /** The part of high availability that works on VMs. */
 export function createVmFailover(
   context: FailoverContext,
-  parts: { migrate(vm: StoredVm): Promise<Task>; finishMerges(vmId: string): void },
+  parts: { power: PowerStates; migrate(vm: StoredVm): Promise<Task>; finishMerges(vmId: string): void },
   times = FAILOVER_TIMES,
 ): VmFailover {
   const { core, records, observer } = context
   const firmware = createFirmwareStates(context)
-  const power = createPowerStates(context)
-  const replication = createReplication(context, { firmware, power })
+  const replication = createReplication(context, { firmware, power: parts.power })
   const restarter = createRestarter(context, parts.migrate, times.roundMs)
   const leftovers = createLeftovers(context)
   const reassignment = createReassignment(context, firmware)
@@ -61,9 +52,11 @@ export function createVmFailover(
   const marks = openRecords(core.store, protectedRecord)
   const disputed = openRecords(core.hostStore, disputedRecord)
   const byVm = [arrivals, marks, openRecords(core.store, powerRecord), openRecords(core.store, restartRecord)]
-  const own = (ids: readonly string[]) => ids.flatMap(id => records.find(id) ?? []).filter(core.owns)
-  const report = (error: unknown) =>
-    core.log[isUnavailable(error) ? 'debug' : 'warn']({ err: error }, 'high availability could not check all VMs')
+  const own = (ids: readonly string[]) => ids.flatMap(id => context.own(id) ?? [])
+  context.hooks.deletion.push(async vmId => {
+    await firmware.forget(vmId)
+    for (const each of [...byVm, disputed]) if (await each.has(vmId)) await each.delete(vmId)
+  })
 
   /** The failed host may have been merging a snapshot. */
   const finishArrivals = async () => {
@@ -99,36 +92,14 @@ export function createVmFailover(
     previewTakeOver: takeOverPreview(context, reassignment),
     recovery: createVmRecovery(context, { reassignment, leftovers }),
 
-    gate: {
-      ...createAdmission(context),
-      mayAutostart: power.mayAutostart,
-      async starting(vmId, start) {
-        await power.starting(vmId, start).finally(() => replication.invalidate(vmId))
-        await restarter.started(vmId).catch(report)
-      },
-      async startAfterFailure(vmId, task) {
-        try {
-          await startAfterFailure(context, vmId, task, times)
-        } catch (error) {
-          if (!task.signal.aborted) await restarter.relocate(vmId).catch(report)
-          throw error
-        }
-      },
-    },
-
     async atRisk() {
       const unprotected = own(await marks.ids()).flatMap(({ id, name, config }): VmAtRisk[] => {
-        const reason = context.protection().protectionOf(id)?.reason
+        const reason = context.protection.protectionOf(id)?.reason
         const isExpected = config.restartElsewhere !== false && !isOff(observer.get(id))
         return reason && isExpected ? [{ id, name, risk: 'unprotected', reason }] : []
       })
       const others = own(await disputed.ids()).map(({ id, name }): VmAtRisk => ({ id, name, risk: 'disputed' }))
       return [...unprotected, ...others]
-    },
-
-    async forget(vmId) {
-      await firmware.forget(vmId)
-      for (const each of [...byVm, disputed]) if (await each.has(vmId)) await each.delete(vmId)
     },
 
     async start() {
@@ -143,7 +114,7 @@ export function createVmFailover(
         title: 'Watching protected VMs',
         everyMs: times.roundMs,
         maxRetryMs: times.roundMs,
-        when: () => context.protection().activeGeneration() !== undefined || stored.size > 0 || restarter.hasCrashes(),
+        when: () => context.protection.activeGeneration() !== undefined || stored.size > 0 || restarter.hasCrashes(),
         run: round,
       })
       workers.recover('unused-failover-records', { title: 'Deleting the state of deleted VMs', run: removeOrphans })

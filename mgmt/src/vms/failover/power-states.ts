@@ -2,12 +2,13 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
-import { migrationStore, ownerOf } from '../migration/migration.store.ts'
 import type { StartGate } from '../context/start-gate.ts'
+import { migrationStore, ownerOf } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type FailoverContext, hasLevel, isPortable, isUnavailable, LEVEL, unchanged } from './failover.context.ts'
+import { type GateContext, hasLevel, isPortable, isUnavailable, LEVEL, unchanged } from './failover.context.ts'
 import { disputedRecord, powerRecord } from './failover.kind.ts'
+import { noteStarted } from './restart.store.ts'
 
 /** A VM may be changed at the same moment. */
 const ATTEMPTS = 3
@@ -19,16 +20,19 @@ const NO_QUORUM =
 export interface PowerStates extends Pick<StartGate, 'starting' | 'mayAutostart'> {
   /** Brings the record of a VM of this host up to date. False when that has to be repeated. */
   update(vm: StoredVm, isEligible: boolean): Promise<boolean>
+  /** Whether a start of the VM has ended since the last call. It changes the record, even if it fails. */
+  wasStarted(vmId: string): boolean
 }
 
-export function createPowerStates(context: FailoverContext): PowerStates {
+export function createPowerStates(context: GateContext): PowerStates {
   const { core, records, driver } = context
   const states = openRecords(core.store, powerRecord)
   const disputed = openRecords(core.hostStore, disputedRecord)
   const migrations = migrationStore(core)
   const beingStarted = new Set<string>()
+  const started = new Set<string>()
 
-  const activeGeneration = () => (hasLevel(context) ? context.protection().activeGeneration() : undefined)
+  const activeGeneration = () => (hasLevel(context) ? context.protection.activeGeneration() : undefined)
   const putting = (vmId: string, isOn: boolean, generation: number, ifRevision?: number) => {
     core.level.require(LEVEL, 'Recovering the VMs of a failed host')
     return states.putting(vmId, { isOn, generation }, ifRevision)
@@ -57,13 +61,19 @@ export function createPowerStates(context: FailoverContext): PowerStates {
     async starting(vmId, start) {
       beingStarted.add(vmId)
       try {
-        await claim(context.require(vmId))
+        await claim(records.known(vmId))
         await start()
       } finally {
         beingStarted.delete(vmId)
+        started.add(vmId)
       }
       if (await disputed.has(vmId)) await disputed.delete(vmId)
+      await noteStarted(core, vmId).catch(error =>
+        core.log.warn({ err: error, vm: vmId }, 'a start was not recorded yet'),
+      )
     },
+
+    wasStarted: vmId => started.delete(vmId),
 
     async mayAutostart(vmId) {
       const vm = records.find(vmId)

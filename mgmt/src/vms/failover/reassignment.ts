@@ -56,7 +56,7 @@ export function createReassignment(context: FailoverContext, firmware: Pick<Firm
 
   /** The target of a live migration may be running the VM already, and only that host can tell. */
   const targetOfMigration = async (vm: StoredVm, { targetId, copies }: Extract<Migration, { phase: 'sending' }>) => {
-    const target = (await context.placement().hostStatuses()).find(({ id }) => id === targetId)
+    const target = (await context.placement.hostStatuses()).find(({ id }) => id === targetId)
     if (target?.state.status === 'online' && hasLevel(context) && Object.keys(copies).length === 0) return target
     throw new ApiError(
       'illegal_state',
@@ -70,7 +70,7 @@ export function createReassignment(context: FailoverContext, firmware: Pick<Firm
     // A VM that stays off needs no memory.
     const needs = toMove({ ...vm, config: start ? config : { ...config, memoryMiB: 0 } }, context.snapshotsOf(vm.id))
     const incoming = [...[...arriving].map(each => each.incoming), ...planned]
-    return await context.placement().otherHost(needs, { hostId }, incoming)
+    return await context.placement.otherHost(needs, { hostId }, incoming)
   }
 
   const reassign: Reassignment['reassign'] = async (vm, wanted, steps) => {

@@ -43,7 +43,7 @@ export function createVmRecovery(
   const states = openRecords(core.store, powerRecord)
 
   const hostOf = async (hostId: string): Promise<NamedHost> => {
-    const host = (await context.placement().hostStatuses()).find(({ id }) => id === hostId)
+    const host = (await context.placement.hostStatuses()).find(({ id }) => id === hostId)
     if (host === undefined) throw notFound('host', hostId)
     return { id: host.id, name: host.name }
   }
@@ -51,7 +51,7 @@ export function createVmRecovery(
     inStartOrder([...records.complete()].filter(({ hostId, phase }) => hostId === id && phase === 'ready'))
 
   const refuseNow = async (failed: NamedHost) => {
-    const contact = await context.placement().whoReaches(failed.id)
+    const contact = await context.placement.whoReaches(failed.id)
     const responds = contact === failed.name ? 'is online' : `still responds to ${contact}`
     if (contact !== undefined)
       throw new ApiError('illegal_state', `${failed.name} ${responds}. Migrate its VMs instead of recovering them.`)
@@ -63,7 +63,7 @@ export function createVmRecovery(
     const [config, changes] = [{ ...vm.config }, [] as string[]]
     for (const drive of DRIVES) {
       const imageId = vm.config[drive]
-      const name = imageId ? await context.placement().localImageName(imageId) : undefined
+      const name = imageId ? await context.placement.localImageName(imageId) : undefined
       if (name === undefined) continue
       config[drive] = null
       changes.push(`The image "${name}" is ejected, because it is not in a shared pool.`)
@@ -75,7 +75,7 @@ export function createVmRecovery(
     const { id, name } = vm
     const template = vm.config.template === true
     const stored = await states.get(id)
-    const generation = context.protection().activeGeneration()
+    const generation = context.protection.activeGeneration()
     const { mayBeRunning, ...power } = judgePower(
       { isTemplate: template, power: stored?.value },
       failed.name,
@@ -93,11 +93,11 @@ export function createVmRecovery(
 
     const snapshots = context.snapshotsOf(id)
     const bound =
-      whyNoFailover(vm, snapshots, records.all()) ?? (await context.placement().whyOnlyOnItsHost(toMove(vm, snapshots)))
+      whyNoFailover(vm, snapshots, records.all()) ?? (await context.placement.whyOnlyOnItsHost(toMove(vm, snapshots)))
     if (bound !== undefined) return plan(null, withoutAdvice(bound))
     if (power.reason !== null) return plan(null, power.reason)
     // Its host may have only paused it, and resumes it unless it was fenced.
-    if (mayBeRunning && (await context.placement().awaitingFailover(failed.id)).includes(id))
+    if (mayBeRunning && (await context.placement.awaitingFailover(failed.id)).includes(id))
       return plan(null, 'It is protected: high availability restarts it automatically.')
     try {
       const target = await reassignment.targetOf(vm, wanted, planned)

@@ -28,8 +28,9 @@ export function createReplication(
   const update = async (vm: StoredVm, generation: number | undefined) => {
     const isActive = generation !== undefined
     const isOn = !isOff(observer.get(vm.id))
-    const isProtected = context.protection().protectionOf(vm.id)?.protected === true
+    const isProtected = context.protection.protectionOf(vm.id)?.protected === true
     const key = isActive ? `${generation} ${hasLevel(context)} ${vm.revision} ${isOn} ${isProtected}` : ''
+    if (power.wasStarted(vm.id)) known.delete(vm.id)
     const last = known.get(vm.id)
     if (last?.key === key && now() < last.until) {
       if (last.isEligible && isOn && (vm.config.firmware === 'uefi' || vm.config.tpm)) await firmware.update(vm)
@@ -45,16 +46,13 @@ export function createReplication(
   }
 
   return {
-    /** A start changes the record, even if it fails, or the VM is off again before the next round. */
-    invalidate: (vmId: string): void => void known.delete(vmId),
-
     /** Throws `unavailable` at once without quorum, and the failure of a single VM after the others. */
     async update(vms: readonly StoredVm[]): Promise<void> {
       const ids = new Set(vms.map(({ id }) => id))
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
       let failure: Error | undefined
       for (const vm of vms)
-        await update(vm, context.protection().activeGeneration()).catch(cause => {
+        await update(vm, context.protection.activeGeneration()).catch(cause => {
           if (isUnavailable(cause)) throw cause
           failure ??= new Error(`The state of ${vm.name} is not replicated: ${cause.message}`, { cause })
         })

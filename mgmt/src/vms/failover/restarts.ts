@@ -10,16 +10,13 @@ import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, hasLevel, isUnavailable, unchanged } from './failover.context.ts'
 import { type Restarts, restartRecord } from './failover.kind.ts'
 import { countOn, nextStep, RESTARTS_PER_HOST, recent } from './restart.rules.ts'
+import { noteStarted } from './restart.store.ts'
 
 export interface Restarter {
   /** Begins the next step for each of these VMs that is down. */
   check(vms: readonly StoredVm[]): Promise<void>
   /** Whether `check` has to note the beginning or the end of a crash. */
   hasCrashes(): boolean
-  /** A VM has started, by whatever means. */
-  started(vmId: string): Promise<void>
-  /** A VM does not start on this host, and has to be tried on another one. */
-  relocate(vmId: string): Promise<void>
   /** Leaves the current crash of these VMs to the caller. */
   ignore(vmIds: readonly string[]): void
 }
@@ -40,14 +37,6 @@ export function createRestarter(
   const put = async (vm: StoredVm, value: Restarts, stored: Revised<Restarts> | undefined) => {
     const steps = [unchanged(context, vm), records.putting(vm.id, value, stored?.revision ?? 0)]
     return (await transact(core.store, steps)) !== undefined
-  }
-
-  const started = async (vmId: string) => {
-    const stored = await records.get(vmId)
-    if (stored === undefined) return
-    const { attempts, state } = stored.value
-    if (state === 'abandoned' || recent(attempts, Date.now()).length === 0) await records.delete(vmId, stored.revision)
-    else if (state === 'due') await records.put(vmId, { attempts, state: 'started' }, stored.revision)
   }
 
   const restart = async (vm: StoredVm, attempt: number) => {
@@ -111,8 +100,8 @@ export function createRestarter(
     const observed = observer.get(id)
     const isCrashed = observed?.power === 'crashed'
     if (!isCrashed) ignored.delete(id)
-    if (!isOff(observed)) return stored && (await started(id))
-    const protection = context.protection()
+    if (!isOff(observed)) return stored && (await noteStarted(core, id))
+    const protection = context.protection
     const isProtected = protection.activeGeneration() !== undefined && protection.protectionOf(id)?.protected
     if (isProtected === false || !hasLevel(context) || config.template) {
       if (isCrashed) ignored.add(id)
@@ -129,19 +118,12 @@ export function createRestarter(
   const worker = core.workers.addKeyed('vm-restarts', { title, retryMs, run: step })
 
   return {
-    started,
     hasCrashes: () => ignored.size > 0 || [...observer.all()].some(({ power }) => power === 'crashed'),
 
     async check(vms) {
       const crashed = vms.filter(({ id }) => observer.get(id)?.power === 'crashed').map(({ id }) => id)
       const stored = (await records.listReadable()).map(({ id }) => id).filter(context.own)
       for (const id of [...crashed, ...stored, ...ignored]) worker.wake(id)
-    },
-
-    async relocate(vmId) {
-      if (!hasLevel(context)) return
-      const attempt = { hostId: context.require(vmId).hostId, at: new Date().toISOString() }
-      await records.put(vmId, { attempts: Array.from({ length: RESTARTS_PER_HOST }, () => attempt), state: 'due' })
     },
 
     ignore(vmIds) {

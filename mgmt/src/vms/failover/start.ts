@@ -6,18 +6,22 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
+import { hasLevel } from './failover.context.ts'
 import { arrivalRecord } from './failover.kind.ts'
+import { noteRelocation } from './restart.store.ts'
 import { delayAfter, delaysBefore } from './start-order.rules.ts'
 
-export const START_TIMES = {
+export const FAILOVER_TIMES = {
   /** A storage server releases the locks of a failed host within this time. */
   lockedMs: 5 * 60_000,
   /** For any other error, before another host is tried. */
   failingMs: 30_000,
   retryMs: 1_000,
   pollMs: 200,
+  /** How often protected VMs are checked. */
+  roundMs: 2_000,
 }
-export type StartTimes = typeof START_TIMES
+export type FailoverTimes = typeof FAILOVER_TIMES
 
 type Task = Pick<TaskContext, 'signal' | 'log'>
 
@@ -26,7 +30,7 @@ const isLockedDisk = (error: unknown) =>
   error instanceof ApiError && (error.code === 'in_use' || /\block(s|ed)?\b/i.test(error.message))
 
 /** Waits for the VMs that come before it in the start order, on whichever hosts they are, and for their delay. */
-async function awaitTurn({ core, records, require }: VmContext, vmId: string, task: Task, times: StartTimes) {
+async function awaitTurn({ core, records, require }: VmContext, vmId: string, task: Task, times: FailoverTimes) {
   const after = (await openRecords(core.store, arrivalRecord).get(vmId))?.value.after ?? []
   const earlier = after.flatMap(id => records.find(id) ?? [])
   if (earlier.length === 0) return
@@ -44,7 +48,7 @@ async function awaitTurn({ core, records, require }: VmContext, vmId: string, ta
 }
 
 /** Starts a VM whose host has failed, when it is its turn: its disks may still be locked by that host. */
-export async function startAfterFailure(context: VmContext, vmId: string, task: Task, times: StartTimes) {
+export async function startAfterFailure(context: VmContext, vmId: string, task: Task, times = FAILOVER_TIMES) {
   await awaitTurn(context, vmId, task, times)
   const began = performance.now()
   let reason = ''
@@ -57,5 +61,9 @@ export async function startAfterFailure(context: VmContext, vmId: string, task: 
       throw error
     })
   const when = () => performance.now() - began < (isTemporary ? times.lockedMs : times.failingMs)
-  await retry(start, { everyMs: times.retryMs, signal: task.signal, when })
+  await retry(start, { everyMs: times.retryMs, signal: task.signal, when }).catch(async error => {
+    if (!task.signal.aborted && hasLevel(context))
+      await noteRelocation(context.core, context.require(vmId)).catch(() => task.log('No other host can be tried'))
+    throw error
+  })
 }

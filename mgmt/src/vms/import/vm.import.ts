@@ -4,18 +4,19 @@ import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { ArchiveContent, ArchivedFile } from '../../storage/archive/archive.port.ts'
+import { newMac } from '../context/vm.checks.ts'
+import { DRIVES } from '../context/vm.media.ts'
 import { storedModel } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
-import { DRIVES } from '../context/vm.media.ts'
 import { presetGrowth, presetPlatform } from '../hardware/presets.rules.ts'
-import { newMac } from '../context/vm.checks.ts'
-import { undoCreate } from '../lifecycle/vm.create.ts'
+import { buildVm, undoCreate } from '../lifecycle/vm.create.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { type Step, volumeName } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import { withoutPrivileges } from '../restrictions/restrictions.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
+import type { StoredVm } from '../vm.store.ts'
 import { type Chain, filesOfChain } from './chain.rules.ts'
 import { missingDisks } from './contents.rules.ts'
 import { type ImportPlan, planImport } from './import.plan.ts'
@@ -149,11 +150,13 @@ export async function importVm(
   checkFiles(plan)
   await checks.pool(poolId)
   const config = withoutPrivileges(await configFor(context, plan))
-  const record = await records.create({ name: plan.name, projectId, config, phase: 'creating', hostId: core.hostId })
-  core.events.resource('vms', record.id, 'created')
   const imageIds: string[] = []
 
-  const copy = async ({ files, descriptor: complete = descriptor }: ArchiveContent, task: TaskContext) => {
+  const copy = async (
+    record: StoredVm,
+    { files, descriptor: complete = descriptor }: ArchiveContent,
+    task: TaskContext,
+  ) => {
     // The files of a compressed archive are only known now.
     const whole = planImport(complete, wanted, level)
     checkFiles(whole)
@@ -169,14 +172,14 @@ export async function importVm(
     await insertCds(context, record.id, whole, { files, imageIds }, task)
   }
 
-  const run = async (task: TaskContext) => {
+  const run = async (record: StoredVm, task: TaskContext) => {
     const finish: Step[] = [
       { kind: 'define' },
       { kind: 'setReady' },
       ...(wanted.start ? [{ kind: 'start' } as const] : []),
     ]
     try {
-      await archives.withFiles(uploadId, task, content => copy(content, task))
+      await archives.withFiles(uploadId, task, content => copy(record, content, task))
       await runSteps(tools, record.id, finish, task)
     } catch (error) {
       await undoCreate(context, record.id, task)
@@ -185,17 +188,9 @@ export async function importVm(
       if (!exists) for (const id of imageIds) await archives.removeImage(id)
       if (exists || isDamaged(error)) await archives.remove(uploadId)
       throw error
-    } finally {
-      await context.observer.refresh(record.id).catch(() => {})
     }
     await archives.remove(uploadId)
   }
-  try {
-    const title = `Import virtual machine ${plan.name}`
-    return { task: await context.task('vm.import', title, record, by, run, { more: [ref] }), vmId: record.id }
-  } catch (error) {
-    await records.delete(record.id)
-    context.forget(record.id)
-    throw error
-  }
+  const spec = { kind: 'vm.import', title: `Import virtual machine ${plan.name}`, by, more: [ref] }
+  return await buildVm(context, { name: plan.name, projectId, config, hostId: core.hostId }, spec, run)
 }

@@ -39,7 +39,8 @@ export function createLayouts(
 
   const save = (vmId: string) =>
     inTurn(vmId, async () => {
-      const [record, layout] = [records.find(vmId), observer.get(vmId)?.layout]
+      const record = records.find(vmId)
+      const layout = observer.get(vmId)?.layout
       if (record === undefined || layout === undefined || record.phase === 'deleting' || !core.owns(record)) return
       const [stored] = await layouts.listReadable(vmId)
       if (!isDeepStrictEqual(stored?.value, layout)) await layouts.put(vmId, layout)

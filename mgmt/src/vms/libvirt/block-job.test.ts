@@ -31,10 +31,10 @@ function guest() {
 
 test('the guest is paused until its move to the copy is recorded', async () => {
   const { calls, virsh, job } = guest()
-  const told: number[][] = []
-  const task = { signal: new AbortController().signal, progress: (...each: number[]) => void told.push(each) }
+  const reported: number[][] = []
+  const task = { signal: new AbortController().signal, progress: (...each: number[]) => void reported.push(each) }
   await followJob(virsh, 'id', job, task)
-  expect(told).toEqual([[3, 4]])
+  expect(reported).toEqual([[3, 4]])
   expect(calls).toEqual(['suspend', '--pivot', 'moved', 'resume'])
 })
 

@@ -9,9 +9,9 @@ const mac = nic?.mac ?? ''
 const QUICK = { polls: 200, pollMs: 1 }
 
 /** A guest that releases its adapter after some checks. */
-function guest(looks: number) {
+function guest(polls: number) {
   const attached: string[] = []
-  let left = looks
+  let left = polls
   return {
     attached,
     dumpXml: async () => buildDomain(left-- > 0 ? spec : { ...spec, nics: [] }),

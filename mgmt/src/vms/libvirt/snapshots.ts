@@ -31,8 +31,8 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
 
   /** After a change of Secure Boot, the next start creates new UEFI variables; those of a snapshot already match. */
   const keepVariables = async (id: string) => {
-    const settled = withVariables(await virsh.dumpXml(id, 'inactive'))
-    if (settled !== undefined) await virsh.define(settled)
+    const withNewVariables = withVariables(await virsh.dumpXml(id, 'inactive'))
+    if (withNewVariables !== undefined) await virsh.define(withNewVariables)
   }
 
   return {

@@ -1,23 +1,24 @@
+import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import { refuseOriginal } from './vm.original.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
+import type { Medium } from '../context/vm.checks.ts'
+import { bringMedia } from '../context/vm.media.ts'
 import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
 import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
-import { bringMedia } from '../context/vm.media.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
-import type { StoredVm } from '../vm.store.ts'
+import type { StoredVm, VmRecords } from '../vm.store.ts'
 import { shownConfig, shownVolume } from '../vm.view.ts'
-import type { Medium } from '../context/vm.checks.ts'
 import { forPreview, requireLevelFor } from './vm.level.ts'
+import { refuseOriginal } from './vm.original.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
 import { amountsOfVm, newStorageGiB } from './vm.quota.ts'
 import { runSteps } from './vm.steps.ts'
@@ -120,32 +121,44 @@ export async function createVm(
   wanted: VmCreate,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
-  const { records, core, tools } = context
+  const { tools } = context
   const { name, projectId } = wanted
-  const { hostId, config } = await newConfig(context, wanted)
-  const record = await records.create({ name, projectId, config, phase: 'creating', hostId })
-  core.events.resource('vms', record.id, 'created')
-  const steps = planCreate(name, wanted, newId)
-  const run = async (task: TaskContext) => {
+  // Locked too: two VMs that request one volume at the same time must not both get it.
+  const spec = { kind: 'vm.create', title: `Create virtual machine ${name}`, by, volumeIds: existingVolumes(wanted) }
+  return await buildVm(context, { name, projectId, ...(await newConfig(context, wanted)) }, spec, async (vm, task) => {
     if (by.because !== undefined) task.log(by.because)
+    await bringMedia(tools, vm, task)
+    await runSteps(tools, vm.id, planCreate(name, wanted, newId), task)
+  })
+}
+
+/** Creates the record of a VM, and runs `build` in a task. The VM is removed unless it is `ready` at the end. */
+export async function buildVm(
+  context: VmContext,
+  fields: Omit<Parameters<VmRecords['create']>[0], 'phase'>,
+  {
+    kind,
+    title,
+    by,
+    ...locked
+  }: { kind: string; title: string; by: Requestor; volumeIds?: string[]; more?: ResourceRef[] },
+  build: (vm: StoredVm, task: TaskContext) => Promise<void>,
+): Promise<{ task: Task; vmId: string }> {
+  const { core, records, observer } = context
+  const vm = await records.create({ ...fields, phase: 'creating' })
+  core.events.resource('vms', vm.id, 'created')
+  const run = async (task: TaskContext) => {
     try {
-      await bringMedia(tools, record, task)
-      await runSteps(tools, record.id, steps, task)
-    } catch (error) {
-      await undoCreate(context, record.id, task)
-      throw error
+      await build(vm, task)
     } finally {
-      await context.observer.refresh(record.id).catch(() => {})
+      await undoCreate(context, vm.id, task).finally(() => observer.refresh(vm.id).catch(() => {}))
     }
   }
   try {
-    // Locked too: two VMs that request one volume at the same time must not both get it.
-    const volumeIds = existingVolumes(wanted)
-    const task = await context.task('vm.create', `Create virtual machine ${name}`, record, by, run, { volumeIds })
-    return { task, vmId: record.id }
+    return { task: await context.task(kind, title, vm, by, run, locked), vmId: vm.id }
   } catch (error) {
-    await records.delete(record.id)
-    context.forget(record.id)
+    await records.delete(vm.id)
+    context.forget(vm.id)
     throw error
   }
 }

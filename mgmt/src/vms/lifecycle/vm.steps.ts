@@ -1,40 +1,11 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { together } from '../../core/lib/together.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import type { StoragePort } from '../../storage/storage.port.ts'
+import type { StepTools } from '../context/vm.tools.ts'
 import { storedBus } from '../devices/devices.rules.ts'
-import type { Layouts } from '../layout/layouts.ts'
-import type { StartGate } from '../context/start-gate.ts'
-import type { VmDriver } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
-import type { StoredVm, VmRecords } from '../vm.store.ts'
-import type { Checks } from '../context/vm.checks.ts'
+import type { StoredVm } from '../vm.store.ts'
 import { describeStep, type Step } from './vm.plan.ts'
-import type { SpecOf } from '../context/vm.spec.ts'
-
-export interface StepTools {
-  /** Before each start: checks the pinning, and puts the current cluster baseline into the definition. */
-  prepareCpu(record: StoredVm): Promise<void>
-  readonly gate: StartGate
-  records: VmRecords
-  driver: VmDriver
-  storage: StoragePort
-  /** How a VM should be defined; its disks stay in the files of its current definition. */
-  specOf: SpecOf
-  /** Records in storage which files the definition names, before it is removed. */
-  noteFiles(vm: StoredVm): Promise<void>
-  /** Makes the next start define the VM again, whatever its definition contains. */
-  invalidateDefinition(id: string): void
-  checks: Pick<Checks, 'host' | 'volume'>
-  layouts: Pick<Layouts, 'save' | 'forget'>
-  deleteDependents(vm: StoredVm): Promise<void>
-  /** Throws `in_use` when a snapshot contains the volume. */
-  refuseInSnapshot(volumeId: string): void
-  /** Throws `illegal_state` when a snapshot contains the current file of a volume: its later data is missing. */
-  refuseFrozen(volumeId: string, path: string): void
-  /** Completes the removal of disks that the guest of a VM has released. */
-  finishRemovals(id: string): Promise<void>
-}
 
 type Undo = () => Promise<unknown>
 type Do<K extends Step['kind']> = (

@@ -20,14 +20,9 @@ import { createSnapshotStates } from './snapshot-states.ts'
 import { createLiveSource } from './source.live.ts'
 import { createSource } from './source.ts'
 import { createLiveTarget } from './target.live.ts'
-import { createTarget } from './target.ts'
+import { createTarget, type StartAfterFailure } from './target.ts'
 
-export type MigrationPlacement = Pick<
-  PlacementPort,
-  'otherHost' | 'otherHosts' | 'hostToStartOn' | 'hostStatuses' | 'localResources'
->
-
-export interface MigrationService extends VmMovePort, Recovery, Evacuation {
+export interface MigrationService extends VmMovePort, Pick<Recovery, 'start'>, Evacuation {
   readonly obstacles: Obstacles
   /** Starts a VM on another host, if an affinity rule keeps it from running here. Throws `illegal_state`. */
   startElsewhere(vm: StoredVm, by: Requestor): Promise<Task | undefined>
@@ -39,13 +34,14 @@ export interface MigrationService extends VmMovePort, Recovery, Evacuation {
 export function createMigrationService(
   context: VmContext,
   parts: {
-    placement: MigrationPlacement
+    placement: PlacementPort
     disks: DiskMoves
     schedules: ScheduleService
     snapshots: Pick<SnapshotRecords, 'all' | 'ofVm'>
     hostName(hostId: string): string
     peers: StreamPort
     members(): MemberPort
+    startAfterFailure: StartAfterFailure
     shutdownMs?: number | undefined
   },
 ): MigrationService {
@@ -54,8 +50,9 @@ export function createMigrationService(
   const states = createSnapshotStates(context.core, parts.snapshots, context.tools.storage.layers)
   const liveSource = createLiveSource(context, peers, snapshotsOf)
   const liveTarget = createLiveTarget(context)
-  const target = createTarget(context, { schedules, states, live: liveTarget })
+  const target = createTarget(context, { ...parts, states, live: liveTarget })
   const recovery = createRecovery(context, { liveSource, liveTarget, target, states, schedules })
+  context.hooks.arrival.push(recovery.finishArrival)
   const queue = createMigrationQueue(context.core, placement)
   const { migrate, inFlight } = createSource(context, {
     ...parts,
@@ -76,7 +73,6 @@ export function createMigrationService(
   return {
     ...createEvacuation(context, { migrate, optionsOf }),
     obstacles,
-    finishArrival: recovery.finishArrival,
     returns: createReturns(context, parts.members),
     async start() {
       peers.serveStreams(liveTarget.serve)

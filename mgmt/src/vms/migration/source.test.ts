@@ -100,7 +100,12 @@ async function host(store: Store = core.store) {
   }
   const states = { pack: async () => {}, unpack: async () => {}, removeOthers: async () => {}, cleanUp: async () => {} }
   const recovery = createRecovery(context, {
-    target: createTarget(context, { schedules, states, live: { resume: async () => {}, adopted: async () => {} } }),
+    target: createTarget(context, {
+      schedules,
+      states,
+      startAfterFailure: () => expect.fail('no host fails'),
+      live: { resume: async () => {}, adopted: async () => {} },
+    }),
     liveSource: { resolve: () => expect.fail('it is off') },
     liveTarget: { start: async () => {}, review() {} },
     schedules,

@@ -19,12 +19,16 @@ export interface Target {
   start(vmId: string, migration: InPhase<'starting'>, task: TaskContext): Promise<void>
 }
 
+/** Starts a VM that was taken from a failed host. If that fails, another host is tried. */
+export type StartAfterFailure = (vmId: string, task: TaskContext) => Promise<void>
+
 export function createTarget(
   context: VmContext,
   parts: {
     schedules: Pick<ScheduleService, 'adopt'>
     states: Pick<SnapshotStates, 'unpack'>
     live: Pick<LiveTarget, 'resume' | 'adopted'>
+    startAfterFailure: StartAfterFailure
   },
 ): Target {
   const { core, driver, records, tools, observer } = context
@@ -66,7 +70,7 @@ export function createTarget(
     async start(vmId, { afterFailure }, task) {
       try {
         if (isOff(await observer.refresh(vmId)))
-          await (afterFailure ? tools.gate.startAfterFailure(vmId, task) : startVm(context, vmId))
+          await (afterFailure ? parts.startAfterFailure(vmId, task) : startVm(context, vmId))
       } finally {
         // A VM that cannot start is not retried endlessly: the task shows the reason. When the service stops, the next
         // one starts it.

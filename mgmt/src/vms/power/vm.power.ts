@@ -71,7 +71,8 @@ export async function startForUser(
   }
 }
 
-async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
+/** Throws when another host may be running the VM by now. */
+export async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
   const elsewhere = await context.whyNotHere(id)
   if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
 }

@@ -15,17 +15,11 @@ const waitingRecord = defineRecord({
  */
 export const waitingVms = ({ hostStore }: Pick<Core, 'hostStore'>) => {
   const record = openSingleton(hostStore, waitingRecord)
-  const change = async (next: (present: string[]) => string[]) => {
-    for (;;) {
-      const entry = await record.get()
-      const present = entry?.value ?? []
+  const change = (next: (present: string[]) => string[]) =>
+    record.change(({ value: present } = { value: [], revision: 0 }) => {
       const wanted = [...new Set(next(present))]
-      if (wanted.length === present.length && wanted.every(id => present.includes(id))) return
-      const revision = entry?.revision ?? 0
-      // Several groups may wait at a time, each with VMs of its own.
-      if (await (wanted.length > 0 ? record.put(wanted, revision) : record.delete(revision))) return
-    }
-  }
+      return wanted.length === present.length ? undefined : wanted
+    })
   return {
     ids: async () => (await record.get())?.value ?? [],
     add: (ids: readonly string[]) => change(present => [...present, ...ids]),

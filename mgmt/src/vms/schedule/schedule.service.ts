@@ -40,6 +40,7 @@ export function createScheduleService(
   const { core } = context
   // Only the host of a VM acts on it, and keeps it when it joins or leaves a cluster.
   const store = scheduleStore(core.hostStore)
+  context.hooks.deletion.push(store.delete)
 
   const run = async (vmId: string, stored: StoredSchedule, revision: number, signal: AbortSignal) => {
     const vm = context.own(vmId)

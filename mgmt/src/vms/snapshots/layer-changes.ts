@@ -1,7 +1,7 @@
+import { checkpointStore } from '../backup/checkpoint.store.ts'
+import { diskOf } from '../context/vm.disks.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { diskOf } from '../backup/backup.context.ts'
-import { checkpointStore } from '../backup/checkpoint.store.ts'
 
 /**
  * For operations on a running VM after which a backing file lacks bitmaps that its overlay has: what is left would look

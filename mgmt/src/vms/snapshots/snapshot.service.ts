@@ -3,10 +3,10 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
-import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
+import { REPAIR_RETRY_MS, repairInTask } from '../context/vm.tasks.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
-import { REPAIR_RETRY_MS, repairInTask } from '../context/vm.tasks.ts'
+import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -42,8 +42,6 @@ export interface SnapshotService {
   refuseTake(vm: StoredVm): void
   /** Takes one as a part of another task, and deletes older ones taken in this way. */
   takeScheduled(vm: StoredVm, how: { keep: number; quiesce: boolean }, task: Work): Promise<void>
-  /** Removes all snapshots of a VM that is being deleted. It is idempotent. */
-  forget(vm: StoredVm): Promise<void>
   /** The VMs with an operation during which the service was killed, except merges: a VM can be started before these. */
   interruptedVms(): string[]
   /** Completes or undoes these operations of one VM. */
@@ -141,6 +139,7 @@ export function createSnapshotService(
       throw new ApiError('illegal_state', `A VM can have at most ${LIMITS.snapshots.max} snapshots. Delete some first.`)
   }
 
+  /** Removes all snapshots of a VM. It is idempotent. */
   const forget = async (vmId: string) => {
     const all = snapshots.ofVm(vmId)
     for (const snapshot of all) {
@@ -157,6 +156,8 @@ export function createSnapshotService(
       await removeUnused(context, volumeId, files).catch(emptyIfNotFound)
     }
   }
+
+  vms.hooks.deletion.push(forget)
 
   /** Completes the unfinished operation on a snapshot, if there still is one. */
   const finish = async (id: string, signal: AbortSignal) => {
@@ -238,7 +239,8 @@ export function createSnapshotService(
     },
 
     async revert(vmId, id, { saveAs }, by) {
-      const [vm, snapshot] = [vms.require(vmId), find(vmId, id)]
+      const vm = vms.require(vmId)
+      const snapshot = find(vmId, id)
       vms.assertCan('revert', vm)
       await checkRevert(context, vm, snapshot, by)
       if (saveAs !== undefined) checkTake(vm)
@@ -255,7 +257,8 @@ export function createSnapshotService(
     },
 
     async remove(vmId, id, by) {
-      const [vm, snapshot] = [vms.require(vmId), find(vmId, id)]
+      const vm = vms.require(vmId)
+      const snapshot = find(vmId, id)
       // Deleting a snapshot whose repair keeps failing is the way out of `AWAITING_REPAIR`, which allows this verb.
       vms.assertCan(isInterrupted(snapshot) ? 'editHardware' : 'snapshot', vm)
       await refuseBase(snapshot)
@@ -315,8 +318,6 @@ export function createSnapshotService(
         await deleteSnapshot(context, snapshot.id, task)
       }
     },
-
-    forget: async ({ id }) => await forget(id),
 
     interruptedVms: () => vmsWith(isInterrupted),
     async repair(vmId, signal) {

@@ -15,7 +15,8 @@ export function closeOpenPorts(context: VmContext, networks: NetworkPort): void 
   const { core, records, observer, driver, tools } = context
 
   const isMisplaced = (id: string) => {
-    const [record, observed] = [records.find(id), observer.get(id)]
+    const record = records.find(id)
+    const observed = observer.get(id)
     if (record?.phase !== 'ready' || observed === undefined) return false
     // Not the adapters of other tools, and not those that were removed.
     const nics = [...observed.hardware.nics, ...(observed.live?.nics ?? [])].filter(({ mac }) =>
@@ -26,7 +27,8 @@ export function closeOpenPorts(context: VmContext, networks: NetworkPort): void 
 
   const isOpen = async (id: string) => {
     if (isMisplaced(id)) return true
-    const [record, live] = [records.find(id), observer.get(id)?.live]
+    const record = records.find(id)
+    const live = observer.get(id)?.live
     if (record === undefined || !live?.nics.some(({ vlan }) => vlan === null)) return false
     const wanted = record.config.nics.map(async nic => ({ ...nic, ...(await networks.attachment(nic.networkId)) }))
     return hasOpenPort(live.nics, await Promise.all(wanted))

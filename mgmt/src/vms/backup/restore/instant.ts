@@ -7,9 +7,11 @@ import { openRecords } from '../../../core/kinds/record-store.ts'
 import { assertOwn } from '../../../core/store/own.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../../core/tasks/task-engine.ts'
+import { disksOf } from '../../context/vm.disks.ts'
 import { RESTORING } from '../../context/vm.locks.ts'
+import { refuseElsewhere } from '../../power/vm.power.ts'
 import type { StoredVm } from '../../vm.store.ts'
-import { type BackupContext, disksOf, messageOf } from '../backup.context.ts'
+import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
 import type { Contents } from '../contents.ts'
 import type { VmRestore } from '../restore.schema.ts'
@@ -46,8 +48,7 @@ async function start(context: BackupContext, vm: StoredVm, socket: string, task:
   const { checks, driver, tools } = context
   task.log('Starting the VM from the backup')
   checks.host(vm.hostId)
-  const elsewhere = await context.whyNotHere(vm.id)
-  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
+  await refuseElsewhere(context, vm.id)
   await tools.prepareCpu(vm)
   const disks = await disksOf(context, vm)
   const release = await tools.gate.admit(vm)

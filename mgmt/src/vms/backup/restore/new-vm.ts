@@ -9,7 +9,7 @@ import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { withOwnIdentity } from '../../devices/identity.ts'
 import { alias } from '../../domain-xml/spec.ts'
 import type { Layout } from '../../layout/layout.schema.ts'
-import { undoCreate } from '../../lifecycle/vm.create.ts'
+import { buildVm } from '../../lifecycle/vm.create.ts'
 import { amountsOfVm } from '../../lifecycle/vm.quota.ts'
 import { runSteps } from '../../lifecycle/vm.steps.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
@@ -86,36 +86,15 @@ export async function planNewVm(
 export async function createInTask(
   context: BackupContext,
   plan: NewVm,
-  { kind, title, by, more = [] }: { kind: string; title: string; by: Requestor; more?: ResourceRef[] },
+  spec: { kind: string; title: string; by: Requestor; more?: ResourceRef[] },
   complete: (vm: StoredVm, task: TaskContext) => Promise<void>,
 ): Promise<{ task: Task; vmId: string }> {
-  const { core, records, observer } = context
-  await checkQuota(
-    core.store,
-    plan.record,
-    amountsOfVm(
-      plan.record.config,
-      plan.disks.map(disk => disk.sizeBytes / 2 ** 30),
-    ),
-  )
-  const vm = await records.create({ ...plan.record, phase: 'creating' })
-  core.events.resource('vms', vm.id, 'created')
-  const run = async (task: TaskContext) => {
-    try {
-      for (const note of plan.notes) task.log(note)
-      await complete(vm, task)
-    } finally {
-      await undoCreate(context, vm.id, task)
-      await observer.refresh(vm.id).catch(() => {})
-    }
-  }
-  try {
-    return { task: await context.task(kind, title, vm, by, run, { more }), vmId: vm.id }
-  } catch (error) {
-    await records.delete(vm.id)
-    context.forget(vm.id)
-    throw error
-  }
+  const sizesGiB = plan.disks.map(disk => disk.sizeBytes / 2 ** 30)
+  await checkQuota(context.core.store, plan.record, amountsOfVm(plan.record.config, sizesGiB))
+  return await buildVm(context, plan.record, spec, async (vm, task) => {
+    for (const note of plan.notes) task.log(note)
+    await complete(vm, task)
+  })
 }
 
 /** Defines the VM, whose volumes exist. */
