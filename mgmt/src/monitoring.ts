@@ -15,6 +15,7 @@ export const monitoringPort = (
     Features,
     | 'alerts'
     | 'backups'
+    | 'standbys'
     | 'failover'
     | 'hosts'
     | 'insights'

@@ -55,7 +55,7 @@ export interface VmPorts {
   protection: ProtectionPort
 }
 
-/** Shared by the use cases of VMs. */
+/** All that the parts of VMs share. Each takes only the members that it needs. */
 export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   readonly core: Core
   readonly records: VmRecords
@@ -114,6 +114,14 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
     options?: { volumeIds?: readonly string[]; more?: readonly ResourceRef[]; cancellable?: boolean },
   ): Promise<Task>
 }
+
+/** The store, the hypervisor and storage. */
+export type VmBasics = Pick<VmContext, 'core' | 'records' | 'driver' | 'observer' | 'tools'>
+
+/** What it takes to start and stop VMs. */
+export type PowerContext = VmBasics &
+  Pick<VmContext, 'checks' | 'require' | 'assertCan' | 'task' | 'shuttingDown'> &
+  Pick<VmContext, 'whyNotHere' | 'finishArrival' | 'needsDefinition' | 'awaitNetworks'>
 
 /** Null for unknown values. */
 const rounded = (value = Number.NaN, parts: number): number | null =>

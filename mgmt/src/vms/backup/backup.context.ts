@@ -3,11 +3,16 @@ import type { NetworkPort } from '../../network/network.port.ts'
 import type { Ask } from '../guest/agent.ts'
 import type { GuestService } from '../guest/guest.service.ts'
 import type { StandbyStates } from '../standby/standby.store.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { BackupRef } from './backup.port.ts'
 
 /** Shared by backing up and restoring. */
-export interface BackupContext extends VmContext {
+export interface BackupContext
+  extends PowerContext,
+    Pick<
+      VmContext,
+      'own' | 'view' | 'powerOf' | 'virtualisation' | 'presets' | 'hooks' | 'forget' | 'hasAgent' | 'edit'
+    > {
   readonly networks: Pick<NetworkPort, 'attachment'>
   readonly guests: Pick<GuestService, 'freeze' | 'thaw'>
   readonly standbys: StandbyStates

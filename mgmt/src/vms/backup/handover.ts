@@ -24,7 +24,7 @@ export type BeginTracking = (copy: FileInPool, checkpoint: string) => Promise<vo
 
 /** In a pool of this host. */
 export const beginTracking =
-  ({ driver, tools }: VmContext, vmId: string): BeginTracking =>
+  ({ driver, tools }: Pick<VmContext, 'driver' | 'tools'>, vmId: string): BeginTracking =>
   (copy, checkpoint) =>
     storesBitmaps(copy)
       ? driver.backups.trackCopy(vmId, copy.file, checkpoint)
@@ -32,7 +32,7 @@ export const beginTracking =
 
 /** Each checkpoint begins anew in the copy, and its record carries what had changed until then. */
 export function handoverOf(
-  context: VmContext,
+  context: Pick<VmContext, 'core' | 'driver' | 'tools'>,
   vm: StoredVm,
   {
     volumeId,

@@ -7,7 +7,7 @@ import { poolKind } from '../../storage/storage.kind.ts'
 import type { MigrationService } from '../migration/index.ts'
 import { startForUser } from '../power/vm.power.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { VmClone } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type CloneTarget, cannotSpread, NEEDS_SHARED_POOL, spreadClones } from './spread.ts'
@@ -18,7 +18,7 @@ import { cloneVm } from './vm.clone.ts'
  * Throws `illegal_state` before anything is changed when the other hosts cannot run them.
  */
 export async function cloneTo(
-  context: VmContext,
+  context: PowerContext & Pick<VmContext, 'forget' | 'hasAgent'>,
   parts: {
     snapshots: SnapshotService
     placement: Pick<PlacementPort, 'otherHost' | 'otherHosts'>

@@ -10,11 +10,11 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { withAccess } from '../cloud-init/cloud-init.ts'
 import { type AdapterNetwork, networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
+import { newMac } from '../context/vm.checks.ts'
 import { cloneNames, hostNameOfClone } from '../customisation/clone-names.rules.ts'
 import { type Customise, customisationOfClones } from '../customisation/of-clones.ts'
 import { withoutAddresses } from '../devices/device-config.ts'
 import { withOwnIdentity } from '../devices/identity.ts'
-import { newMac } from '../context/vm.checks.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planClone } from '../lifecycle/vm.plan.ts'
@@ -22,10 +22,12 @@ import { amountsOfVm } from '../lifecycle/vm.quota.ts'
 import { runAlike } from '../lifecycle/vm.steps.ts'
 import { settingsToCopy } from '../restrictions/restrictions.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmClone, VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { adaptersOfClones, fixedAddresses } from './clone.rules.ts'
+
+type Context = VmBasics & Pick<VmContext, 'checks' | 'forget' | 'hasAgent' | 'assertCan'>
 
 /** Batch size for linked clones. Completed batches are kept when the task is cancelled. */
 const AT_ONCE = 16
@@ -58,7 +60,7 @@ function configOf(
  * clones, which are unlocked by then.
  */
 export async function cloneVm(
-  context: VmContext,
+  context: Context,
   snapshots: SnapshotService,
   original: StoredVm,
   wanted: Omit<VmClone, 'hostId' | 'spread'>,

@@ -12,7 +12,7 @@ export interface VolumeDisk extends BackupDisk {
 }
 
 export async function diskOf(
-  { tools }: VmContext,
+  { tools }: Pick<VmContext, 'tools'>,
   { id, volumeId }: Pick<VolumeDisk, 'id' | 'volumeId'>,
 ): Promise<VolumeDisk> {
   const { path, format } = await tools.storage.volumeForVm(volumeId)
@@ -21,5 +21,5 @@ export async function diskOf(
   return { id, name: diskName(id), file: { path, format }, volumeId, poolId }
 }
 
-export const disksOf = (context: VmContext, { config }: StoredVm): Promise<VolumeDisk[]> =>
+export const disksOf = (context: Pick<VmContext, 'tools'>, { config }: StoredVm): Promise<VolumeDisk[]> =>
   Promise.all(remainingDisks(config).map(disk => diskOf(context, disk)))

@@ -1,11 +1,13 @@
 import type { Core } from '../../core/api/ports.ts'
 import type { VolumePort } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
-import type { SpecOf } from './vm.spec.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { VmRecords } from '../vm.store.ts'
+import type { SpecOf } from './vm.spec.ts'
+
+type Context = Pick<VmContext, 'core' | 'observer' | 'tools' | 'own' | 'follow' | 'reconcile'>
 
 export interface RemovalTools {
   core: Pick<Core, 'events'>
@@ -56,7 +58,7 @@ export function removalFinisher({
 }
 
 /** A guest may release a disk long after the task that removed it has ended. */
-export function followRemovals(context: VmContext): void {
+export function followRemovals(context: Context): void {
   const worker = context.core.workers.addKeyed('disk-removals', {
     title: 'Detaching disks that guests have released',
     mayHang: true,

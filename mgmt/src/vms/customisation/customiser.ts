@@ -6,9 +6,11 @@ import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { Ask } from '../guest/agent.ts'
 import { runInGuest } from '../guest/guest.run.ts'
 import { isOff, powerCycle, SHUTDOWN_MS } from '../power/vm.power.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { customisationScript } from './script.rules.ts'
+
+type Context = PowerContext & Pick<VmContext, 'own' | 'follow' | 'hooks' | 'customisationProblems'>
 
 /** A guest boots within this time, even if it waits for its disconnected network or runs on an emulated CPU. */
 const AGENT_MS = 15 * 60_000
@@ -28,7 +30,7 @@ export interface Customiser {
 const withoutCustomisation = ({ customisation: _, ...config }: VmConfig): VmConfig => config
 
 export function createCustomiser(
-  context: VmContext,
+  context: Context,
   agentOf: (vmId: string) => Ask,
   { agentMs = AGENT_MS, shutdownMs = 5 * SHUTDOWN_MS } = {},
 ): Customiser {

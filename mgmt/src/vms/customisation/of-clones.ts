@@ -13,7 +13,7 @@ const shortName = (hostName: string): string => hostName.replace(/\..*/, '')
 
 /** Undefined when the clones keep the identity of the source VM, or get one from cloud-init. */
 export async function customisationOfClones(
-  { driver, hasAgent }: VmContext,
+  { driver, hasAgent }: Pick<VmContext, 'driver' | 'hasAgent'>,
   original: StoredVm,
   { cloudInit, guestType, customisation: former, nics }: VmConfig,
   { access: wanted, customise }: VmClone,

@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { ClaimingVm } from '../../network/overlay/claims.rules.ts'
+import { newMac } from '../context/vm.checks.ts'
 import { burstProblem } from '../hardware/hardware.rules.ts'
 import type { DiskLimits } from '../hardware/hardware.schema.ts'
-import { newMac } from '../context/vm.checks.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig, VmShownConfig } from '../vm.schema.ts'
@@ -38,7 +38,7 @@ export function refuseChanged(current: object, given: object, advice: string, pa
 
 /** Throws when two of `devices` have the same name, or one has a name that is new and the level does not allow it. */
 export function checkNames(
-  { core }: VmContext,
+  { core }: Pick<VmContext, 'core'>,
   noun: Noun,
   devices: readonly Named[],
   before: readonly Named[] = [],
@@ -61,7 +61,7 @@ function checkLimits(limits: DiskLimits | undefined): void {
 }
 
 /** Validates a disk to add. Returns the image that it is copied from, if any. */
-export async function checkNewDisk({ checks, tools }: VmContext, disk: NewDisk) {
+export async function checkNewDisk({ checks, tools }: Pick<VmContext, 'checks' | 'tools'>, disk: NewDisk) {
   const { volumeId, sizeGiB, poolId, provisioning } = disk
   const sourceImageId = disk.sourceImageId ?? disk.imageId ?? undefined
   checkLimits(disk.limits)
@@ -80,7 +80,7 @@ export async function checkNewDisk({ checks, tools }: VmContext, disk: NewDisk) 
 
 /** Validates a network adapter to add beside `others` of the same request, and returns its stored form. */
 export async function newNic(
-  { checks }: VmContext,
+  { checks }: Pick<VmContext, 'checks'>,
   vm: ClaimingVm,
   wanted: NewNic,
   others: readonly VmNic[] = [],
@@ -174,7 +174,11 @@ export function changedDevices(
 }
 
 /** Validates changed settings of the devices that a VM has. */
-export async function checkChangedDevices(context: VmContext, record: StoredVm, next: VmConfig): Promise<void> {
+export async function checkChangedDevices(
+  context: Pick<VmContext, 'core' | 'checks' | 'assertCan'>,
+  record: StoredVm,
+  next: VmConfig,
+): Promise<void> {
   const { disks, nics } = record.config
   checkNames(context, 'disk', next.disks, disks)
   checkNames(context, 'network adapter', next.nics, nics)

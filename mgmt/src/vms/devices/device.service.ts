@@ -1,11 +1,13 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { Vm } from '../vm.schema.ts'
 import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
 import type { VirtioPrepare, VirtioUndo } from './virtio.schema.ts'
 import { prepareVirtio, switchToVirtio, undoVirtio, type VirtioSnapshots } from './virtio.ts'
 import { addDisk, addNic, removeDisk, removeNic, updateDisk, updateNic } from './vm.devices.ts'
+
+type Context = PowerContext & Pick<VmContext, 'view' | 'powerOf' | 'presets' | 'edit'>
 
 /** A VM with the revision of its config, the source of its ETag. */
 export interface VmWithRevision {
@@ -27,7 +29,7 @@ export interface DeviceService {
 }
 
 export function createDeviceService(
-  context: VmContext,
+  context: Context,
   snapshots: VirtioSnapshots,
   shutdownMs: number | undefined,
 ): DeviceService {

@@ -10,12 +10,14 @@ import { runSteps } from '../lifecycle/vm.steps.ts'
 import { isOff, SHUTDOWN_MS, shutDown, startVm } from '../power/vm.power.ts'
 import { notingReboot } from '../power/vm.reboot.ts'
 import type { SnapshotConfig } from '../snapshots/snapshot.kind.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { busOf, modelOf, withBus, withModel } from './devices.rules.ts'
 import { isVirtio, whyNotToVirtio } from './virtio.rules.ts'
 import type { VirtioPrepare, VirtioUndo } from './virtio.schema.ts'
+
+type Context = PowerContext & Pick<VmContext, 'view' | 'powerOf' | 'presets' | 'edit'>
 
 const GIB = 1024 ** 3
 
@@ -23,7 +25,7 @@ const refused = (reason: string) => new ApiError('illegal_state', reason)
 
 /** Inserts the drivers' CD, and adds a small VirtIO disk that makes the guest load their storage driver. */
 export async function prepareVirtio(
-  context: VmContext,
+  context: Context,
   vm: StoredVm,
   { driversImageId }: VirtioPrepare,
   by: Requestor,
@@ -61,7 +63,7 @@ export interface VirtioSnapshots {
  * when the switch fails.
  */
 export async function switchToVirtio(
-  context: VmContext,
+  context: Context,
   snapshots: VirtioSnapshots,
   vm: StoredVm,
   by: Requestor,
@@ -97,7 +99,7 @@ export async function switchToVirtio(
 
 /** Gives a VM that is off the buses and models of a snapshot again. Unlike a revert, that keeps its data. */
 export async function undoVirtio(
-  context: VmContext,
+  context: Context,
   snapshots: VirtioSnapshots,
   vm: StoredVm,
   { snapshotId }: VirtioUndo,
@@ -111,12 +113,16 @@ export async function undoVirtio(
   )
 }
 
-async function refuseUnlessOff({ observer }: VmContext, { id }: StoredVm): Promise<void> {
+async function refuseUnlessOff({ observer }: Pick<VmContext, 'observer'>, { id }: StoredVm): Promise<void> {
   if (!isOff(await observer.refresh(id))) throw refused('The VM was started in the meantime. Try again.')
 }
 
 /** The volume of one that a snapshot contains is kept. */
-async function removeTemporaryDisks({ tools }: VmContext, vm: StoredVm, task: TaskContext): Promise<void> {
+async function removeTemporaryDisks(
+  { tools }: Pick<VmContext, 'tools'>,
+  vm: StoredVm,
+  task: TaskContext,
+): Promise<void> {
   const isInSnapshot = (volumeId: string) => {
     try {
       tools.refuseInSnapshot(volumeId)

@@ -5,15 +5,15 @@ import { newId } from '../../core/lib/id.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import { refuseOriginal } from '../lifecycle/vm.original.ts'
 import { networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
+import { refuseOriginal } from '../lifecycle/vm.original.ts'
 import { planAddDisk, planDisk, planRemoveDisk, volumeName } from '../lifecycle/vm.plan.ts'
 import { newStorageGiB } from '../lifecycle/vm.quota.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
@@ -21,7 +21,10 @@ import { changedDisk, changedNic, checkChangedDevices, checkNames, checkNewDisk,
 import { busOf, whyNoHotPlug } from './devices.rules.ts'
 import type { DiskBus } from './devices.schema.ts'
 
-const isOn = (context: VmContext, record: StoredVm) => ['running', 'paused'].includes(context.view(record).state.power)
+type Context = VmBasics & Pick<VmContext, 'checks' | 'view' | 'presets' | 'assertCan' | 'task' | 'edit'>
+
+const isOn = (context: Pick<VmContext, 'view'>, record: StoredVm) =>
+  ['running', 'paused'].includes(context.view(record).state.power)
 
 function refuseHotPlug(bus: DiskBus): void {
   const reason = whyNoHotPlug(bus)
@@ -29,7 +32,7 @@ function refuseHotPlug(bus: DiskBus): void {
 }
 
 /** Adds a new or an existing volume as a disk, to the running guest too. */
-export async function addDisk(context: VmContext, record: StoredVm, wanted: NewDisk, by: Requestor): Promise<Task> {
+export async function addDisk(context: Context, record: StoredVm, wanted: NewDisk, by: Requestor): Promise<Task> {
   context.assertCan('attachDisk', record)
   if (record.config.disks.length >= LIMITS.disks.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.disks.max} disks.`)
@@ -53,7 +56,7 @@ export async function addDisk(context: VmContext, record: StoredVm, wanted: NewD
 
 /** Removes a disk, from the running guest too; its volume is kept unless it is to be deleted. */
 export async function removeDisk(
-  context: VmContext,
+  context: Context,
   record: StoredVm,
   diskId: string,
   deleteVolume: boolean,
@@ -82,7 +85,7 @@ export async function removeDisk(
  * VM and of its definition by their target names, so a snapshot would leave the definition with the old file.
  */
 export async function updateDisk(
-  context: VmContext,
+  context: Context,
   record: StoredVm,
   diskId: string,
   change: VmDiskUpdate,
@@ -95,7 +98,7 @@ export async function updateDisk(
 }
 
 async function updateDevices(
-  context: VmContext,
+  context: Context,
   record: StoredVm,
   change: (config: VmConfig) => VmConfig,
 ): Promise<StoredVm> {
@@ -110,7 +113,7 @@ async function updateDevices(
 }
 
 /** Enlarges the volume of a disk of a running VM. */
-export async function growDisk(context: VmContext, volumeId: string, sizeBytes: number): Promise<void> {
+export async function growDisk(context: Context, volumeId: string, sizeBytes: number): Promise<void> {
   const { records, driver, tools } = context
   const record = [...records.complete()].find(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
   if (record === undefined) throw notFound('virtual machine', `with the volume ${volumeId}`)
@@ -125,7 +128,7 @@ export async function growDisk(context: VmContext, volumeId: string, sizeBytes: 
 }
 
 /** Adds a network adapter, to the running guest too. */
-export async function addNic(context: VmContext, record: StoredVm, wanted: NewNic): Promise<StoredVm> {
+export async function addNic(context: Context, record: StoredVm, wanted: NewNic): Promise<StoredVm> {
   context.assertCan('editHardware', record)
   if (record.config.nics.length >= LIMITS.nics.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.nics.max} network adapters.`)
@@ -139,7 +142,7 @@ export async function addNic(context: VmContext, record: StoredVm, wanted: NewNi
 
 /** Connects a network adapter to another network, or connects or disconnects its cable. */
 export async function updateNic(
-  context: VmContext,
+  context: Context,
   record: StoredVm,
   nicId: string,
   change: VmNicUpdate,
@@ -165,7 +168,7 @@ function withoutNic(config: VmConfig, nicId: string): VmConfig {
 }
 
 /** Removes a network adapter, from the running guest too: if the guest does not release it, a restart does. */
-export async function removeNic(context: VmContext, record: StoredVm, nicId: string): Promise<StoredVm> {
+export async function removeNic(context: Context, record: StoredVm, nicId: string): Promise<StoredVm> {
   if (!record.config.nics.some(nic => nic.id === nicId)) throw notFound('network adapter', nicId)
   context.assertCan('editHardware', record)
   return await context.edit(record.id, 'a network adapter is being removed', () =>

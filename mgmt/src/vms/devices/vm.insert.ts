@@ -1,21 +1,28 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { DRIVES, type Drive } from '../context/vm.media.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { DRIVES, type Drive } from '../context/vm.media.ts'
+
+type Context = VmBasics &
+  Pick<VmContext, 'checks' | 'pendingInserts' | 'require' | 'view' | 'presets' | 'assertCan' | 'task' | 'edit'>
 
 /** Images for the CD drives of a VM that only other hosts have. */
 export type RemoteMedia = { [Key in Drive]?: string }
 
 /** A later request for a drive replaces an earlier one that still waits for its image. */
-export function supersedeInserts({ pendingInserts }: VmContext, vmId: string, update: VmUpdate): void {
+export function supersedeInserts(
+  { pendingInserts }: Pick<VmContext, 'pendingInserts'>,
+  vmId: string,
+  update: VmUpdate,
+): void {
   for (const drive of DRIVES) if (update[drive] !== undefined) pendingInserts.delete(`${vmId}/${drive}`)
 }
 
 /** Copies the images to the host of the VM, then inserts them. The VM can be used and changed in the meantime. */
-export async function insertLater(context: VmContext, vm: StoredVm, media: RemoteMedia, by: Requestor): Promise<Task> {
+export async function insertLater(context: Context, vm: StoredVm, media: RemoteMedia, by: Requestor): Promise<Task> {
   const { core, pendingInserts, tools } = context
   const request = Symbol(vm.name)
   const wanted = DRIVES.flatMap(drive => {
@@ -45,7 +52,7 @@ export async function insertLater(context: VmContext, vm: StoredVm, media: Remot
   })
 }
 
-async function insert(context: VmContext, vmId: string, media: RemoteMedia): Promise<void> {
+async function insert(context: Context, vmId: string, media: RemoteMedia): Promise<void> {
   if (Object.keys(media).length === 0) return
   const record = context.require(vmId)
   if (media.cdromImageId !== undefined) context.assertCan('changeMedia', record)

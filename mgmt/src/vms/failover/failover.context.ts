@@ -7,7 +7,7 @@ import { toMove } from '../migration/migration.rules.ts'
 import type { Autostart } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
 
@@ -19,7 +19,7 @@ export interface GateContext extends Pick<VmContext, 'core' | 'records' | 'drive
 }
 
 /** Shared by the parts of high availability that work on VMs. */
-export interface FailoverContext extends GateContext, VmContext {
+export interface FailoverContext extends GateContext, PowerContext, Pick<VmContext, 'own' | 'hooks'> {
   readonly schedules: Pick<ScheduleService, 'handover' | 'forget'>
   readonly autostart: Pick<Autostart, 'startAgain'>
 }

@@ -81,8 +81,8 @@ test('a host that returns after its removal starts no VM that the cluster may ha
 
   bravo = await simulatedHost('bravo', { directory, port })
   await expect.poll(() => alerts(bravo), SOON).toContain('third may be running in the former cluster')
-  const { failover, list } = bravo.deps.features.vms.service
-  expect(await failover.gate.mayAutostart((await find('third', bravo)).id)).toBe('never')
+  const { backups, list } = bravo.deps.features.vms.service
+  expect(await backups.context.tools.gate.mayAutostart((await find('third', bravo)).id)).toBe('never')
   // The history of the store still has the recovery.
   expect(list().map(({ name }) => name)).not.toContain('spare')
 }, 180_000)

@@ -5,7 +5,7 @@ import { pollUntil, retry } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/vm.power.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import { hasLevel } from './failover.context.ts'
 import { arrivalRecord } from './failover.kind.ts'
 import { noteRelocation } from './restart.store.ts'
@@ -30,7 +30,12 @@ const isLockedDisk = (error: unknown) =>
   error instanceof ApiError && (error.code === 'in_use' || /\block(s|ed)?\b/i.test(error.message))
 
 /** Waits for the VMs that come before it in the start order, on whichever hosts they are, and for their delay. */
-async function awaitTurn({ core, records, require }: VmContext, vmId: string, task: Task, times: FailoverTimes) {
+async function awaitTurn(
+  { core, records, require }: Pick<VmContext, 'core' | 'records' | 'require'>,
+  vmId: string,
+  task: Task,
+  times: FailoverTimes,
+) {
   const after = (await openRecords(core.store, arrivalRecord).get(vmId))?.value.after ?? []
   const earlier = after.flatMap(id => records.find(id) ?? [])
   if (earlier.length === 0) return
@@ -48,7 +53,7 @@ async function awaitTurn({ core, records, require }: VmContext, vmId: string, ta
 }
 
 /** Starts a VM whose host has failed, when it is its turn: its disks may still be locked by that host. */
-export async function startAfterFailure(context: VmContext, vmId: string, task: Task, times = FAILOVER_TIMES) {
+export async function startAfterFailure(context: PowerContext, vmId: string, task: Task, times = FAILOVER_TIMES) {
   await awaitTurn(context, vmId, task, times)
   const began = performance.now()
   let reason = ''

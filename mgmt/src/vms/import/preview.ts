@@ -5,7 +5,7 @@ import type { ImportPreview, ImportPreviewRequest } from './import.schema.ts'
 import { type Owners, reportOf } from './report.rules.ts'
 
 /** The VMs of the whole cluster, apart from `exceptId`. */
-export function ownersIn({ records }: VmContext, exceptId?: string): Owners {
+export function ownersIn({ records }: Pick<VmContext, 'records'>, exceptId?: string): Owners {
   const vms = [...records.complete()].filter(({ id }) => id !== exceptId)
   return {
     ofMac: mac => vms.find(({ config }) => config.nics.some(nic => nic.mac === mac))?.name,
@@ -13,7 +13,7 @@ export function ownersIn({ records }: VmContext, exceptId?: string): Owners {
   }
 }
 
-async function descriptorOf({ tools }: VmContext, request: ImportPreviewRequest): Promise<VmDescriptor> {
+async function descriptorOf({ tools }: Pick<VmContext, 'tools'>, request: ImportPreviewRequest): Promise<VmDescriptor> {
   const { archives } = tools.storage
   const { ovf, vmx, proxmoxConfig = '', files, fileDetails, uploadId, url, head } = request
   if (uploadId !== undefined) return (await archives.open(uploadId)).descriptor
@@ -31,7 +31,10 @@ function availability(values: readonly (string | undefined)[], ownerOf: (value: 
 }
 
 /** What an import would do; nothing is changed. */
-export async function previewImport(context: VmContext, request: ImportPreviewRequest): Promise<ImportPreview> {
+export async function previewImport(
+  context: Pick<VmContext, 'core' | 'records' | 'tools'>,
+  request: ImportPreviewRequest,
+): Promise<ImportPreview> {
   const descriptor = await descriptorOf(context, request)
   const plan = planImport(descriptor, request, context.core.level.current())
   const { source, name, description, cpus, sockets, memoryMiB, firmware, secureBoot } = plan

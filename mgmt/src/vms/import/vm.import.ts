@@ -14,7 +14,7 @@ import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { type Step, volumeName } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import { withoutPrivileges } from '../restrictions/restrictions.rules.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type Chain, filesOfChain } from './chain.rules.ts'
@@ -26,8 +26,10 @@ import { ownersIn } from './preview.ts'
 import { reportOf, whyNoBoot } from './report.rules.ts'
 import { refused, type SourceFile, short } from './source.rules.ts'
 
+type Context = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'presets' | 'forget' | 'assertCan' | 'task'>
+
 /** The config without disks and CDs. Throws when this host cannot create such a VM. */
-async function configFor(context: VmContext, plan: ImportPlan): Promise<VmConfig> {
+async function configFor(context: Context, plan: ImportPlan): Promise<VmConfig> {
   const { core, checks } = context
   const { source, description, cpus, sockets, threads, memoryMiB, firmware, tags } = plan
   const guestType = plan.guest.type
@@ -104,7 +106,7 @@ function checkFiles({ files: { problems } }: ImportPlan): void {
 
 /** Adds the CDs to the images and inserts them. `imageIds` receives each image as soon as it exists. */
 async function insertCds(
-  { records, tools }: VmContext,
+  { records, tools }: Pick<VmContext, 'records' | 'tools'>,
   vmId: string,
   { name, cds }: ImportPlan,
   { files, imageIds }: { files: readonly ArchivedFile[]; imageIds: string[] },
@@ -137,7 +139,7 @@ const isDamaged = (error: unknown) =>
  * the archive is damaged; after any other failure it is kept for another attempt.
  */
 export async function importVm(
-  context: VmContext,
+  context: Context,
   wanted: VmImport,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {

@@ -13,7 +13,7 @@ import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 import { shownConfig, shownVolume } from '../vm.view.ts'
@@ -23,10 +23,12 @@ import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.p
 import { amountsOfVm, newStorageGiB } from './vm.quota.ts'
 import { runSteps } from './vm.steps.ts'
 
+type Context = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'presets' | 'forget' | 'assertCan' | 'task'>
+
 const existingVolumes = ({ disks }: VmCreate): string[] => disks.flatMap(disk => disk.volumeId ?? [])
 
 /** Validates a request, and returns the config of the new VM. Its disks are added later, one by one. */
-async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId: string; config: VmConfig }> {
+async function newConfig(context: Context, wanted: VmCreate): Promise<{ hostId: string; config: VmConfig }> {
   const { core, checks } = context
   if (wanted.template && wanted.start)
     throw new ApiError('invalid_request', 'A template cannot be started.', { details: { field: 'start' } })
@@ -91,7 +93,7 @@ async function newConfig(context: VmContext, wanted: VmCreate): Promise<{ hostId
 }
 
 /** The VM that `createVm` would create. Throws what that would throw before it starts its task. */
-export async function previewVm(context: VmContext, wanted: VmCreate): Promise<VmPreview> {
+export async function previewVm(context: Context, wanted: VmCreate): Promise<VmPreview> {
   const { storage } = context.tools
   const { hostId, config } = await newConfig(forPreview(context), wanted)
   context.checks.name(wanted)
@@ -117,7 +119,7 @@ export async function previewVm(context: VmContext, wanted: VmCreate): Promise<V
  * impossible settings and `name_taken`, before anything is changed.
  */
 export async function createVm(
-  context: VmContext,
+  context: Context,
   wanted: VmCreate,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
@@ -134,7 +136,7 @@ export async function createVm(
 
 /** Creates the record of a VM, and runs `build` in a task. The VM is removed unless it is `ready` at the end. */
 export async function buildVm(
-  context: VmContext,
+  context: Context,
   fields: Omit<Parameters<VmRecords['create']>[0], 'phase'>,
   {
     kind,
@@ -164,7 +166,11 @@ export async function buildVm(
 }
 
 /** Undoes a creation that did not reach the phase `ready`, also after the service was killed. */
-export async function undoCreate(context: VmContext, id: string, task: TaskContext): Promise<void> {
+export async function undoCreate(
+  context: Pick<VmContext, 'records' | 'tools' | 'forget'>,
+  id: string,
+  task: TaskContext,
+): Promise<void> {
   if (context.records.find(id)?.phase !== 'creating') return
   // The task may have been cancelled; the cleanup is not.
   await runSteps(context.tools, id, planUndoCreate(), { ...task, signal: new AbortController().signal })
@@ -172,7 +178,7 @@ export async function undoCreate(context: VmContext, id: string, task: TaskConte
 }
 
 /** Checks disks and CDs, and returns the image that the VM boots from: a copied disk, or else the CD. */
-async function checkMedia(context: VmContext, wanted: VmCreate): Promise<Medium | undefined> {
+async function checkMedia(context: Pick<VmContext, 'checks' | 'tools'>, wanted: VmCreate): Promise<Medium | undefined> {
   const { disks, cdromImageId, driversImageId } = wanted
   const volumeIds = existingVolumes(wanted)
   if (new Set(volumeIds).size < volumeIds.length)
@@ -189,7 +195,7 @@ async function checkMedia(context: VmContext, wanted: VmCreate): Promise<Medium 
  * everything is deleted.
  */
 export async function deleteVm(
-  context: VmContext,
+  context: Context,
   record: StoredVm,
   deleteVolumes: boolean,
   by: Requestor,
@@ -206,7 +212,11 @@ export async function deleteVm(
 }
 
 /** Finishes a deletion that was interrupted. */
-export async function finishDelete(context: VmContext, record: StoredVm, task: TaskContext): Promise<void> {
+export async function finishDelete(
+  context: Pick<VmContext, 'tools' | 'forget'>,
+  record: StoredVm,
+  task: TaskContext,
+): Promise<void> {
   await runSteps(context.tools, record.id, planFinishDelete(record.config), task)
   context.forget(record.id)
 }

@@ -2,17 +2,19 @@ import { isDeepStrictEqual } from 'node:util'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
+import { DRIVES, type Drive, isImageHere, mediaHere } from '../context/vm.media.ts'
 import { changedDevices, checkChangedDevices, refuseChanged } from '../devices/device-config.ts'
 import { busOf } from '../devices/devices.rules.ts'
-import { DRIVES, type Drive, isImageHere, mediaHere } from '../context/vm.media.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
-import type { VmContext } from '../vm.context.ts'
+import { withSettings } from '../hardware/vm.settings.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmVerb } from '../vm.rules.ts'
 import type { Vm, VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { notingChange } from './vm.defining.ts'
 import { forPreview, requireLevelFor } from './vm.level.ts'
-import { withSettings } from '../hardware/vm.settings.ts'
+
+type Context = VmBasics & Pick<VmContext, 'checks' | 'view' | 'presets' | 'assertCan' | 'edit'>
 
 const HARDWARE = [
   ...Object.keys(HardwareOptions.shape),
@@ -36,7 +38,7 @@ interface Changes {
 }
 
 /** The record after `update`, and the fields in which it differs. */
-async function changesOf(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Changes> {
+async function changesOf(context: Context, record: StoredVm, update: VmUpdate): Promise<Changes> {
   const {
     name = record.name,
     cloudInit,
@@ -78,7 +80,7 @@ function verbsFor(changed: ReadonlySet<string>): VmVerb[] {
 
 /** Inserts the images that this host has. Returns those that have to be copied first, and leaves their drives as they are. */
 async function insertAvailable(
-  { tools }: VmContext,
+  { tools }: Pick<VmContext, 'tools'>,
   before: VmConfig,
   { config, changed }: Changes,
 ): Promise<{ [Key in Drive]?: string }> {
@@ -99,7 +101,7 @@ async function insertAvailable(
 
 const removesCloudInit = ({ config, changed }: Changes) => changed.has('cloudInit') && config.cloudInit === undefined
 
-async function checkedChanges(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Changes> {
+async function checkedChanges(context: Context, record: StoredVm, update: VmUpdate): Promise<Changes> {
   const changes = await changesOf(context, record, update)
   const { config, changed } = changes
   for (const verb of verbsFor(changed)) context.assertCan(verb, record)
@@ -124,7 +126,7 @@ async function checkedChanges(context: VmContext, record: StoredVm, update: VmUp
 }
 
 /** The VM with the config that `updateVm` would give it, and its current state. */
-export async function previewUpdate(context: VmContext, record: StoredVm, update: VmUpdate): Promise<Vm> {
+export async function previewUpdate(context: Context, record: StoredVm, update: VmUpdate): Promise<Vm> {
   const { name, config } = await checkedChanges(forPreview(context), record, update)
   context.checks.name({ ...record, name })
   return { ...context.view({ ...record, name, config }), state: context.view(record).state }
@@ -135,7 +137,7 @@ export async function previewUpdate(context: VmContext, record: StoredVm, update
  * other hosts have: they are not inserted yet. Throws `etag_mismatch`, `illegal_state`.
  */
 export async function updateVm(
-  context: VmContext,
+  context: Context,
   record: StoredVm,
   update: VmUpdate,
   revision: number,
@@ -156,7 +158,7 @@ export async function updateVm(
  * Runs before the record changes: while the record has cloud-init, the next start restores the CD. In the opposite
  * order, a crash would leave the CD and its secrets behind.
  */
-async function removeSeed({ driver, tools }: VmContext, record: StoredVm): Promise<void> {
+async function removeSeed({ driver, tools }: Pick<VmContext, 'driver' | 'tools'>, record: StoredVm): Promise<void> {
   const { cloudInit: _, ...config } = record.config
   await driver.define({ ...(await tools.specOf(record)), config, removeSeed: true })
 }
@@ -166,7 +168,7 @@ async function removeSeed({ driver, tools }: VmContext, record: StoredVm): Promi
  * hypervisor refuses, the record and the medium are restored. The change is then applied to a running VM as far as
  * possible; the rest is pending until it is restarted.
  */
-export const redefine = (context: VmContext, record: StoredVm, ...change: Change): Promise<StoredVm> =>
+export const redefine = (context: Context, record: StoredVm, ...change: Change): Promise<StoredVm> =>
   notingChange(context.core, record.id, () => storeAndDefine(context, record, ...change))
 
 type Change = [
@@ -176,7 +178,7 @@ type Change = [
 ]
 
 async function storeAndDefine(
-  context: VmContext,
+  context: Context,
   record: StoredVm,
   ...[change, revision, isMediaChange = false]: Change
 ): Promise<StoredVm> {
@@ -202,7 +204,10 @@ async function storeAndDefine(
 }
 
 /** Applies the settings to a running VM as far as possible. */
-export async function adjust({ core, driver, tools }: VmContext, vm: StoredVm): Promise<void> {
+export async function adjust(
+  { core, driver, tools }: Pick<VmContext, 'core' | 'driver' | 'tools'>,
+  vm: StoredVm,
+): Promise<void> {
   try {
     for (const reason of await driver.adjust(await tools.specOf(vm)))
       core.log.info({ err: reason, vm: vm.name }, 'a change waits for a restart')

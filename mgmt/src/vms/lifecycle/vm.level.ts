@@ -57,7 +57,7 @@ export function requireLevelFor(level: Level, settings: VmSettings): void {
 }
 
 /** A context whose validations do not record the feature level as used, because a preview stores nothing. */
-export function forPreview(context: VmContext): VmContext {
+export function forPreview<Context extends Pick<VmContext, 'core'>>(context: Context): Context {
   const { core } = context
   return { ...context, core: { ...core, level: { ...core.level, require: core.level.check } } }
 }

@@ -11,7 +11,7 @@ export const emptyIfNotFound = (error: unknown): [] => {
 
 /** Refuses to delete disks of a VM that linked clones are based on, naming them. */
 export async function refuseOriginal(
-  { records, tools }: VmContext,
+  { records, tools }: Pick<VmContext, 'records' | 'tools'>,
   vm: StoredVm,
   disks: Pick<VmConfig['disks'][number], 'volumeId'>[] = vm.config.disks,
 ): Promise<void> {

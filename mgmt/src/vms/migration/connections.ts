@@ -13,7 +13,12 @@ import type { StoredVm } from '../vm.store.ts'
  * Sends them now, and again when `memory` ends: the guest is paused by then, and the hypervisor has not yet removed its
  * ports, with which the connections are forgotten.
  */
-export function sendConnections({ security }: VmContext, vm: StoredVm, session: Duplex, memory: Duplex): void {
+export function sendConnections(
+  { security }: Pick<VmContext, 'security'>,
+  vm: StoredVm,
+  session: Duplex,
+  memory: Duplex,
+): void {
   if (!security.isTracked(vm)) return
   const send = async () => {
     const connections = await security.connectionsOf(vm.config.nics.map(({ id }) => id))

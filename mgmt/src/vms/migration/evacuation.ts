@@ -35,7 +35,7 @@ const counter = ({ progress }: Pick<TaskContext, 'progress'>, total: number) => 
 
 /** Evacuates a host for maintenance mode, and previews the result. */
 export function createEvacuation(
-  context: VmContext,
+  context: Pick<VmContext, 'core' | 'records' | 'powerOf'>,
   {
     migrate,
     optionsOf,

@@ -8,11 +8,13 @@ import { whySnapshotsStay } from './disks/local-disks.ts'
 import { runningCpuOf, snapshotFilesOf, toMove, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
 import type { VmMoveOptions } from './migration.schema.ts'
 
+type Context = Pick<VmContext, 'records' | 'observer' | 'tools' | 'powerOf'>
+
 const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
 
 /** The options for migrating a VM, for the dialog. */
 export async function moveOptions(
-  { tools, records, observer, powerOf }: VmContext,
+  { tools, records, observer, powerOf }: Context,
   vm: StoredVm,
   parts: {
     placement: Pick<PlacementPort, 'otherHosts'>

@@ -4,7 +4,7 @@ import type { RunContext } from '../../core/workers/workers.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import { disksAvailable } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import { afterAdoption, type Migration } from './migration.plan.ts'
 import { migrationStore, ownerOf } from './migration.store.ts'
 import type { SnapshotStates } from './snapshot-states.ts'
@@ -27,7 +27,7 @@ export interface Recovery {
 }
 
 export function createRecovery(
-  context: VmContext,
+  context: VmBasics & Pick<VmContext, 'own' | 'task'>,
   parts: {
     liveSource: Pick<LiveSource, 'resolve'>
     liveTarget: Pick<LiveTarget, 'start' | 'review'>

@@ -5,7 +5,7 @@ import { retry } from '../../core/lib/retry.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { DiskCopy, MoveChannel } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type PeerRequest, pathOf } from './compatibility.ts'
@@ -53,7 +53,7 @@ export interface LiveSource {
 }
 
 export function createLiveSource(
-  context: VmContext,
+  context: VmBasics & Pick<VmContext, 'security'>,
   peers: Pick<StreamPort, 'openStream'>,
   snapshotsOf: (vmId: string) => StoredSnapshot[],
 ): LiveSource {

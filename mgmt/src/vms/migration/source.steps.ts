@@ -6,7 +6,7 @@ import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { DiskMoves } from './disks/disk-moves.ts'
 import { packFirmware } from './firmware.ts'
@@ -17,6 +17,8 @@ import type { Bandwidth } from './queue/bandwidth.ts'
 import type { Recovery } from './recovery.ts'
 import type { SnapshotStates } from './snapshot-states.ts'
 import type { LiveSource } from './source.live.ts'
+
+type Context = PowerContext & Pick<VmContext, 'forget'>
 
 /** Time for the target host to define and start the VM. After that, it does so when it can. */
 const TARGET_MS = 120_000
@@ -45,7 +47,7 @@ type Executors = { [Kind in MoveStep['kind']]: (step: Extract<MoveStep, { kind: 
 
 const until = (isOver: () => boolean | Promise<boolean>) => pollUntil(isOver, { everyMs: POLL_MS, forMs: TARGET_MS })
 
-function executors(context: VmContext, parts: SourceTools, { vm, target, task, bandwidth }: Run): Executors {
+function executors(context: Context, parts: SourceTools, { vm, target, task, bandwidth }: Run): Executors {
   const { core, records, driver, tools } = context
   const { id, hostId } = vm
   const migrations = migrationStore(core)
@@ -174,7 +176,7 @@ function executors(context: VmContext, parts: SourceTools, { vm, target, task, b
 }
 
 /** Runs the steps of a plan. After a crash nothing of the plan is needed: the records say what remains to do. */
-export async function runMove(context: VmContext, parts: SourceTools, plan: MovePlan, run: Run): Promise<void> {
+export async function runMove(context: Context, parts: SourceTools, plan: MovePlan, run: Run): Promise<void> {
   const table = executors(context, parts, run)
   try {
     // The table maps each kind to the function for its own step; the compiler cannot follow that through an index.

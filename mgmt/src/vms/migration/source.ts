@@ -8,7 +8,7 @@ import type { TaskControl } from '../../core/tasks/task-engine.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { describeCopies, whySnapshotsStay } from './disks/local-disks.ts'
 import { type MoveMode, planMove } from './migration.plan.ts'
@@ -18,6 +18,8 @@ import { bandwidthOf, describeLimit } from './queue/bandwidth.ts'
 import type { MigrationQueue } from './queue/queue.ts'
 import { originStore } from './return/origin.store.ts'
 import { runMove, type SourceTools } from './source.steps.ts'
+
+type Context = PowerContext & Pick<VmContext, 'powerOf' | 'forget'>
 
 type Target = Awaited<ReturnType<PlacementPort['otherHost']>>
 
@@ -42,7 +44,7 @@ export interface Source {
 const idsOf = (snapshots: readonly StoredSnapshot[]) => snapshots.map(({ id }) => id)
 
 /** Starts a VM again that was shut down for a migration which did not succeed. */
-async function restartUnlessMigrated(context: VmContext, id: string, ended: Task, by: Requestor): Promise<void> {
+async function restartUnlessMigrated(context: Context, id: string, ended: Task, by: Requestor): Promise<void> {
   // The next service does it.
   if (ended.error?.code === 'interrupted') return
   const { core, records, observer, shuttingDown } = context
@@ -60,7 +62,7 @@ async function restartUnlessMigrated(context: VmContext, id: string, ended: Task
 }
 
 export function createSource(
-  context: VmContext,
+  context: Context,
   parts: SourceTools & { placement: Pick<PlacementPort, 'otherHost'>; queue: MigrationQueue },
 ): Source {
   const { core, records, observer, tools } = context

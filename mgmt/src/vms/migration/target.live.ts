@@ -6,12 +6,14 @@ import { joinStreams } from '../../core/lib/join-streams.ts'
 import { imagesOf } from '../context/vm.media.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
 import { isOff } from '../power/vm.power.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import { isChannel, isRequest, type PeerRequest, parsePath, type TargetMedia } from './compatibility.ts'
 import { receiveConnections } from './connections.ts'
 import { trackReceived } from './disks/tracking.ts'
 import { reply, replyError } from './link.ts'
 import { incomingStore, migrationStore, ownerOf } from './migration.store.ts'
+
+type Context = VmBasics & Pick<VmContext, 'whyNoVms' | 'awaitNetworks' | 'security'>
 
 /** Receives live migrations. The copy of a VM stays paused until the source host has nothing of it any more. */
 export interface LiveTarget {
@@ -36,7 +38,7 @@ interface Session {
 
 const illegal = (message: string) => new ApiError('illegal_state', message)
 
-export function createLiveTarget(context: VmContext): LiveTarget {
+export function createLiveTarget(context: Context): LiveTarget {
   const { core, driver, records, tools } = context
   const incoming = incomingStore(core)
   /** Migrations in progress, by VM. */

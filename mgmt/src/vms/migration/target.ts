@@ -3,7 +3,7 @@ import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { mediaHere } from '../context/vm.media.ts'
 import { isOff, startVm } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { unpackFirmware } from './firmware.ts'
 import type { InPhase } from './migration.plan.ts'
@@ -23,7 +23,7 @@ export interface Target {
 export type StartAfterFailure = (vmId: string, task: TaskContext) => Promise<void>
 
 export function createTarget(
-  context: VmContext,
+  context: PowerContext & Pick<VmContext, 'learn'>,
   parts: {
     schedules: Pick<ScheduleService, 'adopt'>
     states: Pick<SnapshotStates, 'unpack'>

@@ -20,7 +20,7 @@ export interface Obstacles {
 }
 
 export function createObstacles(
-  { records, observer, powerOf, tools: { storage } }: VmContext,
+  { records, observer, powerOf, tools: { storage } }: Pick<VmContext, 'records' | 'observer' | 'powerOf' | 'tools'>,
   parts: {
     placement: Pick<PlacementPort, 'localResources'>
     snapshots: Pick<SnapshotRecords, 'ofVm'>

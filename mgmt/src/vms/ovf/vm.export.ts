@@ -21,7 +21,7 @@ const archived = (files: readonly { name: string; content: ExportPart }[]): Expo
 
 /** Creates an OVA of a VM that is off, for download: description, manifest, and its disks as VMDK. */
 export async function exportVm(
-  context: VmContext,
+  context: Pick<VmContext, 'tools' | 'assertCan' | 'task'>,
   record: StoredVm,
   networkName: (id: string) => Promise<string>,
   by: Requestor,

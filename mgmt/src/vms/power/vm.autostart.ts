@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { unlessLocked } from '../../core/tasks/when-unlocked.ts'
 import type { RunContext } from '../../core/workers/workers.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from './vm.power.ts'
 import { waitingVms } from './vm.waiting.ts'
@@ -24,7 +24,7 @@ export function inStartOrder(vms: Iterable<StoredVm>): StoredVm[] {
 const isUnavailable = (error: unknown) => error instanceof ApiError && error.code === 'unavailable'
 
 /** False while a pool with a disk of the VM is offline. Other problems are reported by its start. */
-export async function disksAvailable({ tools }: VmContext, { config }: StoredVm): Promise<boolean> {
+export async function disksAvailable({ tools }: Pick<VmContext, 'tools'>, { config }: StoredVm): Promise<boolean> {
   try {
     for (const { volumeId } of config.disks) await tools.storage.volumeForVm(volumeId)
     return true
@@ -50,7 +50,7 @@ export interface Autostart {
   startAgain(ids: readonly string[], signal: AbortSignal): Promise<void>
 }
 
-export function createAutostart(context: VmContext): Autostart {
+export function createAutostart(context: PowerContext & Pick<VmContext, 'own' | 'whyNoVms'>): Autostart {
   const { core, records, observer, driver } = context
   const stored = waitingVms(core)
   /** The waiting VMs, each with the time until which those after it wait too. */

@@ -5,7 +5,7 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import { NOT_RESTORED, RESTORING } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { VmAction } from '../vm.schema.ts'
@@ -27,7 +27,7 @@ const TITLES: Record<VmAction, string> = {
 
 /** Starts the task for a power action. Throws `illegal_state` when the current state does not allow it. */
 export async function actOnVm(
-  context: VmContext,
+  context: PowerContext,
   record: StoredVm,
   action: VmAction,
   by: Requestor,
@@ -54,7 +54,7 @@ export async function actOnVm(
 
 /** Starts a VM for a user, subject to admission control. `elsewhere` returns a task if it starts on another host. */
 export async function startForUser(
-  context: VmContext,
+  context: PowerContext,
   record: StoredVm,
   by: Requestor,
   elsewhere: (vm: StoredVm, by: Requestor) => Promise<Task | undefined>,
@@ -72,13 +72,13 @@ export async function startForUser(
 }
 
 /** Throws when another host may be running the VM by now. */
-export async function refuseElsewhere(context: VmContext, id: string): Promise<void> {
+export async function refuseElsewhere(context: Pick<VmContext, 'whyNotHere'>, id: string): Promise<void> {
   const elsewhere = await context.whyNotHere(id)
   if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
 }
 
 /** Starts a VM; first defines it when its definition is missing or does not match the config. */
-export async function startVm(context: VmContext, id: string): Promise<void> {
+export async function startVm(context: PowerContext, id: string): Promise<void> {
   const { driver, observer, tools } = context
   if (context.core.tasks.hasHold(id, RESTORING)) throw new ApiError('illegal_state', NOT_RESTORED)
   await refuseElsewhere(context, id)
@@ -125,14 +125,14 @@ const REBOOT_TIMEOUT_FACTOR = 5
  * A guest that reboots keeps its hardware: when changes are pending, it is shut down and started again. It may take its
  * time, and the VM can be stopped meanwhile.
  */
-async function reboot(context: VmContext, id: string, task: TaskControl, ms: number): Promise<void> {
+async function reboot(context: PowerContext, id: string, task: TaskControl, ms: number): Promise<void> {
   if (context.observer.get(id)?.restartRequired) return await powerCycle(context, id, task, ms * REBOOT_TIMEOUT_FACTOR)
   task.unlock()
   await context.driver.act(id, 'reboot')
 }
 
 /** Shuts a VM down and starts it again. It is unlocked while its guest shuts down, and stays off if a user stops it. */
-export async function powerCycle(context: VmContext, id: string, task: TaskControl, ms: number): Promise<void> {
+export async function powerCycle(context: PowerContext, id: string, task: TaskControl, ms: number): Promise<void> {
   await notingReboot(context, id, task, async () => {
     if (!(await shutDown(context, id, task, ms))) return
     await task.relock()
@@ -142,7 +142,7 @@ export async function powerCycle(context: VmContext, id: string, task: TaskContr
 }
 
 /** True when the guest shut down, false when the VM was stopped in the meantime. */
-export async function shutDown(context: VmContext, id: string, task: TaskContext, ms: number): Promise<boolean> {
+export async function shutDown(context: PowerContext, id: string, task: TaskContext, ms: number): Promise<boolean> {
   const { driver, observer, shuttingDown, core } = context
   shuttingDown.add(id)
   task.unlock()

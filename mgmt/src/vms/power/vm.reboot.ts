@@ -19,7 +19,7 @@ export const rebootNote = ({ core }: Pick<VmContext, 'core'>, id: string) => ({
  * in between, the next one continues it.
  */
 export async function notingReboot(
-  context: VmContext,
+  context: Pick<VmContext, 'core'>,
   id: string,
   { signal }: TaskContext,
   run: () => Promise<void>,

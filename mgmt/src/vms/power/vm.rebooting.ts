@@ -1,10 +1,12 @@
 import { BY_THE_SERVICE, REPAIR_RETRY_MS } from '../context/vm.tasks.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import { actOnVm } from './vm.power.ts'
 import { rebootJournal } from './vm.reboot.ts'
 
 /** Continues the reboots during which the service ended. Resolves when those of unlocked VMs were attempted once. */
-export async function finishReboots(context: VmContext): Promise<void> {
+export async function finishReboots(
+  context: PowerContext & Pick<VmContext, 'own' | 'view' | 'whyNoVms'>,
+): Promise<void> {
   const { core } = context
   const journal = rebootJournal(core)
   const worker = core.workers.addKeyed('vm-reboots', {

@@ -5,7 +5,7 @@ import type { GuestPort, RunningVm } from '../vm.port.ts'
 
 /** The VMs that are on, including those of other tools. */
 export async function runningOn(
-  { core, records, observer }: VmContext,
+  { core, records, observer }: Pick<VmContext, 'core' | 'records' | 'observer'>,
   hostId: string,
 ): ReturnType<GuestPort['running']> {
   if (!observer.known) throw new ApiError('unavailable', 'The virtualisation service of the host does not respond.')
@@ -18,7 +18,11 @@ export async function runningOn(
   })
 }
 
-export const runningVms = ({ core, records, observer }: VmContext): RunningVm[] =>
+export const runningVms = ({
+  core,
+  records,
+  observer,
+}: Pick<VmContext, 'core' | 'records' | 'observer'>): RunningVm[] =>
   [...observer.all()].flatMap(({ id, power, live, startedAt }) => {
     const record = records.find(id)
     if (power !== 'running' || live === null || record === undefined || !core.owns(record)) return []

@@ -1,7 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
+
+type Context = VmBasics & Pick<VmContext, 'own' | 'follow' | 'whyNotHere' | 'reconcile'>
 
 const CHECK_MS = 10_000
 
@@ -12,7 +14,7 @@ const RESUME_AGAIN_MS = 60_000
  * VMs that an I/O error has paused resume automatically when their pools have space or respond again. QEMU repeats the
  * failed requests, so no write is lost.
  */
-export function resumeWhenWritable(context: VmContext): void {
+export function resumeWhenWritable(context: Context): void {
   const { core, observer, driver, tools } = context
   const notBefore = new Map<string, number>()
 

@@ -16,7 +16,8 @@ const waitingRecord = defineRecord({
 export const waitingVms = ({ hostStore }: Pick<Core, 'hostStore'>) => {
   const record = openSingleton(hostStore, waitingRecord)
   const change = (next: (present: string[]) => string[]) =>
-    record.change(({ value: present } = { value: [], revision: 0 }) => {
+    record.change(current => {
+      const present = current?.value ?? []
       const wanted = [...new Set(next(present))]
       return wanted.length === present.length ? undefined : wanted
     })

@@ -1,15 +1,17 @@
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { VmBackups } from '../backup/index.ts'
+import { AWAITING_REPAIR } from '../context/vm.locks.ts'
+import { REPAIR_RETRY_MS, repairInTask } from '../context/vm.tasks.ts'
 import { finishDelete, undoCreate } from '../lifecycle/vm.create.ts'
 import { changeJournal } from '../lifecycle/vm.defining.ts'
 import { adjust } from '../lifecycle/vm.edit.ts'
-import { AWAITING_REPAIR } from '../context/vm.locks.ts'
-import { REPAIR_RETRY_MS, repairInTask } from '../context/vm.tasks.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
+
+type Context = VmBasics & Pick<VmContext, 'own' | 'forget' | 'task' | 'reconcile'>
 
 /** Removes a VM whose creation was interrupted, or completes its deletion. */
-async function finishLifecycle(context: VmContext, id: string, signal: AbortSignal): Promise<void> {
+async function finishLifecycle(context: Context, id: string, signal: AbortSignal): Promise<void> {
   const vm = context.own(id)
   if (vm === undefined || vm.phase === 'ready') return
   const isCreating = vm.phase === 'creating'
@@ -19,7 +21,7 @@ async function finishLifecycle(context: VmContext, id: string, signal: AbortSign
 }
 
 /** Updates the definition of a VM from its record, and the running VM as far as possible. */
-async function finishChange(context: VmContext, id: string, signal: AbortSignal): Promise<void> {
+async function finishChange(context: Context, id: string, signal: AbortSignal): Promise<void> {
   const journal = changeJournal(context.core)
   if (!(await journal.has(id))) return
   await context.reconcile(id, 'an interrupted change of its settings is being finished', signal, async vm => {
@@ -36,7 +38,7 @@ async function finishChange(context: VmContext, id: string, signal: AbortSignal)
  * attempted once. Each VM is repaired on its own, again and again until that succeeds.
  */
 export async function prepareRepairs(
-  context: VmContext,
+  context: Context,
   snapshots: Pick<SnapshotService, 'interruptedVms' | 'repair'>,
   backups: Pick<VmBackups, 'interruptedVms' | 'repair'>,
 ): Promise<() => Promise<unknown>> {

@@ -9,6 +9,8 @@ import { timesOf } from './schedule.rules.ts'
 import type { ScheduleHandover, SnapshotSchedule, SnapshotScheduleView } from './schedule.schema.ts'
 import { type StoredSchedule, scheduleStore } from './schedule.store.ts'
 
+type Context = Pick<VmContext, 'core' | 'require' | 'own' | 'hooks' | 'task'>
+
 export interface ScheduleService {
   /** Throws `not_found` for an unknown VM. */
   get(vmId: string): Promise<{ view: SnapshotScheduleView; revision: number }>
@@ -33,7 +35,7 @@ const TICK_MS = 30_000
  * has one task at a time, so no two are taken at once.
  */
 export function createScheduleService(
-  context: VmContext,
+  context: Context,
   snapshots: Pick<SnapshotService, 'refuseTake' | 'takeScheduled'>,
   now: () => number = Date.now,
 ): ScheduleService {

@@ -8,13 +8,17 @@ import type { StoredVm } from '../vm.store.ts'
  * complete. The operation must not begin if these reject.
  */
 
-async function attached(context: VmContext, { config }: StoredVm, volumeId: string) {
+async function attached(context: Pick<VmContext, 'tools'>, { config }: StoredVm, volumeId: string) {
   const disk = config.disks.find(each => each.volumeId === volumeId)
   return disk && (await diskOf(context, disk))
 }
 
 /** Before a live migration layer by layer, which sends only the bitmaps of the top file. */
-export async function beforeCopyingTop(context: VmContext, vm: StoredVm, volumeId: string): Promise<void> {
+export async function beforeCopyingTop(
+  context: Pick<VmContext, 'core' | 'driver' | 'tools'>,
+  vm: StoredVm,
+  volumeId: string,
+): Promise<void> {
   const store = checkpointStore(context.core)
   const checkpoints = await store.of(vm.id)
   const disk = checkpoints.length > 0 && (await attached(context, vm, volumeId))
@@ -26,7 +30,11 @@ export async function beforeCopyingTop(context: VmContext, vm: StoredVm, volumeI
 }
 
 /** Before an overlay is merged into a raw file, which cannot store its bitmaps. */
-export async function beforeMergingIntoRaw(context: VmContext, vm: StoredVm, volumeId: string): Promise<void> {
+export async function beforeMergingIntoRaw(
+  context: Pick<VmContext, 'core' | 'driver' | 'tools'>,
+  vm: StoredVm,
+  volumeId: string,
+): Promise<void> {
   const disk = await attached(context, vm, volumeId)
   if (disk === undefined) return
   for (const name of await context.driver.backups.abandonAboveRaw(vm.id, disk))

@@ -1,7 +1,7 @@
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile, StoragePort } from '../../storage/storage.port.ts'
 import type { VolumeLayer } from '../../storage/volumes/layer.port.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { FirmwareFiles, ObservedVm } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { SnapshotConfig } from './snapshot.kind.ts'
@@ -9,7 +9,7 @@ import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
 /** Shared by taking, reverting and deleting snapshots. */
 export interface SnapshotContext {
-  readonly vms: VmContext
+  readonly vms: PowerContext & Pick<VmContext, 'view' | 'hooks' | 'learn' | 'reconcile'>
   readonly snapshots: SnapshotRecords
   readonly storage: StoragePort
   /** Changes the record of a snapshot; undefined keys are removed. */
@@ -36,7 +36,7 @@ export function chainIn(layers: readonly VolumeLayer[], from: string): string[] 
 export const sameFile = (one: DiskFile, other: DiskFile): boolean => one.path === other.path
 
 export function createSnapshotContext(
-  vms: VmContext,
+  vms: SnapshotContext['vms'],
   snapshots: SnapshotRecords,
   storage: StoragePort,
 ): SnapshotContext {

@@ -8,10 +8,9 @@ import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { expiredSnapshots } from '../schedule/schedule.rules.ts'
-import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { requireSpaceForMerge } from './snapshot.checks.ts'
-import { chainIn, createSnapshotContext, type Work } from './snapshot.context.ts'
+import { chainIn, createSnapshotContext, type SnapshotContext, type Work } from './snapshot.context.ts'
 import { deleteSnapshot } from './snapshot.delete.ts'
 import type { SnapshotConfig } from './snapshot.kind.ts'
 import { checkRevert, recoverRevert, removeUnused, revertTo } from './snapshot.revert.ts'
@@ -51,7 +50,7 @@ export interface SnapshotService {
 }
 
 export function createSnapshotService(
-  vms: VmContext,
+  vms: SnapshotContext['vms'],
   snapshots: SnapshotRecords,
   storage: StoragePort,
 ): SnapshotService {

@@ -225,7 +225,7 @@ export function createStandbyService(context: BackupContext, ports: Pick<Ports, 
     async failOver(id: string, wanted: StandbyVmFailover, by: Requestor) {
       const standby = await store.require(id)
       await context.whenRecovered()
-      await planFailover(context, standby, wanted)
+      await planFailover(context, standby, wanted, { isMember: false })
       await interrupt(id)
       const spec = { kind: 'standby-vm.fail-over', title: `Fail over to standby VM ${standby.name}`, cancellable: true }
       return await startTask(standby, spec, by, async task => {

@@ -1,8 +1,10 @@
 import type { NetworkPort } from '../../network/network.port.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
-import type { VmContext } from '../vm.context.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
 import { hasWrongFilter } from './filters.rules.ts'
 import { hasOpenPort } from './open-ports.rules.ts'
+
+type Context = VmBasics & Pick<VmContext, 'require' | 'own' | 'follow' | 'reconcile'>
 
 /** The record of a VM that is migrating to this host changes without an event of the hypervisor. */
 const ARRIVING_MS = 500
@@ -11,7 +13,7 @@ const ARRIVING_MS = 500
  * Restricts the adapters of running VMs to the VLANs of their networks, and moves adapters into and out of the filter of
  * security groups, without a restart.
  */
-export function closeOpenPorts(context: VmContext, networks: NetworkPort): void {
+export function closeOpenPorts(context: Context, networks: NetworkPort): void {
   const { core, records, observer, driver, tools } = context
 
   const isMisplaced = (id: string) => {

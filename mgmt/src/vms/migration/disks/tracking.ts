@@ -31,7 +31,7 @@ export interface CopiedDisks {
 
 /** On the source host, before the hypervisor sends anything. */
 export async function prepareTracking(
-  context: VmContext,
+  context: Pick<VmContext, 'core' | 'driver' | 'tools'>,
   peers: Pick<StreamPort, 'openStream'>,
   vm: StoredVm,
   { targetId, copies, isLive }: CopiedDisks,
@@ -64,7 +64,7 @@ export async function prepareTracking(
 
 /** On the target host: serves the request `track`. */
 export async function trackReceived(
-  context: VmContext,
+  context: Pick<VmContext, 'records' | 'driver' | 'tools'>,
   vmId: string,
   from: string,
   stream: Duplex,

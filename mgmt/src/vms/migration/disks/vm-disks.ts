@@ -12,7 +12,7 @@ import type { DiskMoves } from './disk-moves.ts'
  * there when the task is cancelled or a later one fails.
  */
 export async function moveDisks(
-  context: VmContext,
+  context: Pick<VmContext, 'checks' | 'tools' | 'assertCan' | 'task'>,
   moves: Pick<DiskMoves, 'toMove' | 'moveWithin'>,
   vm: StoredVm,
   { poolId, volumeIds: chosen }: VmMoveDisks,

@@ -4,7 +4,7 @@ import type { DiskFile } from '../../../storage/storage.port.ts'
 import type { CopyTask } from '../../../storage/volumes/layer.port.ts'
 import { type Handover, handoverOf } from '../../backup/handover.ts'
 import { switchFiles } from '../../context/vm.locks.ts'
-import type { VmContext } from '../../vm.context.ts'
+import type { VmBasics, VmContext } from '../../vm.context.ts'
 import type { UsedFile } from '../../vm.driver.ts'
 import type { StorageUsagePort } from '../../vm.port.ts'
 import type { PowerState } from '../../vm.schema.ts'
@@ -45,7 +45,7 @@ export interface VolumeUsers extends Usage {
 
 const isOff = (power: PowerState | undefined) => power === undefined || power === 'off' || power === 'crashed'
 
-export function volumeUsers(context: VmContext, usage: Usage): VolumeUsers {
+export function volumeUsers(context: VmBasics & Pick<VmContext, 'powerOf' | 'learn'>, usage: Usage): VolumeUsers {
   const { core, driver, records, observer, tools } = context
   const usersOf = (volumeId: string) =>
     [...records.complete()].filter(({ config }) => config.disks.some(disk => disk.volumeId === volumeId))
