@@ -142,6 +142,41 @@ it.each(['storage', 'vms', 'cluster'])('%s/ has at most 20 files at its top: the
   expect(someOf(top, `files in ${name}/`).length).toBeLessThanOrEqual(20)
 })
 
+describe('the layers of vms/', () => {
+  const VMS = `${SRC}vms/`
+  /** The rows of the table in the README of the service, from the lowest layer to the highest. */
+  const layers = [...textOf('mgmt/README.md').matchAll(/^\| \d [a-z ]+ \|([^|]+)\|/gm)].map(([, parts = '']) =>
+    [...parts.matchAll(/`([^`]+)`/g)].map(([, part]) => `${VMS}${part}`),
+  )
+  /** The longest entry that matches decides, so `backup/driver/` can be below `backup/`. */
+  const layerOf = (path: string) => {
+    const [part = ''] = layers
+      .flat()
+      .filter(each => path.startsWith(each))
+      .sort((a, b) => b.length - a.length)
+    return path.endsWith('.routes.ts') ? layers.length - 1 : layers.findIndex(parts => parts.includes(part))
+  }
+  const isDeclaration = (path: string) => isPure(path) || /\.(schema|kind|port|store|driver)\.ts$/.test(path)
+  const parts = files.filter(path => isIn('vms')(path) && !isDeclaration(path))
+
+  it('have every part in one layer, and name none that is missing', () => {
+    expect(someOf(parts, 'parts of vms/').filter(path => layerOf(path) === -1)).toEqual([])
+    expect(layers.flat().filter(part => !repoFiles().some(path => path.startsWith(part)))).toEqual([])
+  })
+
+  it('import nothing from a higher layer, not even types', () => {
+    expect(broken(({ from, to }) => parts.includes(from) && parts.includes(to) && layerOf(to) > layerOf(from))).toEqual(
+      [],
+    )
+  })
+
+  it('take only the members of VmContext that they need, unless they connect other parts', () => {
+    const connecting = ['vm.context.ts', 'migration/index.ts', 'recovery/startup.ts'].map(file => VMS + file)
+    const others = parts.filter(path => !connecting.includes(path))
+    expect(linesThatMatch(others, /(:|extends|&|=) VmContext\b(?!\[)/)).toEqual([])
+  })
+})
+
 describe('rules, plans and parsers are pure', () => {
   const pure = files.filter(isPure)
 
