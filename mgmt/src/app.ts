@@ -1,5 +1,6 @@
 import websocket from '@fastify/websocket'
 import type { FastifyInstance } from 'fastify'
+import { serveCustomerPort } from './access/customer-port/index.ts'
 import { auditRoutes, authenticate } from './auth/index.ts'
 import { featureRoutes } from './core/api/features.routes.ts'
 import type { Api, Routes } from './core/api/http.ts'
@@ -58,6 +59,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   await app.register(websocket, { options: { maxPayload: MAX_CONSOLE_MESSAGE, server: upgrades } })
   recordConnectionTimes(app)
   auditRequests(app, deps.audit, observeRequests(app, deps.features.timeline.service.nameOf))
+  serveCustomerPort(app, deps.features.customerPort.service, deps.access.customers)
   refuseForgedCallers(app)
   peers.exchangeRevisions(app)
   guardRoutes(app, {

@@ -1,3 +1,4 @@
+import { customerPortFeature } from './access/customer-port/index.ts'
 import { alertsFeature } from './alerts/index.ts'
 import { hashPassword } from './auth/password.ts'
 import { backupsFeature } from './backups/index.ts'
@@ -228,6 +229,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     security: securityFeature(context, ports),
     time: timeFeature(context, ports),
     proxy,
+    customerPort: customerPortFeature(context),
     secrets: secretsFeature(context),
     notifications: notificationsFeature(context, ports),
     insights: insightsFeature(context, ports),

@@ -76,6 +76,7 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch('/standby-vms/old-standby', { sourceInstallationId }),
     post(`/backup-targets/old-vault/backups/${backup?.id}/actions/hold`, { reason: 'Audit' }),
     post('/backup-targets/old-vault/actions/change-passphrase', { passphrase: 'a passphrase of level 3' }),
+    put('/settings/customer-port', { enabled: false }),
     put('/settings/security', { trustedProxies: ['192.0.2.1'] }),
     ...[
       put('/settings/ldap', { enabled: false, type: 'ldap', servers: [], baseDn: '', userFilter: '(uid=*)' }),

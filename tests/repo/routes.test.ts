@@ -121,6 +121,7 @@ describe('in a cluster', () => {
       'PUT /api/v1/account/ssh-keys',
       'PUT /api/v1/prices',
       'PUT /api/v1/settings/audit-retention',
+      'PUT /api/v1/settings/customer-port',
       'PUT /api/v1/settings/downloads',
       'PUT /api/v1/settings/ldap',
       'PUT /api/v1/settings/proxy',

@@ -2,6 +2,7 @@ import type { Directory } from '../auth/directory.port.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { NameLookup } from '../core/http/names.ts'
 import { accessRestorers } from './access.restore.ts'
+import { customersIn } from './customer-port/customers.ts'
 import { createEffectiveService } from './grants/effective.service.ts'
 import { grantRoutes } from './grants/grant.routes.ts'
 import { createGrantServices } from './grants/grant.service.ts'
@@ -38,6 +39,7 @@ export async function openAccess({ core, directory, held, signal }: Context) {
   return {
     guard: createGuard(context),
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),
+    customers: customersIn(policy, directory),
     holderNamed: holders.named,
     permissionsOf: effective.ofUser,
     revokeGrants: grants.revokeAll,

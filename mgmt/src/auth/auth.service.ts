@@ -84,6 +84,8 @@ export function createAuthService(
     const { disableAdminLogin, requireProviderSecondFactor } = security.current()
     const role = username === ADMINISTRATOR && disableAdminLogin ? undefined : logins.roleOf(username)
     if (role === undefined) throw new ApiError('forbidden', 'This user is disabled. Ask an administrator.')
+    if (client.admits?.(username) === false)
+      throw new ApiError('forbidden', 'This port is only for members of projects. Log in on the management port.')
     if (login?.hasSecondFactor === false && requireProviderSecondFactor)
       throw new ApiError(
         'forbidden',
@@ -162,10 +164,16 @@ export function createAuthService(
       if (!(await accounts.exists())) throw new ApiError('setup_required', 'Set up this host first.')
       let name: string | undefined
       const isRight = async () => {
-        name = await logins.identify(username, password)
+        const identified = await logins.identify(username, password)
+        // The customer port must not reveal whether the password of another user is right.
+        name = identified !== undefined && client.admits?.(identified) !== false ? identified : undefined
         return name !== undefined
       }
-      await throttle.attempt(client.address, isRight, false, account(accountOf(username)))
+      const typed = accountOf(username)
+      // Nor may failures there delay the logins of that user on the management port.
+      const throttled =
+        client.admits?.(typed) === false ? { name: `customer port ${typed}`, isAdministrator: false } : account(typed)
+      await throttle.attempt(client.address, isRight, false, throttled)
       if (name === undefined) throw new ApiError('unauthenticated', 'The user name or the password is wrong.')
       const before = logins.accessId(name)
       // Before the second factor, whose code is valid only once.

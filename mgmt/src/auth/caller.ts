@@ -12,6 +12,7 @@ export const clientOf = (request: FastifyRequest): Client => ({
   userAgent: request.headers['user-agent'] ?? '',
   origin: originOf(request),
   sessionToken: tokenOf(request),
+  admits: request.onlyFor?.includesUser,
 })
 
 export const tokenOf = (request: FastifyRequest) => cookieOf(request.headers.cookie, SESSION_COOKIE)

@@ -24,6 +24,8 @@ export interface Client {
   origin: string
   /** The cookie of the session that the browser has so far. */
   sessionToken?: string | undefined
+  /** Set on the customer port, where other users cannot log in. */
+  admits?: ((username: string) => boolean) | undefined
 }
 
 /** What an identity provider has reported about a login. */

@@ -83,6 +83,7 @@ const PHRASES: Readonly<Record<string, string>> = {
   'settings.downloads': 'change the download settings',
   'settings.ldap': 'change the LDAP settings',
   'settings.prices': 'change the prices',
+  'settings.customer-port': 'change the customer port',
   'settings.proxy': 'change the proxy settings',
   'settings.saml': 'change the SAML settings',
   'settings.security': 'change the security settings',

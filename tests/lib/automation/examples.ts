@@ -163,6 +163,7 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
     change: { otherwise: 'viewer' },
   },
   saml_settings: { values: { enabled: false, name: 'Company', metadata: '' }, change: { groups_attribute: 'roles' } },
+  customer_port_settings: { values: { enabled: false, port: 8444 }, change: { sources: ['192.0.2.0/24'] } },
   security_settings: { values: { trusted_proxies: ['192.0.2.1/32'] }, change: { modern_ciphers_only: true } },
   two_factor_settings: { values: { required_for: 'none' } },
   acme_settings: {

@@ -1392,6 +1392,22 @@ export type CpuModel = 'host' | 'x86-64-v2' | 'x86-64-v3' | 'cluster'
 
 export type CpuPriority = 'low' | 'normal' | 'high'
 
+export type CustomerPortSettings = {
+  enabled: boolean
+  /** TCP port on every host */
+  port: number
+  /** Networks that can reach it; empty: all networks */
+  sources: Array<string | string>
+}
+
+export type CustomerPortSettingsInput = {
+  enabled?: boolean | undefined
+  /** TCP port on every host */
+  port?: number | undefined
+  /** Networks that can reach it; empty: all networks */
+  sources?: string[] | undefined
+}
+
 export type Customisation = {
   hostName: string
   user?: string | undefined
@@ -8482,6 +8498,11 @@ export interface Operations {
       response: AuditRetention
       etag: true
     }
+    '/settings/customer-port': {
+      request: unknown
+      response: CustomerPortSettings
+      etag: true
+    }
     '/settings/downloads': {
       request: unknown
       response: DownloadSettings
@@ -10630,6 +10651,13 @@ export interface Operations {
         ifMatch: string
       }
       response: AuditRetention
+    }
+    '/settings/customer-port': {
+      request: {
+        body: CustomerPortSettingsInput
+        ifMatch: string
+      }
+      response: CustomerPortSettings
     }
     '/settings/downloads': {
       request: {

@@ -156,7 +156,11 @@ it('keeps the networks of two projects apart, and shares networks under their ne
 it('restores permissions only on request, and never for a namesake', async () => {
   const user = (name: string) => ({
     ...named(name),
-    ...{ fullName: name, role: 'none', disabled: false, source: 'local', twoFactor: false },
+    fullName: name,
+    role: 'none',
+    disabled: false,
+    source: 'local',
+    twoFactor: false,
   })
   const role = (name: string) => saved({ name, description: '', permissions: ['vms:read'] })
   const helpdesk = role('helpdesk')

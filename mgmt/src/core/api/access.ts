@@ -2,6 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import type { ApiEvent } from '../events/event.schema.ts'
 import { asOwnGroup, type Holder } from '../shares/share.rules.ts'
 import type { ApiError } from './errors.ts'
+import type { Principal } from './http.ts'
 import { may, type Permission } from './permissions.ts'
 import type { Requestor } from './ports.ts'
 import { projectIdOf } from './project-id.ts'
@@ -25,8 +26,16 @@ export interface CallerAccess {
   shownError(error: ApiError): ApiError
 }
 
+/** Those who may use the customer port. It is always current. */
+export interface Customers {
+  includes(principal: Principal): boolean
+  includesUser(name: string): boolean
+}
+
 declare module 'fastify' {
   interface FastifyRequest {
+    /** Set on the customer port, where the credentials of others count as none. */
+    onlyFor?: Customers
     /** Absent for administrators, and on public routes. */
     access?: CallerAccess
     /** Completes a body that creates something with its project. For a body that is read before the route parses it. */

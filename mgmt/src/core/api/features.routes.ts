@@ -74,6 +74,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'ldap-user-filter': 3,
   'saml-metadata-url': 3,
   'security-settings': 3,
+  'customer-port': 3,
 }
 
 const ApiInfo = z

@@ -80,7 +80,8 @@ export function guardRoutes(app: FastifyInstance, { identify, admit, setupDone, 
     }
 
     const identity = identify(request)
-    if (identity === undefined) return false
+    const { onlyFor } = request
+    if (identity === undefined || onlyFor?.includes(identity.principal) === false) return false
     const { principal, csrfToken, alive } = identity
     request.principal = principal
     const connection = connectionOf(request.raw)
@@ -88,7 +89,7 @@ export function guardRoutes(app: FastifyInstance, { identify, admit, setupDone, 
       authenticated.add(connection)
       markAuthenticated(app.server, request.raw.socket)
     }
-    request.stillAllowed = alive
+    request.stillAllowed = onlyFor === undefined ? alive : () => alive() && onlyFor.includes(principal)
 
     if (csrfToken !== undefined && !isSafe) {
       if (!ownOrigin(request, allowedOrigins)) throw crossSite(request)

@@ -10,6 +10,7 @@ import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Switch } from '../../../ui/Switch.tsx'
+import { CustomerPort } from './CustomerPort.tsx'
 import { RULE_TEXTS } from './rule-texts.ts'
 import { TrustedProxies } from './TrustedProxies.tsx'
 
@@ -88,7 +89,7 @@ function Rules({ rules, settings }: { rules: readonly SecurityRecommendation[]; 
   )
 }
 
-/** The stricter rules for logins and connections, and the trusted proxies. */
+/** The stricter rules for logins and connections, the trusted proxies, and the customer port. */
 export function SecurityTab() {
   const settings = useQuery(securitySettings())
   const recommendations = useQuery({ ...securityRecommendations(), refetchOnMount: 'always' })
@@ -101,6 +102,7 @@ export function SecurityTab() {
               {({ rules }) => <Rules rules={rules} settings={current} />}
             </QueryState>
             <TrustedProxies key={current.trustedProxies.join()} current={current} />
+            <CustomerPort />
           </>
         )}
       </QueryState>
