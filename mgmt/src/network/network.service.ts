@@ -42,7 +42,7 @@ export interface NetworkService extends Service, NetworkPort {
   remove(id: string, revision: number): Promise<void>
 }
 
-/** A check starts several processes per NAT network, so it runs rarely; changed leases are noticed at once. */
+/** Changed leases are noticed at once. */
 const CHECK_EVERY_MS = 30_000
 /** Guests can change leases at any rate. */
 const LEASES_PAUSE_MS = 250

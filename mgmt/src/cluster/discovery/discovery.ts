@@ -44,7 +44,7 @@ export async function createDiscovery(onError: (error: Error) => void, address?:
   const { default: Bonjour } = await import('bonjour-service')
   // A socket that is bound to an address receives no multicast messages.
   const bonjour = new Bonjour(address === undefined ? {} : { interface: address, bind: '0.0.0.0' }, onError)
-  // Without a listener, a port in use would end the service.
+  // Without a listener, a port in use would end the service: https://github.com/onlxltd/bonjour-service/issues/91
   bonjour.server.mdns.on('error', onError)
   const browser = bonjour.find({ type: TYPE })
   let announced: Announcement | undefined

@@ -71,13 +71,13 @@ test('a host forms a cluster, another joins with its VMs, and leaves with them',
   expect((await memberStore(bravo.local.store).list()).map(({ state }) => state)).toEqual(['active', 'active'])
 
   let hasLeft = false
-  const look = async () => {
+  const check = async () => {
     // Operations on its VMs in the meantime still find them.
     for (; !hasLeft; await nextTurn())
       expect(await bravo.vmNames()).toEqual(expect.arrayContaining(['mail', 'web-bravo']))
   }
   await Promise.all([
-    look(),
+    check(),
     bravo.leave().finally(() => {
       hasLeft = true
     }),

@@ -8,13 +8,13 @@ const bucket = (le: string, count: number) =>
 async function verdicts(...samples: [total: number, slow: number][]): Promise<boolean[]> {
   const found: boolean[] = []
   let metrics = ''
-  const look = slowCommits(
+  const sample = slowCommits(
     async () => metrics,
     () => found.length * 60_000,
   )
   for (const [total, slow] of samples) {
     metrics = bucket('0.256', total - slow) + bucket('+Inf', total)
-    found.push((await look()) !== undefined)
+    found.push((await sample()) !== undefined)
   }
   return found
 }

@@ -44,17 +44,17 @@ it.each([0, 1, 2, 3, 4].flatMap(steps => [false, true].map(restarts => ({ steps,
   'a thin pool gets the new space of its disk after a failure: %j',
   async ({ steps, restarts }) => {
     Object.assign(host, { lunBytes: 20 * GIB, steps })
-    const look = started()
-    await expect(look()).rejects.toThrow('interrupted')
+    const check = started()
+    await expect(check()).rejects.toThrow('interrupted')
     await (restarts ? started() : look)()
     expect([Math.round(host.poolBytes / GIB), host.tags]).toEqual([20, []])
   },
 )
 
 it('a disk grows that has taken over the path of another one of its new size', async () => {
-  const look = started()
-  await look()
+  const check = started()
+  await check()
   Object.assign(host, { diskBytes: 5 * GIB, poolBytes: 5 * GIB })
-  await look()
+  await check()
   expect(Math.round(host.poolBytes / GIB)).toBe(10)
 })

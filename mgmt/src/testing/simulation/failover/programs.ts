@@ -166,7 +166,7 @@ export async function runEarlierService({ computer, group, copy, say }: Setting)
   const store = openStore(computer, group, copy)
   const leases = failoverStore(store)
   const seen = new Map<string, number>()
-  const look = async () => {
+  const review = async () => {
     const lease = {
       format: 1,
       hostId: computer.id,
@@ -188,7 +188,7 @@ export async function runEarlierService({ computer, group, copy, say }: Setting)
     }
   }
   for (;;) {
-    const pauseMs = await look().then(
+    const pauseMs = await review().then(
       () => 10_000,
       () => 2_000,
     )
