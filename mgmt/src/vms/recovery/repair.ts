@@ -8,7 +8,7 @@ import { adjust } from '../lifecycle/vm.edit.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 
-type Context = VmBasics & Pick<VmContext, 'own' | 'forget' | 'task' | 'reconcile'>
+type Context = VmBasics & Pick<VmContext, 'own' | 'forget' | 'task' | 'reconcile' | 'learn'>
 
 /** Removes a VM whose creation was interrupted, or completes its deletion. */
 async function finishLifecycle(context: Context, id: string, signal: AbortSignal): Promise<void> {
@@ -56,6 +56,8 @@ export async function prepareRepairs(
       await backups.repair(id)
       await snapshots.repair(id, signal)
       core.tasks.setHold(id, AWAITING_REPAIR, false)
+      // The repair may have given it other files. A missing resource is reported when it starts.
+      await context.learn(id).catch(() => {})
       if (context.own(id) !== undefined) core.events.resource('vms', id, 'updated')
       await finishChange(context, id, signal)
     },
