@@ -116,6 +116,8 @@ export interface TestVmsOptions {
   streams?: StreamPort
   /** Those of services after the first one, when the first is killed. */
   laterStreams?: StreamPort
+  /** The caller starts the storage and the service. */
+  isStopped?: boolean
   prepare?: (parts: { core: TestCore; driver: ReturnType<typeof createSimVmDriver>; ports: VmPorts }) => Promise<void>
 }
 
@@ -186,13 +188,13 @@ export async function testVms(options: TestVmsOptions = {}) {
   }
   const service = build(true)
   usage = service
-  await storage.start()
+  if (!options.isStopped) await storage.start()
   await options.prepare?.({
     core,
     driver,
     ports: { storage, networks, connections, hosts, maintenance, placement, protection, peers: noStreams },
   })
-  await service.start()
+  if (!options.isStopped) await service.start()
   const services = [service]
   const storages = [storage]
   const databases: { close(): unknown }[] = []

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { ALL_RECORDS } from '../../core/kinds/keys.ts'
+import { startServices } from '../../core/lib/start-services.ts'
 import { createDirPool } from '../../storage/driver/pool.driver.dir.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { makeDirectory } from '../../system/files/files.ts'
@@ -7,6 +8,7 @@ import { testCore } from '../core.ts'
 import { testVms } from '../vms.ts'
 import { storedMachines } from './machines.ts'
 import type { MortalProcess } from './mortal.ts'
+import { quorumOutage } from './outage.ts'
 
 export const OTHER_POOL = 'other'
 const HOST_ID = '01890000-0000-7000-8000-0000000000bb'
@@ -21,13 +23,14 @@ export const placesIn = (directory: string) => ({
  * The real services of VMs and storage on two real pools of qcow2 files, with all their state in `directory`. Only the
  * hypervisor is simulated.
  */
-export async function openHost(directory: string, mortal: MortalProcess) {
+export async function openHost(directory: string, mortal: MortalProcess, hasQuorum: boolean) {
   const { pools, machines } = placesIn(directory)
   for (const root of pools) await makeDirectory(root, 0o755)
   const [own, other] = pools.map(root => createDirPool({ root, requireMount: false }))
   if (own === undefined || other === undefined) throw new Error('there are two pools')
   const opened = testCore(undefined, directory)
-  const store = mortal.count(opened.store)
+  const outage = quorumOutage(mortal.count(opened.store), !hasQuorum)
+  const { store } = outage
   const core = {
     ...opened,
     store,
@@ -38,6 +41,7 @@ export async function openHost(directory: string, mortal: MortalProcess) {
   const driver = await storedMachines(machines)
   const t = await testVms({
     core,
+    isStopped: !hasQuorum,
     makePool: () => own,
     openPool: ({ name }) => (name === OTHER_POOL ? other : own),
     wrapDriver: () => driver,
@@ -47,13 +51,19 @@ export async function openHost(directory: string, mortal: MortalProcess) {
       await records.create({ name: OTHER_POOL, config: { type: 'directory' }, phase: 'ready', hostId: HOST_ID })
     },
   })
+  if (!hasQuorum) {
+    await startServices({ storage: t.storage, vms: t.service }, core).start()
+    await outage.endWhenQuiet(core.workers)
+  }
   await t.storage.pools.refresh()
   return {
     core,
+    refusedCommits: outage.refused(),
     storage: t.storage,
     service: t.service,
-    /** What the service says: its records, and which VMs are busy. */
+    /** What the service says once its background work is done: its records, and which VMs are busy. */
     async report() {
+      await core.workers.idle()
       const { entries } = await core.store.list(ALL_RECORDS)
       return {
         records: entries.map(({ key, value }) => ({ key: key.slice(ALL_RECORDS.length), value })),

@@ -1,12 +1,9 @@
 import { join } from 'node:path'
+import type { Start } from './host.child.ts'
 import { type Inventory, takeInventory } from './inventory.ts'
 import type { Moment } from './mortal.ts'
 import type { Operation } from './operations.ts'
 import { MortalService } from './service.ts'
-
-/** Files that cannot be deleted at once are tried again after half a minute. */
-const SETTLED_MS = 60_000
-const LOOK_EVERY_MS = 20
 
 /** Where a host is, and the packed `host.child.ts`. */
 export interface Place {
@@ -22,9 +19,9 @@ export class KilledHost {
   /** How many steps each kind of operation takes. */
   private readonly lengths = new Map<string, number>()
 
-  private constructor(place: Place, moment?: Moment) {
+  private constructor(place: Place) {
     this.place = place
-    this.service = new MortalService(place.program, place.home, place.env, moment)
+    this.service = new MortalService(place.program, place.home, place.env)
   }
 
   static async start(place: Place): Promise<KilledHost> {
@@ -33,11 +30,11 @@ export class KilledHost {
     return host
   }
 
-  /** Kills the service if it still lives, and starts the next one, which dies at `moment` if that is given. */
-  async restart(moment?: Moment): Promise<void> {
+  /** Kills the service if it still lives, and starts the next one. Returns how many of its commits were refused. */
+  async restart(how?: Start): Promise<number> {
     await this.service.kill()
-    this.service = new MortalService(this.place.program, this.place.home, this.place.env, moment)
-    await this.service.response()
+    this.service = new MortalService(this.place.program, this.place.home, this.place.env, how)
+    return (await this.service.response())?.refusedCommits ?? 0
   }
 
   /** With a moment, the service dies during the operation, unless that is over before. */
@@ -51,16 +48,13 @@ export class KilledHost {
     return this.lengths.get(kind) ?? 60
   }
 
-  /** As soon as records, definitions and files agree. */
+  /** Once the workers of the service are idle, records, definitions and files have to agree. */
   async inventory(): Promise<Inventory> {
-    for (const end = performance.now() + SETTLED_MS; ; ) {
-      const report = (await this.service.request('report'))?.report
-      if (report === undefined) throw new Error('the service has ended')
-      const found = await takeInventory(this.place.home, report)
-      if (!('wrong' in found)) return found
-      if (performance.now() > end) throw new Error(found.wrong.join('\n'))
-      await new Promise(resolve => setTimeout(resolve, LOOK_EVERY_MS))
-    }
+    const report = (await this.service.request('report'))?.report
+    if (report === undefined) throw new Error('the service has ended')
+    const found = await takeInventory(this.place.home, report)
+    if ('wrong' in found) throw new Error(found.wrong.join('\n'))
+    return found
   }
 
   /** The end of the service's log. */

@@ -34,11 +34,13 @@ const pack = async () =>
 
 const run = async (seed: number) => {
   const home = join(directory, String(seed))
-  const counts = await killRepeatedly(seed, Math.ceil(kills / hosts), { program, env, home }).catch(error => {
-    throw new Error(`SEED=${seed}, ${error.message}`)
-  })
+  const { counts, refusedCommits } = await killRepeatedly(seed, Math.ceil(kills / hosts), { program, env, home }).catch(
+    error => {
+      throw new Error(`SEED=${seed}, ${error.message}`)
+    },
+  )
   const text = [...counts].map(([kind, count]) => `${count} × ${kind}`).join(', ')
-  process.stdout.write(`SEED=${seed}: killed ${text}\n`)
+  process.stdout.write(`SEED=${seed}: killed ${text}; ${refusedCommits} commits refused\n`)
 }
 
 try {

@@ -43,11 +43,13 @@ async function tidied(host: KilledHost, now: Inventory): Promise<Inventory> {
 
 /**
  * Kills the service of one host in the middle of operations, again and again. After each restart, records, definitions
- * and files have to agree, with the contents from before or after the operation. Returns how often each was killed.
+ * and files have to agree, with the contents from before or after the operation. With an odd seed, each restart begins without
+ * quorum. Returns how often each operation was killed.
  */
-export async function killRepeatedly(seed: number, kills: number, place: Place): Promise<Map<string, number>> {
+export async function killRepeatedly(seed: number, kills: number, place: Place) {
   const random = randomFrom(seed)
   const counts = new Map<string, number>()
+  let refusedCommits = 0
   await mkdir(place.home)
   await using host = await KilledHost.start(place)
   let { samples, begin: now } = await setUp(host, place.home)
@@ -61,8 +63,8 @@ export async function killRepeatedly(seed: number, kills: number, place: Place):
       await host.perform(operation, moment)
       counts.set(operation.kind, (counts.get(operation.kind) ?? 0) + 1)
       // Sometimes the next one does not live long either.
-      if (random.oneIn(8)) await host.restart({ step: 1 + random.below(60), delayMs: 0 })
-      await host.restart()
+      if (random.oneIn(8)) await host.restart({ moment: { step: 1 + random.below(60), delayMs: 0 } })
+      refusedCommits += await host.restart({ hasQuorum: seed % 2 === 0 })
       now = await host.inventory()
       if (!outcomesOf(operation, state, samples).some(allowed => isDeepStrictEqual(allowed, now.state)))
         throw new Error(`neither done nor undone:\n${textOf(state)}\n${textOf(now.state)}`)
@@ -72,5 +74,5 @@ export async function killRepeatedly(seed: number, kills: number, place: Place):
       throw new Error(`${when}: ${cause}\n${host.log}`, { cause })
     }
   }
-  return counts
+  return { counts, refusedCommits }
 }

@@ -1,8 +1,7 @@
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { start } from '../../system/exec.ts'
-import type { ServiceRequest, ServiceResponse } from './host.child.ts'
-import type { Moment } from './mortal.ts'
+import type { ServiceRequest, ServiceResponse, Start } from './host.child.ts'
 
 /** Lines of the log that a failure prints. */
 const LOG_LINES = 40
@@ -15,8 +14,8 @@ export class MortalService {
   readonly log: string[] = []
 
   /** `program` is the packed `host.child.ts`, `home` the directory with the state of the host. */
-  constructor(program: string, home: string, env: Record<string, string>, moment?: Moment) {
-    const args = [process.execPath, program, home, JSON.stringify(moment ?? null)]
+  constructor(program: string, home: string, env: Record<string, string>, how: Start = {}) {
+    const args = [process.execPath, program, home, JSON.stringify(how)]
     this.child = start('setsid', args, { signal: new AbortController().signal, env: { ...env, TMPDIR: home } })
     this.ended = once(this.child, 'close')
     this.child.stderr.on('data', chunk => this.note(String(chunk)))
