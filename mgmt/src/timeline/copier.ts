@@ -41,7 +41,8 @@ export function createCopier(
         signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
       })
     let head = known.get(chainId) ?? (await send([]))
-    while (typeof head !== 'string' && !signal.aborted) {
+    while (typeof head !== 'string') {
+      signal.throwIfAborted()
       known.set(chainId, head)
       if (head.seq > 0 && ['different', 'missing'].includes(chains.compare(chainId, head))) {
         chains.close(chainId)

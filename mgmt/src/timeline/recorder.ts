@@ -109,7 +109,8 @@ export function createRecorder(
     async catchUp(sinceMs: number, signal: AbortSignal): Promise<void> {
       flush()
       const taskIds = backlog.taskIds(sinceMs)
-      while (taskIds.length > 0 && !signal.aborted) {
+      while (taskIds.length > 0) {
+        signal.throwIfAborted()
         chainTasks(taskIds.splice(0, BATCH).map(tasks.get))
         await breathe()
       }
