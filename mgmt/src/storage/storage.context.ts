@@ -3,6 +3,7 @@ import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
 import type { PoolService } from './pools/pool.service.ts'
+import type { FileQuota } from './quota/file-quota.ts'
 import type { StorageRecords, StoredVolume } from './storage.store.ts'
 
 /** Shared by the parts of the storage service. */
@@ -10,6 +11,7 @@ export interface StorageContext {
   readonly core: Core
   readonly pools: PoolService
   readonly records: StorageRecords
+  readonly quota: FileQuota
   /** Read late, because the service for VMs is created after this one. */
   readonly usage: () => StorageUsagePort
   readonly imports: () => ImportPort

@@ -21,6 +21,8 @@ import { createPoolClusters, type PoolClusters } from './pools/pool.cluster.ts'
 import type { PoolDrivers } from './pools/pool.opened.ts'
 import type { PoolPeers } from './pools/pool.peers.ts'
 import { createPoolService, type PoolService } from './pools/pool.service.ts'
+import { createFileQuota } from './quota/file-quota.ts'
+import { createStorageClaims } from './quota/storage-claims.ts'
 import { recoverStorage } from './recovery/storage.recovery.ts'
 import type { StorageContext } from './storage.context.ts'
 import { hasFiles } from './storage.driver.ts'
@@ -73,7 +75,17 @@ export function createStorageService(
   const records = storageRecords(core)
   const recover = (pool: StoredPool) => recoverStorage(context, images, pool)
   const pools = createPoolService(core, records, drivers, recover, id => ports.usage.volumeIsOpen(id))
-  const context: StorageContext = { core, pools, records, usage: () => ports.usage, imports: () => ports.imports, now }
+  const claims = createStorageClaims(core, records.uploads)
+  const quota = createFileQuota(claims, records.uploads)
+  const context: StorageContext = {
+    core,
+    pools,
+    records,
+    quota,
+    usage: () => ports.usage,
+    imports: () => ports.imports,
+    now,
+  }
   const poolChanges = createPoolChanges(context, drivers.poolTypes, drivers.peers)
   const images = createImageService(context)
   const imageCopies = createImageCopies(context, images, drivers.imagePeers)
@@ -151,6 +163,7 @@ export function createStorageService(
       await records.volumes.load(core.workers.signal)
       await poolChanges.finishInterrupted()
       await pools.start()
+      await claims.start()
       await background.start()
     },
     close: core.workers.close,

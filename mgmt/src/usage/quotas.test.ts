@@ -57,7 +57,9 @@ it('refuses each way to grow before it begins, and leaves nothing behind', async
   expect(await refusal('PATCH', disk, { sizeBytes: 3 * GIB })).toBe('storageGiB')
   expect(await refusal('POST', '/uploads', { name: 'first', sizeBytes: GIB })).toBe(201)
   expect(await refusal('POST', '/uploads', { name: 'second', sizeBytes: GIB })).toBe('storageGiB')
-  expect(await used()).toEqual({ vms: 1, cpus: 3, memoryMiB: 256, storageGiB: 1, snapshots: 1, addresses: 0 })
+  expect(await used()).toEqual({ vms: 1, cpus: 3, memoryMiB: 256, storageGiB: 2, snapshots: 1, addresses: 0 })
+  const [upload] = (await t.send('GET', '/uploads')).body.items
+  await t.send('DELETE', `/uploads/${upload.id}`)
   expect(await refusal('PATCH', disk, { sizeBytes: 2 * GIB })).toBe(200)
 })
 

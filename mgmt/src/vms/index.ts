@@ -13,6 +13,7 @@ import { migrationSettingsRoutes } from './migration/queue/settings.routes.ts'
 import { MigrationSettings } from './migration/queue/settings.schema.ts'
 import { migrationSettings } from './migration/queue/settings.ts'
 import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
+import { followHeldSizes } from './resource-pools/held-sizes.ts'
 import { scheduleRestorer } from './schedule/schedule.restore.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
@@ -43,7 +44,11 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
       obstacleRoutes(service.migration.obstacles),
       migrationSettingsRoutes(limits),
     ],
-    background: { vms: service, viewers: { start: async () => {}, close: async () => viewers.close() } },
+    background: {
+      vms: service,
+      'held sizes': followHeldSizes(core, service),
+      viewers: { start: async () => {}, close: async () => viewers.close() },
+    },
     withoutHost: { vms: service.ofUnreachableHost },
     checks: { hypervisor: () => driver.ping() },
     restorers: [folderRestorer(service.folders), scheduleRestorer(core, service.schedules)],

@@ -10,6 +10,7 @@ import {
   wantedProject,
 } from '../core/api/common.schema.ts'
 import { adminOnly, open, readOnly, refersTo } from '../core/api/field-marks.ts'
+import { HeldSize } from '../core/quotas/quota.schema.ts'
 import {
   AddressWithPrefix,
   CloudInit,
@@ -157,6 +158,9 @@ export const VmState = z.strictObject({
   problem: z.string().nullable().meta({ description: 'what is wrong and what to do, if anything' }),
   restartRequired: z.boolean().meta({ description: 'the running guest differs from the config until it is restarted' }),
   pending: z.array(PendingChange).meta({ description: 'what a restart changes' }),
+  heldSize: HeldSize.optional().meta({
+    description: 'what the running guest has, if that is more than the config says; quotas and placement count it',
+  }),
   guestAgent: z.boolean().optional().meta({ description: 'true when a guest agent has responded in it before' }),
   highAvailability: z.strictObject({ protected: z.boolean(), reason: z.string().nullable() }).optional().meta({
     description: 'whether it starts on another host when its own fails, and if not, why; absent while that is off',

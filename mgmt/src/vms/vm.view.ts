@@ -8,6 +8,7 @@ import { busOf, modelOf } from './devices/devices.rules.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
 import { withEffectiveValues } from './hardware/vm.settings.ts'
+import { heldSizeOf } from './resource-pools/held-size.rules.ts'
 import { withCurrentDefaults } from './vlans/open-ports.rules.ts'
 import type { ObservedVm, VmSpec } from './vm.driver.ts'
 import type { PowerState, Vm, VmConfig, VmShownConfig, VmState } from './vm.schema.ts'
@@ -181,6 +182,8 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
     updatedAt: record.updatedAt,
   }
   // Spreading these two would be a noticeable share of a long list.
+  const heldSize = heldSizeOf(record.config, around.observed?.live)
+  if (heldSize) vm.state.heldSize = heldSize
   if (around.hasAgent) vm.state.guestAgent = true
   if (around.highAvailability) vm.state.highAvailability = around.highAvailability
   return vm

@@ -1,6 +1,7 @@
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import { exceedsCpus, hasReservations, takesReservedMemory } from '../../vms/resource-pools/admission.rules.ts'
+import { sizeOnHost } from '../../vms/resource-pools/held-size.rules.ts'
 import { resourcePoolKind } from '../../vms/resource-pools/resource-pool.kind.ts'
 import { demandOf, type Member } from '../../vms/resource-pools/tree.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
@@ -34,7 +35,12 @@ export async function judgeReservations(
     .filter(
       ({ id, state }) => targets.has(id) || !(failed.has(state.hostId) || ['off', 'crashed'].includes(state.power)),
     )
-    .map(each => ({ ...demandOf(pools, each), id: each.id, hostId: targets.get(each.id) ?? each.state.hostId }))
+    .map(each => ({
+      ...demandOf(pools, each),
+      ...sizeOnHost(each),
+      id: each.id,
+      hostId: targets.get(each.id) ?? each.state.hostId,
+    }))
   const others = before.filter(({ id }) => id !== vm.id)
   const on = (hostId: string) => ({ before, after: [...others, { ...demandOf(pools, vm), hostId }] })
   if (!isMigration && takesReservedMemory(pools, on(''), totalCapacity(capacities).memoryMiB))

@@ -9,6 +9,7 @@ import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import { HardwareOptions } from '../../vms/hardware/hardware.schema.ts'
+import { sizeOnHost } from '../../vms/resource-pools/held-size.rules.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import type { Choice } from '../peers/chosen.ts'
@@ -189,9 +190,9 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
       cpuLevel: state.cpu.level,
       cpuNodes: state.cpu.nodes,
       vms: own.length,
-      givenCpus: on.reduce((sum, vm) => sum + vm.config.cpus, 0),
+      givenCpus: on.reduce((sum, vm) => sum + sizeOnHost(vm).cpus, 0),
       memoryMiB: state.memoryBytes / MIB,
-      givenMemoryMiB: on.reduce((sum, vm) => sum + vm.config.memoryMiB, 0),
+      givenMemoryMiB: on.reduce((sum, vm) => sum + sizeOnHost(vm).memoryMiB, 0),
       poolGiB: (pool?.capacityBytes ?? 0) / GIB,
       freePoolGiB: (pool?.availableBytes ?? 0) / GIB,
     }

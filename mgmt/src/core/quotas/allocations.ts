@@ -1,9 +1,11 @@
 import { isSameProject, projectIdOf } from '../api/project-id.ts'
 import type { Kind, Phase, Resource } from '../kinds/declarations.ts'
 import { readKind } from '../kinds/kind-reader.ts'
+import { openRecords } from '../kinds/record-store.ts'
 import { allKinds, kindsNamed } from '../kinds/registry.ts'
 import type { Store } from '../store/store.ts'
-import { amountsOf, QUOTA_ITEMS, sumOf, times } from './quota.rules.ts'
+import { heldSizeRecord, storageClaimRecord } from './quota.kind.ts'
+import { amountsOf, atLeast, QUOTA_ITEMS, sumOf, times } from './quota.rules.ts'
 import type { Amounts, QuotaItem } from './quota.schema.ts'
 
 export interface Allocation {
@@ -15,20 +17,26 @@ async function allocationsOf<C>(
   store: Store,
   { usage, usedBy }: Kind<C>,
   resource: Resource<C>,
+  held: Amounts | undefined,
 ): Promise<Allocation[]> {
-  const amounts = amountsOf(usage, resource.config)
+  const amounts = atLeast(amountsOf(usage, resource.config), held)
   const [kind] = usedBy ? kindsNamed(usedBy.kind) : []
   if (usedBy === undefined || kind === undefined) return [{ projectId: projectIdOf(resource), amounts }]
   const users = await Promise.all(usedBy.ids(resource.config).map(readKind(store, kind).header))
   return users.flatMap(user => (user ? { projectId: projectIdOf(user), amounts } : []))
 }
 
+/** By the ids of the VMs that have more than their settings say. */
+export const heldSizes = async (store: Store) =>
+  new Map((await openRecords(store, heldSizeRecord).listReadable()).map(({ id, value }) => [id, value]))
+
 /** The resources of all hosts that use any of `items`, including those that are being created or deleted. */
 export async function allocations(store: Store, items: readonly QuotaItem[]) {
   const found: (Allocation & { createdAt: string })[] = []
+  const held = await heldSizes(store)
   for (const kind of allKinds().filter(({ usage }) => items.some(item => usage?.[item]))) {
     for (const resource of await readKind(store, kind).list())
-      for (const each of await allocationsOf(store, kind, resource))
+      for (const each of await allocationsOf(store, kind, resource, held.get(resource.id)))
         found.push({ ...each, createdAt: resource.createdAt })
   }
   return found
@@ -37,8 +45,16 @@ export async function allocations(store: Store, items: readonly QuotaItem[]) {
 export const totalOf = (all: readonly Allocation[], projectId: string): Required<Amounts> =>
   sumOf(all.filter(each => each.projectId === projectId).map(each => each.amounts))
 
+/** Uploads and exports, which are no resources of the shared store. */
+async function storageClaims(store: Store): Promise<Allocation[]> {
+  const claims = (await openRecords(store, storageClaimRecord).listReadable()).map(({ value }) => value)
+  return claims
+    .filter(({ expiresAt }) => Date.parse(expiresAt) > Date.now())
+    .map(({ projectId, bytes }) => ({ projectId, amounts: { storageGiB: bytes / 2 ** 30 } }))
+}
+
 export const usedBy = async (store: Store, projectId: string, items: readonly QuotaItem[] = QUOTA_ITEMS) =>
-  totalOf(await allocations(store, items), projectId)
+  totalOf([...(await allocations(store, items)), ...(await storageClaims(store))], projectId)
 
 /** What follows a resource to another project, such as the snapshots of a VM. */
 async function dependantsOf(store: Store, collection: string, id: string): Promise<Amounts> {
@@ -59,12 +75,13 @@ export async function allocatedBy<C>(
   before: (Resource<C> & { phase?: Phase }) | undefined,
 ): Promise<Allocation[]> {
   if (kind.usage === undefined) return []
-  const added = await allocationsOf(store, kind, next)
+  const held = before && (await openRecords(store, heldSizeRecord).get(next.id))?.value
+  const added = await allocationsOf(store, kind, next, held)
   // One that is ready from the start was found in a pool: without a record, its data would be out of reach.
   if (before === undefined) return next.phase === 'ready' ? [] : added
   if (!isSameProject(before, next))
     return [...added, { projectId: projectIdOf(next), amounts: await dependantsOf(store, kind.name, next.id) }]
   if (before.phase === 'ready' && kind.hasGrownAlready?.(next.config)) return []
-  const freed = await allocationsOf(store, kind, before)
+  const freed = await allocationsOf(store, kind, before, held)
   return [...added, ...freed.map(({ projectId, amounts }) => ({ projectId, amounts: times(amounts, -1) }))]
 }

@@ -10,6 +10,11 @@ export type Usage<C> = { readonly [Item in QuotaItem]?: { of(config: C): number 
 export const amountsOf = <C>(usage: Usage<C> | undefined, config: C): Amounts =>
   Object.fromEntries(Object.entries(usage ?? {}).map(([item, of]) => [item, of(config)]))
 
+export const atLeast = (amounts: Amounts, held: Amounts | undefined): Amounts =>
+  held === undefined
+    ? amounts
+    : Object.fromEntries(QUOTA_ITEMS.map(item => [item, Math.max(amounts[item] ?? 0, held[item] ?? 0)]))
+
 export function sumOf(all: readonly Amounts[]): Required<Amounts> {
   const sum = { vms: 0, cpus: 0, memoryMiB: 0, storageGiB: 0, snapshots: 0, addresses: 0 }
   for (const amounts of all) for (const item of QUOTA_ITEMS) sum[item] += amounts[item] ?? 0

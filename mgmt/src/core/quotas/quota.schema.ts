@@ -14,13 +14,15 @@ export const QuotaLimits = z.strictObject({
   vms: limit('VMs and templates'),
   cpus: limit('CPUs of its VMs, running or not'),
   memoryMiB: limit('memory of its VMs, running or not'),
-  storageGiB: limit('provisioned size of volumes, and size of images'),
+  storageGiB: limit('provisioned size of volumes, and size of images, uploads and exports'),
   snapshots: limit('snapshots of its VMs'),
   addresses: limit('floating IP addresses'),
 })
 export type QuotaLimits = z.infer<typeof QuotaLimits>
 export type QuotaItem = keyof QuotaLimits
 export type Amounts = Partial<Record<QuotaItem, number>>
+
+export const HeldSize = z.strictObject({ cpus: z.number().int(), memoryMiB: z.number().int() })
 
 const used = z.number()
 

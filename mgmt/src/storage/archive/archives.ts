@@ -52,8 +52,10 @@ export function createArchives(
 
     describeHead: head => descriptorInHead(head, pools.filesOf(pools.localId())),
 
-    withFiles: async (uploadId, task, use) =>
-      await withArchivedFiles(context, await uploads.require(uploadId), task, use),
+    async withFiles(uploadId, task, use) {
+      const record = await uploads.require(uploadId)
+      return await context.quota.replacing(record, task, () => withArchivedFiles(context, record, task, use))
+    },
 
     async text({ name, poolId, fileId, parts: [part] }) {
       if (part === undefined) return ''

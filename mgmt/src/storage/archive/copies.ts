@@ -110,7 +110,7 @@ export function createArchiveCopies(
       const record = await volumes.create({ id: newId(), name, config, phase: 'creating', hostId: core.hostId, owner })
       core.events.resource('volumes', record.id, 'created')
       try {
-        await using temporary = temporaryFiles(context, file.poolId, task)
+        await using temporary = temporaryFiles(context, file.poolId, record, task)
         const disk = await diskIn(file, temporary, poolId, task)
         const sizeBytes = await capacityOf(disk, file, task.signal)
         // A quota refuses it before the copy.
@@ -132,7 +132,7 @@ export function createArchiveCopies(
     async toImage(file, { name, projectId, description }, task) {
       const { poolId } = file
       const driver = pools.filesOf(poolId)
-      await using temporary = temporaryFiles(context, poolId, task)
+      await using temporary = temporaryFiles(context, poolId, { projectId }, task)
       const iso = await extract(file, temporary, task)
       const content = await contentOf(driver, iso, await driver.sizeOfUpload(iso))
       if (content.kind === 'disk' && (content.format !== 'raw' || content.isKnown)) {

@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { InProject } from '../../core/api/project-id.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { Bytes } from '../content/bytes.rules.ts'
 import { besideDescriptor } from '../content/exported-vm.rules.ts'
@@ -7,7 +8,6 @@ import { inspectTar } from '../content/tar.rules.ts'
 import { inspectVma, isVma } from '../content/vma.rules.ts'
 import type { StorageContext } from '../storage.context.ts'
 import type { Piece, PoolDriver } from '../storage.driver.ts'
-import { freeSpaceIn } from '../storage.rules.ts'
 import type { StoredUpload } from '../storage.store.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import type { ArchiveContent, ArchivedFile } from './archive.port.ts'
@@ -29,7 +29,7 @@ export async function* contentOfParts(
 }
 
 /** Scratch files in a pool, which are deleted at the end of the scope, or by the next start after a crash. */
-export function temporaryFiles(context: StorageContext, poolId: string, { signal }: TaskContext) {
+export function temporaryFiles(context: StorageContext, poolId: string, owner: InProject, { signal }: TaskContext) {
   const scratch = scratchFiles(context)
   const driver = context.pools.filesOf(poolId)
   const all: string[] = []
@@ -43,7 +43,7 @@ export function temporaryFiles(context: StorageContext, poolId: string, { signal
     /** The files are no longer than `sizeBytes`, or than the pool. */
     async write(count: number, pieces: AsyncIterable<Piece>, sizeBytes?: number): Promise<string[]> {
       const ids = await reserve(count)
-      const freeSpace = freeSpaceIn(await driver.space())
+      const freeSpace = await context.quota.freeSpace(owner, await driver.space())
       await driver.writeUploads(ids, pieces, { ...freeSpace, sizeBytes: sizeBytes ?? freeSpace.sizeBytes }, signal)
       return ids
     },
@@ -67,12 +67,12 @@ async function filesInTar(driver: PoolDriver, poolId: string, fileId: string): P
  */
 export async function withArchivedFiles<T>(
   context: StorageContext,
-  { id, config: { poolId, sizeBytes } }: StoredUpload,
+  { id, projectId, config: { poolId, sizeBytes } }: StoredUpload,
   task: TaskContext,
   use: (content: ArchiveContent) => Promise<T>,
 ): Promise<T> {
   const driver = context.pools.filesOf(poolId)
-  await using temporary = temporaryFiles(context, poolId, task)
+  await using temporary = temporaryFiles(context, poolId, { projectId }, task)
 
   const extractBackup = async (read: ReadForward): Promise<ArchivedFile[]> => {
     const header = await runInspection(inspectVma(), read)

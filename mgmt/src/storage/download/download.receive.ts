@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -20,7 +21,7 @@ const isTemporary = (error: unknown) => error instanceof ApiError && error.code 
 
 /** Downloads a file, over as many connections as necessary, and returns its record with everything known by then. */
 export function createReceiver(
-  { pools, records: { uploads } }: StorageContext,
+  { pools, quota, records: { uploads } }: StorageContext,
   client: DownloadClient,
   allowPrivate: () => Promise<boolean>,
 ): Receive {
@@ -50,9 +51,13 @@ export function createReceiver(
     if (position === 0) await pool.deleteUpload(id)
     const space = await pool.space()
     if (sizeBytes !== undefined) checkDeclaredSize(sizeBytes - position, [], space)
+    await quota.claim(id, record, sizeBytes ?? position)
     await change(id, { sizeBytes: sizeBytes ?? 0 }, { version: opened.version ?? null })
     const most = sizeBytes === undefined ? freeSpaceIn(space).writtenBytes : sizeBytes - position
-    const { end, offset } = await pool.appendUpload(id, position, most, body)
+    const append = (data: Readable) => pool.appendUpload(id, position, most, data)
+    const { end, offset } = await (sizeBytes === undefined
+      ? quota.receiving(record, position, body, append)
+      : append(body))
     task.signal.throwIfAborted()
     if (end === 'no-space' || end === 'too-large') throw reserveReached()
     return sizeBytes === undefined ? end === 'complete' : offset === sizeBytes

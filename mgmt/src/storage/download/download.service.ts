@@ -98,7 +98,10 @@ export function createDownloadService(
       const isPartial = offset === 0 || offset !== record.config.sizeBytes
       const isStopping = task.signal.aborted && task.signal.reason !== CANCELLED
       const code = error instanceof ApiError ? error.code : undefined
-      const isUseless = offset === 0 || code === 'verification_failed' || (code === 'no_space' && isPartial)
+      const isUseless =
+        offset === 0 ||
+        code === 'verification_failed' ||
+        ((code === 'no_space' || code === 'quota_exceeded') && isPartial)
       if (task.signal.reason === CANCELLED || (isUseless && !isStopping)) await forget(record)
       throw error
     }

@@ -14,7 +14,12 @@ export type ExportPart = Uint8Array | PackedDisk
 /** Files that are created to be downloaded, and are deleted automatically. */
 export interface ExportPort {
   /** Copies the disk of a volume, which must not be written to in the meantime. */
-  pack(volumeId: string, format: 'qcow2' | 'vmdk', task: TaskContext): Promise<PackedDisk>
+  pack(
+    volumeId: string,
+    format: 'qcow2' | 'vmdk',
+    task: TaskContext,
+    options?: { isForMigration?: boolean },
+  ): Promise<PackedDisk>
   /** SHA-256 of a packed disk. */
   digest(disk: PackedDisk, task: TaskContext): Promise<string>
   /** Publishes the parts as one download, the export `id`. */

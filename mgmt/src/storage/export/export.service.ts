@@ -5,6 +5,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
+import type { FreeSpace } from '../storage.driver.ts'
 import { freeSpaceIn, notReady } from '../storage.rules.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import type { ExportPart, ExportPort, PackedDisk } from './export.port.ts'
@@ -42,7 +43,7 @@ const sizeOf = (part: ExportPart) => (part instanceof Uint8Array ? part.length :
 
 /** Files for download. They are scratch files, which the next start of the service removes in any case. */
 export function createExportService(context: StorageContext): ExportService {
-  const { core, pools, records } = context
+  const { core, pools, records, quota } = context
   const offered = new Map<string, Offered>()
   const driver = () => pools.filesOf(pools.localId())
   const scratch = scratchFiles(context)
@@ -56,7 +57,11 @@ export function createExportService(context: StorageContext): ExportService {
   const view = ({ view, expiresAt }: Offered): Export => ({ ...view, expiresAt: new Date(expiresAt).toISOString() })
 
   const discard = async (parts: readonly ExportPart[]) => {
-    for (const part of parts) if (!(part instanceof Uint8Array)) await scratch.discard(pools.localId(), part.fileId)
+    for (const part of parts) {
+      if (part instanceof Uint8Array) continue
+      await scratch.discard(pools.localId(), part.fileId)
+      await quota.release(part.fileId)
+    }
   }
   const remove = async (id: string) => {
     const { parts } = need(id)
@@ -64,19 +69,28 @@ export function createExportService(context: StorageContext): ExportService {
     await discard(parts)
   }
 
-  const pack: ExportPort['pack'] = async (volumeId, format, task) => {
+  const pack: ExportPort['pack'] = async (volumeId, format, task, { isForMigration = false } = {}) => {
     const record = await records.volumes.require(volumeId)
     if (record.phase !== 'ready') throw notReady(record.name)
     await pools.usable(pools.localId())
     task.log(`Copying "${record.name}"`)
     const fileId = await scratch.create(pools.localId())
     const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
-    const options = { freeSpace: freeSpaceIn(await driver().space()), progress, signal: task.signal }
-    const from = pools.driverOf(record.config.poolId)
-    const source = from.currentFile(record)
-    await from.connect?.(source)
-    const { virtualSizeBytes } = await driver().packDisk(source, fileId, format, options)
-    return { fileId, virtualSizeBytes, sizeBytes: await driver().sizeOfUpload({ folder: 'uploads', id: fileId }) }
+    const write = async (freeSpace: FreeSpace) => {
+      const from = pools.driverOf(record.config.poolId)
+      const source = from.currentFile(record)
+      await from.connect?.(source)
+      const options = { freeSpace, progress, signal: task.signal }
+      const { virtualSizeBytes } = await driver().packDisk(source, fileId, format, options)
+      return { fileId, virtualSizeBytes, sizeBytes: await driver().sizeOfUpload({ folder: 'uploads', id: fileId }) }
+    }
+    try {
+      if (isForMigration) return await write(freeSpaceIn(await driver().space()))
+      return await quota.exporting(record, fileId, task, () => driver().space(), write)
+    } catch (error) {
+      await scratch.discard(pools.localId(), fileId).catch(() => {})
+      throw error
+    }
   }
 
   const offer: ExportPort['offer'] = (id, of, fileName, parts) => {

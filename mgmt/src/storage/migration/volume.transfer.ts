@@ -179,7 +179,7 @@ export function createVolumeTransfers(
         const growTo = sent.sizeBytes > virtualSizeBytes ? await driver.allocate(before, sent.sizeBytes) : undefined
         return { sent, growTo }
       }
-      const packed = await exports.pack(id, 'qcow2', task)
+      const packed = await exports.pack(id, 'qcow2', task, { isForMigration: true })
       try {
         const file = { folder: 'uploads', id: packed.fileId } as const
         const content = pools.filesOf(pools.localId()).streamUpload(file, 0, packed.sizeBytes - 1)

@@ -8,10 +8,11 @@ import { withUsableFile } from './upload.prepare.ts'
 import { checkWhole, hashUpload, verifyContent } from './upload.verify.ts'
 
 /** The end of an upload: it becomes an image, or is deleted. */
-export function createUploadEnd({ core, pools, records }: StorageContext, images: ImageService) {
+export function createUploadEnd({ core, pools, records, quota }: StorageContext, images: ImageService) {
   const forget = async ({ id, config }: StoredUpload) => {
     await pools.filesOf(config.poolId).deleteUpload(id)
     await records.uploads.delete(id)
+    await quota.release(id)
     core.events.resource('uploads', id, 'deleted')
   }
 
@@ -22,7 +23,7 @@ export function createUploadEnd({ core, pools, records }: StorageContext, images
     try {
       const announced = { ...config, sha512: config.source?.sha512 }
       const sha256 = await hashUpload(driver, { folder: 'uploads', id }, announced, task)
-      await withUsableFile({ core, pools }, record, task, async fileId => {
+      await withUsableFile({ core, pools, quota }, record, task, async fileId => {
         const file = { folder: 'uploads', id: fileId } as const
         const found = await verifyContent(driver, file, config.kind, task.signal)
         const doubt = doubtFromNames(record.name, config.source?.url.replace(/[?#].*/s, '') ?? '')
@@ -37,5 +38,9 @@ export function createUploadEnd({ core, pools, records }: StorageContext, images
     }
   }
 
-  return { forget, finish }
+  return {
+    forget,
+    finish: (record: StoredUpload, imageId: string, task: TaskContext) =>
+      quota.replacing(record, task, () => finish(record, imageId, task)),
+  }
 }

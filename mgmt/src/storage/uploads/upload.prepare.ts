@@ -2,7 +2,6 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { type Remedy, remedyFor } from '../content/remedy.rules.ts'
 import type { StorageContext } from '../storage.context.ts'
-import { freeSpaceIn } from '../storage.rules.ts'
 import type { StoredUpload } from '../storage.store.ts'
 import { scratchFiles } from './upload.scratch.ts'
 import { contentOf } from './upload.verify.ts'
@@ -20,8 +19,8 @@ const LOG_TEXT: Record<Remedy['how'], string> = {
  * an image.
  */
 export async function withUsableFile(
-  context: Pick<StorageContext, 'core' | 'pools'>,
-  { id: uploadId, config: { poolId } }: StoredUpload,
+  context: Pick<StorageContext, 'core' | 'pools' | 'quota'>,
+  { id: uploadId, projectId, config: { poolId } }: StoredUpload,
   task: TaskContext,
   use: (fileId: string) => Promise<void>,
 ): Promise<void> {
@@ -46,7 +45,7 @@ export async function withUsableFile(
       const from = id
       id = made
       await driver.convertUpload(from, made, remedy, {
-        freeSpace: freeSpaceIn(await driver.space()),
+        freeSpace: await context.quota.freeSpace({ projectId }, await driver.space()),
         progress,
         signal: task.signal,
       })

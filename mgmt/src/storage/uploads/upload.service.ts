@@ -3,7 +3,6 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { isSameProject } from '../../core/api/project-id.ts'
 import { newId } from '../../core/lib/id.ts'
-import { checkQuota } from '../../core/quotas/within-quota.ts'
 import { requireStoredShare } from '../../core/shares/share.rules.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { type DownloadSource, redactedUrl } from '../download/download.schema.ts'
@@ -103,9 +102,6 @@ export function createUploadService(context: StorageContext, images: ImageServic
           details: { name },
         })
       }
-      const announced = (await uploads.list()).filter(other => isSameProject(other, input))
-      const storageGiB = announced.reduce((sum, other) => sum + other.config.sizeBytes, sizeBytes) / 2 ** 30
-      await checkQuota(core.store, input, { storageGiB })
       const all = await uploads.list()
       requireStoredShare(all, input, LIMIT)
       // An announcement costs nothing, so those of another project must not block the pool.
@@ -114,13 +110,15 @@ export function createUploadService(context: StorageContext, images: ImageServic
         others.map(async o => Math.max(0, o.config.sizeBytes - (await offsetOf(o)))),
       )
       checkDeclaredSize(sizeBytes, pendingBytes, await driver.space())
-      const record = await uploads.create({
-        name,
-        projectId,
-        config: { poolId, kind, sizeBytes, description, sha256: input.sha256 ?? null, ...(source && { source }) },
-        phase: 'ready',
-        hostId: core.hostId,
-      })
+      const id = newId()
+      const config = { poolId, kind, sizeBytes, description, sha256: input.sha256 ?? null, ...(source && { source }) }
+      await context.quota.claim(id, input, sizeBytes)
+      const record = await uploads
+        .create({ id, name, projectId, config, phase: 'ready', hostId: core.hostId })
+        .catch(async error => {
+          await context.quota.release(id)
+          throw error
+        })
       changed(record.id, 'created')
       return record
     },

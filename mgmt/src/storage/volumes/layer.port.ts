@@ -29,6 +29,8 @@ export interface LayerPort {
    * understand.
    */
   use(volumeId: string, file: DiskFile): Promise<void>
+  /** The size that a guest sees in one of its files; undefined if that is missing. */
+  sizeOf(volumeId: string, file: DiskFile): Promise<number | undefined>
   /** All files in the pool of a volume, each with its backing file. */
   list(volumeId: string): Promise<VolumeLayer[]>
   /** Creates a volume with the content of a file: based on it when `linked`, otherwise a copy, also in another pool. */

@@ -53,6 +53,11 @@ export function createLayerService(context: StorageContext): LayerPort {
       core.events.resource('volumes', volumeId, 'updated')
     },
 
+    async sizeOf(volumeId, file) {
+      const { driver } = await open(volumeId)
+      return (await driver.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes
+    },
+
     list: async volumeId => await (await open(volumeId)).layers.list(),
     async clone({ volumeId, file }, { name, owner, linked, poolId: wantedId }, { progress, signal }) {
       const { record: original, driver, layers } = await open(volumeId)

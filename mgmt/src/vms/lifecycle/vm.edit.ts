@@ -8,6 +8,8 @@ import { busOf } from '../devices/devices.rules.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { withSettings } from '../hardware/vm.settings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
+import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
+import { keepCounting } from '../resource-pools/held-sizes.ts'
 import type { VmVerb } from '../vm.rules.ts'
 import type { Vm, VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -148,6 +150,8 @@ export async function updateVm(
   await context.edit(record.id, 'its settings are being changed', async () => {
     if (verbsFor(changed).length === 0 && !changed.has('cloudInit'))
       return await context.records.update(record.id, { config }, revision)
+    if (changed.has('cpus') || changed.has('memoryMiB'))
+      await keepCounting(context.core, record.id, heldSizeOf(config, (await context.observer.refresh(record.id))?.live))
     if (removesCloudInit(changes)) await removeSeed(context, record)
     return await redefine(context, record, { name, config }, revision, changed.has('cdromImageId'))
   })

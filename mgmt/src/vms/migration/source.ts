@@ -7,6 +7,7 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskControl } from '../../core/tasks/task-engine.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
+import { largerOf } from '../resource-pools/held-size.rules.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -84,8 +85,9 @@ export function createSource(
   ): Promise<{ target: Target; mode: MoveMode; running?: MovingVm['running']; whyNotLive?: string }> => {
     const snapshots = snapshotsOf(vm.id)
     const choose = async (running?: MovingVm['running']) => {
+      const { memoryMiB } = largerOf(vm.config, running && observer.get(vm.id)?.live)
       const target = await parts.placement.otherHost(
-        { ...toMove(vm, snapshots), running },
+        { ...toMove({ ...vm, config: { ...vm.config, memoryMiB } }, snapshots), running },
         { hostId, poolId },
         inFlight(),
       )
@@ -131,7 +133,7 @@ export function createSource(
   const reserve = (vm: StoredVm, wanted: Partial<VmMigrate>, isRunning: boolean) =>
     inTurn(async () => {
       const selected = await select(vm, wanted, isRunning)
-      const { cpus, memoryMiB } = vm.config
+      const { cpus, memoryMiB } = largerOf(vm.config, selected.mode === 'live' ? observer.get(vm.id)?.live : null)
       const isOn = selected.mode !== 'offline' || wanted.start === true
       const ticket = queue.enter({
         vmId: vm.id,

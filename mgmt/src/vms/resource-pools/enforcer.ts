@@ -3,6 +3,7 @@ import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { SHARES } from '../domain-xml/options.ts'
 import type { Vm } from '../vm.schema.ts'
+import { sizeOnHost } from './held-size.rules.ts'
 import { resourcePoolKind } from './resource-pool.kind.ts'
 import type { SliceDriver } from './slice.driver.ts'
 import { planSlices, type Slice } from './slices.plan.ts'
@@ -38,6 +39,7 @@ export function createEnforcer(
       .filter(({ state }) => !['off', 'crashed', 'paused'].includes(state.power))
       .map(vm => ({
         ...demandOf(pools, vm),
+        ...sizeOnHost(vm),
         hostId: vm.state.hostId,
         shares: SHARES[vm.config.cpuPriority ?? 'normal'],
       }))

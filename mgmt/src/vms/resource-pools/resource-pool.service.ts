@@ -1,6 +1,7 @@
 import { invalidField } from '../../core/api/invalid-field.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
+import { heldSizes } from '../../core/quotas/allocations.ts'
 import { vmKind } from '../vm.kind.ts'
 import { whyNotReservable } from './admission.rules.ts'
 import { demandsOf } from './memory-limit.ts'
@@ -14,7 +15,7 @@ export function createResourcePoolService(core: ResourceCore, capacity: () => Pr
 
     async view(shown) {
       const pools = await reader.list()
-      const demands = demandsOf(pools, await readKind(core.store, vmKind).list())
+      const demands = demandsOf(pools, await readKind(core.store, vmKind).list(), await heldSizes(core.store))
       const vms = totals(pools, demands, () => 1)
       const cpus = totals(pools, demands, vm => vm.cpus)
       const memory = totals(pools, demands, vm => vm.memoryMiB)

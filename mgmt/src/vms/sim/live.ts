@@ -1,6 +1,7 @@
 import type { Hardware } from '../domain-xml/spec.ts'
 import { chosenOptions, withPresets } from '../hardware/hardware.rules.ts'
 import { type LiveChange, planLive } from '../hardware/live.rules.ts'
+import { largerOf, type Size } from '../resource-pools/held-size.rules.ts'
 
 function changed(live: Hardware, change: LiveChange): Hardware {
   const options = withPresets(live.options)
@@ -36,5 +37,23 @@ function changed(live: Hardware, change: LiveChange): Hardware {
   }
 }
 
-/** A simulated guest accepts every change that a real one can accept. */
-export const simAdjust = (live: Hardware, wanted: Hardware): Hardware => planLive(live, wanted).reduce(changed, live)
+/** A running guest, as a snapshot with memory and a live migration keep it. */
+export interface SimGuest {
+  live: Hardware
+  /** What it was started with. */
+  boot: Size
+}
+
+/** Like a real guest, a simulated one only gives back the CPUs and the memory that were added while it ran. */
+export const simAdjust = ({ live, boot }: SimGuest, wanted: Hardware): Hardware =>
+  planLive(live, { ...wanted, ...largerOf(wanted, boot) }).reduce(changed, live)
+
+/** Saved memory comes with the size, the options and the disk limits of its time, whatever is `defined` now. */
+export function withSavedGuest(defined: Hardware, { live, boot }: SimGuest): SimGuest {
+  const { cpus, memoryMiB, maxCpus, maxMemoryMiB, options } = live
+  const disks = defined.disks.map(({ limits: _, ...disk }) => {
+    const limits = live.disks.find(({ id }) => id === disk.id)?.limits
+    return { ...disk, ...(limits && { limits }) }
+  })
+  return { live: { ...defined, cpus, memoryMiB, maxCpus, maxMemoryMiB, options, disks }, boot }
+}

@@ -2,12 +2,14 @@ import { type Duplex, duplexPair } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import { readLine } from '../../core/lib/read-line.ts'
 import { type Hardware, hardwareOf } from '../domain-xml/spec.ts'
+import type { Size } from '../resource-pools/held-size.rules.ts'
 import type { MoveChannel, RunningMoves, VmSpec } from '../vm.driver.ts'
 
 /** The state that a live migration transfers for a simulated VM. */
 export interface MigratedState {
   spec: VmSpec
   live: Hardware | null
+  boot?: Size | undefined
   startedAt: number | null
 }
 
@@ -51,7 +53,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
   const expected = new Map<string, VmSpec>()
 
   const receive = async (id: string, stream: Duplex) => {
-    const { live, startedAt, spec: sent }: MigratedState = JSON.parse(await readLine(stream))
+    const { live, boot, startedAt, spec: sent }: MigratedState = JSON.parse(await readLine(stream))
     const spec = expected.get(id)
     if (spec === undefined || machines.has(id)) throw new Error(`the simulated VM ${id} is not expected`)
     const { name } = sent
@@ -60,6 +62,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
     machines.arrive({
       spec: { ...structuredClone(spec), name },
       live: live && { ...live, disks, cdromPath },
+      boot,
       startedAt,
     })
     stream.write(`${ARRIVED}\n`)

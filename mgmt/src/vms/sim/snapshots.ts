@@ -1,7 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { measure, replaceFile } from '../../system/files/files.ts'
+import { measure, readText, replaceFile } from '../../system/files/files.ts'
 import type { VmDriver, VmSpec } from '../vm.driver.ts'
 import type { SimStep } from './failures.ts'
+import type { SimGuest } from './live.ts'
 
 /** The parts of a simulated hypervisor that its snapshots use. */
 export interface SimMachines {
@@ -11,7 +12,8 @@ export interface SimMachines {
   /** Throws when the VM is off. */
   isOn(id: string): boolean
   defined(id: string): VmSpec['disks']
-  start(id: string): void
+  guest(id: string): SimGuest | undefined
+  start(id: string, saved: SimGuest | undefined): void
   moveDisk(id: string, diskId: string, path: string): void
   /** Writes the content of `upper` into `lower`. */
   mergeFiles(upper: string, lower: string): Promise<void>
@@ -25,7 +27,7 @@ type Verbs = Pick<
 /** Steps of a merge, so that its progress is visible. */
 const STEPS = 5
 
-export function simSnapshots({ wait, fail, isOn, defined, start, moveDisk, mergeFiles }: SimMachines): Verbs {
+export function simSnapshots({ wait, fail, isOn, defined, guest, start, moveDisk, mergeFiles }: SimMachines): Verbs {
   return {
     async switchDisks(id, paths, { memoryPath, quiesce = false, signal }) {
       isOn(id)
@@ -36,15 +38,17 @@ export function simSnapshots({ wait, fail, isOn, defined, start, moveDisk, merge
         throw new ApiError('illegal_state', 'The running VM uses different files for its disks.')
       await wait()
       signal.throwIfAborted()
-      if (memoryPath !== undefined) await replaceFile(memoryPath, 'memory')
+      if (memoryPath !== undefined) await replaceFile(memoryPath, JSON.stringify(guest(id)))
       for (const disk of disks) moveDisk(id, disk.id, paths.get(disk.path) ?? disk.path)
     },
     endSnapshot: async () => {},
     async restore(id, memoryPath) {
       fail(id, 'restore')
-      if ((await measure(memoryPath)) === undefined) throw new Error(`${memoryPath} is missing`)
+      const saved = await readText(memoryPath)
+      if (saved === undefined) throw new Error(`${memoryPath} is missing`)
       await wait()
-      start(id)
+      // Earlier versions saved a word in place of the guest.
+      start(id, saved.startsWith('{') ? JSON.parse(saved) : undefined)
     },
     async mergeDisk(id, { upper, lower, onMoved }, { signal, progress }) {
       isOn(id)

@@ -7,11 +7,12 @@ import { BUSES } from '../devices/devices.rules.ts'
 import { alias, type Hardware, hardwareOf, uniqueName } from '../domain-xml/spec.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
 import type { Layout } from '../layout/layout.schema.ts'
+import type { Size } from '../resource-pools/held-size.rules.ts'
 import type { ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { PowerState, VmAction } from '../vm.schema.ts'
 import { createSimAgent, hasAgent, noAgent } from './agent.ts'
 import { simFailures } from './failures.ts'
-import { simAdjust } from './live.ts'
+import { simAdjust, withSavedGuest } from './live.ts'
 import { simSampler } from './load.ts'
 import { simMoves } from './moves.ts'
 import { simScreen } from './rfb.ts'
@@ -40,6 +41,8 @@ interface SimVm {
   startedAt: number | null
   /** The definition that it was started with. */
   live: Hardware | null
+  /** The CPUs and the memory that it booted with. */
+  boot?: Size | undefined
   /** Paths of disks that it was asked to release and has not. */
   leaving: Set<string>
   /** Ends its consoles when it goes off. */
@@ -93,6 +96,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     const on = power !== 'off' && power !== 'crashed'
     vm.startedAt = on ? (vm.startedAt ?? Date.now()) : null
     vm.live = on ? (vm.live ?? hardwareOf(vm.spec)) : null
+    vm.boot = vm.live ? (vm.boot ?? { cpus: vm.live.cpus, memoryMiB: vm.live.memoryMiB }) : undefined
     vm.power = power
     if (!on) {
       vm.leaving.clear()
@@ -191,7 +195,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     async adjust(spec) {
       const vm = requireRunning(spec.id)
       if (vm.live === null) return []
-      vm.live = simAdjust(vm.live, hardwareOf(spec))
+      vm.live = simAdjust({ live: vm.live, boot: vm.boot ?? vm.live }, hardwareOf(spec))
       changed(spec.id)
       return []
     },
@@ -228,7 +232,15 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       fail: (id, step) => fail(need(id).spec.name, step),
       isOn: id => isOn(requireRunning(id)),
       defined: id => need(id).spec.disks,
-      start: id => setPower(need(id), 'running'),
+      guest(id) {
+        const { live, boot } = need(id)
+        return live && boot ? { live, boot } : undefined
+      },
+      start(id, saved) {
+        const vm = need(id)
+        if (saved) Object.assign(vm, withSavedGuest(hardwareOf(vm.spec), saved))
+        setPower(vm, 'running')
+      },
       moveDisk,
       mergeFiles: options.mergeFiles ?? (async () => {}),
     }),
@@ -245,8 +257,8 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       midway: options.midway,
       fail: id => fail(need(id).spec.name, 'migrate'),
       running: id => {
-        const { spec, startedAt, live } = requireRunning(id)
-        return { spec, startedAt, live }
+        const { spec, startedAt, live, boot } = requireRunning(id)
+        return { spec, startedAt, live, boot }
       },
       has: id => vms.has(id),
       freeName: spec => nameFor(spec, undefined),

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Description, Id } from '../../core/api/common.schema.ts'
 import { defineKind } from '../../core/kinds/declarations.ts'
+import { HeldSize } from '../../core/quotas/quota.schema.ts'
 import { VmConfig } from '../vm.schema.ts'
 import { SnapshotName } from './snapshot.schema.ts'
 
@@ -24,6 +25,8 @@ const SnapshotRecord = z.strictObject({
   vmName: z.string().optional(),
   /** The VM's settings at that time. */
   vm: VmConfig,
+  /** What the guest in the saved memory has, if that is more than `vm` says. Requires level 3. */
+  heldSize: HeldSize.optional(),
   /** The files that contain its disks of that time. */
   disks: z.array(z.strictObject({ volumeId: Id, file: DiskFile })),
   /**

@@ -10,12 +10,14 @@ import { adjust } from '../lifecycle/vm.edit.ts'
 import { switchFiles } from '../context/vm.locks.ts'
 import { startVm } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
+import { claimSize } from '../resource-pools/held-sizes.ts'
 import { type Caller, keepsRestrictions, settingsToReturn } from '../restrictions/restrictions.ts'
 import { refuseWithdrawnHardware } from '../restrictions/saved-memory.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
 import type { Move } from './snapshot.kind.ts'
+import { addedByRevert } from './snapshot.quota.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'
 
 /** Settings of a VM after a revert: the hardware of the snapshot, the current notes. */
@@ -91,11 +93,10 @@ export async function checkRevert(
     if (other !== undefined)
       throw new ApiError(
         'in_use',
-        `"${name}" is now attached to ${other.name}. Detach it from that VM before you revert.`,
+        `"${name}" is now attached to "${other.name}". Detach it from that VM before you revert.`,
       )
   }
-  const { cpus, memoryMiB } = snapshot.config.vm
-  await checkQuota(vms.core.store, vm, { cpus: cpus - vm.config.cpus, memoryMiB: memoryMiB - vm.config.memoryMiB })
+  await checkQuota(vms.core.store, vm, await addedByRevert(context, vm, snapshot))
   if (memory && keepsRestrictions(vm, by)) refuseWithdrawnHardware(snapshot.config.vm, vm.config)
   const config = configAfter(vm.config, await settingsOf(context, snapshot, by))
   if (config.pinnedCpus !== snapshot.config.vm.pinnedCpus) vms.checks.cpuLayout(config, vm.hostId)
@@ -121,6 +122,7 @@ export async function revertTo(
   }
   const wasOn = isOn(await vms.observer.refresh(vm.id))
   const start = wasOn || snapshot.config.memory
+  await claimSize(vms.core, vm, snapshot.config.heldSize)
   const noted = await context.note(snapshot.id, { revert: { moves, start } })
   try {
     await finishRevert(context, noted, by, task)
@@ -226,6 +228,7 @@ async function finishRevert(
   else await startVm(vms, vmId).finally(startNote.remove)
   // The saved memory comes with the limits and the CPU priority of its time.
   if (memory && keepsRestrictions(vms.require(vmId), by)) await adjust(vms, vms.require(vmId))
+  if (memory) await vms.observer.refresh(vmId)
 }
 
 /** Files that the service creates; files of other tools beside them are left alone. */

@@ -112,7 +112,7 @@ export function createSnapshotService(
       if (ids.size > 0)
         throw new ApiError(
           'in_use',
-          `Linked clones depend on this snapshot: ${names.map(vm => vm.name).join(', ')}. Delete them first.`,
+          `Linked clones depend on this snapshot: ${names.map(vm => `"${vm.name}"`).join(', ')}. Delete them first.`,
         )
     }
   }

@@ -1,5 +1,7 @@
 import { switchFiles } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
+import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
+import { recordsHeldSizes } from '../resource-pools/held-sizes.ts'
 import { withRunningHardware } from '../restrictions/saved-memory.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
@@ -39,6 +41,7 @@ export async function takeSnapshot(
     moves.push({ volumeId, file: { path, format }, next: await storage.layers.nextFile(volumeId) })
   }
   const memory = wanted.memory && isOn(observed)
+  const heldSize = memory && recordsHeldSizes(vms.core) && heldSizeOf(vm.config, observed?.live)
   try {
     using _hold = switchFiles(vms.core, vm.id)
     const snapshot = await snapshots.create({
@@ -57,6 +60,7 @@ export async function takeSnapshot(
         // The memory can only be loaded under the name that the hypervisor knows.
         vmName: observed?.name ?? vm.name,
         vm: memory && observed?.live ? withRunningHardware(vm.config, observed.live) : vm.config,
+        ...(heldSize && { heldSize }),
         disks: moves.map(({ volumeId, file }) => ({ volumeId, file })),
         take: moves,
       },
