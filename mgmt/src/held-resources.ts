@@ -9,6 +9,7 @@ export function heldResources({ tasks }: FeatureContext['core'], features: Featu
     task: tasks.get,
     export: features.storage.service.exports.get,
     backup: (targetId, backupId) => features.backups.service.findBackup({ targetId, backupId }),
+    layers: volumeId => features.storage.service.layers.list(volumeId),
     hostNames: () => [...hosts.hostIds().map(id => hosts.hostName(id)), ...peers.hostIds().map(peers.hostName)],
   }
 }

@@ -32,10 +32,11 @@ export async function openAccess({ core, directory, held, signal }: Context) {
   const policy = await followPolicy(core, directory, signal)
   const inventory = createInventory(core, signal)
   const holders = createHolders(policy, inventory, directory)
-  const context = { policy, inventory, held, holders }
+  const context = { policy, inventory, held, holders, directory }
   const grants = createGrantServices(core, policy, inventory, directory)
   const effective = createEffectiveService(policy, inventory, directory, grants.describe)
-  const [projects, transfer] = [createProjectService(core, inventory), createTransferService(core, inventory)]
+  const projects = createProjectService(core, inventory)
+  const transfer = createTransferService(core, inventory, held)
   return {
     guard: createGuard(context),
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),
@@ -44,6 +45,6 @@ export async function openAccess({ core, directory, held, signal }: Context) {
     permissionsOf: effective.ofUser,
     revokeGrants: grants.revokeAll,
     restorers: accessRestorers(core, projects, grants),
-    routes: [...projectRoutes(projects, transfer), ...grantRoutes(grants, effective)],
+    routes: [...projectRoutes(projects, transfer, grants.revokeOrphans), ...grantRoutes(grants, effective)],
   }
 }

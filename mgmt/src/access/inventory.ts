@@ -2,6 +2,7 @@ import type { Core } from '../core/api/ports.ts'
 import { projectIdOf } from '../core/api/project-id.ts'
 import type { Kind, Resource } from '../core/kinds/declarations.ts'
 import { followKind, readKind } from '../core/kinds/kind-reader.ts'
+import { allKinds } from '../core/kinds/registry.ts'
 import { networkKind, overlayNetworkKind } from '../network/network.kind.ts'
 import { routerKind } from '../network/routers/router.kind.ts'
 import { securityGroupKind } from '../network/security/security-group.kind.ts'
@@ -38,21 +39,33 @@ export type Inventory = ReturnType<typeof createInventory>
 export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events' | 'log'>, signal: AbortSignal) {
   const [items, deleted] = [new Map<string, Item>(), new Map<string, Item>()]
   const vmOfVolume = new Map<string, string>()
+  /** Of all kinds, including the deleted resources that are remembered. */
+  const byName = new Map<string, Map<string, Item>>()
   let loading: Promise<void> | undefined
   let isLoaded = false
 
+  const index = (before: Item | undefined, item: Item | undefined) => {
+    const named = before && byName.get(before.name)
+    if (before && named?.delete(before.id) && named.size === 0) byName.delete(before.name)
+    if (item) byName.set(item.name, (byName.get(item.name) ?? new Map()).set(item.id, item))
+  }
   const keep = (id: string, item: Item | undefined) => {
     const before = items.get(id)
     for (const volumeId of before?.volumeIds ?? []) if (vmOfVolume.get(volumeId) === id) vmOfVolume.delete(volumeId)
     for (const volumeId of item?.volumeIds ?? []) vmOfVolume.set(volumeId, id)
     if (item !== undefined) {
+      index(before ?? deleted.get(id), item)
       items.set(id, item)
+      deleted.delete(id)
       // The event of another host can arrive before its record does, and was then hidden from members.
       if (isLoaded && before?.projectId !== item.projectId) core.events.resource(item.kind, id, 'updated')
     } else if (before !== undefined) {
       items.delete(id)
-      deleted.set(id, { ...before, config: undefined })
-      if (deleted.size > MAX_DELETED) deleted.delete(deleted.keys().next().value ?? '')
+      const gone = { ...before, config: undefined }
+      deleted.set(id, gone)
+      index(before, gone)
+      const [oldest] = deleted.size > MAX_DELETED ? deleted.values() : []
+      if (oldest !== undefined && deleted.delete(oldest.id)) index(oldest, undefined)
     }
   }
   const source = <C>(kind: Kind<C>, linksOf: (config: C) => Links = () => ({})) => {
@@ -78,6 +91,21 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
     ...[networkKind, overlayNetworkKind, securityGroupKind, routerKind].map(kind => source<unknown>(kind)),
   ]
 
+  /** Affinity rules, resource pools, backup jobs and the like are often named after a customer. */
+  const followOtherNames = (kind: Kind) => {
+    const known = new Map<string, Item>()
+    const note = (id: string, resource: Resource<unknown> | undefined) => {
+      const item = resource && { kind: kind.name, id, name: resource.name, projectId: undefined, config: undefined }
+      index(known.get(id), item)
+      if (item) known.set(id, item)
+      else known.delete(id)
+    }
+    return followKind(kind.scope === 'host' ? core.hostStore : core.store, kind, note, { signal, log: core.log })
+  }
+  const covers = (collection: string) => sources.some(each => each.collection === collection)
+  const otherKinds = () =>
+    allKinds().filter(({ name, scope }) => !covers(name) && name !== 'hosts' && scope !== 'installation')
+
   const original = (item: Item | undefined) => (item?.originalId && items.get(item.originalId)) || item
   const find = (id: string) => original(items.get(id) ?? deleted.get(id))
   const pathOf = (item: Item): Path => {
@@ -91,7 +119,7 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
 
   return {
     load(): Promise<void> {
-      loading ??= Promise.all(sources.map(({ follow }) => follow())).then(
+      loading ??= Promise.all([...sources.map(({ follow }) => follow()), ...otherKinds().map(followOtherNames)]).then(
         () => {
           isLoaded = true
         },
@@ -108,7 +136,8 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
     async read(id: string): Promise<Item | undefined> {
       return original(items.get(id) ?? (await Promise.all(sources.map(({ read }) => read(id)))).find(Boolean))
     },
-    covers: (collection: string) => sources.some(each => each.collection === collection),
+    covers,
+    named: (name: string): Item[] => [...(byName.get(name)?.values() ?? [])].map(item => original(item) ?? item),
     existing: () => items.values(),
     deleted: () => deleted.values(),
     pathOf,

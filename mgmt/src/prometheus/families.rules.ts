@@ -57,7 +57,7 @@ export const hostFamilies = (hosts: readonly (Host & Counted)[]): Family[] =>
 const inMib = (value: number | null) => (value === null ? undefined : value * MIB)
 
 export function vmFamilies(
-  vms: readonly (Vm & { counters: VmCounters; diskBytes: number; pressure: number | undefined })[],
+  vms: readonly (Vm & { project: string; counters: VmCounters; diskBytes: number; pressure: number | undefined })[],
 ): Family[] {
   const all = vms.map(vm => ({ labels: { vm: vm.name, id: vm.id }, of: vm }))
   const states = all.map(({ labels, of }) => ({ labels: { ...labels, state: of.state.power }, value: 1 }))
@@ -66,11 +66,11 @@ export function vmFamilies(
   )
   // The outer commas let a query match a whole tag: tags=~".*,db,.*".
   const described = all.map(({ labels, of }) => ({
-    labels: { ...labels, host: of.state.hostName, tags: ['', ...of.config.tags, ''].join(',') },
+    labels: { ...labels, host: of.state.hostName, project: of.project, tags: ['', ...of.config.tags, ''].join(',') },
     of,
   }))
   return [
-    ...families('vm', described, [['info', 'Host and tags, as labels.', () => 1]]),
+    ...families('vm', described, [['info', 'Host, project and tags, as labels.', () => 1]]),
     ...families('vm', everyState, [['power_state', '1 for the current state, 0 for each other.', value => value]]),
     { name: `${PREFIX}_vm_state`, type: 'gauge', help: 'Current state, as a label.', samples: states },
     ...families('vm', all, [

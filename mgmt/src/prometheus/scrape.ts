@@ -1,4 +1,6 @@
+import { projectKind } from '../access/projects/project.kind.ts'
 import type { Core } from '../core/api/ports.ts'
+import { projectIdOf } from '../core/api/project-id.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import { pressureOf } from '../insights/pressure.rules.ts'
@@ -20,6 +22,7 @@ export function createScrape(
   version: string,
 ): () => Promise<string> {
   const volumes = readKind(core.store, volumeKind)
+  const projects = readKind(core.store, projectKind)
   const slow = {
     disks: slowReadings(600, port.diskHealth),
     mirror: slowReadings(60, port.mirror),
@@ -48,6 +51,7 @@ export function createScrape(
     const recent = port.vmRecentLoad(vm.id)
     return {
       ...vm,
+      project: (await projects.get(projectIdOf(vm)))?.name ?? '',
       counters,
       pressure: recent && pressureOf(vm.config, recent),
       diskBytes: disks.reduce((sum, volume) => sum + (volume?.config.sizeBytes ?? 0), 0),

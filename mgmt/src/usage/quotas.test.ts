@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { capacitiesOf } from '../cluster/placement/placement.ts'
 import { openKind } from '../core/kinds/kind-store.ts'
 import { transact } from '../core/kinds/transaction.ts'
 import { RouterCreate } from '../network/routers/request.schema.ts'
@@ -73,6 +74,25 @@ it('lets a project above its quota shrink, start and migrate, but not revert to 
   await limit({})
 })
 
+it('counts what a guest holds on whichever host it runs, also in the capacity of that host', async () => {
+  const vm = `/vms/${await t.vm('shrunk', { memoryMiB: 1024, start: true, projectId: await project('moving', {}) })}`
+  expect(await refusal('PATCH', vm, { memoryMiB: 256 })).toBe(200)
+  await t.done(`${vm}/actions/migrate`, { live: true })
+  for (const { deps } of t.hosts) await deps.core.workers.idle()
+  expect((await used('moving')).memoryMiB).toBe(1024)
+  const { body } = await t.send('GET', vm)
+  const capacities = capacitiesOf((await t.send('GET', '/hosts')).body.items, [body], [])
+  expect(capacities.find(({ id }) => id === body.state.hostId)?.givenMemoryMiB).toBe(1024)
+  await t.done(`${vm}/actions/stop`)
+  await expect.poll(async () => (await used('moving')).memoryMiB).toBe(256)
+})
+
+it('counts the upload of one host on the others', async () => {
+  const projectId = await project('uploading', { storageGiB: 1 })
+  expect(await refusal('POST', '/uploads', { name: 'pending', projectId, sizeBytes: GIB })).toBe(201)
+  await expect(volume('more', projectId, core(1))).rejects.toThrow('quota for storage')
+})
+
 it('gives two hosts that commit at once exactly the quota', async () => {
   const id = await project('busy', { storageGiB: 50 })
   const attempts = Array.from({ length: 60 }, (_, n) => volume(`v${n}`, id, core(n % 2)))
@@ -86,7 +106,7 @@ it('judges a move between projects as a whole, with the snapshots of a VM', asyn
   const [volumes, vms] = [openKind(core(), volumeKind), openKind(core(), vmKind)]
   const both = [await volume('a'), await volume('b')].map(each => volumes.transferring(each, id))
   await expect(transact(core().store, both)).rejects.toThrow('uses 0 MiB of 1 GiB, and needs 2 GiB more')
-  const all = (await vms.list()).map(each => vms.transferring(each, id))
+  const all = (await vms.list()).filter(({ name }) => name === 'web').map(each => vms.transferring(each, id))
   await expect(transact(core().store, all)).rejects.toThrow('quota for snapshots')
 })
 

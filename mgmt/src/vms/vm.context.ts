@@ -36,6 +36,7 @@ import type { Layouts } from './layout/layouts.ts'
 import type { Sampler } from './metrics/sampler.ts'
 import { resourcePoolKind } from './resource-pools/resource-pool.kind.ts'
 import { partitionOf, poolIdOf } from './resource-pools/tree.rules.ts'
+import { inProject } from './restrictions/project-spec.ts'
 import { hasOpenPort } from './vlans/open-ports.rules.ts'
 import type { ObservedVm, VmDriver, VmSpec } from './vm.driver.ts'
 import type { VmObserver } from './vm.observer.ts'
@@ -170,7 +171,13 @@ export function createContext(
     const layout = observed === undefined ? await parts.layouts.of(record.id) : undefined
     const pools = await readKind(core.store, resourcePoolKind).list()
     const poolId = poolIdOf(pools, { ...records.find(record.id), ...record })
-    const spec = { ...(await resolve(record)), layout, ...(poolId && { partition: partitionOf(pools, poolId) }) }
+    const own = await inProject(
+      core.store,
+      { ...records.find(record.id), ...record },
+      await resolve(record),
+      observed?.name,
+    )
+    const spec = { ...own, layout, ...(poolId && { partition: partitionOf(pools, poolId) }) }
     specs.set(record.id, spec)
     return spec
   }

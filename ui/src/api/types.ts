@@ -2030,6 +2030,11 @@ export type HeldRecords = {
   }>
 }
 
+export type HeldSize = {
+  cpus: number
+  memoryMiB: number
+}
+
 export type Host = {
   /** Resource identifier (UUID) */
   id: string
@@ -4337,6 +4342,10 @@ export type ProjectConfig = {
   networkIds: string[]
   /** images of other projects that are shared with the project */
   imageIds: string[]
+  /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
+  diskLimits?: DiskLimits | undefined
+  /** members can raise and remove the limits of a VM and of a disk, and not only lower them */
+  membersRaiseLimits?: boolean | undefined
 }
 
 export type ProjectCreate = {
@@ -4350,6 +4359,10 @@ export type ProjectCreate = {
   networkIds?: string[] | undefined
   /** images of other projects that are shared with the project */
   imageIds?: string[] | undefined
+  /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
+  diskLimits?: DiskLimits | undefined
+  /** members can raise and remove the limits of a VM and of a disk, and not only lower them */
+  membersRaiseLimits?: boolean | undefined
 }
 
 export type ProjectList = {
@@ -4374,6 +4387,10 @@ export type ProjectQuota = {
 export type ProjectTransfer = {
   /** id or name */
   projectId: string
+  /** keeps the grants on a VM, which are otherwise deleted */
+  keepGrants?: boolean | undefined
+  /** transfers a VM or a volume although a linked clone and its source end up in different projects */
+  allowLinkedClones?: boolean | undefined
 }
 
 export type ProjectUpdate = {
@@ -4386,6 +4403,10 @@ export type ProjectUpdate = {
   networkIds?: string[] | undefined
   /** images of other projects that are shared with the project */
   imageIds?: string[] | undefined
+  /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
+  diskLimits?: DiskLimits | undefined
+  /** members can raise and remove the limits of a VM and of a disk, and not only lower them */
+  membersRaiseLimits?: boolean | undefined
   name?: string | undefined
 }
 
@@ -4461,7 +4482,7 @@ export type QuotaLimits = {
   cpus: number | null
   /** memory of its VMs, running or not; null for no limit */
   memoryMiB: number | null
-  /** provisioned size of volumes, and size of images; null for no limit */
+  /** provisioned size of volumes, and size of images, uploads and exports; null for no limit */
   storageGiB: number | null
   /** snapshots of its VMs; null for no limit */
   snapshots: number | null
@@ -4476,7 +4497,7 @@ export type QuotaLimitsInput = {
   cpus?: number | null | undefined
   /** memory of its VMs, running or not; null for no limit */
   memoryMiB?: number | null | undefined
-  /** provisioned size of volumes, and size of images; null for no limit */
+  /** provisioned size of volumes, and size of images, uploads and exports; null for no limit */
   storageGiB?: number | null | undefined
   /** snapshots of its VMs; null for no limit */
   snapshots?: number | null | undefined
@@ -6905,6 +6926,8 @@ export type VmState = {
   restartRequired: boolean
   /** what a restart changes */
   pending: PendingChange[]
+  /** what the running guest has, if that is more than the config says; quotas and placement count it */
+  heldSize?: HeldSize | undefined
   /** true when a guest agent has responded in it before */
   guestAgent?: boolean | undefined
   /** whether it starts on another host when its own fails, and if not, why; absent while that is off */

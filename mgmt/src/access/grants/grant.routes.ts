@@ -62,8 +62,17 @@ const effectiveRoutes =
     )
   }
 
-export const grantRoutes = ({ roles, groups, grants }: GrantServices, effective: EffectiveService): Routes[] => [
-  resourceRoutes(roles, { tag, item: AccessRole, create: AccessRoleCreate, update: AccessRoleUpdate }),
+export const grantRoutes = (
+  { roles, groups, grants, revokeOrphans }: GrantServices,
+  effective: EffectiveService,
+): Routes[] => [
+  resourceRoutes(roles, {
+    tag,
+    item: AccessRole,
+    create: AccessRoleCreate,
+    update: AccessRoleUpdate,
+    checkDeletion: revokeOrphans,
+  }),
   resourceRoutes(groups, { tag, item: UserGroup, create: UserGroupCreate, update: UserGroupUpdate }),
   resourceRoutes(grants, {
     tag,

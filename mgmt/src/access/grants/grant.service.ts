@@ -85,6 +85,13 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
         grants.create({ name, ...config }),
     },
     describe,
+    /** Deletes the grants on a project, or of a role, whose tokens have been deleted. */
+    async revokeOrphans({ id: usedId }: { id: string }): Promise<void> {
+      for (const { id, config } of await grants.list()) {
+        const isOrphan = config.tokenId !== undefined && directory.token(config.tokenId) === undefined
+        if (isOrphan && (config.projectId === usedId || config.roleId === usedId)) await grants.store.delete(id)
+      }
+    },
     async revokeAll(user: string): Promise<void> {
       for (const { id, config } of await grants.list()) if (config.user === user) await grants.store.delete(id)
       for (const { id } of (await groups.list()).filter(({ config }) => config.users.includes(user)))

@@ -8,6 +8,7 @@ import { whyNotInRange } from '../projects/address-range.rules.ts'
 import { isAvailableIn } from '../projects/sharing.rules.ts'
 import { type Call, type GuardContext, lacks } from './context.ts'
 import { fieldsSetBy, needsAdministrator, PARTS, referencesIn, type SetField } from './fields.rules.ts'
+import { refuseRaisedLimits, refuseRetagging, refuseUnsharedPools } from './implied.ts'
 import { collectionOf, type Fields, fieldsOf, heldPath, isInPath, nounOf, paramsOf, projectOfNew } from './subject.ts'
 
 /** Keeps what a body refers to within one project. That also holds for administrators: it keeps guests apart. */
@@ -116,6 +117,12 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
     if (item?.kind === collection && (!isMember || caller.sees(item)))
       checkReference(context, call, projectId, field, item)
     else if (isMember) throw invalid(field, `There is no ${nounOf(collection)} with the id ${id}.`)
+  }
+
+  if (isMember) refuseRaisedLimits(context, projectId ?? '', fields.body)
+  if (isMember && subject) {
+    refuseUnsharedPools(context, call, subject, body)
+    refuseRetagging(context, call, subject, body)
   }
 
   const { subnet } = (body.config ?? {}) as Fields

@@ -3,36 +3,15 @@ import type { CallerAccess } from '../../core/api/access.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Principal } from '../../core/api/http.ts'
 import { UnresolvedNameError } from '../../core/http/names.ts'
-import type { Caller } from '../caller.ts'
 import { callOf, type GuardContext } from './context.ts'
-import { redacted, redactedDetails, redactedText, type Sight } from './redaction.rules.ts'
+import { redacted, redactedDetails, redactedText } from './redaction.rules.ts'
+import { sightOf } from './sight.ts'
 import { fieldsOf } from './subject.ts'
 import * as shown from './views.rules.ts'
 
 /** What members of projects receive: responses, lists, events and errors. */
 
-/** `sent` is what the caller wrote. Hiding a name in it would tell that it exists. */
-function sightOf({ inventory, held }: GuardContext, caller: Caller, sent = ''): Sight {
-  let hosts: string[] | undefined
-  let hidden: Set<string> | undefined
-  return {
-    seesRef: caller.seesRef,
-    hiddenHosts() {
-      if (caller.has('hosts:read')) return undefined
-      hosts ??= held.hostNames().filter(name => !sent.includes(`"${name}"`))
-      return hosts
-    },
-    isHiddenName(name) {
-      if (hidden === undefined) {
-        const { seen = [], unseen = [] } = Object.groupBy(inventory.existing(), item =>
-          caller.sees(item) ? 'seen' : 'unseen',
-        )
-        hidden = new Set(unseen.map(item => item.name)).difference(new Set(seen.map(item => item.name)))
-      }
-      return hidden.has(name) && !sent.includes(`"${name}"`)
-    },
-  }
-}
+const sentIn = (request: FastifyRequest) => () => JSON.stringify([request.params, request.query, fieldsOf(request)])
 
 const UNREADABLE_TARGET = 'Some backups cannot be listed. Ask an administrator.'
 
@@ -44,7 +23,7 @@ export function shownResponse(context: GuardContext, request: FastifyRequest, pa
   const viewed = items
     ? { ...payload, items: items.map(view), ...(problems?.length && { problems: [UNREADABLE_TARGET] }) }
     : view(payload)
-  return redacted(viewed, sightOf(context, caller))
+  return redacted(viewed, sightOf(context, caller, sentIn(request)))
 }
 
 const NO_CAPACITY = 'No host can run this VM. Reduce its size, or ask an administrator.'
@@ -82,7 +61,7 @@ export const accessOf = (context: GuardContext, request: FastifyRequest): Caller
     if (details?.refusals !== undefined && !caller.has('hosts:read')) return new ApiError(code, NO_CAPACITY)
     // It only repeats the request, whose body may not have been parsed on this host.
     if (error instanceof UnresolvedNameError) return error
-    const sight = sightOf(context, caller, JSON.stringify([request.params, request.query, fieldsOf(request)]))
+    const sight = sightOf(context, caller, sentIn(request))
     return new ApiError(code, redactedText(message, sight), details && { details: redactedDetails(details, sight) })
   },
 })

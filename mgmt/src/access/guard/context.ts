@@ -1,9 +1,11 @@
 import type { FastifyRequest } from 'fastify'
+import type { Directory } from '../../auth/directory.port.ts'
 import type { Backup } from '../../backups/catalog/backup.schema.ts'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Permission } from '../../core/api/permissions.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { LayerPort } from '../../storage/volumes/layer.port.ts'
 import { callerWith } from '../caller.ts'
 import type { Holders } from '../holders.ts'
 import type { Inventory } from '../inventory.ts'
@@ -16,6 +18,7 @@ export interface HeldResources {
   export(id: string): { of: ResourceRef }
   backup(targetId: string, backupId: string): Promise<Backup>
   hostNames(): string[]
+  layers: LayerPort['list']
 }
 
 export interface GuardContext {
@@ -23,6 +26,7 @@ export interface GuardContext {
   inventory: Inventory
   held: HeldResources
   holders: Holders
+  directory: Directory
 }
 
 export type Call = ReturnType<typeof callOf>

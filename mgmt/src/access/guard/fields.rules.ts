@@ -21,6 +21,17 @@ export interface SetField {
 
 const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null
 
+const shapeOf = (shapes: Field['shapes'], value: Fields) =>
+  shapes.find(({ when }) => when === undefined || when.values.has(value[when.key]))
+
+/** A nested object replaces the current one, so omitting a field of the administrators would remove its value. */
+function withOmitted({ shapes }: Field, value: unknown, now: unknown): unknown {
+  if (!isObject(value) || Array.isArray(value) || !isObject(now)) return value
+  const fields = shapeOf(shapes, value)?.fields
+  const closed = Object.keys(now).filter(name => fields?.get(name)?.mark?.setBy === 'administrators')
+  return { ...value, ...Object.fromEntries(closed.map(name => [name, value[name] ?? null])) }
+}
+
 function collect(shapes: Field['shapes'], holder: unknown, now: unknown, found: SetField[]): void {
   if (!isObject(holder)) return
   const before = isObject(now) ? now : {}
@@ -28,14 +39,14 @@ function collect(shapes: Field['shapes'], holder: unknown, now: unknown, found: 
     for (const [index, each] of holder.entries()) collect(shapes, each, before[index], found)
     return
   }
-  const shape = shapes.find(({ when }) => when === undefined || when.values.has(holder[when.key]))
+  const shape = shapeOf(shapes, holder)
   for (const [name, value] of Object.entries(holder)) {
     if (value === undefined) continue
     const field = shape?.fields.get(name)
     found.push({ name, mark: field?.mark, value, current: before[name], holder })
     if (field === undefined || !hasMarksInside(field)) continue
     if (field.isRecord && isObject(value)) collect(field.shapes, Object.values(value), undefined, found)
-    else collect(field.shapes, value, before[name], found)
+    else collect(field.shapes, withOmitted(field, value, before[name]), before[name], found)
   }
 }
 
@@ -61,6 +72,9 @@ export function needsAdministrator({ mark, value, current }: Pick<SetField, 'mar
   if (mark.setBy === 'members') return false
   return !isSame(value, current) && !(isUnset(value, mark) && isUnset(current, mark))
 }
+
+export const raisesLimit = ({ mark, value, current }: Pick<SetField, 'mark' | 'value' | 'current'>): boolean =>
+  mark?.lowest !== undefined && !isSame(mark.lowest(value, current), mark.lowest(value, undefined))
 
 const textsIn = (value: unknown): string[] =>
   isObject(value) ? Object.values(value).flatMap(textsIn) : typeof value === 'string' ? [value] : []

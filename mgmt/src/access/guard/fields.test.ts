@@ -87,6 +87,7 @@ it('a field for administrators may only be repeated', () => {
   expect(refused({ priority: 'high' }, {})).toEqual(['priority'])
   expect(refused({ priority: null }, { priority: 'high' })).toEqual(['priority'])
   expect(refused({ source: { type: 'device', from: '/dev/sda' } })).toEqual(['from'])
+  expect(refused({ source: { type: 'device' } }, { source: { type: 'device', from: '/dev/sda' } })).toEqual(['from'])
 })
 
 it('references are found by their marks, not by their names', () => {

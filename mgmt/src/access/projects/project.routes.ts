@@ -31,18 +31,23 @@ const transferRoutes =
           },
         },
         async ({ params, body }, reply) => {
-          await transfer(collection, params.id, body.projectId)
+          await transfer(collection, params.id, body)
           return reply.code(204).send(null)
         },
       )
     }
   }
 
-export const projectRoutes = (projects: ProjectService, transfer: TransferService): Routes[] => [
+export const projectRoutes = (
+  projects: ProjectService,
+  transfer: TransferService,
+  revokeOrphans: (project: { id: string }) => Promise<void>,
+): Routes[] => [
   resourceRoutes(projects, {
     item: Project,
     create: ProjectCreate,
     update: ProjectUpdate,
+    checkDeletion: revokeOrphans,
     summaries: { delete: 'Delete an empty project' },
   }),
   transferRoutes(transfer),

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Description, Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { Cidr4 } from '../../network/network.schema.ts'
+import { DiskLimits } from '../../vms/hardware/hardware.schema.ts'
 
 const shared = (what: string) =>
   z
@@ -16,6 +17,13 @@ export const ProjectConfig = z.strictObject({
   poolIds: shared('pools'),
   networkIds: shared('networks of other projects'),
   imageIds: shared('images of other projects'),
+  // Both require level 3.
+  diskLimits: DiskLimits.optional().meta({
+    description: 'apply to each disk of its VMs, unless that has lower ones; an empty object removes them',
+  }),
+  membersRaiseLimits: z.boolean().optional().meta({
+    description: 'members can raise and remove the limits of a VM and of a disk, and not only lower them',
+  }),
 })
 export type ProjectConfig = z.infer<typeof ProjectConfig>
 
@@ -28,7 +36,7 @@ export const Project = z.strictObject({
 })
 export type Project = z.infer<typeof Project>
 
-const { addressRange, poolIds, networkIds, imageIds } = ProjectConfig.shape
+const { addressRange, poolIds, networkIds, imageIds, diskLimits, membersRaiseLimits } = ProjectConfig.shape
 export const ProjectCreate = z.strictObject({
   name: Name,
   description: Description.default(''),
@@ -36,7 +44,16 @@ export const ProjectCreate = z.strictObject({
   poolIds: poolIds.default([]),
   networkIds: networkIds.default([]),
   imageIds: imageIds.default([]),
+  diskLimits,
+  membersRaiseLimits,
 })
 export const ProjectUpdate = ProjectConfig.extend({ name: Name }).partial()
 
-export const ProjectTransfer = z.strictObject({ projectId: Id })
+export const ProjectTransfer = z.strictObject({
+  projectId: Id,
+  keepGrants: z.boolean().optional().meta({ description: 'keeps the grants on a VM, which are otherwise deleted' }),
+  allowLinkedClones: z.boolean().optional().meta({
+    description: 'transfers a VM or a volume although a linked clone and its source end up in different projects',
+  }),
+})
+export type ProjectTransfer = z.infer<typeof ProjectTransfer>

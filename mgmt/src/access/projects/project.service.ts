@@ -1,7 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
 import { asStored, createResourceService } from '../../core/kinds/resource.service.ts'
+import { burstProblem } from '../../vms/hardware/hardware.rules.ts'
 import type { Inventory } from '../inventory.ts'
 import { networkUsers } from './network-users.ts'
 import { projectKind } from './project.kind.ts'
@@ -12,8 +14,12 @@ export const createProjectService = (core: Core, inventory: Inventory) =>
   createResourceService(core, projectKind, {
     limit: { max: 1_000, advice: 'Delete unused ones.' },
     view: asStored,
-    /** A network stays shared while the project uses it: its VMs would remain connected. */
     async check({ id, config }, before) {
+      if (config.diskLimits !== undefined) core.level.require(3, 'A disk limit for a project')
+      if (config.membersRaiseLimits !== undefined) core.level.require(3, 'Allowing members to raise limits')
+      const problem = burstProblem(config.diskLimits ?? {})
+      if (problem !== undefined) throw invalidField('diskLimits', problem)
+      // A network stays shared while the project uses it: its VMs would remain connected.
       for (const networkId of new Set(before?.config.networkIds).difference(new Set(config.networkIds))) {
         const network = await inventory.read(networkId)
         if (network === undefined || network.projectId === id) continue

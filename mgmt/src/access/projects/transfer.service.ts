@@ -1,4 +1,3 @@
-import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
 import type { Kind, Resource } from '../../core/kinds/declarations.ts'
@@ -11,11 +10,14 @@ import { securityGroupKind } from '../../network/security/security-group.kind.ts
 import { imageKind, volumeKind } from '../../storage/storage.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { VmConfig } from '../../vms/vm.schema.ts'
+import { grantKind } from '../grants/grant.kind.ts'
+import type { HeldResources } from '../guard/context.ts'
 import type { Inventory } from '../inventory.ts'
 import { networkUsers } from './network-users.ts'
 import { projectKind } from './project.kind.ts'
-import type { ProjectConfig } from './project.schema.ts'
+import type { ProjectConfig, ProjectTransfer } from './project.schema.ts'
 import { isAvailableIn } from './sharing.rules.ts'
+import { isOfOtherProject, mayKeepImage, mediaOf, refused, refuseLinks } from './ties.ts'
 
 export type Transferable = 'vms' | 'volumes' | 'images' | 'networks'
 export type TransferService = ReturnType<typeof createTransferService>
@@ -24,12 +26,11 @@ type Target = Resource<ProjectConfig>
 /** A record that changes its project. The first of a plan is the one that was asked for. */
 type Move = { kind: Kind; resource: Resource<unknown>; config?: unknown }
 
-const refused = (message: string) => new ApiError('illegal_state', message)
 const volumeIdsIn = (configs: readonly VmConfig[]) =>
   new Set(configs.flatMap(({ disks }) => disks.map(disk => disk.volumeId)))
 
 /** Gives a resource to another project, with what belongs to it, in one commit. */
-export function createTransferService(core: Core, inventory: Inventory) {
+export function createTransferService(core: Core, inventory: Inventory, held: Pick<HeldResources, 'layers'>) {
   const { store } = core
   const projects = openKind(core, projectKind)
 
@@ -50,11 +51,20 @@ export function createTransferService(core: Core, inventory: Inventory) {
             `"${name}" or one of its snapshots uses the network "${network.name}". Share that with "${target.name}" first.`,
           )
       }
+      for (const imageId of mediaOf(config)) {
+        const image = await inventory.read(imageId)
+        if (image !== undefined && !mayKeepImage(target, image))
+          throw refused(
+            `"${name}" has the image "${image.name}" inserted. Eject it, or share it with "${target.name}" first.`,
+          )
+      }
       const volumeIds = volumeIdsIn(configs)
       const volumes = (await readKind(store, volumeKind).list()).filter(volume => volumeIds.has(volume.id))
-      const { folderId: _, ...outsideFolders } = config
+      const { folderId: _, ...kept } = config
+      if (kept.resourcePoolId && (await isOfOtherProject(store, kept.resourcePoolId, target.id)))
+        delete kept.resourcePoolId
       return [
-        { kind: vmKind, resource: vm, config: outsideFolders },
+        { kind: vmKind, resource: vm, config: kept },
         ...volumes.map(resource => ({ kind: volumeKind, resource })),
       ]
     },
@@ -67,10 +77,19 @@ export function createTransferService(core: Core, inventory: Inventory) {
       return [{ kind: volumeKind, resource }]
     },
 
-    async images(id) {
+    async images(id, target) {
       const images = openKind(core, imageKind)
       const copies = (await images.list()).filter(({ config }) => config.copyOf === id)
-      return [await images.require(id), ...copies].map(resource => ({ kind: imageKind, resource }))
+      const image = await images.require(id)
+      const ids = new Set([id, ...copies.map(copy => copy.id)])
+      for (const vm of await readKind(store, vmKind).list()) {
+        if (!mediaOf(vm.config).some(each => ids.has(each))) continue
+        if (!mayKeepImage(await projects.get(projectIdOf(vm)), { id, projectId: target.id }))
+          throw refused(
+            `"${vm.name}" has "${image.name}" inserted. Eject it, or share it with the project of that VM first.`,
+          )
+      }
+      return [image, ...copies].map(resource => ({ kind: imageKind, resource }))
     },
 
     async networks(id, target) {
@@ -86,16 +105,25 @@ export function createTransferService(core: Core, inventory: Inventory) {
     },
   }
 
-  return async (collection: Transferable, id: string, projectId: string): Promise<void> => {
+  return async (collection: Transferable, id: string, wanted: ProjectTransfer): Promise<void> => {
+    const { projectId, keepGrants, allowLinkedClones } = wanted
     const target = await projects.require(projectId)
     if ((await inventory.read(id))?.projectId === projectId) return
     const moves = await plans[collection](id, target)
+    const volumeIds = new Set(moves.flatMap(({ kind, resource }) => (kind.name === 'volumes' ? resource.id : [])))
+    if (!allowLinkedClones) await refuseLinks(store, held, volumeIds, projectId)
+    // Their holders would see the networks and images of the new project.
+    const grants = keepGrants
+      ? []
+      : (await readKind(store, grantKind).list()).filter(({ config }) => config.vmId === id)
     for (const { kind, resource } of moves)
       core.tasks.assertFree({ kind: kind.name, id: resource.id, name: resource.name })
     const steps = moves.map(({ kind, resource, config }) =>
       openKind(core, kind).transferring(resource, projectId, config),
     )
-    if ((await transact(store, steps)) === undefined) throw changedMeanwhile()
+    if ((await transact(store, [...steps, ...grants.map(openKind(core, grantKind).deleting)])) === undefined)
+      throw changedMeanwhile()
     for (const { kind, resource } of moves) core.events.resource(kind.name, resource.id, 'updated')
+    for (const grant of grants) core.events.resource(grantKind.name, grant.id, 'deleted')
   }
 }

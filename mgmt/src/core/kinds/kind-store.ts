@@ -80,6 +80,8 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   delete(id: string, ifRevision?: number, options?: ChangeOptions): Promise<void>
   /** The step of a transaction that gives `current` to another project. It fails when `current` has changed. */
   transferring(current: R, projectId: string, config?: C): Step
+  /** The step of a transaction that deletes `current`. It fails when `current` has changed, and publishes no event. */
+  deleting(current: R): Step
 }
 
 export interface KindStoreOptions<C, R> {
@@ -254,6 +256,13 @@ export function openKind<C, S extends Scope>(
         const stored = (await read(current.id))?.stored
         return joinWrites(await writing(next, current, stored), { conditions: [asRead(current)] })
       },
+
+    deleting: current => async () =>
+      joinWrites(
+        { operations: [{ op: 'delete', key: keyOf(kind, current.id) }], conditions: [asRead(current)] },
+        releaseName(kind, current),
+        await requireUnused(store, kind, current),
+      ),
 
     async delete(id, ifRevision, options) {
       refuseBuiltIn(id)

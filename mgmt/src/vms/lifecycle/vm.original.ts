@@ -19,7 +19,7 @@ export async function refuseOriginal(
   const volumeIds = new Set((await Promise.all(lists)).flat())
   if (volumeIds.size === 0) return
   const clones = [...records.complete()].filter(each => each.config.disks.some(disk => volumeIds.has(disk.volumeId)))
-  const names = clones.map(clone => clone.name).join(', ') || 'volumes that are not attached'
+  const names = clones.map(clone => `"${clone.name}"`).join(', ') || 'volumes that are not attached'
   throw new ApiError('in_use', `Linked clones depend on the disks of ${vm.name}: ${names}. Delete them first.`, {
     details: { usedBy: clones.map(({ id, name }) => ({ kind: 'vms', id, name })) },
   })

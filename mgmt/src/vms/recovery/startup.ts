@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import type { WorkerSpec } from '../../core/workers/workers.ts'
 import type { VmBackups } from '../backup/index.ts'
-import type { Customiser } from '../customisation/customiser.ts'
 import { followRemovals } from '../context/vm.removal.ts'
+import type { Customiser } from '../customisation/customiser.ts'
 import type { VmFailover } from '../failover/index.ts'
 import type { Layouts } from '../layout/layouts.ts'
 import type { DiskMoves } from '../migration/disks/disk-moves.ts'
@@ -11,6 +11,7 @@ import type { MigrationService } from '../migration/index.ts'
 import type { Autostart } from '../power/vm.autostart.ts'
 import { finishReboots } from '../power/vm.rebooting.ts'
 import { resumeWhenWritable } from '../power/vm.space.ts'
+import { applyProjectLimits } from '../restrictions/project-limits.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import { closeOpenPorts } from '../vlans/open-ports.ts'
@@ -84,6 +85,7 @@ export function startBackgroundWork(context: VmContext, repaired: Promise<boolea
       parts.layouts.start(context.follow)
       closeOpenPorts(context, parts.networks)
       followRemovals(context)
+      applyProjectLimits(context)
       await recover(context, 'vm-reboot-recovery', 'Finding interrupted reboots', () => finishReboots(context))
       parts.customiser.start()
       await awaitStep(parts.diskMoves.start())

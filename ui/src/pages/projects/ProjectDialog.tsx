@@ -8,11 +8,13 @@ import type { Project } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useNavigateTo } from '../../components/Link.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { MultiPicker } from '../../ui/MultiPicker.tsx'
 import { paths } from '../../util/paths.ts'
 import { NameFields } from '../NameFields.tsx'
+import { DiskLimitFields, limitsFrom, textsOf } from '../vms/hardware/DiskLimitFields.tsx'
 import { useShareable } from './useShareable.ts'
 
 const EMPTY: Project['config'] = { description: '', addressRange: null, poolIds: [], networkIds: [], imageIds: [] }
@@ -25,10 +27,14 @@ const HINTS = {
 
 export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>; onClose: () => void }) {
   const ranges = useProjects().flatMap(({ config }) => config.addressRange ?? [])
-  const [body, setBody] = useState(() => ({
+  const [draft, setBody] = useState(() => ({
     name: project?.name ?? '',
     ...(project?.config ?? { ...EMPTY, addressRange: freePart('10.192.0.0/10', 20, ranges) }),
   }))
+  const [texts, setTexts] = useState(() => textsOf(draft.diskLimits))
+  const { limits, problem } = limitsFrom(texts)
+  // Without limits the field is left out, because it needs feature level 3.
+  const body = draft.diskLimits || Object.keys(limits).length > 0 ? { ...draft, diskLimits: limits } : draft
   const go = useNavigateTo()
   const title = project ? `Edit ${project.name}` : 'Create project'
   const save = useAction({
@@ -45,11 +51,11 @@ export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>;
     <FormDialog
       title={title}
       action={project ? 'Save' : 'Create'}
-      reason={body.name ? null : 'Enter a name'}
+      reason={body.name ? problem : 'Enter a name'}
       submit={save}
       onClose={onClose}
     >
-      <NameFields draft={body} error={save.error} onChange={setBody} />
+      <NameFields draft={draft} error={save.error} onChange={setBody} />
       <Field
         label="Address range"
         error={fieldErrors(save.error).addressRange}
@@ -57,7 +63,7 @@ export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>;
       >
         <Input
           value={body.addressRange ?? ''}
-          onChange={({ target }) => setBody({ ...body, addressRange: target.value.trim() || null })}
+          onChange={({ target }) => setBody({ ...draft, addressRange: target.value.trim() || null })}
         />
       </Field>
       {useShareable().map(({ field, ...picker }) => (
@@ -66,9 +72,19 @@ export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>;
           {...picker}
           hint={HINTS[field]}
           value={body[field]}
-          onChange={ids => setBody({ ...body, [field]: ids })}
+          onChange={ids => setBody({ ...draft, [field]: ids })}
         />
       ))}
+      <fieldset className="flex flex-col gap-2">
+        <legend className="mb-1.5 text-sm font-medium">Limits for each disk</legend>
+        <DiskLimitFields texts={texts} onChange={setTexts} />
+      </fieldset>
+      <Checkbox
+        label="Members can raise limits"
+        hint="Otherwise they can only lower the CPU limit of a VM and the limits of a disk. The limits above always apply."
+        checked={draft.membersRaiseLimits ?? false}
+        onChange={membersRaiseLimits => setBody({ ...draft, membersRaiseLimits })}
+      />
     </FormDialog>
   )
 }

@@ -22,6 +22,7 @@ import { paths } from '../../util/paths.ts'
 import { ScopePermissions } from '../permissions/ScopePermissions.tsx'
 import { ProjectQuota } from '../usage/ProjectQuota.tsx'
 import { ProjectUsage } from '../usage/ProjectUsage.tsx'
+import { limitsText } from '../vms/hardware/LimitDisk.tsx'
 import { ProjectDialog } from './ProjectDialog.tsx'
 import { useShareable } from './useShareable.ts'
 
@@ -30,10 +31,16 @@ function Summary({ project: { id, config } }: { project: Project }) {
     const names = items.flatMap(item => (config[field].includes(item.value) ? item.label : []))
     return { label, value: id === DEFAULT_PROJECT_ID && field === 'poolIds' ? 'All' : names.join(', ') || 'None' }
   })
+  const limits = [
+    { label: 'Limits for each disk', value: limitsText(config.diskLimits) || 'None' },
+    { label: 'Members can raise limits', value: config.membersRaiseLimits ? 'Yes' : 'No' },
+  ]
   return (
     <div className="flex flex-col gap-4 p-5">
       <Card title="Properties">
-        <PropertiesTable items={[{ label: 'Address range', value: config.addressRange ?? 'None' }, ...shared]} />
+        <PropertiesTable
+          items={[{ label: 'Address range', value: config.addressRange ?? 'None' }, ...shared, ...limits]}
+        />
       </Card>
     </div>
   )

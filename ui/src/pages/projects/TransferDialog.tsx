@@ -4,6 +4,7 @@ import { useProjects } from '../../api/access-queries.ts'
 import { api } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 
@@ -36,12 +37,14 @@ export const TransferVolumes = (props: Omit<Props, 'kind'>) => <TransferDialog k
 export function TransferDialog({ kind, items, onClose, onDone }: Props) {
   const { plural, description } = KINDS[kind]
   const [projectId, setProjectId] = useState('')
+  const [keepGrants, setKeepGrants] = useState(false)
+  const [allowLinkedClones, setAllowLinkedClones] = useState(false)
+  const body = { projectId, ...(keepGrants && { keepGrants }), ...(allowLinkedClones && { allowLinkedClones }) }
   const options = useProjects()
     .filter(({ id }) => items.some(item => projectIdOf(item) !== id))
     .map(({ id, name }) => ({ value: id, label: name }))
   const title = `Transfer ${items.length === 1 ? items[0]?.name : `${items.length} ${plural}`}`
-  const transfer = ({ id }: Item) =>
-    api('POST', `/${kind}/{id}/actions/transfer`, { params: { id }, body: { projectId } })
+  const transfer = ({ id }: Item) => api('POST', `/${kind}/{id}/actions/transfer`, { params: { id }, body })
   const save = useAction({
     title,
     quiet: true,
@@ -69,6 +72,22 @@ export function TransferDialog({ kind, items, onClose, onDone }: Props) {
       <Field label="Project">
         <Select options={options} placeholder="Choose a project" value={projectId} onChange={setProjectId} />
       </Field>
+      {kind === 'vms' && (
+        <Checkbox
+          label="Keep grants"
+          hint="Those with a grant on the VM itself keep their access, and see the networks and images that it can use."
+          checked={keepGrants}
+          onChange={setKeepGrants}
+        />
+      )}
+      {(kind === 'vms' || kind === 'volumes') && (
+        <Checkbox
+          label="Allow linked clones"
+          hint="Needed to transfer linked clones and their source one after the other."
+          checked={allowLinkedClones}
+          onChange={setAllowLinkedClones}
+        />
+      )}
     </FormDialog>
   )
 }

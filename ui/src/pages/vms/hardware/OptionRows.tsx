@@ -94,7 +94,10 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
                 onChange={value => set({ cpuPriority: value })}
               />
             </Field>
-            <Field label="Limit" hint="Share of the VM’s CPUs. 100 means no limit.">
+            <Field
+              label="Limit"
+              hint="Share of the VM’s CPUs. 100 means no limit. Members of a project may only be able to lower it."
+            >
               <Input
                 inputMode="numeric"
                 suffix="%"

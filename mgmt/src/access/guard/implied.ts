@@ -1,0 +1,79 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { isSameProject } from '../../core/api/project-id.ts'
+import type { RouterConfig } from '../../network/routers/router.schema.ts'
+import { isMember as hasMember, isInGroup } from '../../network/security/membership.rules.ts'
+import type { SecurityGroupConfig } from '../../network/security/security-group.schema.ts'
+import type { SnapshotConfig } from '../../vms/snapshots/snapshot.kind.ts'
+import type { VmConfig } from '../../vms/vm.schema.ts'
+import type { Item } from '../inventory.ts'
+import { isPoolAvailableIn } from '../projects/sharing.rules.ts'
+import { type Call, type GuardContext, lacks } from './context.ts'
+import { raisesLimit, type SetField } from './fields.rules.ts'
+import type { Fields } from './subject.ts'
+
+/** What a member's request does to resources that it does not name. */
+
+const configOf = <C>({ inventory }: GuardContext, id: unknown) => inventory.find(String(id))?.config as C | undefined
+
+/** A volume keeps the limits of the disk that it was, so detaching it does not remove them. */
+export function refuseRaisedLimits(context: GuardContext, projectId: string, fields: readonly SetField[]): void {
+  if (context.policy.projects.get(projectId)?.config.membersRaiseLimits) return
+  for (const { name, mark, value, holder, current } of fields) {
+    if (mark?.lowest === undefined) continue
+    if (!raisesLimit({ mark, value, current: current ?? configOf<Fields>(context, holder.volumeId)?.[name] })) continue
+    const message = `Only administrators of the installation can raise or remove a limit (${name}). You can lower it.`
+    throw new ApiError('forbidden', message, { details: { field: name } })
+  }
+}
+
+/** The volumes whose pools get more data. A clone is created beside its source, unless the request names a pool. */
+function volumesThatGrow(context: GuardContext, { operation }: Call, subject: Item, body: Fields): string[] {
+  const isCloned = operation?.on === 'container' && body.poolId === undefined
+  if (subject.kind === 'volumes') {
+    const isEnlarged =
+      operation?.on === 'resource' && Number(body.sizeBytes) > Number((subject.config as Fields).sizeBytes)
+    return isCloned || isEnlarged ? [subject.id] : []
+  }
+  if (!isCloned) return []
+  const { disks } = configOf<SnapshotConfig>(context, body.snapshotId)?.vm ?? (subject.config as VmConfig)
+  return disks.map(({ volumeId }) => volumeId)
+}
+
+export function refuseUnsharedPools(context: GuardContext, call: Call, subject: Item, body: Fields): void {
+  const project = context.policy.projects.get(subject.projectId ?? '')
+  for (const volumeId of volumesThatGrow(context, call, subject, body)) {
+    const poolId = configOf<{ poolId: string }>(context, volumeId)?.poolId ?? ''
+    const config = configOf<{ source?: unknown }>(context, poolId)
+    if (config === undefined || isPoolAvailableIn(project, { id: poolId, config })) continue
+    throw new ApiError(
+      'invalid_request',
+      `A disk is in a pool that is not shared with the project "${project?.name}". Choose another pool or move the disk there, or have its pool shared.`,
+      { details: { field: 'poolId' } },
+    )
+  }
+}
+
+/** Tags make a VM a member of security groups and a backend of load balancers, which belong to the whole project. */
+export function refuseRetagging(
+  { inventory }: GuardContext,
+  { caller, permission }: Call,
+  vm: Item,
+  body: Fields,
+): void {
+  if (vm.kind !== 'vms' || !Array.isArray(body.tags) || caller.allows(permission, [vm.projectId ?? ''])) return
+  const before = { vmId: vm.id, projectId: vm.projectId, tags: (vm.config as VmConfig).tags }
+  const after = { ...before, tags: body.tags }
+  // Whoever can create VMs in a folder can give those any tag.
+  const mayJoin = caller.allows(permission, inventory.pathOf(vm).slice(1))
+  const isRefused = (isIn: (candidate: typeof before) => boolean) =>
+    isIn(before) ? !isIn(after) : isIn(after) && !mayJoin
+  for (const item of inventory.existing()) {
+    const balancers = item.kind === 'routers' ? (item.config as RouterConfig).loadBalancers : []
+    const group = { ...item, config: item.config as SecurityGroupConfig }
+    if (item.kind === 'security-groups' && isRefused(candidate => isInGroup(group, candidate)))
+      throw lacks(permission, 'on the project, to change the tags that select the security groups of this VM')
+    for (const { tags } of balancers.filter(balancer => isSameProject(balancer, vm)))
+      if (isRefused(candidate => hasMember({ vmIds: [], tags }, candidate)))
+        throw lacks(permission, 'on the project, to change the tags that select the load balancers of this VM')
+  }
+}
