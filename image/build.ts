@@ -15,7 +15,7 @@ import { IMAGE, IMAGE_STAMP, ROOT } from './paths.ts'
 import { requireKeys } from './signing.ts'
 
 /** Tests run with NODE_ENV=test, with which Vite would include React's slow development build. */
-const ENVIRONMENT = { ...process.env, NODE_ENV: 'production' }
+const environment = () => ({ ...process.env, NODE_ENV: 'production' })
 
 /** For work on the product: no image is built. In containers, service, UI and `rootfs-overlay/` lie over the last one. */
 export const QUICK = process.env.QUICK === '1'
@@ -23,7 +23,7 @@ export const QUICK = process.env.QUICK === '1'
 /** Runs a step of the build; its output goes to the terminal. */
 function step(file: string, args: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
-    const child = spawn(file, [...args], { cwd: ROOT, env: ENVIRONMENT, stdio: ['ignore', 'inherit', 'inherit'] })
+    const child = spawn(file, [...args], { cwd: ROOT, env: environment(), stdio: ['ignore', 'inherit', 'inherit'] })
     child.on('error', reject)
     child.on('close', code =>
       code === 0 ? resolve() : reject(new Error(`${[file, ...args].join(' ')} failed, see above`)),

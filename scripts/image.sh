@@ -69,9 +69,10 @@ fi
 [ -z "${LQX_RELEASE:-}" ] || set -- --force "$@"
 
 say "building the image (progress in ${log#"$ROOT"/})"
+# No PCRs are signed, but mkosi insists on the same source for that key.
 if ! "$ROOT/scripts/mkosi.sh" "$ROOT/image" "$output" --image-version "$version" --extra-tree "$tree" \
   --secure-boot-key "$key" --secure-boot-key-source "$(key_source "$key")" \
-  --secure-boot-certificate "$ROOT/keys/secure-boot.crt" \
+  --sign-expected-pcr-key-source "$(key_source "$key")" --secure-boot-certificate "$ROOT/keys/secure-boot.crt" \
   --environment "BOOT_LOADER_PACKAGE='systemd-boot-loader $(source_of "$loader_doc")'" \
   --environment "KEYMAP_PACKAGE='xkb-keymaps $(source_of "$keymap_doc")'" \
   --tools-tree "$tools" --force "$@" build \
