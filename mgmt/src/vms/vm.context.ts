@@ -161,7 +161,7 @@ export function createContext(
       const disk = observed?.hardware.disks.find(each => each.id === id)
       if (disk === undefined) continue
       await storage.noteCurrentFile(volumeId, { path: disk.path, format: disk.format }).catch(error => {
-        // Its pool may be permanently lost: the VM stays usable without those disks.
+        // The pool of a removed disk may be permanently lost: the VM stays usable without it.
         if (removal === undefined || !(error instanceof ApiError && error.code === 'unavailable')) throw error
       })
     }

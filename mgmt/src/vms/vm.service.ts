@@ -221,6 +221,7 @@ export function createVmService(
       await records.load(signal)
       await snapshotStore.load(signal)
       await seenAgents.load()
+      await guests.start()
       await backups.load()
       const repairVms = await prepareRepairs(context, snapshots, backups)
       await observer.start(changes.notify)
@@ -231,7 +232,6 @@ export function createVmService(
       sampler.start()
       metricsMoves.start()
       guestAddresses.start()
-      await guests.start()
       const parts = { networks, layouts, customiser, diskMoves, autostart, migration, failover, schedules, snapshots }
       startBackgroundWork(context, repaired.promise, parts)
     },

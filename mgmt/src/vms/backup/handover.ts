@@ -54,7 +54,8 @@ export function handoverOf(
     const isLeftToLibvirt = isLive && storesBitmaps(old) && storesBitmaps(copy)
     if (isLeftToLibvirt || !(storesBitmaps(old) || tracking.supports(old))) return
     for (const checkpoint of checkpoints) {
-      const [sizeBytes, earlier] = [checkpoint.sizes[old.name], checkpoint.carried?.[old.name]]
+      const sizeBytes = checkpoint.sizes[old.name]
+      const earlier = checkpoint.carried?.[old.name]
       const isKnown = storesBitmaps(old) ? earlier !== null : typeof earlier === 'string'
       if (sizeBytes === undefined || !isKnown) continue
       // First, because after a crash the copy would claim that nothing has changed.

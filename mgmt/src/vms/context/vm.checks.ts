@@ -32,7 +32,7 @@ export interface Checks {
   host(hostId: string): void
   /** The VM cannot crash the host. */
   platform(platform: Platform & Pick<VmConfig, 'guestType'>, hostId: string): void
-  /** Its NUMA nodes and its pinning fit its CPUs, and those of the host. */
+  /** The NUMA nodes and the pinning of the VM fit its CPUs, and those of the host. */
   cpuLayout(vm: CpuLayout & Pick<VmConfig, 'cpus'>, hostId: string): void
   memory(vm: Pick<VmConfig, 'memoryMiB' | 'hugePages'>): void
   /** The VM can have disks on these buses, and boot from the first. */

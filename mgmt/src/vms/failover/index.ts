@@ -67,7 +67,7 @@ export function createVmFailover(
     }
   }
 
-  /** Those of VMs that left with their host, or that an earlier version has deleted. */
+  /** Deletes the records of VMs that left with their host, or that an earlier version has deleted. */
   const removeOrphans = async () => {
     for (const each of byVm) {
       for (const id of await each.ids())

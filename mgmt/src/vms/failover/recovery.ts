@@ -28,7 +28,7 @@ interface Plan {
   vm: StoredVm
   shown: VmRecoveryPreview['vms'][number]
   wanted: Wanted
-  /** Of the power record that the plan relies on. */
+  /** The revision of the power record that the plan relies on. */
   revision: number
 }
 
@@ -58,9 +58,10 @@ export function createVmRecovery(
     core.level.check(LEVEL, 'Recovering the VMs of a failed host')
   }
 
-  /** Its settings without the images that only single hosts have. */
+  /** The settings of a VM without the images that only single hosts have. */
   const withoutLocalMedia = async (vm: StoredVm) => {
-    const [config, changes] = [{ ...vm.config }, [] as string[]]
+    const config = { ...vm.config }
+    const changes: string[] = []
     for (const drive of DRIVES) {
       const imageId = vm.config[drive]
       const name = imageId ? await context.placement.localImageName(imageId) : undefined
@@ -96,7 +97,7 @@ export function createVmRecovery(
       whyNoFailover(vm, snapshots, records.all()) ?? (await context.placement.whyOnlyOnItsHost(toMove(vm, snapshots)))
     if (bound !== undefined) return plan(null, withoutAdvice(bound))
     if (power.reason !== null) return plan(null, power.reason)
-    // Its host may have only paused it, and resumes it unless it was fenced.
+    // The failed host may have only paused the VM, and resumes it unless it was fenced.
     if (mayBeRunning && (await context.placement.awaitingFailover(failed.id)).includes(id))
       return plan(null, 'It is protected: high availability restarts it automatically.')
     try {

@@ -30,7 +30,7 @@ describe('power states of libvirt', () => {
 })
 
 describe('failures of libvirt', () => {
-  const told = (reason: string, disconnected = false) => asApiError(new VirshError('start', reason, disconnected))
+  const errorOf = (reason: string, disconnected = false) => asApiError(new VirshError('start', reason, disconnected))
   test.each([
     [
       'unsupported configuration: Emulator does not support virt type kvm: could not find capabilities for domaintype=kvm',
@@ -42,11 +42,11 @@ describe('failures of libvirt', () => {
     ["operation failed: domain 'x' already exists with uuid 1", 'name_taken'],
     ['an unknown message', 'unavailable'],
   ])('%s', (reason, code) => {
-    expect(told(reason)).toMatchObject({ code })
+    expect(errorOf(reason)).toMatchObject({ code })
   })
 
   test('a lost connection is "try again"; errors that are not from libvirt pass unchanged', () => {
-    expect(told('no answer', true)).toMatchObject({ code: 'unavailable' })
+    expect(errorOf('no answer', true)).toMatchObject({ code: 'unavailable' })
     const own = new ApiError('no_space', 'full')
     expect(asApiError(own)).toBe(own)
   })

@@ -231,13 +231,14 @@ class LibvirtDriver implements VmDriver {
     const permanent = upToDate(withoutChains(xml) ?? xml)
     await refuseNeededDevices(permanent)
     if (permanent !== xml) await this.#virsh.define(permanent)
-    const [settled, running] = [withVariables(permanent), forOneRun(permanent)]
-    const options = { newVariables: settled !== undefined }
+    const withNewVariables = withVariables(permanent)
+    const running = forOneRun(permanent)
+    const options = { newVariables: withNewVariables !== undefined }
     // Earlier versions could not change a definition that has the settings of the running VM.
     const start =
       running === permanent || isSaved ? this.#virsh.start(id, options) : this.#virsh.startOnce(running, options)
     await start.catch(askForLockedImage)
-    if (settled !== undefined) await this.#virsh.define(settled)
+    if (withNewVariables !== undefined) await this.#virsh.define(withNewVariables)
   }
 
   adjust(spec: VmSpec): Promise<unknown[]> {

@@ -119,7 +119,7 @@ function executors({
       const disk = await diskOf(vm, diskId)
       undos.push(async () => {
         if (await driver.detachDisk(vm.id, disk.path)) return
-        // Its volume cannot be deleted before the guest releases it.
+        // The volume cannot be deleted before the guest releases it.
         await markRemoval(vm, diskId, ifTakenBack)
         throw new Error(NOT_RELEASED)
       })

@@ -53,7 +53,7 @@ export function createEvacuation(
     try {
       core.tasks.cancel(taskId)
     } catch {
-      // It has just ended.
+      // The task has just ended.
     }
   }
 
@@ -93,7 +93,7 @@ export function createEvacuation(
         await core.tasks.preempt(id, 'vm.backup')
         await core.tasks.wait(holder.id, signal).catch(() => {})
       }
-      // It may have been changed, stopped or deleted in the meantime.
+      // The VM may have been changed, stopped or deleted in the meantime.
       const vm = records.find(id)
       const request = vm?.hostId === batch.hostId ? batch.requestFor(vm) : undefined
       if (vm === undefined || request === undefined || signal.aborted) return
@@ -135,7 +135,7 @@ export function createEvacuation(
 
     async moveRunning(hostId, { requestor, copyDisks = false }, task) {
       const isRunning = (vm: StoredVm) => powerOf(vm) === 'running'
-      // Those that others need come last.
+      // The VMs that others need come last.
       const vms = vmsOn(hostId).reverse()
       await evacuateAll(vms, {
         hostId,
@@ -150,7 +150,7 @@ export function createEvacuation(
 
     async moveAway(hostId, { start, requestor, copyDisks = false }, task) {
       const vms = vmsOn(hostId)
-      // They would run if their pools were available.
+      // Waiting VMs would run if their pools were available.
       const wanted = [...start, ...(await waitingVms(core).ids())]
       const batch: Batch = {
         hostId,

@@ -38,7 +38,7 @@ export interface SourceTools {
 interface Run {
   vm: StoredVm
   target: { id: string; name: string }
-  /** It has locked the VM and its volumes. */
+  /** The task that has locked the VM and its volumes. */
   task: TaskContext
   bandwidth: Bandwidth
 }

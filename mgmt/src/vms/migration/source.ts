@@ -34,7 +34,7 @@ export interface Source {
     options?: {
       /** The VM may return when its host exits maintenance mode. */
       isEvacuation?: boolean
-      /** It is not queued. */
+      /** The migration is not queued. */
       isUrgent?: boolean
     },
   ): Promise<{ task: Task; hostName: string; hasBegun(): boolean }>
@@ -155,7 +155,8 @@ export function createSource(
       context.assertCan(isRunning && live ? 'migrateRunning' : isRunning && shutDown ? 'shutdown' : 'migrate', vm)
       refuseBound(vm)
       const snapshots = snapshotsOf(vm.id)
-      const [volumeIds, snapshotIds] = [volumesOf(vm, snapshots), idsOf(snapshots)]
+      const volumeIds = volumesOf(vm, snapshots)
+      const snapshotIds = idsOf(snapshots)
       const { target, mode, running, whyNotLive, ticket } = await reserve(vm, wanted, isRunning)
       const copied = describeCopies(vm, snapshots, target.copied)
       const copy = poolId === undefined ? undefined : { ...copied, poolId, isOnTarget: target.isItsPool }

@@ -30,7 +30,8 @@ export function createObstacles(
   },
 ): Obstacles {
   const ofMigration = async (vm: StoredVm) => {
-    const [power, snapshots] = [powerOf(vm), parts.snapshots.ofVm(vm.id)]
+    const power = powerOf(vm)
+    const snapshots = parts.snapshots.ofVm(vm.id)
     const local = await parts.placement.localResources(toMove(vm, snapshots))
     const volumeIds = local.flatMap(({ kind, id }) => (kind === 'volumes' ? id : []))
     const observed = power === 'running' ? observer.get(vm.id) : undefined

@@ -17,7 +17,7 @@ const positionOf = ({ config }: StoredVm) => config.startOrder?.position ?? Numb
 
 /** VMs in the order in which they start with their host. */
 export function inStartOrder(vms: Iterable<StoredVm>): StoredVm[] {
-  // Those without a position are at Infinity, and Infinity minus Infinity is NaN.
+  // VMs without a position are at Infinity, and Infinity minus Infinity is NaN.
   return [...vms].sort((a, b) => (positionOf(a) === positionOf(b) ? 0 : positionOf(a) - positionOf(b)))
 }
 
@@ -33,7 +33,7 @@ export async function disksAvailable({ tools }: Pick<VmContext, 'tools'>, { conf
   }
 }
 
-/** Whether a VM has a position after that of a waiting one. Those without a position depend on no other. */
+/** Whether a VM has a position after that of a waiting one. VMs without a position depend on no other. */
 const comesAfter = (vm: StoredVm, waiting: readonly StoredVm[]): boolean =>
   Number.isFinite(positionOf(vm)) && waiting.some(other => positionOf(other) < positionOf(vm))
 

@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { assertOwn } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import { NOT_RESTORED, RESTORING } from '../context/vm.locks.ts'
@@ -104,7 +105,7 @@ export async function startVm(context: PowerContext, id: string): Promise<void> 
   await tools.prepareCpu(record)
   // The host may have been put into maintenance since the request.
   context.checks.host(record.hostId)
-  // Its lease may have expired while the steps above waited for storage.
+  // The lease of this host may have expired while the steps above waited for storage.
   await refuseElsewhere(context, id)
   await tools.gate.starting(id, () => driver.act(id, 'start'))
   // A start that waited for its storage can outlast a failover. The guest is still in its firmware then.
@@ -136,6 +137,7 @@ export async function powerCycle(context: PowerContext, id: string, task: TaskCo
   await notingReboot(context, id, task, async () => {
     if (!(await shutDown(context, id, task, ms))) return
     await task.relock()
+    assertOwn(context.core, context.require(id))
     task.log('Starting it with the changed hardware')
     if (isOff(context.observer.get(id))) await startVm(context, id)
   })
@@ -152,7 +154,7 @@ export async function shutDown(context: PowerContext, id: string, task: TaskCont
     const refused = driver.act(id, 'shutdown').then(
       () => new Promise<never>(() => {}),
       async error => {
-        // It may have been stopped in the meantime.
+        // The VM may have been stopped in the meantime.
         if (isOff(await observer.refresh(id))) return true
         throw error
       },

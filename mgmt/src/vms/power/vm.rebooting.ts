@@ -15,7 +15,7 @@ export async function finishReboots(
     async run(id, { signal, again }) {
       if (!(await journal.has(id))) return
       if (core.tasks.isLocked(id)) return await core.tasks.whenFree(id, signal, () => again(0))
-      // It may have been migrated to another host, which starts it.
+      // The VM may have been migrated to another host, which starts it.
       const vm = context.own(id)
       const state = vm && context.view(vm).state
       // The task writes the note again, and removes it.

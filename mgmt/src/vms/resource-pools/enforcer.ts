@@ -34,7 +34,7 @@ export function createEnforcer(
   const apply = async (): Promise<boolean> => {
     const pools = await reader.list()
     const isDivided = pools.some(({ config }) => config.cpuLimit !== null || config.cpuReservation > 0)
-    // Those of a host that is not responding may still be using their part.
+    // The VMs of a host that is not responding may still be using their part.
     const vms = (isDivided ? await sources.vms() : [])
       .filter(({ state }) => !['off', 'crashed', 'paused'].includes(state.power))
       .map(vm => ({
@@ -51,7 +51,7 @@ export function createEnforcer(
     }
     for (const name of applied.keys()) {
       if (slices.some(slice => slice.name === name)) continue
-      // It is not stopped: that would kill the VMs that have not been restarted since they left it.
+      // The slice is not stopped: that would kill the VMs that have not been restarted since they left it.
       await driver.configure({ name, weight: SHARES.normal, quotaPercent: null })
       applied.delete(name)
     }

@@ -14,7 +14,7 @@ type Context = Pick<VmContext, 'core' | 'require' | 'own' | 'hooks' | 'task'>
 export interface ScheduleService {
   /** Throws `not_found` for an unknown VM. */
   get(vmId: string): Promise<{ view: SnapshotScheduleView; revision: number }>
-  /** Those of this host, by VM. */
+  /** The schedules of this host, by VM. */
   all(): Promise<Map<string, SnapshotSchedule>>
   /** null removes it; its snapshots stay. Throws `etag_mismatch`. */
   set(vmId: string, schedule: SnapshotSchedule | null, revision: number): Promise<void>

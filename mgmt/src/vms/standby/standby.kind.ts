@@ -44,11 +44,11 @@ const Held = z.strictObject({
   backupTime: Timestamp,
   /** Settings and firmware state of the VM, as JSON. */
   contents: z.string(),
-  /** Those that its adapters use. */
+  /** The networks that the adapters of the VM use. */
   networks: z.array(z.strictObject({ id: Id, name: z.string() })),
   disks: z.array(HeldDisk),
   writtenBytes: z.number(),
-  // These require level 3.
+  // The following fields require level 3.
   source: HeldSource.optional(),
   excludedDisks: z.array(z.string()).optional(),
 })

@@ -36,7 +36,7 @@ function ambiguousSource(backups: readonly Backup[]): ApiError {
   return new ApiError('invalid_request', message, { details: { field: 'sourceInstallationId' } })
 }
 
-/** Those of the backups of its source VM that come from the installation that it follows. */
+/** The backups of the source VM that come from the installation that the standby follows. */
 function followedOf(config: StandbyVmConfig, held: Held | undefined, ofVm: readonly Backup[], here: Here): Backup[] {
   const { sourceInstallationId: selectedId } = config
   const equal = held && (ofVm.find(({ time }) => time === held.backupTime) ?? { ...held.source, time: held.backupTime })

@@ -20,7 +20,7 @@ import { volumeIdsOf } from './standby.store.ts'
  */
 
 interface PlannedDisk extends HeldDisk {
-  /** Its position in the backup, from 1. */
+  /** The position of the disk in the backup, from 1. */
   number: number
   poolId: string | undefined
   isNew: boolean

@@ -29,7 +29,7 @@ const POLL_MS = 50
 const END_MS = 60_000
 
 interface Inspected extends BackupDisk {
-  /** Its name in the domain, while QEMU has it open. */
+  /** The name of the disk in the domain, while QEMU has it open. */
   target: string | undefined
   top: bitmaps.TrackedLayer
   /** Top first. */
@@ -140,7 +140,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
 
   const endJob = async (vmId: string) => {
     if (!(await jobs.isBackingUp(virsh, vmId))) return
-    // It may be ending already.
+    // The job may be ending already.
     const cause = await jobs.abortBackup(virsh, vmId).catch((error: unknown) => error)
     if (await pollUntil(async () => !(await jobs.isBackingUp(virsh, vmId)), { everyMs: POLL_MS, forMs: END_MS })) return
     throw new ApiError('unavailable', 'The hypervisor has not ended the backup of this VM.', { cause })

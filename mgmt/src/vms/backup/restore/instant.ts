@@ -62,7 +62,7 @@ async function pullAll(context: BackupContext, vm: StoredVm, backup: BackupRef, 
   const sizes = vm.config.disks.map(({ volumeId }) => tools.storage.describeVolume(volumeId)?.sizeBytes ?? 0)
   task.log('Copying the disks')
   for (let reason = ''; ; ) {
-    // It may have failed over.
+    // The VM may have failed over.
     assertOwn(context.core, context.require(vm.id))
     try {
       await startExport(context, vm.id, backup, task)

@@ -16,7 +16,7 @@ const RECOVER_MS = 30_000
 export interface DiskMoves {
   /** Starts a task that moves a volume, attached or not. A running VM continues. */
   move(volumeId: string, to: VolumeMove, by: Requestor): Promise<Task>
-  /** Those of these volumes that are not in the pool yet. Throws when one of them cannot be moved there. */
+  /** The volumes that are not in the pool yet. Throws when one of them cannot be moved there. */
   toMove(volumeIds: readonly string[], poolId: string): Promise<string[]>
   /** Like `move`, in a task that has locked the volume and its VM. So are the next three. The limit is for a running VM. */
   moveWithin(volumeId: string, to: VolumeMove, task: TaskContext, bytesPerSecond?: number): Promise<void>
@@ -103,7 +103,8 @@ export function createDiskMoves(
     task: TaskContext,
     { bytesPerSecond = 0, onReady }: Pick<Mirror, 'bytesPerSecond' | 'onReady'> = {},
   ) => {
-    const [poolFailed, ended] = [new AbortController(), new AbortController()]
+    const poolFailed = new AbortController()
+    const ended = new AbortController()
     moves.watchSpace(copy.poolId, ended.signal).catch(error => poolFailed.abort(error))
     const signal = AbortSignal.any([task.signal, poolFailed.signal])
     const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
@@ -193,7 +194,7 @@ export function createDiskMoves(
   const recoverCleanUp = async (volume: ResourceRef) => {
     const { id, name } = volume
     core.log.warn({ volume: id, name }, 'deleting the files of an interrupted move')
-    // It must not be moved in the meantime: the new files could have the names of the old ones.
+    // The volume must not be moved in the meantime: the new files could have the names of the old ones.
     const title = `Clean up after the move of ${name}`
     const spec = { kind: 'volume.clean', title, targets: [volume], requestor: 'system' }
     const task = await core.tasks.start(spec, () => cleanUp(id)).catch(() => undefined)

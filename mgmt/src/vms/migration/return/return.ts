@@ -51,7 +51,7 @@ export function createReturns(
     const hostId = records.find(vmId)?.hostId
     if (hostId === homeId) return undefined
     if (hostId === undefined) return 'It has been deleted.'
-    // It may have been migrated while others returned.
+    // The VM may have been migrated while others returned.
     if (!(await origins.get(origin))?.hostIds.includes(hostId)) return 'It has been migrated since.'
     const path = `/api/v1/vms/${vmId}`
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(RESPONSE_MS)])
