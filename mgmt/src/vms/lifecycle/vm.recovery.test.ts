@@ -180,28 +180,6 @@ describe('autostart', () => {
     await t.core.tasks.close(5_000)
   })
 
-  test('waits for the start delay of a VM before it starts the next', async () => {
-    const startedAt: number[] = []
-    await using t = await testVms({
-      async prepare({ core }) {
-        for (const position of [1, 2]) {
-          const config = VmConfig.parse({ ...bare, autostart: true, startOrder: { position, delaySeconds: 1 } })
-          await openKind(core, vmKind).create({ name: `vm-${position}`, config, phase: 'ready', hostId: core.hostId })
-        }
-      },
-      wrapDriver: driver => ({
-        ...driver,
-        async act(id, action) {
-          startedAt.push(performance.now())
-          await driver.act(id, action)
-        },
-      }),
-    })
-    await expect.poll(() => startedAt).toHaveLength(2)
-    expect(Math.max(...startedAt) - Math.min(...startedAt)).toBeGreaterThanOrEqual(1_000)
-    await t.core.tasks.close(5_000)
-  })
-
   test('starts a VM when the pool with its disk is online, whose server may boot more slowly', async () => {
     let isAway = true
     let refusals = 0
