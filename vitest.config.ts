@@ -51,7 +51,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
-          include: [...slowFiles, 'tests/compatibility/**/*.test.ts'],
+          include: [...slowFiles, 'tests/{compatibility,fuzz}/**/*.test.ts'],
           globalSetup: ['tests/lib/service-setup.ts'],
           setupFiles: ['tests/lib/shared-modules.ts'],
           ...quick,

@@ -15,6 +15,8 @@ export const CLUSTER_BYTES = BLOCKS * BLOCK_BYTES
 const TABLES = { configNames: 2044, configData: 3068, devices: 4096, end: 12_288, entries: 256 }
 /** Real headers hold two configuration files of at most 64 KiB. */
 const MAX_HEADER_BYTES = 1024 * 1024
+/** The number of a cluster has 32 bits. */
+const MAX_DEVICE_BYTES = 2 ** 32 * CLUSTER_BYTES
 
 export interface VmaDevice {
   id: number
@@ -50,14 +52,16 @@ export function* inspectVma(): Inspection<VmaHeader | undefined> {
     Array.from({ length: TABLES.entries }, (_, id) => ({ id, at: table + id * entryBytes })).filter(
       ({ at }) => header.u32be(at) !== 0,
     )
+  const devices = used(TABLES.devices, 32).map(({ id, at }) => ({
+    id,
+    name: nameAt(at),
+    sizeBytes: Number(header.u64be(at + 8)),
+  }))
+  if (devices.some(device => device.sizeBytes > MAX_DEVICE_BYTES)) return undefined
   return {
     sizeBytes,
     files: used(TABLES.configNames, 4).map(({ id, at }) => ({ name: nameAt(at), ...blob(TABLES.configData + id * 4) })),
-    devices: used(TABLES.devices, 32).map(({ id, at }) => ({
-      id,
-      name: nameAt(at),
-      sizeBytes: Number(header.u64be(at + 8)),
-    })),
+    devices,
   }
 }
 

@@ -95,9 +95,10 @@ export class NbdClient {
     const offered = await this.option(OPTION.setContexts, withLength(name), integers([4, 1]), withLength(context))
     this.hasContext = offered.length === 1 && offered[0]?.toString('utf8', 4) === context
     const replies = await this.option(OPTION.go, withLength(name), integers([2, 0]))
-    const info = replies.find(reply => reply.readUInt16BE(0) === INFO_EXPORT)
+    const info = replies.find(reply => reply.length >= 10 && reply.readUInt16BE(0) === INFO_EXPORT)
     if (info === undefined) throw new NbdError('the NBD server sent no size')
     this.sizeBytes = Number(info.readBigUInt64BE(2))
+    if (!Number.isSafeInteger(this.sizeBytes)) throw new NbdError('the NBD server sent an impossible size')
   }
 
   private async option(code: number, ...parts: Buffer[]): Promise<Buffer[]> {

@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises'
 import { createZstdDecompress } from 'node:zlib'
 import { damageIn } from '../failure.rules.ts'
 import type { BlobIndex, BlobLocation } from './blob-index.ts'
-import { asSealed, type Key, openBlob, type Sealed, unsealPieces } from './crypto.ts'
+import { asSealed, isUndecodable, type Key, openBlob, type Sealed, unsealPieces } from './crypto.ts'
 import { PackReads } from './pack-reads.ts'
 import { type OpenRepository, packName } from './repository.ts'
 import { fileNameOf, type Member } from './snapshot.rules.ts'
@@ -28,7 +28,12 @@ export async function openTree(
     }
   }
   const decompress = plainLength > 0 ? createZstdDecompress({ chunkSize: 64 * 1024 }) : new PassThrough()
-  await pipeline(pieces, decompress, (source: AsyncIterable<Buffer>) => parseTree(hashed(source), tree))
+  try {
+    await pipeline(pieces, decompress, (source: AsyncIterable<Buffer>) => parseTree(hashed(source), tree))
+  } catch (error) {
+    if (isUndecodable(error)) return false
+    throw error
+  }
   return hash.digest('hex') === id
 }
 

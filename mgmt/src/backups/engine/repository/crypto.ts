@@ -87,11 +87,27 @@ const zstd = promisify(zstdCompress)
 export const compress = (plain: Buffer): Promise<Buffer> =>
   zstd(plain, { chunkSize: plain.length + 1024, pledgedSrcSize: plain.length })
 
+/** Whether zstd refused its input, or found more data in it than was declared. */
+export const isUndecodable = (error: unknown): boolean =>
+  /^(ZSTD_error_(?!memory)|ERR_BUFFER_TOO_LARGE|Z_BUF_ERROR)/.test((error as NodeJS.ErrnoException).code ?? '')
+
+/** The largest chunk fits. A declared length is not trusted with more memory before the data is there. */
+const MAX_OUTPUT_BUFFER = 16 * 1024 ** 2
+
+function decompress(stored: Buffer, plainLength: number): Buffer | undefined {
+  const chunkSize = Math.min(plainLength, MAX_OUTPUT_BUFFER) + 64
+  try {
+    return zstdDecompressSync(stored, { chunkSize, maxOutputLength: plainLength })
+  } catch (error) {
+    if (isUndecodable(error)) return undefined
+    throw error
+  }
+}
+
 /** The content of a blob, if it is what its id says. `plainLength` is 0 for one that is not compressed. */
 export function openBlob(key: Key, id: string, sealed: Sealed, plainLength: number): Buffer | undefined {
   const stored = unseal(key, sealed)
-  const limits = { chunkSize: plainLength + 64, maxOutputLength: plainLength }
-  const plain = stored !== undefined && plainLength > 0 ? zstdDecompressSync(stored, limits) : stored
+  const plain = stored !== undefined && plainLength > 0 ? decompress(stored, plainLength) : stored
   if (stored !== undefined && stored !== plain) free(stored)
   return plain !== undefined && sha256([plain]) === id ? plain : undefined
 }

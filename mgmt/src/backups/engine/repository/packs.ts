@@ -60,12 +60,15 @@ export async function readHeader(repository: OpenRepository, id: string, sizeByt
   for (let at = 0, offset = 0; at < header.length; ) {
     // The types 0 and 1 are data and trees; 2 and 3 are the same, compressed.
     const type = header.readUInt8(at)
+    const entryBytes = type < 2 ? 37 : 41
+    if (type > 3 || at + entryBytes > header.length) return []
     const length = header.readUInt32LE(at + 1)
     const plainLength = type < 2 ? 0 : header.readUInt32LE(at + 5)
-    at += type < 2 ? 37 : 41
+    at += entryBytes
     const blobId = header.toString('hex', at - 32, at)
     blobs.push({ id: blobId, type: type % 2 ? 'tree' : 'data', offset, length, uncompressed_length: plainLength })
     offset += length
+    if (offset > sizeBytes) return []
   }
   return blobs
 }

@@ -1,0 +1,151 @@
+import { createHash } from 'node:crypto'
+import { ApiError } from '../../mgmt/src/core/api/errors.ts'
+import { piecesOfVma } from '../../mgmt/src/storage/archive/vma.ts'
+import { inspectBacking } from '../../mgmt/src/storage/content/backing.rules.ts'
+import { inspectBootFirmware } from '../../mgmt/src/storage/content/boot.rules.ts'
+import type { Inspection } from '../../mgmt/src/storage/content/bytes.rules.ts'
+import { inspectExportedVm } from '../../mgmt/src/storage/content/exported-vm.rules.ts'
+import { runInspection } from '../../mgmt/src/storage/content/inspection.ts'
+import { inspectUpload } from '../../mgmt/src/storage/content/layout.rules.ts'
+import { emptyQcow2, endsWithinData } from '../../mgmt/src/storage/content/qcow2.rules.ts'
+import { tarHeader } from '../../mgmt/src/storage/content/tar.write.rules.ts'
+import { inspectVma } from '../../mgmt/src/storage/content/vma.rules.ts'
+import { inspectSparseFault } from '../../mgmt/src/storage/content/vmdk/extent.rules.ts'
+import { isoWith, partitioned, tar } from '../../mgmt/src/testing/files.ts'
+import { ovf } from '../../mgmt/src/testing/ovf.ts'
+import { vmaParts } from '../../mgmt/src/testing/vma.ts'
+import { diskDescriptor, esxiDisk, seSparse, vmfsSparse, vmx } from '../../mgmt/src/testing/vmware.ts'
+import { PROXMOX_CONFIG, previews } from './descriptors.ts'
+import { accepts, type Target } from './target.ts'
+
+/** The parsers of uploaded files: archives, ISOs, and the headers and tables of disk images. */
+
+/** The service allocates what an inspection asks for, however short the file is. */
+const MAX_READ_BYTES = 64 * 1024 ** 2
+
+const readerOf = (file: Buffer) => async (position: number, length: number) => {
+  // Reading a real file fails at other positions.
+  const isValid = Number.isSafeInteger(position) && position >= 0 && Number.isInteger(length) && length >= 0
+  if (!isValid || length > MAX_READ_BYTES) throw new Error(`a read of ${length} bytes at ${position}`)
+  return file.subarray(position, position + length)
+}
+
+const inspect = <T>(file: Buffer, inspection: Inspection<T>) => runInspection(inspection, readerOf(file))
+
+async function isUsableUpload(file: Buffer): Promise<boolean> {
+  const content = await inspect(file, inspectUpload('upload', file.length))
+  await inspect(file, inspectBootFirmware())
+  await inspect(file, inspectBacking())
+  await inspect(file, inspectSparseFault(file.length))
+  if ('format' in content && content.format === 'qcow2') await inspect(file, endsWithinData(file.length))
+  return !('refusal' in content)
+}
+
+async function isExportedVm(file: Buffer): Promise<boolean> {
+  await inspect(file, inspectUpload('upload', file.length))
+  await inspect(file, inspectExportedVm())
+  const descriptor = await inspect(file, inspectExportedVm(file.length))
+  return !('refusal' in descriptor) && (await previews(descriptor))
+}
+
+const BEFORE = Buffer.alloc(16 * 1024)
+const AFTER = Buffer.alloc(BEFORE.length).fill(1, 4096, 4608)
+
+/** A VMDK of one file, with its descriptor in sector 1, its directory in 3, one table in 4, and one grain in 8. */
+function hostedSparse(): Buffer {
+  const file = Buffer.alloc(16 * 512)
+  file.write('KDMV')
+  for (const [at, value] of Object.entries({
+    4: 1,
+    12: 32,
+    20: 8,
+    28: 1,
+    36: 2,
+    44: 512,
+    56: 3,
+    64: 8,
+    1536: 4,
+    2048: 8,
+  }))
+    file.writeUInt32LE(value, Number(at))
+  file.write(diskDescriptor('monolithicSparse', '0a0a0000', ['RW 32 SPARSE "disk.vmdk"']), 512)
+  return file
+}
+
+function withMarks(sizeBytes: number, marks: Record<number, string>): Buffer {
+  const file = Buffer.alloc(sizeBytes)
+  for (const [at, mark] of Object.entries(marks)) file.write(mark, Number(at), 'latin1')
+  return file
+}
+
+const VHD = withMarks(2048, { 0: 'conectix', 54: '\x02', 63: '\x03' })
+const VDI = withMarks(2048, { 64: '\x7f\x10\xda\xbe', 76: '\x01', 345: '\x02', 361: '\x02', 377: '\x02', 388: '\x01' })
+const VHDX = withMarks(196 * 1024, {
+  0: 'vhdxfile',
+  1056: '\x37\x67\xa1\xca\x36\xfa\x43\x4d',
+  1073: '\x01',
+  196624: '\x06\xa2\x7c\x8b\x90\x47\x9a\x4b',
+  196641: '\x04',
+})
+
+const VMA_UUID = Buffer.alloc(16, 7)
+
+function reseal(header: Buffer, at: number): void {
+  if (header.length < at + 16) return
+  VMA_UUID.copy(header, 8)
+  createHash('md5')
+    .update(header.fill(0, at, at + 16))
+    .digest()
+    .copy(header, at)
+}
+
+/** Corrects the checksums of a backup, so that changes reach the code behind them. */
+function resealed(backup: Buffer): Buffer {
+  if (backup.length >= 60) reseal(backup.subarray(0, backup.readUInt32BE(56)), 32)
+  for (let at = backup.indexOf('VMAE'); at !== -1; at = backup.indexOf('VMAE', at + 1))
+    reseal(backup.subarray(at, at + 512), 24)
+  return backup
+}
+
+const vma: Target = {
+  kind: 'binary',
+  samples: [resealed(Buffer.concat(vmaParts(PROXMOX_CONFIG, { 'drive-scsi0': AFTER, 'drive-scsi1': BEFORE })))],
+  async parse(input, random) {
+    const backup = random.oneIn(10) ? input : resealed(input)
+    const header = await inspect(backup, inspectVma())
+    if (!(await isExportedVm(backup)) || header === undefined) return false
+    return await accepts(ApiError, async () => {
+      for await (const { file, position, bytes } of piecesOfVma(readerOf(backup), header, header.devices)) {
+        const end = position + bytes.length
+        if (!Number.isSafeInteger(end) || end > (header.devices[file]?.sizeBytes ?? 0))
+          throw new Error(`a write of ${bytes.length} bytes at ${position}`)
+      }
+    })
+  },
+}
+
+export const fileTargets: Record<string, Target> = {
+  tar: {
+    kind: 'binary',
+    samples: [
+      tar({ 'vm.ovf': ovf(), 'disk.vmdk': hostedSparse() }),
+      tar({ 'web.vmx': vmx(), ...esxiDisk('web', BEFORE, { content: AFTER, format: 'vmfsSparse' }) }),
+      Buffer.concat([tarHeader(`${'long-'.repeat(30)}name.log`, 0), tar({ 'vm.ovf': ovf() })]),
+    ],
+    parse: isExportedVm,
+  },
+  vma,
+  iso: {
+    kind: 'binary',
+    samples: [isoWith({ label: 'Data' }), isoWith({ label: 'Setup', boots: ['bios', 'uefi'] })],
+    parse: isUsableUpload,
+  },
+  disk: {
+    kind: 'binary',
+    samples: [
+      ...[partitioned(64 * 1024), partitioned(64 * 1024, { gpt: 512 }), emptyQcow2(2 ** 30)],
+      ...[hostedSparse(), vmfsSparse(BEFORE, AFTER), seSparse(BEFORE, AFTER), VHD, VDI, VHDX],
+    ],
+    parse: isUsableUpload,
+  },
+}
