@@ -19,6 +19,8 @@ const twoAtATime = { fileParallelism: true, maxWorkers: 2, isolate: true } as co
 const quick = {
   maxWorkers: Math.min(2 * availableParallelism(), 16),
   isolate: false,
+  // There is no systemd to confine the programs that parse uploads; tests/containers/sandbox.test.ts covers that.
+  env: { LIMIQUANTIX_SANDBOX: 'off' },
   testTimeout: 120_000,
   hookTimeout: 120_000,
   expect: { poll: { timeout: 30_000 } },
@@ -51,7 +53,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
-          include: [...slowFiles, 'tests/{compatibility,fuzz}/**/*.test.ts'],
+          include: [...slowFiles, 'tests/compatibility/**/*.test.ts'],
           globalSetup: ['tests/lib/service-setup.ts'],
           setupFiles: ['tests/lib/shared-modules.ts'],
           ...quick,

@@ -86,12 +86,14 @@ await copyFile(addon, join(out, 'better_sqlite3.node'))
 const main = await bundle('scripts/executable.main.ts', 'main.cjs', { head: '', foot: '' })
 const guard = await bundle('src/cluster/failover/guard/guard.main.ts', 'guard.cjs', WRAPPER)
 const backupWorker = await bundle('src/backups/engine/worker/worker.main.ts', 'backup-worker.cjs', WRAPPER)
+const parsers = await bundle('src/parsers.main.ts', 'parsers.cjs', WRAPPER)
 const lqx = join(out, 'lqx.cjs')
 await writeFile(lqx, WRAPPER.head + (await bundleLqx(root)) + WRAPPER.foot)
 await escapeToAscii(lqx)
 const path = await executable(main, await bundle('src/main.ts', 'limiquantixd.cjs', WRAPPER), {
   guard,
   backupWorker,
+  parsers,
   lqx,
 })
 writeNotices(join(out, 'notices.json'), noticesOf(process.cwd(), bundled))

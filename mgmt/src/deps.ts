@@ -31,6 +31,7 @@ import { startServices } from './core/lib/start-services.ts'
 import { stopInOrder } from './core/lib/stop-in-order.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
+import { parsers } from './core/parsers/index.ts'
 import { openHostKeyring } from './core/secrets/host-keyring.ts'
 import { asOwnGroup, type HolderNamed } from './core/shares/share.rules.ts'
 import type { SqlDatabase } from './core/store/database.ts'
@@ -116,7 +117,20 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     signal: closing.signal,
   })
   const roles = await followRoles(store, { hostId: self.id, signal: closing.signal, log })
-  const core = { store, hostStore, level: levels, roles, tasks, workers, events, log, metrics, hostId: self.id, owns }
+  const core = {
+    store,
+    hostStore,
+    level: levels,
+    roles,
+    tasks,
+    workers,
+    events,
+    parsers,
+    log,
+    metrics,
+    hostId: self.id,
+    owns,
+  }
   const hostName = (): string => features.hosts.service.hostName(core.hostId) || self.name || hostname()
   const throttle = createThrottle()
   const codeFile = setupCodeFile(join(config.stateDir, 'setup-code'))

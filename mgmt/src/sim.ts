@@ -32,6 +32,7 @@ import type { OpenPool } from './storage/storage.driver.ts'
 import { imageKind, uploadKind, volumeKind } from './storage/storage.kind.ts'
 import type { VolumeGroupDriver } from './storage/types/lvm-thin/volume-group.driver.ts'
 import type { PoolTypes } from './storage/types/pool.types.ts'
+import { SANDBOX_SWITCH } from './system/systemd/sandbox.ts'
 import { createSimVmDriver, seedSimVms } from './vms/index.ts'
 import type { VmDriver } from './vms/vm.driver.ts'
 import { vmKind } from './vms/vm.kind.ts'
@@ -86,6 +87,8 @@ const nameIn = (store: Store, kinds: readonly Kind<unknown>[]) => async (id: str
 
 /** Three hosts, and pools that need neither root nor disk space. */
 export function createSimulation({ sim, poolDir, stateDir }: Config, version: string, store: Store): Simulation {
+  // The simulator runs without systemd and without root.
+  process.env[SANDBOX_SWITCH] = 'off'
   const chaosPercent = sim.chaos
   const files = { mergeFiles: mergeSimDisk, growFile: growSimDisk, copyFile: copySimDisk }
   const isHeld = (operation: HeldOperation) => existsSync(join(stateDir, `hold-${operation}`))

@@ -6,12 +6,11 @@ import type { VmDescriptor } from '../../mgmt/src/storage/content/exported-vm.ru
 import { decodeDescriptor } from '../../mgmt/src/storage/content/text.rules.ts'
 import { disk, drive, file, item, ovf, setting, VIRTUALBOX_OVF, VMWARE_OVF } from '../../mgmt/src/testing/ovf.ts'
 import { diskDescriptor, vmx } from '../../mgmt/src/testing/vmware.ts'
-import { planImport } from '../../mgmt/src/vms/import/import.plan.ts'
+import { importPlanParser, manifestParser } from '../../mgmt/src/vms/import/import.parser.ts'
 import { ImportChoices } from '../../mgmt/src/vms/import/import.schema.ts'
 import { reportOf } from '../../mgmt/src/vms/import/report.rules.ts'
-import { parseManifest } from '../../mgmt/src/vms/ovf/manifest.rules.ts'
 import { inRepo } from '../lib/paths.ts'
-import { accepts, asBuffers, type Target } from './target.ts'
+import { accepts, asBuffers, checked, type Target } from './target.ts'
 
 /** The parsers of text: descriptions of VMs and their disks, and answer files. */
 
@@ -61,9 +60,11 @@ const APPLIANCE = ovf({
 const CHOICES = ImportChoices.parse({ keepMacAddresses: true, keepBiosUuid: true })
 const NO_OWNERS = { ofMac: () => undefined, ofUuid: () => undefined }
 
+const planOf = (descriptor: VmDescriptor) => checked(importPlanParser, { descriptor, choices: CHOICES, level: 2 })
+
 /** Everything that a preview computes from a descriptor. */
 export const previews = (descriptor: VmDescriptor): Promise<boolean> =>
-  accepts(ApiError, () => reportOf(planImport(descriptor, CHOICES), NO_OWNERS))
+  accepts(ApiError, async () => reportOf(await planOf(descriptor), NO_OWNERS))
 
 const descriptorOf = (format: VmDescriptor['format'], files: string[], ...samples: string[]): Target => ({
   kind: 'text',
@@ -80,7 +81,7 @@ const vmdk: Target = {
     diskDescriptor('twoGbMaxExtentFlat', '0a0a0000', ['RW 1024 FLAT "base-flat.vmdk" 0', 'RW 1024 ZERO']),
     diskDescriptor('seSparse', '0a0a0001', ['RW 2048 SESPARSE "delta.vmdk"'], { cid: '0a0a0000', path: 'base.vmdk' }),
   ),
-  parse(input) {
+  async parse(input) {
     const sparse = { format: 'seSparse', sectors: 2048, minBytes: 512, isDirty: false } as const
     const fileDetails = [
       { name: 'web.vmdk', sizeBytes: input.length, descriptor: decodeDescriptor(input) },
@@ -89,14 +90,14 @@ const vmdk: Target = {
       { name: 'delta.vmdk', sizeBytes: 2 ** 20, sparse },
     ]
     const files = fileDetails.map(({ name }) => name)
-    return planImport({ format: 'vmx', text: vmx(), files, fileDetails }, CHOICES).files.problems.length === 0
+    return (await planOf({ format: 'vmx', text: vmx(), files, fileDetails })).files.problems.length === 0
   },
 }
 
 const manifest: Target = {
   kind: 'text',
   samples: asBuffers(`SHA256(vm.ovf)= ${'ab'.repeat(32)}\nSHA1 (disk 1.vmdk) = ${'0c'.repeat(20)}\r\n`),
-  parse: input => parseManifest(decodeDescriptor(input)).badLine === undefined,
+  parse: async input => (await checked(manifestParser, decodeDescriptor(input))).badLine === undefined,
 }
 
 const answers: Target = {

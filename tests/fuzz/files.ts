@@ -1,50 +1,44 @@
 import { createHash } from 'node:crypto'
 import { ApiError } from '../../mgmt/src/core/api/errors.ts'
+import type { Parser } from '../../mgmt/src/core/parsers/parser.ts'
 import { piecesOfVma } from '../../mgmt/src/storage/archive/vma.ts'
 import { inspectBacking } from '../../mgmt/src/storage/content/backing.rules.ts'
-import { inspectBootFirmware } from '../../mgmt/src/storage/content/boot.rules.ts'
-import type { Inspection } from '../../mgmt/src/storage/content/bytes.rules.ts'
-import { inspectExportedVm } from '../../mgmt/src/storage/content/exported-vm.rules.ts'
 import { runInspection } from '../../mgmt/src/storage/content/inspection.ts'
-import { inspectUpload } from '../../mgmt/src/storage/content/layout.rules.ts'
-import { emptyQcow2, endsWithinData } from '../../mgmt/src/storage/content/qcow2.rules.ts'
+import { inspections } from '../../mgmt/src/storage/content/inspections.parser.ts'
+import { emptyQcow2 } from '../../mgmt/src/storage/content/qcow2.rules.ts'
 import { tarHeader } from '../../mgmt/src/storage/content/tar.write.rules.ts'
-import { inspectVma } from '../../mgmt/src/storage/content/vma.rules.ts'
-import { inspectSparseFault } from '../../mgmt/src/storage/content/vmdk/extent.rules.ts'
 import { isoWith, partitioned, tar } from '../../mgmt/src/testing/files.ts'
 import { ovf } from '../../mgmt/src/testing/ovf.ts'
 import { vmaParts } from '../../mgmt/src/testing/vma.ts'
 import { diskDescriptor, esxiDisk, seSparse, vmfsSparse, vmx } from '../../mgmt/src/testing/vmware.ts'
 import { PROXMOX_CONFIG, previews } from './descriptors.ts'
-import { accepts, type Target } from './target.ts'
+import { accepts, checked, type Target } from './target.ts'
 
 /** The parsers of uploaded files: archives, ISOs, and the headers and tables of disk images. */
 
-/** The service allocates what an inspection asks for, however short the file is. */
-const MAX_READ_BYTES = 64 * 1024 ** 2
+const readerOf = (file: Buffer) => async (position: number, length: number) =>
+  file.subarray(position, position + length)
 
-const readerOf = (file: Buffer) => async (position: number, length: number) => {
-  // Reading a real file fails at other positions.
-  const isValid = Number.isSafeInteger(position) && position >= 0 && Number.isInteger(length) && length >= 0
-  if (!isValid || length > MAX_READ_BYTES) throw new Error(`a read of ${length} bytes at ${position}`)
-  return file.subarray(position, position + length)
-}
-
-const inspect = <T>(file: Buffer, inspection: Inspection<T>) => runInspection(inspection, readerOf(file))
+const inspect = <Input, Result>(file: Buffer, inspection: Parser<Input, Result>, input: Input) =>
+  checked(inspection, input, readerOf(file))
 
 async function isUsableUpload(file: Buffer): Promise<boolean> {
-  const content = await inspect(file, inspectUpload('upload', file.length))
-  await inspect(file, inspectBootFirmware())
-  await inspect(file, inspectBacking())
-  await inspect(file, inspectSparseFault(file.length))
-  if ('format' in content && content.format === 'qcow2') await inspect(file, endsWithinData(file.length))
-  return !('refusal' in content)
+  const sizeBytes = file.length
+  const content = await inspect(file, inspections.content, sizeBytes)
+  const reason = await inspect(file, inspections.whyUnusableDisk, { sizeBytes })
+  await inspect(file, inspections.cd, undefined)
+  await inspect(file, inspections.bootFirmware, undefined)
+  await inspect(file, inspections.sparseFault, sizeBytes)
+  await runInspection(inspectBacking(), readerOf(file))
+  if ('format' in content && content.format === 'qcow2') await inspect(file, inspections.endsWithinData, sizeBytes)
+  return !('refusal' in content) && reason === undefined
 }
 
 async function isExportedVm(file: Buffer): Promise<boolean> {
-  await inspect(file, inspectUpload('upload', file.length))
-  await inspect(file, inspectExportedVm())
-  const descriptor = await inspect(file, inspectExportedVm(file.length))
+  await inspect(file, inspections.content, file.length)
+  await inspect(file, inspections.tar, undefined)
+  await inspect(file, inspections.exportedVm, undefined)
+  const descriptor = await inspect(file, inspections.exportedVm, file.length)
   return !('refusal' in descriptor) && (await previews(descriptor))
 }
 
@@ -112,7 +106,7 @@ const vma: Target = {
   samples: [resealed(Buffer.concat(vmaParts(PROXMOX_CONFIG, { 'drive-scsi0': AFTER, 'drive-scsi1': BEFORE })))],
   async parse(input, random) {
     const backup = random.oneIn(10) ? input : resealed(input)
-    const header = await inspect(backup, inspectVma())
+    const header = await inspect(backup, inspections.vma, undefined)
     if (!(await isExportedVm(backup)) || header === undefined) return false
     return await accepts(ApiError, async () => {
       for await (const { file, position, bytes } of piecesOfVma(readerOf(backup), header, header.devices)) {

@@ -27,7 +27,7 @@ it.for([
   ['hang', /of CPU time/],
   ['memory', /memory/],
 ] as const)('the fuzzer notices a %s fault, and names its seed', async ([parser, problem]) => {
-  await using fuzzer = await startFuzzer(new URL('./faulty.ts', import.meta.url))
+  await using fuzzer = await startFuzzer(new URL('./faulty.child.ts', import.meta.url))
   const { finding } = await fuzzer.run({ parser, firstSeed: 40, inputs: 10, milliseconds: ENDLESS })
   expect(finding).toEqual({ seed: 42, problem: expect.stringMatching(problem) })
 })

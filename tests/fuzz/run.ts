@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { inspect } from 'node:util'
 import { Worker } from 'node:worker_threads'
 
 /** Runs the parsers in a thread, and watches it for crashes, hangs and its use of memory. */
@@ -84,7 +85,7 @@ export async function startFuzzer(script: URL = new URL('./worker.ts', import.me
       } catch (error) {
         await thread.worker.terminate()
         thread = await start()
-        const problem = error instanceof Error ? (error.stack ?? error.message) : String(error)
+        const problem = inspect(error)
         return { ...counts(), finding: { seed: Atomics.load(counters, SLOT.seed), problem } }
       }
     },

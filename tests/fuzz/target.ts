@@ -1,3 +1,6 @@
+import { ApiError } from '../../mgmt/src/core/api/errors.ts'
+import { parsers } from '../../mgmt/src/core/parsers/index.ts'
+import type { Parser, ReadPart } from '../../mgmt/src/core/parsers/parser.ts'
 import type { Random } from '../../mgmt/src/testing/simulation/random.ts'
 
 /** A parser under test. */
@@ -19,5 +22,11 @@ export async function accepts(own: abstract new (...args: never[]) => Error, par
     throw error
   }
 }
+
+/** Runs a parser as the service does. A result or a read that the service would not accept is a finding. */
+export const checked = <Input, Result>(parser: Parser<Input, Result>, input: Input, read?: ReadPart): Promise<Result> =>
+  parsers.run(parser, input, { caller: 'fuzzer', ...(read && { read }) }).catch((error: unknown) => {
+    throw error instanceof ApiError && error.code === 'unavailable' ? error.cause : error
+  })
 
 export const asBuffers = (...texts: string[]): Buffer[] => texts.map(text => Buffer.from(text))

@@ -1,4 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
+import { SANDBOX_SWITCH } from '../../mgmt/src/system/systemd/sandbox.ts'
 import { randomFrom } from '../../mgmt/src/testing/simulation/random.ts'
 import { backupTargets } from './backups.ts'
 import { descriptorTargets } from './descriptors.ts'
@@ -8,6 +9,7 @@ import { type Batch, type Message, SLOT, type WorkerData } from './run.ts'
 
 /** The thread that runs the parsers. It may hang or run out of memory, so it shows its current seed to its parent. */
 
+process.env[SANDBOX_SWITCH] = 'off'
 const { directory, counters } = workerData as WorkerData
 const targets = { ...descriptorTargets, ...fileTargets, ...(await backupTargets(directory)) }
 const send = (message: Message) => parentPort?.postMessage(message)

@@ -4,7 +4,7 @@ import { inRepo } from './paths.ts'
 /** Tests that are beside the file that they test. */
 export const BESIDE_SOURCES = [
   '{mgmt,ui,automation,kernel-config,image,installer,pxe}/**/*.test.{ts,tsx}',
-  'tests/{lib,powercut}/**/*.test.ts',
+  'tests/{fuzz,lib,powercut}/**/*.test.ts',
 ]
 
 /** `x.host.test.ts` runs inside a host, started by the project `containers`. */

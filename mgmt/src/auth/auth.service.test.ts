@@ -4,6 +4,7 @@ import { createEventHub } from '../core/events/index.ts'
 import { levelOf } from '../core/level/level.ts'
 import { newId } from '../core/lib/id.ts'
 import { hashSecret } from '../core/lib/secrets.ts'
+import { parsers } from '../core/parsers/index.ts'
 import type { SqlDatabase } from '../core/store/database.ts'
 import { openHostDatabase } from '../core/store/host-database.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
@@ -41,6 +42,7 @@ const host = (db: SqlDatabase, signal: AbortSignal) =>
       log,
       hostId: newId(),
       events: createEventHub(),
+      parsers,
       workers: createWorkers(createEventHub(), log),
       level: levelOf(
         () => 2,

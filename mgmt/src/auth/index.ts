@@ -48,7 +48,7 @@ export type { UserService } from './user.service.ts'
 export { createThrottle }
 
 interface Context extends Omit<AuthPorts, 'providers'> {
-  core: Pick<Core, 'store' | 'level' | 'workers' | 'events' | 'log' | 'hostId'>
+  core: Pick<Core, 'store' | 'level' | 'workers' | 'events' | 'parsers' | 'log' | 'hostId'>
   hostDb: SqlDatabase
   throttle: Throttle
   /** Asks about the certificate of this host. */

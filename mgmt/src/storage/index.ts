@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { ifSaved, NEVER_SAVED, systemSetting } from '../core/api/system-setting.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { removeLeftoverSockets } from '../system/disks/qemu-nbd.target.ts'
 import { stopLeftBehind } from '../system/systemd/run-outside.ts'
 import { createHttpDownloads } from './download/download.client.http.ts'
 import { DownloadSettings } from './download/download.schema.ts'
@@ -66,9 +67,9 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
   const start = async () => {
     cleanedUp ??= sim
       ? Promise.resolve()
-      : stopLeftBehind().catch(error =>
-          core.log.warn({ err: error }, 'cannot stop tools left over from an earlier run'),
-        )
+      : stopLeftBehind()
+          .then(removeLeftoverSockets)
+          .catch(error => core.log.warn({ err: error }, 'cannot stop tools left over from an earlier run'))
     await cleanedUp
     await service.start()
   }

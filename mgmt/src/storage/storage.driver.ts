@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream'
 import type { ByteRange } from '../core/lib/block-map.ts'
+import type { Parser, ReadPart } from '../core/parsers/parser.ts'
 import type { ForeignDisk } from './content/foreign-disk.rules.ts'
 import type { Remedy } from './content/remedy.rules.ts'
 import type { Extent } from './content/vmdk/descriptor.rules.ts'
@@ -99,9 +100,11 @@ export interface DiskImage {
   path: string
   format: DiskFile['format'] | ForeignDisk['format']
   virtualSizeBytes: number
+  /** This host has not written the file, so only the sandbox opens it. */
+  isUploaded?: boolean | undefined
   part?: FilePart | undefined
   /** `path` is a VMDK descriptor, whose extents are these parts of the file that it names. */
-  extents?: FilePart[] | undefined
+  extents?: { path: string; parts: FilePart[] } | undefined
   /** The layer below such a descriptor. */
   parent?: DiskImage | undefined
 }
@@ -217,6 +220,8 @@ export interface PoolDriver extends VolumeDriver {
   vmdkDisk(fileId: string, layers: readonly [VmdkLayer, ...VmdkLayer[]]): Promise<DiskImage>
   /** A few bytes of a disk as its guest sees them; fewer at its end. Its header has to be checked first. */
   readDisk(disk: DiskImage, position: number, length: number, signal: AbortSignal): Promise<Buffer>
+  /** Has the sandbox run one of `inspections` on an uploaded file, which it reads through `read`. */
+  inspect<Input, Result>(inspection: Parser<Input, Result>, input: Input, read: ReadPart): Promise<Result>
   /** The content of a compressed stream. Reading it throws `verification_failed` when the data is damaged. */
   decompress(packed: AsyncIterable<Buffer>, signal: AbortSignal): Promise<AsyncIterable<Buffer>>
   /** Creates sparse uploads, which the caller deletes, even after a failure. Throws `no_space` beyond `freeSpace`. */

@@ -5,6 +5,7 @@ import { NO_WITNESSES } from '../core/api/roles.ts'
 import { createEventHub, type NumberedEventHub } from '../core/events/hub.ts'
 import { newId } from '../core/lib/id.ts'
 import { openMetricsArchive } from '../core/metrics/archive.ts'
+import { parsers } from '../core/parsers/index.ts'
 import { openHostDatabase } from '../core/store/host-database.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
@@ -40,6 +41,7 @@ export function testCore(shared?: Store, directory?: string): TestCore {
     tasks,
     workers,
     events,
+    parsers,
     log,
     metrics,
     hostId,

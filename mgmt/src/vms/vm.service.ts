@@ -87,7 +87,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
     wanted: Omit<VmImport, 'uploadId'>,
     by: Requestor,
   ): Promise<Task>
-  previewImport(request: ImportPreviewRequest): Promise<ImportPreview>
+  previewImport(request: ImportPreviewRequest, by: Requestor): Promise<ImportPreview>
   /** Creates an OVA for download. */
   export(id: string, by: Requestor): Promise<{ task: Task; exportId: string }>
   /** With a `task` when an image for a CD drive has to be copied from another host first: it is inserted after that. */
@@ -255,11 +255,11 @@ export function createVmService(
     import: (wanted, by) => importVm(context, wanted, by),
     async importFrom({ url, checksum }, wanted, by) {
       requireLevelFor(core.level, { disks: [{ bus: wanted.diskBus }], nics: [{ model: wanted.nicModel }] })
-      const { name = (await previewImport(context, { ...wanted, url })).name, poolId, projectId } = wanted
+      const { name = (await previewImport(context, { ...wanted, url }, by)).name, poolId, projectId } = wanted
       const source = { name: `${name.slice(0, 59)}.ova`, url, checksum, poolId, projectId }
       return await storage.archives.download(source, { ...wanted, name }, by)
     },
-    previewImport: request => previewImport(context, request),
+    previewImport: (request, by) => previewImport(context, request, by),
     async importArchive(uploadId, wanted, by) {
       // Downloads continue before VMs are known.
       await repaired.promise

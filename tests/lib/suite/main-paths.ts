@@ -59,7 +59,7 @@ export const mainPaths = (projects: readonly Project[] = ['integration', 'contai
 /** The integration, container and browser tests that `make test` leaves out. */
 export function otherFiles(): string[] {
   const main = new Set(mainPaths())
-  return [...integrationFiles(), ...['compatibility', 'fuzz', 'containers', 'e2e'].flatMap(filesIn)]
+  return [...integrationFiles(), ...['compatibility', 'containers', 'e2e'].flatMap(filesIn)]
     .filter(file => !main.has(file))
     .sort()
 }

@@ -144,6 +144,8 @@ export function guestStage(context: StageContext): void {
   describe('a guest from a disk image', () => {
     it('boots from its copy of the image, which is unchanged', async () => {
       const image = await uploadImage(context.api, { name: 'guest-disk', kind: 'disk', path: GUESTS.disk })
+      const checksum = () => context.run(`sha256sum /srv/local/images/${image.id}.img`)
+      const before = await checksum()
       const vm = await context.createVm({
         name: 'copied',
         disks: [{ sizeGiB: 1, imageId: image.id, bus: 'virtio' }],
@@ -154,7 +156,7 @@ export function guestStage(context: StageContext): void {
       await serial.command('write on the copy', /stored/)
       await context.act(vm.id, 'stop')
       await context.expectPower(vm, 'off')
-      expect(await context.run(`sha256sum /srv/local/images/${image.id}* | cut -d' ' -f1`)).toBe(image.state.sha256)
+      expect(await checksum()).toBe(before)
       await context.deleteVm(vm.id)
       await expect(context.virsh(`domstate ${vm.id}`)).rejects.toThrow()
       expect(await context.poolFiles()).not.toContain(`volumes/${vm.config.disks[0]?.volumeId}.1.qcow2`)

@@ -16,7 +16,8 @@ import { type SettingsStore, settingsStore } from '../settings.store.ts'
 import { createThrottle } from '../throttle.ts'
 import type { UserStore } from '../user.store.ts'
 import { type Provider, providerIn } from './metadata.ts'
-import { type Exchange, loginUrlOf, userIn, type VerifiedResponse } from './protocol.ts'
+import { type Exchange, loginUrlOf, type VerifiedResponse } from './protocol.ts'
+import { samlResponseParser } from './response.parser.ts'
 import { NO_SAML, SamlSettings, type SamlStatus, type SamlUpdate } from './saml.schema.ts'
 
 /** The browser only has to load the login page in between. */
@@ -70,7 +71,7 @@ async function checked(
 export function createSamlService(
   store: SettingsStore<Stored>,
   users: UserStore,
-  { level, workers }: Pick<Core, 'level' | 'workers'>,
+  { level, workers, parsers }: Pick<Core, 'level' | 'workers' | 'parsers'>,
   { downloadMetadata, refusesWeakSignatures }: SamlPorts,
 ) {
   const throttle = createThrottle()
@@ -168,7 +169,8 @@ export function createSamlService(
     ): Promise<void> {
       const id = requestIdOf(secret)
       const verify = async () => {
-        const user = await userIn(response, exchangeOf(secret, origin))
+        const exchange = exchangeOf(secret, origin)
+        const user = await parsers.run(samlResponseParser, { response, exchange }, { caller: subnetOf(address) })
         if (user.hasWeakSignature && refusesWeakSignatures())
           throw new ApiError(
             'forbidden',

@@ -2,6 +2,7 @@ import type { Logger } from 'pino'
 import type { EventHub } from '../events/event-hub.ts'
 import type { Level } from '../level/level.ts'
 import type { MetricsArchive } from '../metrics/archive.ts'
+import type { Parsers } from '../parsers/parser.ts'
 import type { Ownership } from '../store/own.ts'
 import type { Store } from '../store/store.ts'
 import type { TaskEngine } from '../tasks/task-engine.ts'
@@ -22,6 +23,8 @@ export interface Core extends Ownership {
   readonly tasks: TaskEngine
   readonly workers: Workers
   readonly events: EventHub
+  /** Parses what users send, outside of this process. */
+  readonly parsers: Parsers
   readonly log: Logger
   /** The load of hosts and VMs over the last year. */
   readonly metrics: MetricsArchive

@@ -42,7 +42,7 @@ export function createArchives(
       checkComplete({ name: record.name, sizeBytes }, await driver.uploadOffset(uploadId))
       const read = (position: number, length: number) =>
         driver.readUpload({ folder: 'uploads', id: uploadId }, position, length)
-      if (!(await isCompressed(read))) return { ref, descriptor: await descriptorIn(read, sizeBytes) }
+      if (!(await isCompressed(read))) return { ref, descriptor: await descriptorIn(driver, read, sizeBytes) }
       const signal = AbortSignal.timeout(DESCRIBE_MS)
       const descriptor = await descriptorInStream(read, driver, signal).catch(error => {
         throw signal.aborted ? outOfReach(DECOMPRESS_IT) : error

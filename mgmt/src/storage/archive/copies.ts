@@ -3,16 +3,12 @@ import { newId } from '../../core/lib/id.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import type { Inspection } from '../content/bytes.rules.ts'
-import { inspectCd } from '../content/cd.rules.ts'
-import { runInspection } from '../content/inspection.ts'
-import { whyUnusableDisk } from '../content/layout.rules.ts'
-import { inspectSparseFault } from '../content/vmdk/extent.rules.ts'
+import { inspections } from '../content/inspections.parser.ts'
 import type { ImageService } from '../images/image.service.ts'
 import type { StorageContext } from '../storage.context.ts'
 import type { DiskImage, UploadedFile } from '../storage.driver.ts'
 import { freeSpaceIn } from '../storage.rules.ts'
-import { checkWhole, contentOf, inspectDisk, verifyContent } from '../uploads/upload.verify.ts'
+import { checkWhole, contentOf, diskInspector, verifyContent } from '../uploads/upload.verify.ts'
 import { undoVolume } from '../volumes/volume.undo.ts'
 import type { ArchivedExtent, ArchivedFile, ArchivePort } from './archive.port.ts'
 import { isCompressed } from './descriptor.ts'
@@ -59,9 +55,9 @@ export function createArchiveCopies(
     const source = pools.filesOf(file.poolId)
     for (const { name, part } of layers.flat().filter(({ format }) => format !== 'flat')) {
       task.log(`Checking ${name}`)
-      const fault = await runInspection(inspectSparseFault(part.sizeBytes), (position, length) => {
+      const fault = await source.inspect(inspections.sparseFault, part.sizeBytes, async (position, length) => {
         task.signal.throwIfAborted()
-        return source.readUpload({ folder: 'uploads', id: file.fileId, part }, position, length)
+        return await source.readUpload({ folder: 'uploads', id: file.fileId, part }, position, length)
       })
       if (fault !== undefined) throw refused(`Its file ${name} is ${fault}. Copy it again while the VM is off.`)
     }
@@ -85,19 +81,19 @@ export function createArchiveCopies(
   /** The size of the volume. Throws when a part of the disk is missing, or no VM can use it. */
   const capacityOf = async (disk: DiskImage, file: ArchivedFile, signal: AbortSignal) => {
     const { bytes = 0, unitBytes = 1 } = file.capacity ?? {}
-    const inspect = <T>(inspection: Inspection<T>) => inspectDisk(pools.filesOf(file.poolId), disk, inspection, signal)
+    const inspect = diskInspector(pools.filesOf(file.poolId), disk, signal)
     const missing = bytes - disk.virtualSizeBytes
     // A difference below the unit may come from rounding.
     const isShort = missing >= Math.max(SECTOR, unitBytes)
     const isRaw = disk.format === 'raw'
     // Other formats and ISOs state their size and show when they are truncated, and an OVF may ask for a larger disk.
-    const statesNoSize = isRaw && !file.isRawDisk && (await inspect(inspectCd())) === undefined
+    const statesNoSize = isRaw && !file.isRawDisk && (await inspect(inspections.cd, undefined)) === undefined
     const sizes = `it has ${formatSize(disk.virtualSizeBytes)} of the ${formatSize(bytes)} that the OVF declares`
     const incomplete = `This raw disk is incomplete: ${sizes}. Export or copy the VM again.`
     if (statesNoSize && isShort) throw refused(incomplete)
     const isComplete = file.isRawDisk || (!isRaw && !isShort && bytes > 0)
     const doubt = statesNoSize && missing >= MIB ? incomplete : undefined
-    const reason = await inspect(whyUnusableDisk(disk.virtualSizeBytes, { isComplete, doubt }))
+    const reason = await inspect(inspections.whyUnusableDisk, { sizeBytes: disk.virtualSizeBytes, isComplete, doubt })
     if (reason !== undefined) throw refused(reason)
     return isShort ? Math.ceil(bytes / SECTOR) * SECTOR : disk.virtualSizeBytes
   }

@@ -3,9 +3,8 @@ import type { InProject } from '../../core/api/project-id.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { Bytes } from '../content/bytes.rules.ts'
 import { besideDescriptor } from '../content/exported-vm.rules.ts'
-import { runInspection } from '../content/inspection.ts'
-import { inspectTar } from '../content/tar.rules.ts'
-import { inspectVma, isVma } from '../content/vma.rules.ts'
+import { inspections } from '../content/inspections.parser.ts'
+import { isVma } from '../content/vma.rules.ts'
 import type { StorageContext } from '../storage.context.ts'
 import type { Piece, PoolDriver } from '../storage.driver.ts'
 import type { StoredUpload } from '../storage.store.ts'
@@ -56,8 +55,8 @@ export function temporaryFiles(context: StorageContext, poolId: string, owner: I
 async function filesInTar(driver: PoolDriver, poolId: string, fileId: string): Promise<ArchiveContent> {
   const file = { folder: 'uploads', id: fileId } as const
   const read = (position: number, length: number) => driver.readUpload(file, position, length)
-  const descriptor = await descriptorIn(read, await driver.sizeOfUpload(file))
-  const members = besideDescriptor(await runInspection(inspectTar(), read))
+  const descriptor = await descriptorIn(driver, read, await driver.sizeOfUpload(file))
+  const members = besideDescriptor(await driver.inspect(inspections.tar, undefined, read))
   return { descriptor, files: members.map(({ name, ...part }) => ({ name, poolId, fileId, parts: [part] })) }
 }
 
@@ -75,7 +74,7 @@ export async function withArchivedFiles<T>(
   await using temporary = temporaryFiles(context, poolId, { projectId }, task)
 
   const extractBackup = async (read: ReadForward): Promise<ArchivedFile[]> => {
-    const header = await runInspection(inspectVma(), read)
+    const header = await driver.inspect(inspections.vma, undefined, read)
     if (header === undefined) throw new ApiError('verification_failed', 'This Proxmox backup is damaged.')
     const disks = header.devices.filter(({ name }) => name !== 'vmstate')
     const ids = await temporary.write(disks.length, piecesOfVma(read, header, disks), MAX_DISK_BYTES)

@@ -52,9 +52,12 @@ export interface Part {
  */
 export type Inspection<T> = Generator<Part, T, Uint8Array>
 
-/** Requests a part; a part beyond the end of the file is shorter. */
+/** Beyond the end of any file. Reading fails at positions that are not exact integers. */
+const MAX_POSITION = 2 ** 52
+
+/** Requests a part; a part beyond the end of the file is shorter, and one before its beginning is empty. */
 export function* read(position: number, length: number): Inspection<Bytes> {
-  return new Bytes(yield { position, length })
+  return new Bytes(position >= 0 && position <= MAX_POSITION ? yield { position, length } : new Uint8Array())
 }
 
 /** Runs an inspection on a file that lies within the inspected one. */

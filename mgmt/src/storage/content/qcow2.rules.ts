@@ -44,6 +44,11 @@ export function parseQcow2(head: Bytes): Qcow2 | Refused {
   }
 }
 
+export function* isDirtyQcow2(): Inspection<boolean> {
+  const header = parseQcow2(yield* read(0, V3_HEADER_BYTES))
+  return 'isDirty' in header && header.isDirty
+}
+
 /** The high and low halves of the entries of an L1 or L2 table that are in use, with their indexes. */
 function* entriesIn(table: Uint8Array): Generator<{ index: number; high: number; low: number }> {
   const view = new DataView(table.buffer, table.byteOffset, table.length)
@@ -66,9 +71,9 @@ export function* endsWithinData(sizeBytes: number): Inspection<boolean> {
   const diskBytes = Number(head.u64be(24))
   // The entry of a compressed cluster has its position and, above that, the number of sectors after its first.
   const sectorsUnit = 2 ** (38 - head.u32be(20))
-  const tables = yield { position: Number(head.u64be(40)), length: Math.min(head.u32be(36) * 8, sizeBytes) }
+  const tables = (yield* read(Number(head.u64be(40)), Math.min(head.u32be(36) * 8, sizeBytes))).raw
   for (const table of entriesIn(tables)) {
-    const clusters = yield { position: positionOf(table), length: Math.min(clusterBytes, sizeBytes) }
+    const clusters = (yield* read(positionOf(table), Math.min(clusterBytes, sizeBytes))).raw
     if (clusters.length < clusterBytes) return true
     for (const { index, high, low } of entriesIn(clusters)) {
       if ((high & COMPRESSED) !== 0) {

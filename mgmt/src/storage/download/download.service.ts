@@ -39,7 +39,7 @@ async function descriptorAt(
   client: DownloadClient,
   url: string,
   options: Omit<DownloadOptions, 'signal'>,
-  driver: Pick<PoolDriver, 'decompress'>,
+  driver: Pick<PoolDriver, 'decompress' | 'inspect'>,
 ): Promise<VmDescriptor> {
   const signal = AbortSignal.timeout(DESCRIBE_MS)
   const bodies: Readable[] = []

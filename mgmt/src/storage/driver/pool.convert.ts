@@ -1,16 +1,17 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { newId } from '../../core/lib/id.ts'
+import { parsers } from '../../core/parsers/index.ts'
+import type { Parser } from '../../core/parsers/parser.ts'
+import { type DiskSource, isForeign } from '../../system/disks/qemu-img.source.ts'
 import * as qemuImg from '../../system/disks/qemu-img.ts'
 import * as files from '../../system/files/files.ts'
 import { writeSparse } from '../../system/files/sparse.ts'
 import { DamagedData, unpack } from '../../system/files/unpack.ts'
 import { asOneFile, counted } from '../archive/streams.ts'
-import { type Inspection, within } from '../content/bytes.rules.ts'
-import { runInspection } from '../content/inspection.ts'
-import { endsWithinData } from '../content/qcow2.rules.ts'
+import { inspections } from '../content/inspections.parser.ts'
 import { TRUNCATED } from '../content/refused.rules.ts'
 import type { Remedy } from '../content/remedy.rules.ts'
-import { inspectSparseFault } from '../content/vmdk/extent.rules.ts'
-import type { ConvertOptions, DiskImage, FreeSpace, Piece } from '../storage.driver.ts'
+import type { ConvertOptions, DiskImage, FreeSpace, Piece, PoolDriver } from '../storage.driver.ts'
 import { noSpace } from '../storage.rules.ts'
 
 /** Converts files from other products and downloads into usable ones. */
@@ -23,28 +24,28 @@ const notDone = (what: string, cause: unknown) =>
     cause,
   })
 
+/** Inspections take turns after each read. */
+export const inspectInSandbox: PoolDriver['inspect'] = (inspection, input, read) =>
+  parsers.run(inspection, input, { caller: newId(), read })
+
 /** Inspects the file of a disk, which may lie within an archive. */
 async function inspectSource<T>(
-  { path, part }: qemuImg.DiskSource,
-  inspection: (sizeBytes: number) => Inspection<T>,
+  { path, part }: DiskSource,
+  inspection: Parser<number, T>,
   signal: AbortSignal,
 ): Promise<T> {
   const file = part ?? { position: 0, sizeBytes: (await files.measure(path))?.sizeBytes ?? 0 }
-  return await runInspection(within(file, inspection(file.sizeBytes)), (position, length) => {
+  return await inspectInSandbox(inspection, file.sizeBytes, async (position, length) => {
     signal.throwIfAborted()
-    return files.readAt(path, position, length)
+    const there = Math.min(length, file.sizeBytes - position)
+    return there > 0 ? await files.readAt(path, file.position + position, there) : new Uint8Array()
   })
 }
 
 /** Throws when a qcow2 file is damaged. When the check itself fails, the error says nothing about the file. */
-export async function checkIntegrity(
-  path: string,
-  signal: AbortSignal,
-  options: { repair?: boolean } = {},
-): Promise<void> {
-  const isSound = await qemuImg.isSound(path, signal, options).catch((cause: unknown) => {
+export async function checkIntegrity(path: string, signal: AbortSignal): Promise<void> {
+  const isSound = await qemuImg.isSound(path, signal).catch((cause: unknown) => {
     signal.throwIfAborted()
-    if (qemuImg.ranOutOfSpace(cause)) throw cause
     throw faultOf(cause) ?? notDone('checked', cause)
   })
   if (!isSound) throw refused('This qcow2 file is damaged or truncated.')
@@ -78,11 +79,11 @@ async function isReadable(path: string, signal: AbortSignal): Promise<boolean> {
 }
 
 /** Runs a tool on `source`, and names the fault if that is a disk of another product and cannot be read. */
-export async function readingForeign<T>(source: qemuImg.DiskSource, signal: AbortSignal, run: () => Promise<T>) {
+export async function readingForeign<T>(source: DiskSource, signal: AbortSignal, run: () => Promise<T>) {
   try {
     return await run()
   } catch (cause) {
-    if (signal.aborted || !qemuImg.isForeign(source)) throw cause
+    if (signal.aborted || !isForeign(source)) throw cause
     // QEMU reports a cluster that it cannot decompress like a failure of the storage.
     if (source.format === 'qcow2' && qemuImg.failedToRead(cause) && (await isReadable(source.path, signal)))
       throw refused('This disk image is damaged: some of its data cannot be decompressed. Copy it again.', cause)
@@ -91,24 +92,26 @@ export async function readingForeign<T>(source: qemuImg.DiskSource, signal: Abor
 }
 
 /** Returns the disk to copy, after checking that the copy fits. */
-export async function measured(source: DiskImage | qemuImg.DiskSource, options: ConvertOptions): Promise<DiskImage> {
+export async function measured(source: DiskImage | DiskSource, options: ConvertOptions): Promise<DiskImage> {
   // QEMU would count the empty blocks of a flat extent, and take minutes for a large snapshot. The reserve of the pool
   // ends a copy that does not fit.
   if (source.extents !== undefined && 'virtualSizeBytes' in source) return source
   const { virtualSizeBytes, neededBytes } = await qemuImg.measure(source, options.signal)
   if (neededBytes > options.freeSpace.writtenBytes) throw noSpace(neededBytes, options.freeSpace.writtenBytes)
-  const { path, format, part } = source
-  return { path, format, part, virtualSizeBytes }
+  const { path, format, part, isUploaded } = source
+  return { path, format, part, isUploaded, virtualSizeBytes }
 }
 
 /** The same for a disk in an uploaded file whose header was checked. */
-export async function measuredForeign(source: qemuImg.DiskSource, options: ConvertOptions): Promise<DiskImage> {
+export async function measuredForeign(file: DiskSource, options: ConvertOptions): Promise<DiskImage> {
+  const source = { ...file, isUploaded: true }
   try {
-    const fault = source.format === 'vmdk' && (await inspectSource(source, inspectSparseFault, options.signal))
+    const fault = source.format === 'vmdk' && (await inspectSource(source, inspections.sparseFault, options.signal))
     if (fault) throw refused(`This disk image is ${fault}. Copy it again.`)
     if (source.format === 'qcow2') {
-      await qemuImg.checkWhole(source, options.signal)
-      if (await inspectSource(source, endsWithinData, options.signal)) throw refused(TRUNCATED.refusal)
+      const isDirty = await inspectSource(source, inspections.isDirtyQcow2, options.signal)
+      await qemuImg.checkWhole(source, options.signal, { isDirty })
+      if (await inspectSource(source, inspections.endsWithinData, options.signal)) throw refused(TRUNCATED.refusal)
     }
     return await measured(source, options)
   } catch (cause) {
@@ -116,12 +119,15 @@ export async function measuredForeign(source: qemuImg.DiskSource, options: Conve
   }
 }
 
-async function convert(source: qemuImg.DiskSource, to: string, options: ConvertOptions): Promise<void> {
+async function convert(source: DiskSource, to: string, options: ConvertOptions): Promise<void> {
   const { progress, signal } = options
-  const { virtualSizeBytes: total } = await measuredForeign(source, options)
+  const disk = await measuredForeign(source, options)
+  const total = disk.virtualSizeBytes
   const percent = (done: number) => progress(Math.round((total * done) / 100), total)
   try {
-    await qemuImg.convertToQcow2(source, to, percent, signal)
+    const how = { maxBytes: options.freeSpace.writtenBytes }
+    await readingForeign(disk, signal, () => qemuImg.convertToQcow2(disk, to, percent, signal, how))
+    await files.setMode(to, 0o600)
   } catch (cause) {
     throw explained(cause, signal)
   }
@@ -172,7 +178,5 @@ async function pad(from: string, to: string, { freeSpace }: ConvertOptions): Pro
 export async function applyRemedy(from: string, to: string, remedy: Remedy, options: ConvertOptions): Promise<void> {
   if (remedy.how === 'convert') return await convert({ path: from, format: remedy.format }, to, options)
   if (remedy.how === 'unpack') return await unpackTo(from, to, options)
-  if (remedy.how === 'pad') return await pad(from, to, options)
-  await files.copy(from, to)
-  await checkIntegrity(to, options.signal, { repair: true })
+  await pad(from, to, options)
 }

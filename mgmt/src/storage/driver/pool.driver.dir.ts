@@ -4,8 +4,7 @@ import { removeBrokenBitmaps } from '../../system/disks/qemu-img.bitmaps.ts'
 import * as qemuLayers from '../../system/disks/qemu-img.layers.ts'
 import * as qemuImg from '../../system/disks/qemu-img.ts'
 import * as files from '../../system/files/files.ts'
-import { inspectFile } from '../content/content.rules.ts'
-import { runInspection } from '../content/inspection.ts'
+import { inspections } from '../content/inspections.parser.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import type { DiskFile, PoolDriver } from '../storage.driver.ts'
 import { freeSpaceIn, usableBytesIn } from '../storage.rules.ts'
@@ -217,7 +216,7 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     async foreignDisk(file, options) {
       const path = pool.uploadedPath(file)
       const sizeBytes = await pool.sizeOfUpload(file)
-      const seen = await runInspection(inspectFile(sizeBytes), (position, length) =>
+      const seen = await pool.inspect(inspections.content, sizeBytes, (position, length) =>
         pool.readUpload(file, position, length),
       )
       if ('refusal' in seen) throw refused(seen.refusal)
@@ -255,12 +254,17 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
 
     async unpackLayer(id, { file, base }, cancelled, provisioning) {
       const path = pool.uploadPath(id)
-      const { format, refersToOtherFiles } = await driver.diskInfo({ folder: 'uploads', id }, cancelled)
+      const { format, virtualSizeBytes, refersToOtherFiles } = await driver.diskInfo(
+        { folder: 'uploads', id },
+        cancelled,
+      )
       if (format !== 'qcow2' || refersToOtherFiles) throw refused('This is not a layer of a volume.')
       await fill(file.path, cancelled, async signal => {
         const isThick = provisioning === 'thick'
         if (base === undefined)
-          return await qemuImg.convertToQcow2({ path, format }, file.path, () => {}, signal, { isThick })
+          return await qemuImg.convertToQcow2({ path, format, virtualSizeBytes }, file.path, () => {}, signal, {
+            isThick,
+          })
         // Without a backing file, qemu-img would copy the gaps as zeros, which would hide the data below.
         await qemuLayers.renameBase(path, base)
         await qemuLayers.copyOverlay(path, file.path, base, () => {}, signal)

@@ -190,7 +190,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
     async convertUpload(uploadId, targetId, remedy, convertOptions) {
       await mayFail(uploadId)
       const [from, to] = [pool.uploadPath(uploadId), pool.uploadPath(targetId)]
-      if (remedy.how === 'convert') {
+      if (remedy.how === 'convert' && remedy.format !== 'qcow2') {
         // Only qemu-img could read the size of the disk: the simulated one is as large as the file, and empty.
         const size = await files.measure(from)
         await files.setLength(to, Math.ceil((size?.sizeBytes ?? 0) / 512) * 512, 'wx')

@@ -1,16 +1,16 @@
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import { appendStream } from '../../system/files/files.append.ts'
 import * as files from '../../system/files/files.ts'
-import { inspectBootFirmware } from '../content/boot.rules.ts'
 import { type FileContent, inspectFile } from '../content/content.rules.ts'
 import { runInspection } from '../content/inspection.ts'
+import { inspections } from '../content/inspections.parser.ts'
 import { writeDiskDescriptor } from '../content/vmdk/descriptor.rules.ts'
 import { currentFiles } from '../recovery/active-files.ts'
 import type { DiskImage, FilePart, ImageInfo, PoolDriver, UploadedFile, VmdkLayer } from '../storage.driver.ts'
 import type { BootFirmware } from '../storage.schema.ts'
-import { decompressed, writeFiles } from './pool.convert.ts'
+import { decompressed, inspectInSandbox, writeFiles } from './pool.convert.ts'
 import { filesToDelete } from './volume.files.ts'
 
 /** Everything in a pool directory is named `<uuid>.<suffix>`; files with other names are ignored. */
@@ -106,8 +106,13 @@ export function createFilePool(options: FilePoolOptions): FilePool {
   }
 
   const readerOf = (path: string) => (position: number, length: number) => files.readAt(path, position, length)
-  const inspect = async (path: string) =>
-    await runInspection(inspectFile((await sizeOf(path)).sizeBytes), readerOf(path))
+  const inspect = async (path: string) => {
+    const { sizeBytes } = await sizeOf(path)
+    // Volumes and images are read all the time, and were written or accepted by a host.
+    if (dirname(path) !== join(options.root, 'uploads'))
+      return await runInspection(inspectFile(sizeBytes), readerOf(path))
+    return await inspectInSandbox(inspections.content, sizeBytes, readerOf(path))
+  }
 
   const recognise = async (path: string) => ({ ...(await sizeOf(path)), seen: await inspect(path) })
 
@@ -129,7 +134,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
       path: descriptor,
       format: 'vmdk',
       virtualSizeBytes: layer.extents.reduce((sum, { sectors }) => sum + sectors * 512, 0),
-      extents: layer.extents.map(({ part }) => part),
+      extents: { path: path('uploads', fileId), parts: layer.extents.map(({ part }) => part) },
       parent: parent && (await vmdkDisk(fileId, [parent, ...older])),
     }
     return disk
@@ -214,6 +219,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
     /** Only a raw disk can be read without a tool: any other reads as empty here. */
     readDisk: async ({ path, format, part }, position, length) =>
       format === 'raw' ? await readPart(path, part, position, length) : Buffer.alloc(0),
+    inspect: inspectInSandbox,
     decompress: async (packed, signal) => decompressed(packed, signal),
     async writeUploads(ids, pieces, freeSpace, signal) {
       const paths = ids.map(id => path('uploads', id))
@@ -227,10 +233,10 @@ export function createFilePool(options: FilePoolOptions): FilePool {
       const seen = await inspect(file)
       if (seen.kind === 'iso') return seen.bootFirmware
       if (seen.kind !== 'disk') return undefined
-      if (seen.format === 'raw') return await runInspection(inspectBootFirmware(), readerOf(file))
+      if (seen.format === 'raw') return await inspectInSandbox(inspections.bootFirmware, undefined, readerOf(file))
       // A tool that reads it would open the files that it refers to.
       if (seen.format !== 'qcow2' || seen.refersToOtherFiles || !readQcow2) return undefined
-      return await runInspection(inspectBootFirmware(), readQcow2)
+      return await inspectInSandbox(inspections.bootFirmware, undefined, readQcow2)
     },
 
     sizeOfUpload: async ({ folder, id, part }) => part?.sizeBytes ?? (await sizeOf(path(folder, id))).sizeBytes,

@@ -7,14 +7,13 @@ import { scratchFiles } from './upload.scratch.ts'
 import { contentOf } from './upload.verify.ts'
 
 const LOG_TEXT: Record<Remedy['how'], string> = {
-  repair: 'Repairing the image, which was copied while in use or after a power failure',
   unpack: 'Decompressing the file',
   pad: 'Padding the last sector with zeros',
   convert: 'Converting to qcow2',
 }
 
 /**
- * Passes `use` the file of an upload, or a converted one when it cannot be used directly: the uploaded data is not
+ * Passes `use` the file of an upload, or a converted one unless it is an ISO or a raw disk: the uploaded data is not
  * changed, so that everything can be repeated. Converted files are scratch files, which are removed unless one became
  * an image.
  */
@@ -33,6 +32,7 @@ export async function withUsableFile(
   }
   try {
     for (;;) {
+      if (done.has('convert')) return await use(id)
       const file = { folder: 'uploads', id } as const
       const remedy = remedyFor(await contentOf(driver, file, await driver.sizeOfUpload(file)))
       if (remedy === undefined) return await use(id)

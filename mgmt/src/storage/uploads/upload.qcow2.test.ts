@@ -28,6 +28,19 @@ async function errorOf(content: Buffer) {
 }
 
 describe.runIf(hasDiskTools)('an uploaded qcow2 file', () => {
+  it('becomes an image with the same data, and none of its metadata', async () => {
+    await converted('-o', 'compat=0.10,cluster_size=4k')
+    await exec('qemu-img', ['snapshot', '-c', 'of-the-user', path])
+    await using t = await testVms({ makePool: root => createDirPool({ root, requireMount: false }) })
+    const { task, imageId } = await t.storage.uploads.complete(await upload(t, readFileSync(path)), BY)
+    expect((await t.core.tasks.wait(task.id)).error).toBeNull()
+    const image = (await t.storage.imageForVm(imageId)).path
+    await exec('qemu-img', ['compare', '-f', 'qcow2', '-F', 'raw', image, join(dir, 'raw')])
+    const info = JSON.parse((await exec('qemu-img', ['info', '--output=json', image])).stdout)
+    expect(info['cluster-size']).toBe(65_536)
+    expect(info).not.toHaveProperty('snapshots')
+  })
+
   it.each([[[]], [['-c']], [['-o', 'compat=0.10']], [['-c', '-o', 'cluster_size=32k,compression_type=zstd']]])(
     'is taken whole, and refused when it ends within its last cluster: %j',
     async options => {

@@ -1,10 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { Parser } from '../../core/parsers/parser.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import type { Inspection } from '../content/bytes.rules.ts'
-import { type FileContent, inspectFile } from '../content/content.rules.ts'
-import { runInspection } from '../content/inspection.ts'
-import { type Evidence, whyUnusableDisk, whyUnusableIso } from '../content/layout.rules.ts'
-import { endsWithinData } from '../content/qcow2.rules.ts'
+import type { FileContent } from '../content/content.rules.ts'
+import { inspections } from '../content/inspections.parser.ts'
+import type { Evidence } from '../content/layout.rules.ts'
 import { TRUNCATED } from '../content/refused.rules.ts'
 import type { Verified } from '../images/image.service.ts'
 import type { DiskImage, PoolDriver, UploadedFile } from '../storage.driver.ts'
@@ -23,7 +22,7 @@ const refused = (reason: string) => new ApiError('verification_failed', reason)
 
 /** The type of a file, from its content. */
 export const contentOf = async (driver: PoolDriver, file: UploadedFile, sizeBytes: number): Promise<FileContent> =>
-  await runInspection(inspectFile(sizeBytes), (position, length) => driver.readUpload(file, position, length))
+  await driver.inspect(inspections.content, sizeBytes, (position, length) => driver.readUpload(file, position, length))
 
 /** Reads the whole file and returns its SHA-256. Throws `verification_failed` when it is not the declared one. */
 export async function hashUpload(
@@ -72,8 +71,11 @@ export async function verifyContent(
   return { kind: 'disk', sizeBytes, ...disk, ...(bootFirmware && { bootFirmware }) }
 }
 
-export const inspectDisk = <T>(driver: PoolDriver, disk: DiskImage, inspection: Inspection<T>, signal: AbortSignal) =>
-  runInspection(inspection, (position, length) => driver.readDisk(disk, position, length, signal))
+/** Runs inspections on a disk as its guest sees it. */
+export const diskInspector =
+  (driver: PoolDriver, disk: DiskImage, signal: AbortSignal) =>
+  <Input, Result>(inspection: Parser<Input, Result>, input: Input) =>
+    driver.inspect(inspection, input, (position, length) => driver.readDisk(disk, position, length, signal))
 
 /** Throws `verification_failed` when the upload that is about to become this image is incomplete, or has large sectors. */
 export async function checkWhole(
@@ -84,10 +86,14 @@ export async function checkWhole(
   evidence?: Evidence,
 ): Promise<void> {
   const file = await driver.rawDisk(id)
-  if (format === 'qcow2' && (await inspectDisk(driver, file, endsWithinData(sizeBytes), signal)))
-    throw refused(TRUNCATED.refusal)
+  const inFile = diskInspector(driver, file, signal)
+  if (format === 'qcow2' && (await inFile(inspections.endsWithinData, sizeBytes))) throw refused(TRUNCATED.refusal)
   const reason = await (format === 'iso'
-    ? inspectDisk(driver, file, whyUnusableIso(virtualSizeBytes), signal)
-    : inspectDisk(driver, { ...file, format, virtualSizeBytes }, whyUnusableDisk(virtualSizeBytes, evidence), signal))
+    ? inFile(inspections.whyUnusableIso, virtualSizeBytes)
+    : diskInspector(
+        driver,
+        { ...file, format, virtualSizeBytes },
+        signal,
+      )(inspections.whyUnusableDisk, { ...evidence, sizeBytes: virtualSizeBytes }))
   if (reason !== undefined) throw refused(reason)
 }

@@ -31,7 +31,7 @@ it.each([
   })
   const [{ signal }, path, thick] = [new AbortController(), import.meta.dirname, { isThick: true }]
   await createQcow2(path, 512, signal, thick)
-  await convertToQcow2({ path: '/x', format: 'raw' }, path, () => {}, signal, thick)
+  await convertToQcow2({ path: '/x', format: 'raw', virtualSizeBytes: 512 }, path, () => {}, signal, thick)
   await resize(path, 'qcow2', 1024, undefined, thick)
   expect(modes).toEqual([mode, mode, mode])
 })

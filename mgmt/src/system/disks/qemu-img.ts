@@ -1,9 +1,15 @@
 import { access } from 'node:fs/promises'
 import { z } from 'zod'
-import { ExecError, exec, type Run } from '../exec.ts'
+import { ExecError, type ExecOptions, exec, type Run } from '../exec.ts'
 import { canAllocate } from '../files/fallocate.ts'
+import { runInSandbox } from '../systemd/sandbox.ts'
+import { type DiskSource, described, filesOf, isForeign } from './qemu-img.source.ts'
+import { type TargetOptions, withNbdTarget } from './qemu-nbd.target.ts'
 
-/** qemu-img(1). Formats are always stated and never probed: the content of a disk must not choose its own driver. */
+/**
+ * qemu-img(1). Formats are always stated and never probed: the content of a disk must not choose its own driver. The
+ * functions that take a `DiskSource` open a foreign one only in the sandbox; the others are for the host's own files.
+ */
 
 export type DiskFormat = 'raw' | 'qcow2'
 
@@ -25,11 +31,19 @@ const allocationFor = async (path: string) => ((await canAllocate(path)) ? 'fall
  * Limits for reading files of unknown origin: seconds of CPU time and bytes of memory. Not of address space, of which
  * each thread reserves 64 MiB or more: a copy to a slow disk has many.
  */
-const LIMITS = ['--cpu=60', '--data=1073741824']
+const MEMORY_LIMIT = '--data=1073741824'
+const LIMITS = ['--cpu=60', MEMORY_LIMIT]
+
+/** Runs a command that only reads `source`, which is its last argument. */
+function reading(source: DiskSource, command: readonly string[], options: ExecOptions) {
+  const args = [...LIMITS, ...command, described(source)]
+  if (!isForeign(source)) return exec('prlimit', args, options)
+  return runInSandbox('prlimit', args, { ...options, files: filesOf(source) })
+}
 
 const Info = z.object({
   format: z.string(),
-  'virtual-size': z.number(),
+  'virtual-size': z.int().nonnegative(),
   'actual-size': z.number(),
   'backing-filename': z.string().optional(),
   'format-specific': z
@@ -89,9 +103,9 @@ export async function readQcow2(path: string, position: number, length: number, 
 /** The same for any disk; the range has to be within it. Bytes that cannot be read are missing: a copy says why. */
 export async function readDisk(source: DiskSource, position: number, length: number, signal: AbortSignal) {
   if (length <= 0) return Buffer.alloc(0)
-  const read = ['qemu-io', '-r', '-c', `read -v ${position} ${length}`, described(source)]
+  const read = ['qemu-io', '-r', '-c', `read -v ${position} ${length}`]
   try {
-    return parseHexDump((await exec('prlimit', [...LIMITS, ...read], { signal, timeoutMs: CHECK_TIMEOUT_MS })).stdout)
+    return parseHexDump((await reading(source, read, { signal, timeoutMs: CHECK_TIMEOUT_MS })).stdout)
   } catch (error) {
     // qemu-io reports only a failure to open the disk on standard error.
     if (error instanceof ExecError && error.exitCode === 1 && error.stderr === '') return Buffer.alloc(0)
@@ -112,13 +126,11 @@ const CHECKED = { corrupt: 2, leaks: 3 }
 
 /**
  * True when the metadata of a qcow2 file is intact: no reference points outside the file (it was not truncated) or
- * twice to the same place. With `repair`, errors are corrected where no data is lost. Throws when the check had no
- * result.
+ * twice to the same place. Throws when the check had no result.
  */
-export async function isSound(path: string, signal: AbortSignal, { repair = false } = {}): Promise<boolean> {
-  const check = ['check', '-q', ...(repair ? ['-r', 'all'] : []), described({ path, format: 'qcow2' })]
+export async function isSound(path: string, signal: AbortSignal): Promise<boolean> {
   try {
-    await exec('prlimit', [...LIMITS, 'qemu-img', ...check], { signal, timeoutMs: CHECK_TIMEOUT_MS })
+    await reading({ path, format: 'qcow2' }, ['qemu-img', 'check', '-q'], { signal, timeoutMs: CHECK_TIMEOUT_MS })
     return true
   } catch (error) {
     const exitCode = error instanceof ExecError && !error.aborted ? error.exitCode : null
@@ -143,14 +155,18 @@ const watch = (percent: (done: number) => void) => ({
 
 /** Copies the content of a disk into a new qcow2 file. After a failure, the caller has to delete the file. */
 export async function convertToQcow2(
-  source: DiskSource,
+  source: DiskSource & { virtualSizeBytes: number },
   target: string,
   percent: (done: number) => void,
   signal: AbortSignal,
-  { isThick = false } = {},
+  { isThick = false, maxBytes }: { isThick?: boolean } & Pick<TargetOptions, 'maxBytes'> = {},
 ): Promise<void> {
+  if (isForeign(source)) {
+    await createQcow2(target, source.virtualSizeBytes, signal, { isThick })
+    return await convertInSandbox(source, { path: target, format: 'qcow2' }, percent, { run: exec, signal, maxBytes })
+  }
   const to = ['-O', 'qcow2', '-o', optionsOf(isThick ? await allocationFor(target) : 'off')]
-  await exec('prlimit', converting(source, to, target), { signal, timeoutMs: COPY_MS, ...watch(percent) })
+  await exec('qemu-img', converting(source, to, target), { signal, timeoutMs: COPY_MS, ...watch(percent) })
 }
 
 /** Creates a qcow2 disk on a block device, which may contain anything. */
@@ -166,71 +182,41 @@ export async function convertToDevice(
   signal: AbortSignal,
   run: Run,
 ): Promise<void> {
+  if (isForeign(source)) return await convertInSandbox(source, target, percent, { run, signal })
   const to = ['-n', '--target-is-zero', '-O', target.format]
-  await run('prlimit', converting(source, to, target.path), { signal, timeoutMs: COPY_MS, ...watch(percent) })
+  await run('qemu-img', converting(source, to, target.path), { signal, timeoutMs: COPY_MS, ...watch(percent) })
 }
 
-/** The command that copies a disk, for `prlimit`: files of other products are read with limited memory. */
-function converting(source: DiskSource, to: readonly string[], target: string): string[] {
-  const limits = isForeign(source) ? LIMITS.filter(limit => limit.startsWith('--data')) : []
-  const from = isForeign(source) ? [described(source)] : ['-f', source.format, source.path]
-  return [...limits, 'qemu-img', 'convert', '-p', ...to, ...from, target]
+function converting({ path, format }: DiskSource, to: readonly string[], target: string): string[] {
+  return ['convert', '-p', ...to, '-f', format, path, target]
 }
 
-/** A disk to read, also one of another product or in an archive. Its header has to be checked first. */
-export interface DiskSource {
-  path: string
-  format: DiskFormat | 'vmdk' | 'vhd' | 'vhdx' | 'vdi'
-  part?: Part | undefined
-  /** `path` is a VMDK descriptor that this service wrote. Its extents are these parts of the file that it names. */
-  extents?: readonly Part[] | undefined
-  parent?: DiskSource | undefined
-}
-
-type Part = { position: number; sizeBytes: number }
-
-export const isForeign = ({ format, part }: DiskSource): boolean =>
-  part !== undefined || !(format === 'raw' || format === 'qcow2')
-
-const SECTOR = 512
-
-/** How QEMU reaches a file, a device, or the export that an NBD URI names. */
-function protocolOf(path: string): object {
-  const [, name, socket] = /^nbd\+unix:\/\/\/([^?]*)\?socket=(.+)$/.exec(path) ?? []
-  if (socket !== undefined) return { driver: 'nbd', server: { type: 'unix', path: socket }, export: name }
-  return { driver: path.startsWith('/dev/') ? 'host_device' : 'file', filename: path }
+/** Copies a foreign disk into an existing one that reads as zeros. */
+async function convertInSandbox(
+  source: DiskSource,
+  target: { path: string; format: DiskFormat },
+  percent: (done: number) => void,
+  options: Omit<TargetOptions, 'timeoutMs'>,
+): Promise<void> {
+  const convert = [MEMORY_LIMIT, 'qemu-img', 'convert', '-p', '-n', '--target-is-zero', '--target-image-opts']
+  const how = { signal: options.signal, timeoutMs: COPY_MS, files: filesOf(source), ...watch(percent) }
+  await withNbdTarget(target, { ...options, timeoutMs: COPY_MS }, ({ socket, imageOptions }) =>
+    runInSandbox('prlimit', [...convert, described(source), imageOptions], { ...how, socket }),
+  )
 }
 
 /**
- * Names a file together with its driver, so that nothing is probed. No parent is opened for a file of unknown origin:
- * QEMU looks for its name in other places than the check of the header.
+ * Throws when a qcow2 file is damaged or truncated, where QEMU would read zeros beyond its end. The reference counts of
+ * a dirty file are expected to be wrong, and a copy does not use them.
  */
-const described = (source: DiskSource): string => `json:${JSON.stringify(nodeOf(source))}`
-
-function nodeOf(source: DiskSource): object {
-  const { path, format, part, extents, parent } = source
-  const file = protocolOf(path)
-  return {
-    driver: format === 'vhd' ? 'vpc' : format,
-    file: part === undefined ? file : { ...windowOn(part), file },
-    ...(extents && { extents: extents.map(windowOn) }),
-    ...(isForeign(source) && { backing: parent === undefined ? null : nodeOf(parent) }),
-  }
-}
-
-/** In a tar archive, the rest of the last sector is filled with zeros. */
-const windowOn = ({ position, sizeBytes }: Part) => ({
-  driver: 'raw',
-  offset: position,
-  size: Math.ceil(sizeBytes / SECTOR) * SECTOR,
-})
-
-/** Throws when a qcow2 file is damaged or truncated, where QEMU would read zeros beyond its end. */
-export async function checkWhole(source: DiskSource, signal: AbortSignal): Promise<void> {
-  const check = ['qemu-img', 'check', '-q', described(source)]
-  await exec('prlimit', [...LIMITS, ...check], { signal, timeoutMs: CHECK_TIMEOUT_MS }).catch((error: unknown) => {
-    if (!(error instanceof ExecError) || error.exitCode !== CHECKED.leaks) throw error
-  })
+export async function checkWhole(source: DiskSource, signal: AbortSignal, { isDirty = false } = {}): Promise<void> {
+  await reading(source, ['qemu-img', 'check', '-q'], { signal, timeoutMs: CHECK_TIMEOUT_MS }).catch(
+    (error: unknown) => {
+      const exitCode = error instanceof ExecError ? error.exitCode : null
+      const isHarmless = exitCode === CHECKED.leaks || (exitCode === CHECKED.corrupt && isDirty && !isCutOff(error))
+      if (!isHarmless) throw error
+    },
+  )
 }
 
 /** The size of a disk, and the bytes that it needs as qcow2. */
@@ -238,11 +224,10 @@ export async function measure(
   source: DiskSource,
   signal: AbortSignal,
 ): Promise<{ virtualSizeBytes: number; neededBytes: number }> {
-  const name = described(source)
   // All tables are read: half a minute for an empty disk of 2 TB on a busy host.
   const options = { signal, timeoutMs: CHECK_TIMEOUT_MS }
   const ask = async (...args: string[]): Promise<unknown> =>
-    JSON.parse((await exec('prlimit', [...LIMITS, 'qemu-img', ...args, name], options)).stdout)
+    JSON.parse((await reading(source, ['qemu-img', ...args], options)).stdout)
   const { required } = z.object({ required: z.number() }).parse(await ask('measure', '--output=json', '-O', 'qcow2'))
   // An NBD export has no allocated size.
   const info = Info.pick({ 'virtual-size': true }).parse(await ask('info', '--output=json'))

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createReadStream, readFileSync, watch } from 'node:fs'
 import {
+  chmod,
   constants,
   copyFile,
   type FileHandle,
@@ -52,6 +53,8 @@ async function withFile<T>(path: string, flags: string, use: (handle: FileHandle
 export async function sync(path: string): Promise<void> {
   await withFile(path, 'r', handle => handle.sync())
 }
+
+export const setMode = (path: string, mode: number): Promise<void> => chmod(path, mode)
 
 export async function makeDirectory(path: string, mode: number): Promise<void> {
   await mkdir(path, { recursive: true, mode })

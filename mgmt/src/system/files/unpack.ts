@@ -1,10 +1,10 @@
 import { once } from 'node:events'
 import { pipeline } from 'node:stream/promises'
-import { start } from '../exec.ts'
+import { startInSandbox } from '../systemd/sandbox.ts'
 
 /**
  * Decompresses a stream, whatever tool compressed it (bsdcat(1) knows gzip, xz, zstd, bzip2, lz4 and lzip). The data is
- * untrusted, so the tool gets nothing but streams, and little memory.
+ * untrusted, so the tool runs in the sandbox, with nothing but streams.
  */
 
 /** xz needs 65 MiB for its highest level, zstd 128 MiB. */
@@ -17,7 +17,7 @@ export class DamagedData extends Error {}
 export async function* unpack(packed: AsyncIterable<Uint8Array>, signal: AbortSignal): AsyncGenerator<Buffer> {
   const stop = new AbortController()
   const either = AbortSignal.any([signal, stop.signal])
-  const child = start('prlimit', [...LIMITS, 'bsdcat'], { signal: either })
+  const child = startInSandbox('prlimit', [...LIMITS, 'bsdcat'], either)
   const ended = once(child, 'close').catch(() => [null])
   let messages = ''
   child.stderr.on('data', chunk => {
@@ -37,8 +37,9 @@ export async function* unpack(packed: AsyncIterable<Uint8Array>, signal: AbortSi
     const [exitCode] = await ended
     either.throwIfAborted()
     if (exitCode === 0) return
-    // Any other failure, including lack of memory, is not the file's fault.
-    if (exitCode === 1 && !/memory|allocate/i.test(messages)) throw new DamagedData(messages)
+    // Any other failure, including lack of memory or of a sandbox, is not the file's fault.
+    if (exitCode === 1 && /^bsdcat: /m.test(messages) && !/memory|allocate/i.test(messages))
+      throw new DamagedData(messages)
     throw new Error(`bsdcat failed (${exitCode ?? 'by a signal'}): ${messages}`)
   } finally {
     stop.abort()

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, vi } from 'vitest'
 import { ExecError, exec } from '../exec.ts'
-import { outsideArgs, runOutside } from './run-outside.ts'
+import { CLIENT_ENV, type OutsideOptions, runOutside } from './run-outside.ts'
 
 vi.mock('../exec.ts', async original => ({ ...(await original<typeof import('../exec.ts')>()), exec: vi.fn() }))
 const run = vi.mocked(exec)
@@ -10,19 +10,24 @@ beforeEach(() => {
   run.mockResolvedValue({ stdout: 'done', stdoutBytes: Buffer.from('done'), stderr: '' })
 })
 
-it('gives a tool only the requested rights, and passes its arguments unchanged', () => {
-  const args = outsideArgs('u.service', ['mkfs.xfs', '-L', 'a b; $(c)', '/dev/vdb'])
+async function argsFor([command, ...args]: [string, ...string[]], options?: OutsideOptions) {
+  await runOutside(command, args, options)
+  return run.mock.lastCall?.[1] ?? []
+}
+
+it('gives a tool only the requested rights, and passes its arguments unchanged', async () => {
+  const args = await argsFor(['mkfs.xfs', '-L', 'a b; $(c)', '/dev/vdb'])
   expect(args).toContain('--property=CapabilityBoundingSet=')
   expect(args).toContain('--property=PrivateNetwork=yes')
   expect(args.slice(-5)).toEqual(['--', 'mkfs.xfs', '-L', 'a b; $(c)', '/dev/vdb'])
 
-  const more = outsideArgs('u.service', ['x'], { capabilities: ['CAP_SYS_ADMIN', 'CAP_MKNOD'], network: true })
+  const more = await argsFor(['x'], { capabilities: ['CAP_SYS_ADMIN', 'CAP_MKNOD'], network: true })
   expect(more).toContain('--property=CapabilityBoundingSet=CAP_SYS_ADMIN CAP_MKNOD')
   expect(more).not.toContain('--property=PrivateNetwork=yes')
 })
 
-it('lets systemd stop a tool that outlives this service', () => {
-  expect(outsideArgs('u.service', ['x'], { timeoutMs: 5_000 })).toContain('--property=RuntimeMaxSec=15s')
+it('lets systemd stop a tool that outlives this service', async () => {
+  expect(await argsFor(['x'], { timeoutMs: 5_000 })).toContain('--property=RuntimeMaxSec=15s')
 })
 
 it('passes options and the result on, and names the tool in errors', async () => {
@@ -31,6 +36,7 @@ it('passes options and the result on, and names the tool in errors', async () =>
   expect(run).toHaveBeenCalledExactlyOnceWith('systemd-run', expect.arrayContaining(['vgs', '--all']), {
     input: 'secret',
     signal,
+    env: CLIENT_ENV,
     shownAs: 'vgs --all',
   })
 })

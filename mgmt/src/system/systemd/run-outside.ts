@@ -20,32 +20,38 @@ const STOP_SECONDS = 5
 /** After this time a unit is abandoned: only a failed storage device keeps a killed tool. */
 const ENDED_MS = (STOP_SECONDS + 5) * 1000
 
+/** By default, systemd-run exits when an overloaded systemd has not replied for 25 s. */
+export const CLIENT_ENV = { SYSTEMD_BUS_TIMEOUT: '120s' }
+
 /** Seconds after which systemd itself stops a unit, when this service could not. */
 const limitOf = (timeoutMs: number) => Math.ceil(timeoutMs / 1000) + 10
 
-/** The command line of `systemd-run`; pure, so that the rights of a tool can be tested. */
-export function outsideArgs(
+const outsideProperties = ({ capabilities = [], network = false }: OutsideOptions = {}): string[] => [
+  `CapabilityBoundingSet=${capabilities.join(' ')}`,
+  'NoNewPrivileges=yes',
+  'ProtectHome=yes',
+  ...(network ? [] : ['PrivateNetwork=yes']),
+  'KillMode=mixed',
+  // Pools are checked every few seconds: the journal is for errors.
+  'LogLevelMax=notice',
+]
+
+/** The arguments of `systemd-run` for a unit that is connected to its caller. */
+export const unitArgs = (
   unit: string,
+  properties: readonly string[],
   command: readonly [string, ...string[]],
-  { capabilities = [], network = false, timeoutMs = DEFAULT_TIMEOUT_MS, env = {} }: OutsideOptions = {},
-): string[] {
-  const properties = [
-    `CapabilityBoundingSet=${capabilities.join(' ')}`,
-    'NoNewPrivileges=yes',
-    'ProtectHome=yes',
-    ...(network ? [] : ['PrivateNetwork=yes']),
-    'KillMode=mixed',
-    // Pools are checked every few seconds: the journal is for errors.
-    'LogLevelMax=notice',
-    `TimeoutStopSec=${STOP_SECONDS}s`,
-    `RuntimeMaxSec=${limitOf(timeoutMs)}s`,
-  ]
-  return [
-    ...['--pipe', '--wait', '--collect', '--quiet', `--unit=${unit}`],
-    ...properties.map(each => `--property=${each}`),
-    ...Object.entries({ LC_ALL: 'C.UTF-8', ...env }).map(([name, value]) => `--setenv=${name}=${value}`),
-    ...['--', ...command],
-  ]
+  env: Record<string, string> = {},
+): string[] => [
+  ...['--pipe', '--wait', '--collect', '--quiet', `--unit=${unit}`],
+  ...[...properties, `TimeoutStopSec=${STOP_SECONDS}s`].map(each => `--property=${each}`),
+  ...Object.entries({ LC_ALL: 'C.UTF-8', ...env }).map(([name, value]) => `--setenv=${name}=${value}`),
+  ...['--', ...command],
+]
+
+/** Killing `systemd-run` does not stop its unit. A unit that has ended is unknown by now, which is not an error. */
+export async function stopUnit(unit: string): Promise<void> {
+  await exec('systemctl', ['stop', unit], { timeoutMs: ENDED_MS }).catch(() => {})
 }
 
 /**
@@ -53,24 +59,28 @@ export function outsideArgs(
  * caller may use the files that it was writing to at once. One that waits for a failed storage device cannot be
  * stopped, and is waited for no longer than `ENDED_MS`.
  */
-export async function runOutside(
-  command: string,
-  args: readonly string[],
-  options: OutsideOptions = {},
+export async function runUnit(
+  unit: string,
+  properties: readonly string[],
+  command: readonly [string, ...string[]],
+  { env, ...options }: ExecOptions,
 ): Promise<ExecResult> {
-  const unit = `${PREFIX}${randomUUID()}.service`
-  const { env: _, capabilities: __, network: ___, ...rest } = options
+  const limit = `RuntimeMaxSec=${limitOf(options.timeoutMs ?? DEFAULT_TIMEOUT_MS)}s`
   try {
-    return await exec('systemd-run', outsideArgs(unit, [command, ...args], options), {
-      ...rest,
-      shownAs: [command, ...args].join(' '),
-    })
+    const args = unitArgs(unit, [...properties, limit], command, env)
+    return await exec('systemd-run', args, { ...options, env: CLIENT_ENV, shownAs: command.join(' ') })
   } catch (error) {
-    // Killing `systemd-run` does not stop its unit. A unit that has ended is unknown by now, which is not an error.
-    await exec('systemctl', ['stop', unit], { timeoutMs: ENDED_MS }).catch(() => {})
+    await stopUnit(unit)
     throw error
   }
 }
+
+export const runOutside = (
+  command: string,
+  args: readonly string[],
+  options: OutsideOptions = {},
+): Promise<ExecResult> =>
+  runUnit(`${PREFIX}${randomUUID()}.service`, outsideProperties(options), [command, ...args], options)
 
 /** Stops the units that an earlier run of this service left behind when it was killed. */
 export async function stopLeftBehind(): Promise<void> {

@@ -5,7 +5,6 @@ import { open, readOnly } from '../../core/api/field-marks.ts'
 import { withPrefixLength } from '../../core/lib/ipv4.ts'
 import { GUEST_USER, HOST_NAME, CLOUD_INIT_LIMITS as LIMITS, PACKAGE } from './cloud-init.rules.ts'
 import { MAX_KEY_LENGTH, readSshKeys } from './ssh-key.rules.ts'
-import { userDataProblem } from './user-data/user-data.parse.ts'
 
 export const GuestUser = z.string().regex(GUEST_USER, 'use lower-case letters, digits, "-" and "_", 32 at most')
 
@@ -88,16 +87,7 @@ export const CloudInitInput = z.strictObject({
   }),
   packages: open(Form.shape.packages.default([])),
   guestAgent: open(Form.shape.guestAgent.default(true)),
-  userData: open(
-    z
-      .string()
-      .max(LIMITS.userData, { error: 'use 64 KiB or less', abort: true })
-      .superRefine((text, context) => {
-        const message = userDataProblem(text)
-        if (message !== undefined) context.addIssue({ code: 'custom', message })
-      })
-      .optional(),
-  ).meta({
+  userData: open(z.string().max(LIMITS.userData, { error: 'use 64 KiB or less', abort: true }).optional()).meta({
     description: 'cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays',
   }),
   hasPassword: readOnly(z.boolean().optional()).meta(IGNORED),

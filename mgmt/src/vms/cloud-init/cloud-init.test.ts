@@ -67,7 +67,6 @@ test.each([
   [{ hostName: 'web_1' }, 'hostName'],
   [{ password: 'two\nlines' }, 'password'],
   [{ network: { addresses: ['192.0.2.10'] } }, 'network.addresses.0'],
-  [{ userData: 'a: [' }, 'userData'],
 ])('%j is refused at %s', (change, path) => {
   const problems = CloudInitInput.safeParse(change).error?.issues.map(issue => issue.path.join('.'))
   expect(problems).toEqual([path])
@@ -98,6 +97,15 @@ test('stored keys and user data that would be refused now still open, and reach 
   const old = { ...CLOUD_INIT, sshKeys: [`ssh-rsa ${'A'.repeat(40)}`], userData: '#ps1\nnetwork: {version: 2}' }
   const userData = seedFiles('vm', { nics: [] }, StoredCloudInit.parse(old))['user-data']
   expect(userData).toContain(btoa(old.userData))
+})
+
+test('user data that cloud-init would not understand is refused like any other invalid field', async () => {
+  await using t = await testVms()
+  const issues = [{ in: 'body', path: 'cloudInit.userData', message: expect.stringContaining('Line 1') }]
+  await expect(t.make({ cloudInit: { userData: 'a: [' } })).rejects.toMatchObject({
+    code: 'invalid_request',
+    details: { issues },
+  })
 })
 
 test('user data that is too long is not parsed', () => {

@@ -1,20 +1,39 @@
 import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import type { InProject } from '../../core/api/project-id.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import { hostNameFrom } from './cloud-init.rules.ts'
 import type { CloudInit, CloudInitInput, GuestAccess, StoredCloudInit } from './cloud-init.schema.ts'
 import { withNetworks } from './networks.rules.ts'
 import { sshKeysOf, storedSshKeys } from './ssh-key.rules.ts'
+import { userDataParser } from './user-data.parser.ts'
+
+/** Refuses user data like any other invalid field. Its schema cannot, because only the sandbox parses YAML. */
+async function checkUserData(
+  { parsers }: Pick<Core, 'parsers'>,
+  text: string,
+  { projectId }: InProject,
+): Promise<void> {
+  const message = await parsers.run(userDataParser, text, { caller: `project ${projectId}` })
+  if (message === undefined) return
+  const issue = { in: 'body', path: 'cloudInit.userData', message }
+  throw new ApiError('invalid_request', `The body is not valid: ${issue.path}: ${message}`, {
+    details: { issues: [issue] },
+  })
+}
 
 /**
  * The stored form of a request; `current` is what the VM had. Its password, custom YAML and the networks of further
  * adapters are kept when the request has none.
  */
 export async function storedCloudInit(
-  driver: Pick<VmDriver, 'hashPassword'>,
+  { core, driver }: { core: Pick<Core, 'parsers'>; driver: Pick<VmDriver, 'hashPassword'> },
   wanted: CloudInitInput,
-  vm: { name: string; isNew: boolean },
+  vm: InProject & { name: string; isNew: boolean },
   current?: StoredCloudInit,
 ): Promise<StoredCloudInit> {
+  if (wanted.userData) await checkUserData(core, wanted.userData, vm)
   const { password, userData = current?.userData ?? '', hostName = hostNameFrom(vm.name) } = wanted
   const { user, sshKeys, network, otherNetworks, packages, guestAgent } = wanted
   const kept = current?.passwordHash ?? null

@@ -28,7 +28,7 @@ export function importRoutes(service: Pick<VmService, 'previewImport' | 'import'
           bodyLimit: PREVIEW_BYTES,
           config: { permission: 'vms:write', audit: `vm.${action}` },
         },
-        async request => await service.previewImport(request.body),
+        async request => await service.previewImport(request.body, { name: request.principal?.name ?? 'unknown' }),
       )
     }
 

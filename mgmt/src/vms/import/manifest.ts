@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { ArchivedFile, ArchivePort } from '../../storage/archive/archive.port.ts'
 import { isOvf } from '../../storage/content/exported-vm.rules.ts'
-import { parseManifest } from '../ovf/manifest.rules.ts'
+import type { parseManifest } from '../ovf/manifest.rules.ts'
 import { fileFinder } from './files.rules.ts'
 import { refused, short } from './source.rules.ts'
 
@@ -38,6 +38,7 @@ const doubtful = (reason: string) =>
  */
 export async function verifyManifest(
   archives: ArchivePort,
+  read: (text: string) => Promise<ReturnType<typeof parseManifest>>,
   files: readonly ArchivedFile[],
   needed: readonly string[],
   task: TaskContext,
@@ -46,7 +47,7 @@ export async function verifyManifest(
   const manifests = files.filter(({ name }) => name.toLowerCase().endsWith('.mf'))
   const manifest = manifests.find(({ name }) => name.slice(0, -3) === ovf.slice(0, -4)) ?? manifests[0]
   if (manifest === undefined || ovf === '') return
-  const { entries, badLine } = parseManifest(await archives.text(manifest))
+  const { entries, badLine } = await read(await archives.text(manifest))
   if (badLine !== undefined) throw doubtful(`Line ${badLine} of the manifest ${short(manifest.name)} cannot be read.`)
   const find = archivedFinder(files)
   const relevant = new Set([ovf, ...needed])

@@ -1,7 +1,8 @@
+import type { Requestor } from '../../core/api/ports.ts'
 import { asRequest, type VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import type { VmContext } from '../vm.context.ts'
-import { planImport } from './import.plan.ts'
 import type { ImportPreview, ImportPreviewRequest } from './import.schema.ts'
+import { inTurnOfUser, planInSandbox } from './planning.ts'
 import { type Owners, reportOf } from './report.rules.ts'
 
 /** The VMs of the whole cluster, apart from `exceptId`. */
@@ -34,9 +35,10 @@ function availability(values: readonly (string | undefined)[], ownerOf: (value: 
 export async function previewImport(
   context: Pick<VmContext, 'core' | 'records' | 'tools'>,
   request: ImportPreviewRequest,
+  by: Requestor,
 ): Promise<ImportPreview> {
-  const descriptor = await descriptorOf(context, request)
-  const plan = planImport(descriptor, request, context.core.level.current())
+  const descriptor = await inTurnOfUser(by.name, () => descriptorOf(context, request))
+  const plan = await planInSandbox(context.core, { descriptor, request, level: context.core.level.current() }, by)
   const { source, name, description, cpus, sockets, memoryMiB, firmware, secureBoot } = plan
   const owners = ownersIn(context)
   const wasSent = (request.ovf ?? request.vmx ?? request.proxmoxConfig) !== undefined

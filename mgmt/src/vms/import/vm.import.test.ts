@@ -19,7 +19,7 @@ const send = (t: Test, files: Record<string, string | Buffer>) => upload(t, tar(
 it('an OVA becomes a VM with its hardware, disks and networks', async () => {
   await using t = await testVms()
   const uploadId = await send(t, { ...WEB, 'web.mf': manifestOf(WEB) })
-  const preview = await t.service.previewImport({ uploadId, networks })
+  const preview = await t.service.previewImport({ uploadId, networks }, BY)
   const { vmId, ended } = await importUpload(t, uploadId, { cpus: 2, networks })
   expect(ended).toMatchObject({ status: 'succeeded', kind: 'vm.import' })
   expect(ended.log.map(({ message }) => message)).toEqual(expect.arrayContaining(preview.report.actions))
@@ -55,7 +55,7 @@ it('keeps the identity on request, but no MAC address that a VM has already', as
   })
 
   const uploadId = await send(t, files)
-  expect((await t.service.previewImport({ uploadId, networks })).identity).toEqual({
+  expect((await t.service.previewImport({ uploadId, networks }, BY)).identity).toEqual({
     macAddresses: 'in-use',
     biosUuid: 'in-use',
   })
@@ -173,7 +173,7 @@ it('a VM that was started by its import can have snapshots', async () => {
 it('a guest that will not boot is a problem in the report, and is imported with that warning', async () => {
   await using t = await testVms()
   const uploadId = await send(t, { 'xp.ovf': ovf({ os: 'ovf:id="67"' }), 'disk.vmdk': disk })
-  const { problems } = (await t.service.previewImport({ uploadId, networks })).report
+  const { problems } = (await t.service.previewImport({ uploadId, networks }, BY)).report
   expect(problems).toEqual([expect.stringContaining('no SATA driver')])
   const { ended } = await importUpload(t, uploadId)
   expect(ended.error).toBeNull()
@@ -187,7 +187,7 @@ const ovfLast = tar({ [DISK]: large, 'web.ovf': VMWARE_OVF })
 it('a compressed archive is described from its first bytes', async () => {
   await using t = await testVms()
   const preview = (content: Buffer) =>
-    t.service.previewImport({ head: content.subarray(0, 600_000).toString('base64'), networks })
+    t.service.previewImport({ head: content.subarray(0, 600_000).toString('base64'), networks }, BY)
   expect(await preview(backup)).toMatchObject({ name: 'shop', descriptor: { files: ['drive-virtio0'] } })
   expect(await preview(gzipSync(tar(WEB)))).toMatchObject({ descriptor: { ovf: VMWARE_OVF } })
   await expect(preview(gzipSync(ovfLast))).rejects.toThrow('Decompress the file')
@@ -204,7 +204,7 @@ describe('an archive on a web server', () => {
   ])('is described without its disks, and becomes a VM: %s', async (_, content, hasRanges) => {
     const { downloads, sent } = serving(content, { hasRanges })
     await using t = await testVms({ downloads })
-    expect(await t.service.previewImport({ url, networks })).toMatchObject({ memoryMiB: 6144 })
+    expect(await t.service.previewImport({ url, networks }, BY)).toMatchObject({ memoryMiB: 6144 })
     expect(sent.bytes < large.length).toBe(hasRanges)
     const ended = await t.ended(t.service.importFrom({ url }, { name: 'shop', networks, start: false }, BY))
     expect(ended).toMatchObject({ status: 'succeeded', kind: 'vm.download' })

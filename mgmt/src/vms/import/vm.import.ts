@@ -19,9 +19,11 @@ import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type Chain, filesOfChain } from './chain.rules.ts'
 import { missingDisks } from './contents.rules.ts'
-import { type ImportPlan, planImport } from './import.plan.ts'
+import { manifestParser } from './import.parser.ts'
+import type { ImportPlan } from './import.plan.ts'
 import type { VmImport } from './import.schema.ts'
 import { archivedFinder, verifyManifest } from './manifest.ts'
+import { inTurnOfUser, planInSandbox } from './planning.ts'
 import { ownersIn } from './preview.ts'
 import { reportOf, whyNoBoot } from './report.rules.ts'
 import { refused, type SourceFile, short } from './source.rules.ts'
@@ -146,9 +148,9 @@ export async function importVm(
   const { core, records, checks, tools } = context
   const { archives } = tools.storage
   const { uploadId, poolId, projectId } = wanted
-  const { ref, descriptor } = await archives.open(uploadId)
+  const { ref, descriptor } = await inTurnOfUser(by.name, () => archives.open(uploadId))
   const level = core.level.current()
-  const plan = planImport(descriptor, wanted, level)
+  const plan = await planInSandbox(core, { descriptor, request: wanted, level }, by)
   checkFiles(plan)
   await checks.pool(poolId)
   const config = withoutPrivileges(await configFor(context, plan))
@@ -160,7 +162,7 @@ export async function importVm(
     task: TaskContext,
   ) => {
     // The files of a compressed archive are only known now.
-    const whole = planImport(complete, wanted, level)
+    const whole = await planInSandbox(core, { descriptor: complete, request: wanted, level }, by)
     checkFiles(whole)
     const { changed, actions, problems } = reportOf(whole, ownersIn(context, record.id))
     for (const line of [...problems, ...changed, ...actions]) task.log(line)
@@ -169,7 +171,8 @@ export async function importVm(
     // its disks are intact, and their bus can be changed.
     const conflict = problems.find(problem => problem !== whyNoBoot(whole))
     if (conflict !== undefined) throw new ApiError('in_use', conflict)
-    if (wanted.verifyManifest !== false) await verifyManifest(archives, files, whole.files.needed, task)
+    const readManifest = (text: string) => core.parsers.run(manifestParser, text, { caller: `user ${by.name}` })
+    if (wanted.verifyManifest !== false) await verifyManifest(archives, readManifest, files, whole.files.needed, task)
     await runSteps(tools, record.id, steps, task)
     await insertCds(context, record.id, whole, { files, imageIds }, task)
   }

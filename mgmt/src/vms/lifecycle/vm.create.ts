@@ -85,7 +85,7 @@ async function newConfig(context: Context, wanted: VmCreate): Promise<{ hostId: 
     ...(wanted.folderId && { folderId: wanted.folderId }),
     ...(wanted.resourcePoolId && { resourcePoolId: wanted.resourcePoolId }),
     ...(wanted.cloudInit && {
-      cloudInit: await storedCloudInit(context.driver, wanted.cloudInit, { name, isNew: true }),
+      cloudInit: await storedCloudInit(context, wanted.cloudInit, { ...wanted, name, isNew: true }),
     }),
   }
   await checkQuota(core.store, wanted, amountsOfVm(config, wanted.disks.map(newStorageGiB)))

@@ -63,7 +63,12 @@ async function changesOf(context: Context, record: StoredVm, update: VmUpdate): 
   if (customisation === null) delete config.customisation
   if (cloudInit === null) delete config.cloudInit
   else if (cloudInit !== undefined)
-    config.cloudInit = await storedCloudInit(context.driver, cloudInit, { name, isNew: false }, record.config.cloudInit)
+    config.cloudInit = await storedCloudInit(
+      context,
+      cloudInit,
+      { ...record, name, isNew: false },
+      record.config.cloudInit,
+    )
   const keys = Object.keys({ ...record.config, ...config }) as (keyof VmConfig)[]
   const changed = new Set<string>(keys.filter(key => !isDeepStrictEqual(config[key], record.config[key])))
   if (name !== record.name) changed.add('name')

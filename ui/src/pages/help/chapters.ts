@@ -93,6 +93,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'ldap',
       'security',
       'secrets',
+      'sandbox',
       'maintenance',
       'updates',
       'upgrade-notes',

@@ -23,3 +23,8 @@ it('gives larger disks larger chunks, and keeps their size while a disk grows mo
   expect([kib(256), kib(257), kib(1025)]).toEqual([256, 1024, 4096])
   expect([kib(1024, 2 ** 18), kib(1025, 2 ** 18)]).toEqual([256, 4096])
 })
+
+it('refuses a long node without a name at once', async () => {
+  const text = `{"nodes":[{${' '.repeat(2 ** 21)}"content":[]}]}`
+  await expect(parseTree(Readable.from([Buffer.from(text)]), emptyTree())).rejects.toThrow('is incomplete')
+})

@@ -76,7 +76,8 @@ export async function parseTree(pieces: AsyncIterable<Buffer>, tree: Tree): Prom
     if (file === undefined) {
       const end = text.indexOf(CONTENT, at)
       if (end < 0) return 0
-      const name = /.*"name":"([^"]*)"/.exec(text.slice(at, end))?.[1] ?? ''
+      const node = text.slice(at, end)
+      const name = /^"name":"([^"]*)"/.exec(node.slice(node.lastIndexOf('"name":"')))?.[1] ?? ''
       file = { name, list: tree.get(name), count: 0 }
       return end + CONTENT.length - at
     }

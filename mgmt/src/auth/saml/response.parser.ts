@@ -1,0 +1,24 @@
+import { z } from 'zod'
+import { defineParser } from '../../core/parsers/parser.ts'
+import { type Exchange, userIn, type VerifiedResponse } from './protocol.ts'
+
+const Texts = z.array(z.string())
+
+/** It verifies the signature too, so the service has to believe its process who the user is. */
+export const samlResponseParser = defineParser<{ response: string; exchange: Exchange }, VerifiedResponse>({
+  name: 'saml-response',
+  group: 'logins',
+  parse: ({ response, exchange }) => userIn(response, exchange),
+  result: z.strictObject({
+    issuer: z.string(),
+    subject: z.string(),
+    names: Texts,
+    fullName: z.string(),
+    groups: Texts,
+    whyGroupsUnknown: z.string().optional(),
+    whyNoGroups: z.string().optional(),
+    sessionEndsAt: z.number().nullable(),
+    methods: Texts,
+    hasWeakSignature: z.boolean(),
+  }),
+})

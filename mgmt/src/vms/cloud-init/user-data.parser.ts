@@ -1,0 +1,25 @@
+import { z } from 'zod'
+import { defineParser } from '../../core/parsers/parser.ts'
+import type { VmConfig } from '../vm.schema.ts'
+import type { StoredCloudInit } from './cloud-init.schema.ts'
+import { seedFiles } from './seed.rules.ts'
+import { userDataProblem } from './user-data/user-data.parse.ts'
+
+/** Why cloud-init would not understand the user data. */
+export const userDataParser = defineParser({
+  name: 'user-data',
+  group: 'documents',
+  parse: userDataProblem,
+  result: z.string().optional(),
+})
+
+/** The files for the guest, which merge the form with the user data. */
+export const seedParser = defineParser<
+  { vmId: string; nics: VmConfig['nics']; cloudInit: StoredCloudInit },
+  Record<string, string>
+>({
+  name: 'cloud-init-seed',
+  group: 'documents',
+  parse: ({ vmId, nics, cloudInit }) => seedFiles(vmId, { nics }, cloudInit),
+  result: z.record(z.string().regex(/^(meta-data|user-data|network-config)$/), z.string()),
+})
