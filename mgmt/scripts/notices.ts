@@ -14,6 +14,8 @@ export interface PackageNotice {
 /** Some packages keep further licences in a folder, and those of code that they include beside that code. */
 const LICENCE_FILES = '{.,docs,vendor/*}/{LICEN[CS]E,[Ll]icen[cs]e,COPYING,NOTICE,AUTHORS}*'
 const PACKAGE_DIRECTORY = /^.*node_modules\/(@[^/]+\/)?[^/]+/
+/** The licence file of Node.js also covers npm, which is not in the executable. */
+const SECTION_OF_NPM = /^- npm, located at [\s\S]*?(?=^- )/m
 
 interface Manifest {
   name: string
@@ -42,7 +44,7 @@ function noticeOf(directory: string): PackageNotice {
     .filter(entry => entry.isFile() && !/\.[cm]?[jt]s$/.test(entry.name))
     .map(entry => resolve(entry.parentPath, entry.name))
     .sort()
-    .map(path => readFileSync(path, 'utf8'))
+    .map(path => readFileSync(path, 'utf8').replace(SECTION_OF_NPM, ''))
   return { name, version, licence, text: texts.join('\n\n') || declaredText(directory, manifest, licence) }
 }
 
