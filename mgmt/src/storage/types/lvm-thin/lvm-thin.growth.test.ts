@@ -46,7 +46,7 @@ it.each([0, 1, 2, 3, 4].flatMap(steps => [false, true].map(restarts => ({ steps,
     Object.assign(host, { lunBytes: 20 * GIB, steps })
     const check = started()
     await expect(check()).rejects.toThrow('interrupted')
-    await (restarts ? started() : look)()
+    await (restarts ? started() : check)()
     expect([Math.round(host.poolBytes / GIB), host.tags]).toEqual([20, []])
   },
 )
