@@ -3,6 +3,8 @@ import { projectIdOf } from '../core/api/project-id.ts'
 import type { Kind, Resource } from '../core/kinds/declarations.ts'
 import { followKind, readKind } from '../core/kinds/kind-reader.ts'
 import { allKinds } from '../core/kinds/registry.ts'
+import { ownerOf } from '../core/shares/share.rules.ts'
+import { createShares } from '../core/shares/shares.ts'
 import { networkKind, overlayNetworkKind } from '../network/network.kind.ts'
 import { routerKind } from '../network/routers/router.kind.ts'
 import { securityGroupKind } from '../network/security/security-group.kind.ts'
@@ -14,7 +16,7 @@ import type { Path } from './grants/rights.rules.ts'
 import { projectKind } from './projects/project.kind.ts'
 
 /** Deleted resources are remembered for their last events, and for the tasks that deleted them. */
-const MAX_DELETED = 10_000
+const DELETED = { total: 10_000, reserve: 0, perProject: 10_000, perUser: 10_000 }
 
 interface Links {
   /** The folder or VM that contains it. */
@@ -41,6 +43,7 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
   const vmOfVolume = new Map<string, string>()
   /** Of all kinds, including the deleted resources that are remembered. */
   const byName = new Map<string, Map<string, Item>>()
+  const shares = createShares(DELETED)
   let loading: Promise<void> | undefined
   let isLoaded = false
 
@@ -64,8 +67,8 @@ export function createInventory(core: Pick<Core, 'store' | 'hostStore' | 'events
       const gone = { ...before, config: undefined }
       deleted.set(id, gone)
       index(before, gone)
-      const [oldest] = deleted.size > MAX_DELETED ? deleted.values() : []
-      if (oldest !== undefined && deleted.delete(oldest.id)) index(oldest, undefined)
+      const evict = () => deleted.get(id) === gone && deleted.delete(id) && index(gone, undefined)
+      shares.add(ownerOf(gone), { evict })
     }
   }
   const source = <C>(kind: Kind<C>, linksOf: (config: C) => Links = () => ({})) => {
