@@ -92,6 +92,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'saml',
       'ldap',
       'security',
+      'asvs',
       'secrets',
       'sandbox',
       'maintenance',
