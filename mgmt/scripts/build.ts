@@ -42,7 +42,9 @@ async function bundle(entry: string, name: string, around: { head: string; foot:
     target: 'node26',
     format: 'cjs',
     minifySyntax: true,
-    keepNames: true,
+    // The text stays in memory twice. No `keepNames`: it makes each closure slow to create and several times as large.
+    minifyWhitespace: true,
+    lineLimit: 120,
     legalComments: 'none',
     // The addon is loaded from beside the executable; the package's own search for it is never reached.
     external: ['*.node'],
