@@ -119,6 +119,37 @@ describe('a token', () => {
     expect([await status(first, 'GET', '/vms'), await status(lasting, 'GET', '/vms')]).toEqual([401, 200])
   })
 
+  it('loses a right with the next request, whether its own grant or that of its owner is revoked', async () => {
+    await newUser('owner')
+    const grant = (name: string, to: object) =>
+      created(admin, '/grants', { name, roleId: 'viewer', projectId: 'shop', ...to })
+    const api = withSecret(await created(admin, '/tokens', { name: 'owned', role: 'none', owner: 'owner' }))
+    await grant('of-owner', { user: 'owner' })
+    await grant('of-token', { tokenId: 'owned' })
+    expect(await status(api, 'GET', '/vms/top')).toBe(200)
+    await admin.send('DELETE', '/grants/of-owner')
+    expect(await status(api, 'GET', '/vms/top')).toBe(404)
+    await grant('of-owner', { user: 'owner' })
+    expect(await status(api, 'GET', '/vms/top')).toBe(200)
+    await admin.send('DELETE', '/grants/of-token')
+    expect(await status(api, 'GET', '/vms/top')).toBe(404)
+    await admin.send('DELETE', '/grants/of-owner')
+    expect(await status(api, 'GET', '/vms/top')).toBe(403)
+  })
+
+  it('is limited to its grants as soon as its owner has lost the role, and never reads an earlier state', async () => {
+    await newUser('demoted', 'viewer')
+    await created(admin, '/grants', { roleId: 'viewer', user: 'demoted', projectId: 'shop' })
+    const api = withSecret(await created(sessionOf('demoted'), '/account/tokens', { name: 'script' }))
+    expect((await api.get('/vms/old')).config.description).toBe('')
+    await admin.send('PATCH', '/vms/old', { description: 'changed' })
+    expect((await api.get('/vms/old')).config.description).toBe('changed')
+    expect((await api.get('/vms?exactName=old')).items[0].config.description).toBe('changed')
+    await admin.send('PATCH', '/users/demoted', { role: 'none' })
+    expect(await status(api, 'GET', '/vms/old')).toBe(404)
+    expect(await names(api, '/vms')).toEqual(['deep', 'top'])
+  })
+
   it('that is personal has the grants of its owner, and a later user of that name inherits nothing', async () => {
     const api = withSecret(await created(await newUser('ben'), '/account/tokens', { name: 'ci' }))
     await created(admin, '/grants', { roleId: 'viewer', user: 'ben', projectId: 'default' })

@@ -9,11 +9,18 @@ import type { Policy } from './policy.ts'
 
 export type Holders = ReturnType<typeof createHolders>
 
+/** Each request needs them. Rights never change: a changed grant makes new ones. */
+const scopeIds = new WeakMap<Rights, readonly string[]>()
+function scopeIdsOf(rights: Rights): readonly string[] {
+  const ids = scopeIds.get(rights) ?? [...new Set([...SCOPED].flatMap(permission => [...rights.scopesOf(permission)]))]
+  scopeIds.set(rights, ids)
+  return ids
+}
+
 /** Finds the user and the projects that a caller's use of shared limits counts against. */
 export function createHolders(policy: Policy, inventory: Inventory, directory: Directory) {
   const holderWith = (user: string, rights: Rights): Holder => {
-    const scopeIds = new Set([...SCOPED].flatMap(permission => [...rights.scopesOf(permission)]))
-    const projectIds = new Set([...scopeIds].map(id => inventory.find(id)?.projectId ?? id))
+    const projectIds = new Set(scopeIdsOf(rights).map(id => inventory.find(id)?.projectId ?? id))
     return { user, projectIds: [...projectIds], isAdministrator: rights.allows('settings:write', []) }
   }
   const of = (principal: Pick<Principal, 'id' | 'role' | 'via'>): Holder => {

@@ -40,8 +40,16 @@ export function rightsFrom(
   }
 }
 
-/** What both allow: a token never exceeds its owner. */
-export const limitedBy = (own: Rights, owner: Rights): Rights => ({
-  allows: (permission, path) => own.allows(permission, path) && owner.allows(permission, path),
-  scopesOf: permission => own.scopesOf(permission).union(owner.scopesOf(permission)),
-})
+const limited = new WeakMap<Rights, { owner: Rights; both: Rights }>()
+
+/** What both allow: a token never exceeds its owner. The same two give the same object, by which more can be cached. */
+export function limitedBy(own: Rights, owner: Rights): Rights {
+  const known = limited.get(own)
+  if (known?.owner === owner) return known.both
+  const both: Rights = {
+    allows: (permission, path) => own.allows(permission, path) && owner.allows(permission, path),
+    scopesOf: permission => own.scopesOf(permission).union(owner.scopesOf(permission)),
+  }
+  limited.set(own, { owner, both })
+  return both
+}

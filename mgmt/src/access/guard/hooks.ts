@@ -1,9 +1,17 @@
 import type { FastifyInstance, FastifyRequest, HookHandlerDoneFunction } from 'fastify'
 import type { Principal } from '../../core/api/http.ts'
+import { may, type Permission } from '../../core/api/permissions.ts'
 import { checkBody } from './body.ts'
 import { accessOf, shownResponse } from './caller-access.ts'
 import { type Call, callOf, type GuardContext, lacks } from './context.ts'
 import { collectionOf, type Fields, isInPath, paramsOf, projectOfNew, refusalFor, requireHeld } from './subject.ts'
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** False when the caller's role has the route's permission: no grant matters then, and none is looked up again. */
+    mayBeMember: boolean
+  }
+}
 
 /**
  * Enforces grants and projects for all routes (adr/0095). The host that receives a request checks it, and the one
@@ -23,7 +31,7 @@ export function createGuard(context: GuardContext) {
         .then(() => check(request, callOf(context, request)))
         .then(() => done(), done)
     }
-  const isOfMember = (request: FastifyRequest) => request.access !== undefined && callOf(context, request).isMember
+  const isOfMember = (request: FastifyRequest) => request.mayBeMember && callOf(context, request).isMember
 
   const requireResource = async (request: FastifyRequest, call: Call) => {
     const refusal = refusalFor(context, request, call, await inventory.read(paramsOf(request).id))
@@ -39,17 +47,20 @@ export function createGuard(context: GuardContext) {
   }
 
   return {
-    admit(request: FastifyRequest, { role }: Principal): boolean {
+    admit(request: FastifyRequest, { role }: Principal, permission: Permission): boolean {
       if (role === 'administrator') return true
       request.access = accessOf(context, request)
       const isAlive = request.stillAllowed
       request.stillAllowed = () => isAlive() && isStillAllowed(request)
-      return callOf(context, request).isAdmitted
+      const { isMember, isAdmitted } = callOf(context, request)
+      request.mayBeMember = isMember || !may(role, permission)
+      return isAdmitted
     },
 
     /** After names are resolved. */
     beforeForwarding(app: FastifyInstance): void {
       app.decorateRequest('access', undefined)
+      app.decorateRequest('mayBeMember', false)
       app.decorateRequest('assignProject', async function (this: FastifyRequest, body: unknown) {
         const call = callOf(context, this)
         if (!hasProjects() || call.operation?.on !== 'new' || typeof body !== 'object' || body === null) return
@@ -87,7 +98,7 @@ export function createGuard(context: GuardContext) {
       )
       app.addHook('preSerialization', (request, reply, payload, done) => {
         const isWhole =
-          request.access === undefined || reply.statusCode >= 400 || typeof payload !== 'object' || payload === null
+          !request.mayBeMember || reply.statusCode >= 400 || typeof payload !== 'object' || payload === null
         done(null, isWhole ? payload : shownResponse(context, request, payload))
       })
     },

@@ -134,6 +134,7 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
   app.decorateRequest('placedBecause', undefined)
   app.addHook('onRequest', (request, reply, done) => {
     request.placedBecause = forwardedBy(request.raw)?.because
+    if (staysHere(request) && !namesHost(request)) return done()
     const by = byOf(request)
     if (by === undefined || by === 'any' || by === 'chosen') return done()
     if (by === 'named' ? !namesHost(request) : staysHere(request)) return done()

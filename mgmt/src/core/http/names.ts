@@ -1,6 +1,5 @@
 import type { FastifyInstance, FastifyRequest, preValidationAsyncHookHandler } from 'fastify'
 import { z } from 'zod'
-import { Id } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
 import { collectionOfField, collectionOfParameter } from '../api/references.ts'
 import { partsOf } from './length-limits.ts'
@@ -27,6 +26,8 @@ type Values = Record<PropertyKey, unknown>
 
 /** More than any valid request has. Beyond it nothing is looked up, and validation refuses the request. */
 const MAX_NAMES = 500
+/** What `Id` accepts. Each request is tested, and parsing takes several times as long. */
+const UUID = z.regexes.uuid()
 
 const hasIds = (schema: unknown): schema is z.ZodType =>
   schema instanceof z.core.$ZodType &&
@@ -102,7 +103,7 @@ export function resolveNames(app: FastifyInstance, lookupOf: (collection: string
     if (!(schema instanceof z.ZodType)) return
     for (const path of pathsOfNames(schema, value)) await resolve(request, place, value, path)
   }
-  const isName = (value: unknown) => typeof value === 'string' && !Id.safeParse(value).success
+  const isName = (value: unknown) => typeof value === 'string' && !UUID.test(value)
 
   // The two ids that select the host of a request. That host resolves the others.
   app.addHook('onRequest', (request, _reply, done) => {
