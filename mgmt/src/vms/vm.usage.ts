@@ -9,6 +9,7 @@ import type { StoredVm, VmRecords } from './vm.store.ts'
 
 const ref = (vm: StoredVm): ResourceRef => ({ kind: 'vms', id: vm.id, name: vm.name })
 const OFF: readonly PowerState[] = ['off', 'crashed']
+const NOT_RUNNING: readonly PowerState[] = [...OFF, 'unknown']
 
 /** Which VM uses which resource, read from the VMs' configs. `powerOf` returns the state known now. */
 export function usageOf(
@@ -51,11 +52,13 @@ export function usageOf(
       [...records.complete()].flatMap(vm => vm.config.nics.filter(nic => nic.networkId === id).map(() => ref(vm))),
     vmsOnHost(hostId) {
       // Hosts are listed before the VMs are loaded, and no decision depends on this count.
-      const own = [...records.all()].filter(vm => vm.hostId === hostId)
-      return {
-        total: own.length,
-        running: own.filter(vm => !['off', 'crashed', 'unknown'].includes(powerOf(vm))).length,
+      const count = { total: 0, running: 0 }
+      for (const vm of records.all()) {
+        if (vm.hostId !== hostId) continue
+        count.total += 1
+        if (!NOT_RUNNING.includes(powerOf(vm))) count.running += 1
       }
+      return count
     },
   }
 }

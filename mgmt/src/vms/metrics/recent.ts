@@ -37,10 +37,12 @@ export function trailAfter(trail: Trail | undefined, config: VmConfig, entry: En
 
 function ratesOf(entries: readonly Entry[], id: string): DiskRates[] {
   const seen = entries.flatMap(({ at, disks }) => disks.filter(disk => disk.id === id).map(disk => ({ at, ...disk })))
-  const [first, last] = [seen[0], seen.at(-1)]
+  const [first] = seen
+  const last = seen.at(-1)
   if (first === undefined || last === undefined || last.at <= first.at || last.ops < first.ops) return []
   const seconds = (last.at - first.at) / 1000
-  const [ops, waitMs] = [last.ops - first.ops, last.waitMs - first.waitMs]
+  const ops = last.ops - first.ops
+  const waitMs = last.waitMs - first.waitMs
   const requests = ops + last.flushes - first.flushes
   return [
     {
@@ -53,14 +55,25 @@ function ratesOf(entries: readonly Entry[], id: string): DiskRates[] {
   ]
 }
 
+/** A loop, because the dashboard asks for each series of thousands of VMs. */
+function averageOf(entries: readonly Entry[], name: keyof VmPoint): number | null {
+  let sum = 0
+  let count = 0
+  for (const { point } of entries) {
+    const value = point[name]
+    if (Number.isNaN(value)) continue
+    sum += value
+    count += 1
+  }
+  return count === 0 ? null : sum / count
+}
+
 /** Undefined until there are enough samples under the current limits. */
 export function recentLoad(trail: Trail | undefined, config: VmConfig | undefined): RecentLoad | undefined {
   if (trail === undefined || config === undefined || !isCurrent(trail, config)) return undefined
   const { entries } = trail
   if (entries.length < LEAST) return undefined
-  const averages = VM_SERIES.map(name => {
-    const values = entries.map(({ point }) => point[name]).filter(value => !Number.isNaN(value))
-    return [name, values.length === 0 ? null : values.reduce((sum, value) => sum + value) / values.length]
-  })
-  return { ...Object.fromEntries(averages), disks: config.disks.flatMap(({ id }) => ratesOf(entries, id)) }
+  const load = { disks: config.disks.flatMap(({ id }) => ratesOf(entries, id)) } as RecentLoad
+  for (const name of VM_SERIES) load[name] = averageOf(entries, name)
+  return load
 }
