@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { unlessAborted } from '../core/lib/deadline.ts'
 import type { StreamSpec, Worker, Workers } from '../core/workers/workers.ts'
 import type { ObservedVm, VmDriver } from './vm.driver.ts'
 
@@ -54,7 +53,8 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
   let readingAll: Worker | undefined
 
   const notify = (id: string | undefined) => {
-    onChange(id)
+    // A read may end after the service has stopped.
+    if (!workers.signal.aborted) onChange(id)
     for (const check of waiting) check()
   }
   const note = (id: string, vm: ObservedVm | undefined, sequence: number) => {
@@ -66,7 +66,7 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
     notify(id)
   }
   const markUnknown = (error: unknown): never => {
-    if (known && !workers.signal.aborted) {
+    if (known) {
       known = false
       notify(undefined)
     }
@@ -74,7 +74,7 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
   }
   const readAll = async () => {
     const sequence = ++refreshes
-    const vms = await unlessAborted(driver.list(), workers.signal).catch(markUnknown)
+    const vms = await driver.list().catch(markUnknown)
     const wasKnown = known
     known = true
     const ids = new Set(vms.map(vm => vm.id))
@@ -90,10 +90,11 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
   }
   const readingChanged = workers.addKeyed('vm-changes', {
     title: 'Reading the state of changed VMs',
+    mayHang: true,
     async run(id, { signal }) {
       await delay(DEBOUNCE_MS, undefined, { signal })
       if (!changedIds.delete(id)) return
-      await unlessAborted(read(id), signal).catch(error => {
+      await read(id).catch(error => {
         readingAll?.wake()
         markUnknown(error)
       })
@@ -177,6 +178,7 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
         everyMs: REFRESH_MS,
         retryMs: RETRY_MS,
         maxRetryMs: RETRY_MS,
+        mayHang: true,
         async run({ again }) {
           const needsSecondRead = hasReconnected
           hasReconnected = false

@@ -1,4 +1,3 @@
-import { unlessAborted } from '../../core/lib/deadline.ts'
 import type { Workers } from '../../core/workers/workers.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import { reachableAddresses } from './addresses.rules.ts'
@@ -64,7 +63,8 @@ export function createGuestAddresses(
       workers.add('guest-addresses', {
         title: 'Asking guests for their IP addresses',
         everyMs: INTERVAL_MS,
-        run: ({ signal }) => unlessAborted(refresh(), signal),
+        mayHang: true,
+        run: refresh,
       })
     },
   }

@@ -1,6 +1,5 @@
 import type { Metrics } from '../../core/api/common.schema.ts'
 import type { Core } from '../../core/api/ports.ts'
-import { unlessAborted } from '../../core/lib/deadline.ts'
 import { FINE_SECONDS, History } from '../../core/metrics/history.ts'
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import type { RecentLoad, VmCounters } from '../../monitoring.port.ts'
@@ -48,7 +47,9 @@ export function createSampler(
   const sampleAll = async () => {
     // The counters are read when the call begins, however long a busy hypervisor then takes.
     const at = Date.now()
-    const samples = anyRuns() ? await unlessAborted(driver.samples(), core.workers.signal) : []
+    const samples = anyRuns() ? await driver.samples() : []
+    // The archive is closed after a stop.
+    if (core.workers.signal.aborted) return
     const points = new Map<string, VmPoint>()
     const readings = new Map<string, Readings>()
     const longer = new Map<string, Trail>()
@@ -85,6 +86,7 @@ export function createSampler(
         maxRetryMs: SAMPLE_MS,
         // One more run after the last VM has stopped drops its values.
         when: () => before.size > 0 || anyRuns(),
+        mayHang: true,
         run: sampleAll,
       })
     },
