@@ -8,10 +8,11 @@ import { SimService } from '../lib/service.ts'
 import { cpuMicroseconds } from './cpu-time.ts'
 import { type Figure, figure } from './goals.ts'
 import { type LoadResult, load, type Target } from './load.ts'
+import { sized } from './scale.ts'
 
-const VMS = 1000
-const ROUNDS = 5
-const SECONDS = 3
+const VMS = sized(1000, 5)
+const ROUNDS = sized(5, 1)
+const SECONDS = sized(3, 0.2)
 const CONNECTIONS = 8
 
 /** Key and certificate of the running service, in one file, so that both servers do the same cryptography. */

@@ -2,8 +2,9 @@ import { hash } from 'node:crypto'
 import { closeSync, ftruncateSync, openSync, readdirSync, readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { exec } from '../../mgmt/src/system/exec.ts'
+import { sized } from './scale.ts'
 
-export const IMAGE_BYTES = 1024 ** 3
+export const IMAGE_BYTES = sized(1024, 32) * 2 ** 20
 const DATA_BYTES = 0.75 * IMAGE_BYTES
 const [BLOCK, WRITE_BYTES] = [4096, 64 * 1024]
 const SLOW = { timeoutMs: 600_000 }

@@ -11,8 +11,11 @@ import { backupRequest, exportQcow2, NEVER } from '../../mgmt/src/testing/backup
 import type { LocalEngine } from '../../mgmt/src/testing/backups/local-engine.ts'
 import { cheapRepository, opened } from '../../mgmt/src/testing/backups/repository.ts'
 import { type Figure, figure } from './goals.ts'
+import { sized } from './scale.ts'
 
-const [CHUNKS, CHUNK_BYTES] = [2 ** 20, 256 * 1024]
+const CHUNKS = sized(2 ** 20, 2 ** 10)
+const CHUNK_BYTES = 256 * 1024
+const CHANGED_MIB = sized(256, 4)
 const DISK = { kind: 'disk', name: 'vda', sizeBytes: CHUNKS * CHUNK_BYTES, chunkBytes: CHUNK_BYTES } as const
 /** About as large as the index files that restic writes. */
 const [BLOBS_PER_PACK, PACKS_PER_INDEX] = [128, 390]
@@ -66,7 +69,7 @@ export async function backupsAtScale(local: LocalEngine, data: string): Promise<
   for (const times of [1, 10]) {
     for (; indexed < times; indexed++) await indexDisk(files)
     // Shifted, so that its chunks are new each time.
-    await exec('qemu-io', ['-t', 'unsafe', '-c', `write -s ${data} ${times * 4096} 256M`, path])
+    await exec('qemu-io', ['-t', 'unsafe', '-c', `write -s ${data} ${times * 4096} ${CHANGED_MIB}M`, path])
     await using exported = await exportQcow2(path)
     const engine = local.host(`host-${times}`)
     const request = backupRequest({ parentId, disks: [{ ...exported.source, sizeBytes: DISK.sizeBytes }] })

@@ -4,9 +4,10 @@ import { SimService } from '../lib/service.ts'
 import { lqxVariables, Workstation } from '../lib/workstation.ts'
 import { type Figure, figure } from './goals.ts'
 import { quantile } from './load.ts'
+import { sized } from './scale.ts'
 
-const VMS = 100
-const RUNS = 21
+const VMS = sized(100, 2)
+const RUNS = sized(21, 1)
 
 /** Medians in milliseconds, as the shell measures them. */
 async function timed(user: Workstation, command: string) {

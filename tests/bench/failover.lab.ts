@@ -10,8 +10,9 @@ import { ProtectedVms } from '../system/protected-vms.ts'
 import { HAS_CAUGHT_UP } from '../system/stages/high-availability.ts'
 import { BRAVO, CHARLIE, soon } from '../system/three-hosts.ts'
 import { type Failovers, RESULT } from './failover.ts'
+import { sized } from './scale.ts'
 
-const ROUNDS = Number(process.env.ROUNDS ?? 20)
+const ROUNDS = Number(process.env.ROUNDS ?? sized(20, 1))
 const BMC_ROUNDS = Number(process.env.BMC_ROUNDS ?? ROUNDS)
 
 async function memoryOfGuard(machine: Machine): Promise<Failovers['guardMiB']> {

@@ -5,8 +5,9 @@ import { inRepo } from '../lib/paths.ts'
 import { type Figure, figure } from './goals.ts'
 import { measureInLab } from './in-lab.ts'
 import { quantile } from './load.ts'
+import { sized } from './scale.ts'
 
-const SEEDS = Number(process.env.SEEDS ?? 10_000)
+const SEEDS = Number(process.env.SEEDS ?? sized(10_000, 2))
 export const RESULT = inRepo('build/bench-failover.json')
 
 /** What `failover.lab.ts` has measured. */
@@ -45,9 +46,7 @@ export async function benchFencing(): Promise<Figure[]> {
   ]
 }
 
-/** Three hosts in containers. Needs root. */
-export async function benchFailover(): Promise<Figure[]> {
-  const { seconds, bmcSeconds, guardMiB } = measureInLab<Failovers>('failover', RESULT)
+export function failoverFigures({ seconds, bmcSeconds, guardMiB }: Failovers): Figure[] {
   const sorted = seconds.toSorted((a, b) => a - b)
   const time = {
     key: 'failover.watchdog',
@@ -77,3 +76,6 @@ export async function benchFailover(): Promise<Figure[]> {
     figure(memory, guardMiB.own, { atMost: 40 }),
   ]
 }
+
+/** Three hosts in containers. Needs root. */
+export const benchFailover = async (): Promise<Figure[]> => failoverFigures(measureInLab('failover', RESULT))

@@ -4,10 +4,11 @@ import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { type Figure, figure } from './goals.ts'
 import { cpuTimes, load, quantile, type Target } from './load.ts'
+import { sized } from './scale.ts'
 
-const ROUNDS = 30
-/** Elapsed time, and processor time. */
-const [ROUND_SECONDS, ROUND_CPU_MS] = [0.2, 20]
+const ROUNDS = sized(30, 1)
+const ROUND_SECONDS = 0.2
+const ROUND_CPU_MS = 20
 
 /** Milliseconds for a request. */
 interface Round {

@@ -1,11 +1,15 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync, rmSync } from 'node:fs'
 import { inRepo } from '../lib/paths.ts'
+import { IS_BRIEF } from './scale.ts'
+
+export const readResult = <T>(file: string): T => JSON.parse(readFileSync(file, 'utf8'))
 
 /** Runs `<name>.lab.ts`, and returns what it has written to the file `result`. */
 export function measureInLab<T>(name: string, result: string): T {
   rmSync(result, { force: true })
   const args = ['run', '--config', inRepo('tests/bench/lab.config.ts'), '--reporter=verbose', `${name}.lab.ts`]
-  execFileSync(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), stdio: ['ignore', 2, 2] })
-  return JSON.parse(readFileSync(result, 'utf8'))
+  const env = { ...process.env, BRIEF: IS_BRIEF ? '1' : '0' }
+  execFileSync(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), env, stdio: ['ignore', 2, 2] })
+  return readResult(result)
 }

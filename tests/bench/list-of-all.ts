@@ -5,8 +5,11 @@ import { manyHosts } from '../../mgmt/src/testing/many-hosts.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { type Figure, figure } from './goals.ts'
 import { quantile } from './load.ts'
+import { sized } from './scale.ts'
 
-const [HOSTS, VMS, ROUNDS] = [64, 2_500, 200]
+const HOSTS = sized(64, 2)
+const VMS = sized(2_500, 10)
+const ROUNDS = sized(200, 2)
 
 /** Milliseconds of processor time of this thread, which other work on the computer hardly changes. */
 const used = () => {

@@ -11,6 +11,7 @@ import { benchCluster } from './cluster.ts'
 import { benchCommandLine } from './command-line.ts'
 import { benchFailover, benchFencing } from './failover.ts'
 import { type Figure, HEADER, row } from './goals.ts'
+import { benchIdleHost } from './idle-host.ts'
 import { benchLifecycle } from './lifecycle.ts'
 import { benchManyVms } from './many-vms.ts'
 import { benchMap } from './map.ts'
@@ -21,6 +22,7 @@ import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
 import { benchPermissions } from './permissions.ts'
 import { writeMeasurement } from './readme.ts'
+import { IS_BRIEF } from './scale.ts'
 import { benchStore } from './store.ts'
 import { benchTerraform } from './terraform.ts'
 import { benchUi } from './ui.ts'
@@ -31,6 +33,7 @@ import { benchWrites } from './writes.ts'
  * runs some of the parts below. Results: build/bench.json.
  */
 const PARTS: Record<string, () => Promise<Figure[]>> = {
+  idle: benchIdleHost,
   api: benchApi,
   cluster: benchCluster,
   lqx: benchCommandLine,
@@ -82,4 +85,4 @@ const machine = `${cpus().length} CPUs (${cpus()[0]?.model.trim() ?? 'unknown'})
 mkdirSync(inRepo('build'), { recursive: true })
 writeFileSync(inRepo('build/bench.json'), `${JSON.stringify({ at, machine, figures }, undefined, 2)}\n`)
 process.stdout.write(`Measured on ${machine}:\n\n${[...HEADER, ...rows].join('\n')}\n`)
-writeMeasurement(inRepo('tests/bench/README.md'), { computer: machine, rows }, Object.keys(PARTS))
+if (!IS_BRIEF) writeMeasurement(inRepo('tests/bench/README.md'), { computer: machine, rows }, Object.keys(PARTS))

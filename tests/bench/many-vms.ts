@@ -4,13 +4,19 @@ import { PASSWORD, SimService } from '../lib/service.ts'
 import { type Figure, figure } from './goals.ts'
 import { cpuTimes, quantile } from './load.ts'
 import { processorTime } from './page-time.ts'
+import { sized } from './scale.ts'
 import { withVms } from './stored-vms.ts'
 
-const [LISTED, SNAPSHOTS_EACH] = [2_500, 20]
-const PAGE = 1_000
+const LISTED = sized(2_500, 5)
+const SNAPSHOTS_EACH = sized(20, 1)
+const PAGE = sized(1_000, 3)
 /** Of processor time, for each page. */
-const PAGE_MS = 4_000
-const SHOWN = 10_000
+const PAGE_MS = sized(4_000, 50)
+const SHOWN = sized(10_000, 120)
+/** Each matches other VMs than the one before it. */
+const FILTERS = sized(['vm-07', 'vm-01', 'vm-0999', 'vm-08', 'vm-00001', 'vm-05', 'vm-066'], ['vm-001', 'vm-00001'])
+const SCROLL_MS = sized(3_000, 100)
+const FILTER_DEADLINE_MS = 60_000
 
 /** All VMs of an installation with many snapshots, page by page as the UI reads them. */
 async function benchList(): Promise<Figure> {
@@ -53,12 +59,14 @@ const filterBy = async (page: Page, text: string) =>
     const begin = performance.now()
     set.call(input, ${JSON.stringify(text)})
     input.dispatchEvent(new Event('input', { bubbles: true }))
-    for (;;) {
+    let names = []
+    while (performance.now() - begin < ${FILTER_DEADLINE_MS}) {
       await new Promise(requestAnimationFrame)
-      const names = [...document.querySelectorAll('tbody a')].map(link => link.textContent)
-      if (names.length > 0 && names.every(name => name.includes(${JSON.stringify(text)}))) break
+      // Further links in a row lead to its host.
+      names = [...document.querySelectorAll('tbody tr[data-row-index]')].map(row => row.querySelector('a').textContent)
+      if (names.length > 0 && names.every(name => name.includes(${JSON.stringify(text)}))) return performance.now() - begin
     }
-    return performance.now() - begin
+    throw new Error('the filter ${text} shows ' + names.join(', '))
   })()`)
 
 /** Frames and seconds while the table is scrolled by some rows in each frame. */
@@ -67,7 +75,7 @@ const scroll = async (page: Page) =>
     const scroller = document.querySelector('table').parentElement
     const begin = performance.now()
     let frames = 0
-    while (performance.now() - begin < 3000) {
+    while (performance.now() - begin < ${SCROLL_MS}) {
       scroller.scrollTop += 150
       await new Promise(requestAnimationFrame)
       frames += 1
@@ -92,7 +100,7 @@ async function benchPage(): Promise<Figure[]> {
     const used = await processorTime(page)
     const times: number[] = []
     const waits: number[] = []
-    for (const text of ['vm-07', 'vm-0', 'vm-0999', 'vm-09', 'vm-00001', 'vm-05', 'vm-055']) {
+    for (const text of FILTERS) {
       const before = await used()
       waits.push(await filterBy(page, text))
       times.push((await used()) - before)

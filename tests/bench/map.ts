@@ -9,23 +9,24 @@ import { threadMicroseconds } from './cpu-time.ts'
 import { type Figure, figure } from './goals.ts'
 import { quantile } from './load.ts'
 import { processorTime } from './page-time.ts'
+import { sized } from './scale.ts'
 import { withVms } from './stored-vms.ts'
 
-const HOSTS = Array.from({ length: 64 }, (_, index) => `host-${index + 1}`)
-const VMS = 5_000
-const LOADS = 7
+const HOSTS = Array.from({ length: sized(64, 3) }, (_, index) => `host-${index + 1}`)
+const VMS = sized(5_000, 9)
+const LOADS = sized(7, 1)
 /** Ten seconds or more, so that refreshes of the map are among them. */
-const FRAMES = 600
+const FRAMES = sized(600, 5)
 const OF = `the map of ${HOSTS.length} hosts and ${VMS} VMs`
 
 /** Only running VMs have tiles. */
 async function startAll(api: ApiClient): Promise<void> {
   const vms = async () => (await api.get<ClusterMap>('/api/v1/cluster/map')).hosts.flatMap(host => host.vms)
-  const patiently = { deadlineMs: 600_000, everyMs: 2_000 }
-  await until('all VMs are known', async () => (await vms()).every(({ power }) => power !== 'unknown'), patiently)
+  const slowly = { deadlineMs: 600_000, everyMs: 2_000 }
+  await until('all VMs are known', async () => (await vms()).every(({ power }) => power !== 'unknown'), slowly)
   for (const { id, power } of await vms()) if (power === 'off') await api.post(`/api/v1/vms/${id}/actions/start`)
   const running = async () => (await vms()).filter(({ power, busy }) => power === 'running' && !busy).length
-  await until('all VMs run', async () => (await running()) === VMS, patiently)
+  await until('all VMs run', async () => (await running()) === VMS, slowly)
 }
 
 /** Resolves after the frame in which every host in the window has its tiles. */

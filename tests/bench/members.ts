@@ -7,10 +7,11 @@ import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { cpuMicroseconds } from './cpu-time.ts'
 import { type Figure, figure } from './goals.ts'
+import { sized } from './scale.ts'
 
-const IDLE_MS = 60_000
+const IDLE_MS = sized(60_000, 500)
 /** Time after a start until background work has ended. */
-const SETTLE_MS = 20_000
+const WARM_UP_MS = sized(20_000, 0)
 const MIB = 1024
 
 /** A process and all of its descendants. */
@@ -52,7 +53,7 @@ export async function benchMembers(): Promise<Figure[]> {
     })
 
     // The measurement is about idle time.
-    await pause(SETTLE_MS)
+    await pause(WARM_UP_MS)
     const [ofMember, ofAlone] = [family(member.pid), family(alone.pid)]
     const before = { member: cpuOf(ofMember), alone: cpuOf(ofAlone), at: performance.now() }
     await pause(IDLE_MS)

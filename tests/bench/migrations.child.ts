@@ -14,13 +14,15 @@ import { HOST_NAME, StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { BRAVO, BUSY_MS, soon } from '../system/three-hosts.ts'
 import type { Measured, Migration } from './migrations.ts'
+import { sized } from './scale.ts'
 
 /** Runs in a lab, and writes what it has measured to the file that its argument names. */
 
-const SMALL = { vms: 20, memoryMiB: 128 }
-const DATA_MIB = 800
+const SMALL = { vms: sized(20, 2), memoryMiB: 128 }
+const DATA_MIB = sized(800, 16)
+const LARGE_MIB = sized(1024, 256)
 /** Odd: ours end on bravo, where the bare ones begin. */
-const RUNS = 5
+const RUNS = sized(5, 1)
 const LONG_MS = 900_000
 
 interface Side {
@@ -87,7 +89,7 @@ async function backAndForth(first: Side, second: Side, move: (from: Side, to: Si
 }
 
 async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measured['large']> {
-  const vm = await create('large', 1024)
+  const vm = await create('large', LARGE_MIB)
   {
     using serial = await guestConsole(context, vm)
     // Every page that is not empty is sent, so repeating 8 MiB gains nothing.

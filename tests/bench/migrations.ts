@@ -1,10 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
 import { setup as prepareLabs } from '../containers/lab/setup.ts'
 import { inRepo } from '../lib/paths.ts'
 import { type Figure, figure } from './goals.ts'
+import { readResult } from './in-lab.ts'
 import { quantile } from './load.ts'
 
+export const PROGRAM = inRepo('tests/bench/migrations.child.ts')
+export const RESULT = inRepo('build/bench-migrations.json')
 const DEADLINE_MS = 1_800_000
 
 /** In milliseconds. */
@@ -21,9 +23,8 @@ export interface Measured {
 /** Live migrations between two hosts in containers, whose guests are emulated. Needs root. */
 export async function benchMigrations(): Promise<Figure[]> {
   const removeLabs = await prepareLabs()
-  const file = inRepo('build/bench-migrations.json')
   try {
-    execFileSync(inRepo('image/containers/lab.sh'), [inRepo('tests/bench/migrations.child.ts'), file], {
+    execFileSync(inRepo('image/containers/lab.sh'), [PROGRAM, RESULT], {
       env: { ...process.env, LAB_NODE: process.execPath },
       stdio: ['ignore', 2, 2],
       timeout: DEADLINE_MS,
@@ -31,7 +32,7 @@ export async function benchMigrations(): Promise<Figure[]> {
   } finally {
     removeLabs()
   }
-  return figuresOf(JSON.parse(readFileSync(file, 'utf8')))
+  return migrationFigures(readResult(RESULT))
 }
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`
@@ -41,7 +42,7 @@ const median = (all: readonly Migration[], key: keyof Migration) =>
     0.5,
   )
 
-function figuresOf({ evacuation, large: { dataMiB, ours, bare } }: Measured): Figure[] {
+export function migrationFigures({ evacuation, large: { dataMiB, ours, bare } }: Measured): Figure[] {
   const { vms, memoryMiB, together, oneByOne } = evacuation
   const [took, bareTook] = [median(ours, 'took'), median(bare, 'took')]
   const [paused, barePaused] = [median(ours, 'paused'), median(bare, 'paused')]

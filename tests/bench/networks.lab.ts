@@ -13,9 +13,14 @@ import { probesOf } from '../system/probes.ts'
 import { APP, eventually, OUTSIDE, type RoutedSite, routedSite, UPLINK } from '../system/routed-site.ts'
 import { BRAVO, BUSY_MS, CHARLIE } from '../system/three-hosts.ts'
 import { type NetworkResults, RESULT } from './networks.ts'
+import { sized } from './scale.ts'
 
-const ROUNDS = Number(process.env.ROUNDS ?? 3)
-const [VMS, LOCAL_VMS, NETWORKS, GROUPS, RULES] = [100, 10, 10, 200, 5]
+const ROUNDS = Number(process.env.ROUNDS ?? sized(3, 1))
+const VMS = sized(100, 4)
+const LOCAL_VMS = sized(10, 2)
+const NETWORKS = sized(10, 1)
+const GROUPS = sized(200, 2)
+const RULES = 5
 const UNITS = ['limiquantixd', 'limiquantix-ovn-northd', 'limiquantix-ovn-controller', 'limiquantix-ovn-databases']
 const RULES_OF_GUESTS = [
   { direction: 'outbound' },
@@ -126,7 +131,7 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     return Math.max(...times.map((time, index) => time - (times[index - 1] ?? time)))
   }
 
-  it('has 1,000 adapters and 200 groups behind a router', async () => {
+  it('has many adapters and groups behind a router', async () => {
     for (const other of [BRAVO, CHARLIE]) await hosts.bootAndJoin(other)
     results.idleMB = await megabytesOf(hosts.first, 'limiquantix-ovn-*')
     await site.build()

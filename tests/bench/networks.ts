@@ -28,7 +28,16 @@ const atMost = (key: string, what: string, value: number, limit: number, unit: s
     atMost: limit,
   })
 
-function networkFigures({ idleMB, loadedMB, overlaps, ended, lost, load, pauses, ...times }: NetworkResults): Figure[] {
+export function networkFigures({
+  idleMB,
+  loadedMB,
+  overlaps,
+  ended,
+  lost,
+  load,
+  pauses,
+  ...times
+}: NetworkResults): Figure[] {
   const slowest = (key: keyof typeof times, what: string, limit: number, method: string) => {
     const note = `slowest of ${times[key].length}, fastest ${Math.min(...times[key]).toFixed(1)} s; ${method}; load average ${load.toFixed(0)}`
     return atMost(key, what, Math.max(...times[key]), limit, 's', note)

@@ -2,8 +2,9 @@ import { SIGNING_SECRET, webReceiver } from '../../mgmt/src/testing/receivers.ts
 import { SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import { type Figure, figure } from './goals.ts'
+import { sized } from './scale.ts'
 
-const ALERTS = 10
+const ALERTS = sized(10, 1)
 
 /** From the time in an alert to its arrival. The simulator does not shorten the sender's rounds. */
 export async function benchNotifications(): Promise<Figure[]> {

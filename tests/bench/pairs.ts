@@ -4,8 +4,9 @@ import { unpackImage } from '../../image/unpack.ts'
 import { inRepo } from '../lib/paths.ts'
 import { type Figure, figure } from './goals.ts'
 import { quantile } from './load.ts'
+import { sized } from './scale.ts'
 
-const PAIRS = 40
+const PAIRS = sized(40, 1)
 const DEADLINE_MS = 1_800_000
 
 /** Milliseconds for the same VM, created and started by the service and by virsh. */

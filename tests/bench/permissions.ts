@@ -11,11 +11,14 @@ import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { type Figure, figure } from './goals.ts'
 import { cpuTimes, quantile } from './load.ts'
+import { sized } from './scale.ts'
 import { withVms } from './stored-vms.ts'
 
-const [PROJECTS, GRANTS, VMS] = [200, 2_000, 10_000]
-const REVOCATIONS = 10
-const SAMPLE_MS = 6_000
+const PROJECTS = sized(200, 2)
+const GRANTS = sized(2_000, 4)
+const VMS = sized(10_000, 10)
+const REVOCATIONS = sized(10, 1)
+const SAMPLE_MS = sized(6_000, 100)
 
 async function storeProjects(stateDir: string): Promise<void> {
   const now = new Date().toISOString()

@@ -9,10 +9,11 @@ import type { Store } from '../../mgmt/src/core/store/store.ts'
 import { etcdMembers } from '../../mgmt/src/testing/etcd.ts'
 import { cpuMicroseconds } from './cpu-time.ts'
 import { type Figure, figure } from './goals.ts'
+import { sized } from './scale.ts'
 
-const RECORDS = 201
-const COPIED = 10_000
-const IDLE_S = 20
+const RECORDS = sized(201, 3)
+const COPIED = sized(10_000, 10)
+const IDLE_S = sized(20, 0.5)
 /** As large as the record of a VM. */
 const VALUE = { name: 'web', config: { text: 'x'.repeat(1_500) } }
 

@@ -4,8 +4,9 @@ import { accessTo } from '../lib/automation/workspace.ts'
 import { SimService } from '../lib/service.ts'
 import { threadMicroseconds } from './cpu-time.ts'
 import { type Figure, figure } from './goals.ts'
+import { sized } from './scale.ts'
 
-const VMS = 500
+const VMS = sized(500, 2)
 
 const CONFIGURATION = `resource "limiquantix_vm" "many" {
   count      = ${VMS}

@@ -4,7 +4,7 @@ import { inRepo } from './paths.ts'
 /** Tests that are beside the file that they test. */
 export const BESIDE_SOURCES = [
   '{mgmt,ui,automation,kernel-config,image,installer,pxe}/**/*.test.{ts,tsx}',
-  'tests/{fuzz,lib,powercut}/**/*.test.ts',
+  'tests/{bench,fuzz,lib,powercut}/**/*.test.ts',
 ]
 
 /** `x.host.test.ts` runs inside a host, started by the project `containers`. */
@@ -25,6 +25,6 @@ const KILLS = /\/testing\/death\.ts'/
 export function integrationFiles(): string[] {
   return globSync(BESIDE_SOURCES, { cwd: inRepo('.'), exclude: NOT_HERE }).filter(path => {
     const text = readFileSync(inRepo(path), 'utf8')
-    return [SLOW_HELPERS, CHILD_PROGRAM, KILLS].some(pattern => pattern.test(text))
+    return path.startsWith('tests/bench/') || [SLOW_HELPERS, CHILD_PROGRAM, KILLS].some(pattern => pattern.test(text))
   })
 }
