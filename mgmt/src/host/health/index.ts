@@ -1,3 +1,2 @@
-export { hostHealthRoutes } from './health.routes.ts'
 export { createHealth, type Health, type HealthCheck } from './health.ts'
 export { createSupervisor, type Supervisor } from './supervisor.ts'

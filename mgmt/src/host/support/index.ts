@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
-import { hostHealthRoutes } from '../health/index.ts'
+import { hostHealthRoutes } from './health.routes.ts'
 import { createLinuxSupportDriver } from './support.driver.linux.ts'
 import { createSimSupportDriver } from './support.driver.sim.ts'
 import { supportRoutes } from './support.routes.ts'

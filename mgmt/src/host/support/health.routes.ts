@@ -1,8 +1,8 @@
 import { IdParams } from '../../core/api/common.schema.ts'
 import { notFound } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { HealthReport } from '../health/health.schema.ts'
 import type { HostPort } from '../overview/host.port.ts'
-import { HealthReport } from './health.schema.ts'
 
 /** `GET /hosts/{id}/health`. Its errors are those of the journal, and need the same permission. */
 export const hostHealthRoutes =
