@@ -2,7 +2,7 @@ import type { KernelCounters } from '../../system/libvirt/qemu-counters.ts'
 import type { RunningDomain } from '../../system/libvirt/running-domains.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import type { VmSample } from '../vm.driver.ts'
-import { type QemuReport, qemuReportOf, sampleOf } from './samples.parse.ts'
+import { type QemuReport, qemuReportOf, sampleOf } from './qemu-report.ts'
 
 /** A guest that has used less CPU time than this has hardly changed its memory. It is 1 % of a sample's five seconds. */
 const CPU_BETWEEN_QUERIES_NS = 50e6
