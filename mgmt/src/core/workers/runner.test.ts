@@ -159,6 +159,19 @@ describe('workers', () => {
     expect(workers.states()).toMatchObject([{ status: 'waiting' }])
   })
 
+  it('keep the pause of a key that has nothing left to do', async () => {
+    const { workers } = setUp()
+    const run = vi.fn()
+    const worker = workers.addKeyed('each', { title, pauseMs: 500, run })
+    for (let ms = 0; ms < 1_200; ms += 10) {
+      worker.wake('a')
+      await pass(10)
+    }
+    expect(run).toHaveBeenCalledTimes(3)
+    await worker.run('b')
+    expect(run).toHaveBeenCalledTimes(4)
+  })
+
   it('recover until they succeed, and are not idle before', async () => {
     const { workers } = setUp()
     const run = vi.fn().mockRejectedValueOnce(new Error('unavailable')).mockRejectedValueOnce(new Error('unavailable'))

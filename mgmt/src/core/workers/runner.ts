@@ -37,25 +37,29 @@ export function createWorkers(events: EventHub, log: Logger): Workers {
     const scope = currentScope()
     const record = workerRecord(name, options, log)
     const loops = new Map<string, Loop>()
-    const loopOf = (key: string): Loop => {
-      const loop =
-        loops.get(key) ??
-        createLoop({
-          timing: options,
-          signal,
-          scope,
-          async run(context) {
-            if (after !== undefined) await after
-            if (!signal.aborted) await behaviour.run(key, context, record)
-          },
-          onEnd() {
-            if (key !== ONLY && loop.isOver()) loops.delete(key)
-            checkIdle()
-          },
-        })
+    const addLoop = (key: string): Loop => {
+      let pause: NodeJS.Timeout | undefined
+      const forget = () => key !== ONLY && loop.isOver() && loops.delete(key)
+      const loop = createLoop({
+        timing: options,
+        signal,
+        scope,
+        async run(context) {
+          if (after !== undefined) await after
+          if (!signal.aborted) await behaviour.run(key, context, record)
+        },
+        onEnd() {
+          // A key is kept during its pause, because a new loop would run at once.
+          clearTimeout(pause)
+          if (options.pauseMs === undefined) forget()
+          else if (key !== ONLY) pause = setTimeout(forget, options.pauseMs).unref()
+          checkIdle()
+        },
+      })
       loops.set(key, loop)
       return loop
     }
+    const loopOf = (key: string): Loop => loops.get(key) ?? addLoop(key)
     return {
       signal,
       loopOf,
