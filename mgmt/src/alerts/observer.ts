@@ -14,6 +14,8 @@ import type { StoppedHosts } from './stopped-hosts.ts'
 
 /** A source that hangs, such as a disk that is failing, must not keep the others from being reported. */
 const SOURCE_TIMEOUT_MS = 10_000
+/** The cluster may stay read-only until just before the next observation. */
+const READ_ONLY_MARGIN_MS = 30_000
 
 /** A stable id, so that two hosts that see the same problem write the same record. */
 const alertId = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>) => idFromName(`${kind} ${subject}`)
@@ -47,6 +49,7 @@ export function createObserver(
   const results = new Map<string, { hostId: string | null; kinds: readonly AlertKind[]; at: number; seen: Seen[] }>()
   const failing = failingChecks(core.log)
   const running = new Set<string>()
+  let readOnlyAt = 0
 
   const poll = async ({ key, name, hostId, kinds, every, check }: Check): Promise<void> => {
     const before = results.get(key)
@@ -62,12 +65,13 @@ export function createObserver(
     /** Resolves with all current problems, and with whether this host reports those of the cluster. */
     async observe(): Promise<Pick<Situation, 'seen' | 'isObserved'> & { isReporter: boolean }> {
       const cluster = await port.cluster()
+      if (cluster.readOnlyReason !== null) readOnlyAt = Date.now() + READ_ONLY_MARGIN_MS
       const isFirst = isReporter(cluster)
       const hosts = port.hosts().filter(({ state }) => state.status === 'online')
       const own = hosts.find(({ id }) => id === core.hostId)
       const checks = [
         ...hosts.flatMap(host => checksOf(host.id, sourcesOfHost(host, port))),
-        ...(own ? checksOf(own.id, ownSources(own, port, health, cluster)) : []),
+        ...(own ? checksOf(own.id, ownSources(own, port, health, cluster, readOnlyAt)) : []),
         ...(isFirst ? checksOf(null, sharedSources(port, cluster, stopped)) : []),
       ]
       if (!isFirst) for (const [key, { hostId }] of results) if (hostId === null) results.delete(key)

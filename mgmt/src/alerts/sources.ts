@@ -79,6 +79,7 @@ export function ownSources(
   port: MonitoringPort,
   health: () => Promise<HealthReport>,
   cluster: Cluster,
+  readOnlyAt: number,
 ): Record<string, Source> {
   const isRecent = ({ createdAt }: { createdAt: string }) => Date.now() - Date.parse(createdAt) < EVENT_SECONDS * 1000
   const failed = (checks: HealthReport['checks']) =>
@@ -113,7 +114,7 @@ export function ownSources(
     'background work': {
       kinds: ['service'],
       every: MINUTE / 2,
-      check: async () => workerProblems(host, (await health()).workers, Date.now()),
+      check: async () => workerProblems(host, (await health()).workers, { now: Date.now(), readOnlyAt }),
     },
     fencing: { kinds: ['service'], every: 0, check: () => problems.fencingProblems(host, port.fencingProblem()) },
     networks: {

@@ -5,18 +5,20 @@ import { failedCheck, type Problem } from './problems.rules.ts'
 /**
  * One alert for all the workers of a host that keep failing, because they usually have the same cause. The errors stay in
  * the health report: they may contain details that do not belong in a notification.
+ *
+ * Much work fails without quorum, which has an alert of its own, and may wait long for its next attempt. So only failures
+ * after `readOnlyAt` count, the last time at which the cluster was read-only.
  */
 export function workerProblems(
   host: { id: string; name: string },
   workers: readonly WorkerState[],
-  now: number,
+  { now, readOnlyAt }: { now: number; readOnlyAt: number },
 ): Problem[] {
-  const titles = workers
-    .filter(
-      ({ raisesAlert, failingSince }) =>
-        raisesAlert && failingSince !== null && now - Date.parse(failingSince) >= FAILING_MS,
-    )
-    .map(({ title }) => title)
+  const keepsFailing = ({ raisesAlert, failingSince, lastError }: WorkerState) => {
+    if (!raisesAlert || failingSince === null || lastError === null) return false
+    return Date.parse(lastError.at) > readOnlyAt && now - Math.max(Date.parse(failingSince), readOnlyAt) >= FAILING_MS
+  }
+  const titles = workers.filter(keepsFailing).map(({ title }) => title)
   if (titles.length === 0) return []
   return [
     {
