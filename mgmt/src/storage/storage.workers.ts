@@ -79,7 +79,12 @@ export function storageWorkers(context: StorageContext, parts: Parts) {
           await watchSpace()
         },
       })
-      workers.add('exports', { title: 'Deleting expired exports', everyMs: 20 * UPKEEP_MS, run: parts.exports.expire })
+      workers.add('exports', {
+        title: 'Deleting expired exports',
+        everyMs: 20 * UPKEEP_MS,
+        mayHang: true,
+        run: parts.exports.expire,
+      })
       // Also without a pool: other hosts may have removed it while this one was off.
       workers.add('ceph', {
         title: 'Updating the Ceph configuration of this host',

@@ -53,6 +53,7 @@ export function createVmBackups(
   // A capture that stays fills local storage and blocks snapshots.
   const captures = core.workers.addKeyed('backup-captures', {
     title: 'Ending the captures of finished backups',
+    mayHang: true,
     // The next backup releases the capture first, and then has one of its own.
     run: (id, { again }) =>
       core.tasks.holder(id)?.kind === 'vm.backup' ? again(RELEASE_MS) : driver.backups.release(id),

@@ -114,6 +114,7 @@ export function createVmFailover(
         title: 'Watching protected VMs',
         everyMs: times.roundMs,
         maxRetryMs: times.roundMs,
+        mayHang: true,
         when: () => context.protection.activeGeneration() !== undefined || stored.size > 0 || restarter.hasCrashes(),
         run: round,
       })

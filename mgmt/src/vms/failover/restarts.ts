@@ -115,7 +115,7 @@ export function createRestarter(
 
   // A start or a migration takes long, so each VM has its own turns.
   const title = 'Restarting protected VMs that have crashed'
-  const worker = core.workers.addKeyed('vm-restarts', { title, retryMs, run: step })
+  const worker = core.workers.addKeyed('vm-restarts', { title, retryMs, mayHang: true, run: step })
 
   return {
     hasCrashes: () => ignored.size > 0 || [...observer.all()].some(({ power }) => power === 'crashed'),

@@ -46,6 +46,7 @@ export function createFreezer(
     title: 'Thawing frozen guests',
     retryMs: RETRY_MS,
     maxRetryMs: RETRY_MS,
+    mayHang: true,
     async run(vmId, { again }) {
       const deadline = deadlines.get(vmId)
       if (deadline === undefined) return

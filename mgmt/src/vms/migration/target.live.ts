@@ -87,7 +87,7 @@ export function createLiveTarget(context: Context): LiveTarget {
     })
   }
   const title = 'Discarding the copies of failed migrations'
-  const review = core.workers.addKeyed('migration-copies', { title, run: discardIfAbandoned }).wake
+  const review = core.workers.addKeyed('migration-copies', { title, mayHang: true, run: discardIfAbandoned }).wake
 
   const receive = async (vmId: string, from: string, stream: Duplex) => {
     const record = records.find(vmId)

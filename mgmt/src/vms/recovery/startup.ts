@@ -34,6 +34,7 @@ export function repairAll(
 ): Promise<boolean> {
   return context.core.workers.recover('vm-recovery', {
     title: 'Waiting for the hypervisor, to repair interrupted operations',
+    mayHang: true,
     async run({ signal }) {
       await Promise.race([context.observer.whenKnown(), once(signal, 'abort')])
       await awaitStep(repairVms())
