@@ -81,6 +81,33 @@ it('unanswered requests are limited, and their slots are freed', async () => {
   await app.close()
 })
 
+it('a trusted proxy holds more connections than a client, and leaves some for direct ones', async () => {
+  const server = createServer()
+  limitConnections(server, { max: 4, perAddress: 1, isProxy: () => true })
+  await using t = await listening(server)
+  const clients = [await t.open(), await t.open(), await t.open(), await t.open()]
+  await expect.poll(() => clients.map(client => client.closed)).toEqual([false, false, false, true])
+})
+
+it('requests through a trusted proxy are counted for each client', async () => {
+  const app = Fastify({ forceCloseConnections: true })
+  limitRequests(app, { max: 1, isProxy: address => address === '127.0.0.1' })
+  const arrived = Promise.withResolvers<void>()
+  app.get('/never', () => new Promise(() => arrived.resolve()))
+  app.get('/now', () => 'yes')
+  const url = await app.listen({ host: '127.0.0.1', port: 0 })
+  const status = (path: string, client: string) =>
+    once(get(url + path, { agent: false, headers: { 'x-forwarded-for': client } }), 'response').then(
+      ([response]) => response.resume().statusCode,
+      () => 'cut off',
+    )
+  void status('/never', '203.0.113.1')
+  await arrived.promise
+  expect(await status('/now', '203.0.113.1')).toBe('cut off')
+  expect(await status('/now', '203.0.113.2')).toBe(200)
+  await app.close()
+})
+
 it('requests of one HTTP/2 connection are limited too', async () => {
   const app = Fastify({ http2: true })
   limitRequests(app as unknown as FastifyInstance, { max: 2 })
