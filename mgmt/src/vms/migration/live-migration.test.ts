@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import { ApiError } from '../../core/api/errors.ts'
 import { keyOf } from '../../core/kinds/keys.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
@@ -140,4 +141,30 @@ test('the guest is resumed once, although the source host asks for it while the 
   await using b = hosts.b
   const { error } = await a.ended(a.service.migration.migrate(await running(hosts), { live: true }, BY))
   expect([error, actions]).toEqual([null, ['resume']])
+})
+
+test('a target host that has lost quorum begins no further task until it is back', async () => {
+  const hosts = await twoHosts('old', deathAt())
+  await using a = hosts.a
+  await using b = hosts.b
+  const id = await running(hosts)
+  let isBack = false
+  const commit = hosts.store.commit.bind(hosts.store)
+  vi.spyOn(hosts.store, 'commit').mockImplementation(async (operations, conditions) => {
+    const isHandedOver = (await ownerOf(hosts.store, 'vms', id))?.hostId === b.core.hostId
+    if (isHandedOver && !isBack) throw new ApiError('unavailable', 'There is no quorum.')
+    return await commit(operations, conditions)
+  })
+  const arrivals = () => b.core.tasks.list({ limit: 100 }).items.filter(({ kind }) => kind === 'vm.arrive')
+  const runs = () => b.core.workers.states().find(({ name }) => name === 'migrations')?.runs ?? 0
+  const migrated = a.ended(a.service.migration.migrate(id, { live: true }, BY))
+  await expect.poll(arrivals).toMatchObject([{ status: 'failed' }])
+  const before = runs()
+  await expect.poll(runs).toBeGreaterThan(before + 1)
+  expect(arrivals()).toHaveLength(1)
+  expect((await b.driver.get(id))?.power).toBe('running')
+
+  isBack = true
+  await migrated
+  expect(await expectWhole(hosts, { old: a.service, new: b.service }, id)).toBe(true)
 })

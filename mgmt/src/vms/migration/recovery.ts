@@ -78,7 +78,12 @@ export function createRecovery(
     if (next !== undefined) await target.start(vmId, next, task)
   }
 
+  /** Arrivals that have failed wait for quorum, because each attempt is a task that users see. */
+  const failedArrivals = new Set<string>()
+
   const advance = async (vmId: string, { signal, again }: RunContext) => {
+    if (failedArrivals.has(vmId)) await migrations.catchUp(vmId)
+    failedArrivals.delete(vmId)
     const migration = await migrations.get(vmId)
     if (migration === undefined || !core.owns(migration)) return
     if (records.find(vmId) === undefined && (await ownerOf(core.store, 'vms', vmId)) === undefined)
@@ -96,7 +101,9 @@ export function createRecovery(
     const task = await context.task('vm.arrive', title, vm, BY_THE_SERVICE, task => complete(vmId, migration, task))
     const { error } = await core.tasks.wait(task.id, signal)
     // Until it is known which host has the VM, neither may start it. Other failures are left to its next start.
-    if (error !== null && (isSource || error.code === 'unavailable')) throw new Error(`${title}: ${error.message}`)
+    if (error === null || !(isSource || error.code === 'unavailable')) return
+    if (!isSource) failedArrivals.add(vmId)
+    throw new Error(`${title}: ${error.message}`)
   }
 
   return {
