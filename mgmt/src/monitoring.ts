@@ -68,7 +68,7 @@ export const monitoringPort = (
   diskHealth: async hostId => (await features().hardware.service.get(hostId)).disks,
   mirror: async hostId => await features().mirror.service.get(hostId),
   nvme: hostId => features().nvme.service.get(hostId),
-  time: async hostId => (await features().time.service.get(hostId)).time.state,
+  time: async hostId => (await features().time.service.get(hostId)).settings.state,
   update: async hostId => await features().updates.service.get(hostId),
   updateFeed: () => features().updateFeed.service.get(),
   async bmcs() {

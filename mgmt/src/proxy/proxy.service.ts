@@ -1,5 +1,6 @@
 import { getCACertificates } from 'node:tls'
 import { ApiError } from '../core/api/errors.ts'
+import { invalidField } from '../core/api/invalid-field.ts'
 import type { Core } from '../core/api/ports.ts'
 import { defineRecord } from '../core/kinds/declarations.ts'
 import { openSingleton } from '../core/kinds/record-store.ts'
@@ -27,24 +28,21 @@ const NONE: StoredProxy = { url: null, user: '', password: '', exceptions: [], c
 
 const shown = ({ password, ...settings }: StoredProxy): ProxySettings => ({ ...settings, hasPassword: password !== '' })
 
-const invalid = (path: string, message: string) =>
-  new ApiError('invalid_request', message, { details: { issues: [{ in: 'body', path, message }] } })
-
 function toStore({ exceptions, ca, ...wanted }: ProxyUpdate, current: StoredProxy): StoredProxy {
   const address = wanted.url === null ? undefined : parseProxyUrl(wanted.url)
   if (address === undefined) return NONE
   try {
     if (ca !== null) checkCaCertificates(ca)
   } catch (error) {
-    throw invalid('ca', `The CA certificate cannot be used: ${error instanceof Error ? error.message : error}.`)
+    throw invalidField('ca', `The CA certificate cannot be used: ${error instanceof Error ? error.message : error}.`)
   }
   const { url } = address
   const user = address.user || wanted.user
   const given = address.password || wanted.password
-  if (user === '' && given) throw invalid('user', 'Enter the user name that the password belongs to.')
+  if (user === '' && given) throw invalidField('user', 'Enter the user name that the password belongs to.')
   // Otherwise whoever may change the settings could have the stored password sent to a server of their own.
   if (user !== '' && given === undefined && current.password !== '' && (url !== current.url || user !== current.user))
-    throw invalid('password', 'Enter the password again, because the proxy or the user name has changed.')
+    throw invalidField('password', 'Enter the password again, because the proxy or the user name has changed.')
   return { url, user, password: user === '' ? '' : (given ?? current.password), exceptions, ca }
 }
 

@@ -2,8 +2,8 @@ import { Readable } from 'node:stream'
 import { accepted } from '../core/api/accepted.ts'
 import { callerMay } from '../core/api/access.ts'
 import { TaskAccepted } from '../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
+import { addSettingsRoutes } from '../core/api/settings.routes.ts'
 import { FORMATS } from './export.rules.ts'
 import type { Retention } from './retention.ts'
 import { AuditExportQuery, AuditRetention, Timeline, TimelineQuery } from './timeline.schema.ts'
@@ -77,40 +77,13 @@ export const timelineRoutes =
         accepted(reply, await verification.verify({ name: principal?.name ?? 'unknown' })),
     )
 
-    api.get(
-      '/settings/audit-retention',
-      {
-        config: { permission: 'settings:read' },
-        schema: {
-          operationId: 'getAuditRetention',
-          tags,
-          summary: 'Get how long audit records are kept',
-          response: { 200: AuditRetention },
-        },
-      },
-      async (_, reply) => {
-        const { settings, revision } = await retention.get()
-        reply.header('etag', etagOf(revision))
-        return settings
-      },
-    )
-
-    api.put(
-      '/settings/audit-retention',
-      {
-        config: { permission: 'settings:write', audit: 'settings.audit-retention' },
-        schema: {
-          operationId: 'setAuditRetention',
-          tags,
-          summary: 'Change how long audit records are kept',
-          body: AuditRetention,
-          response: { 200: AuditRetention },
-        },
-      },
-      async request => {
-        const { revision } = await retention.get()
-        requireIfMatch(request, revision)
-        return await retention.change(request.body, revision)
-      },
-    )
+    addSettingsRoutes(api, retention, {
+      path: '/settings/audit-retention',
+      tags,
+      response: AuditRetention,
+      body: AuditRetention,
+      get: { operationId: 'getAuditRetention', summary: 'Get how long audit records are kept' },
+      put: { operationId: 'setAuditRetention', summary: 'Change how long audit records are kept' },
+      audit: 'settings.audit-retention',
+    })
   }

@@ -1,7 +1,7 @@
 import { accepted } from '../core/api/accepted.ts'
 import { TaskAccepted } from '../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
+import { addSettingsRoutes } from '../core/api/settings.routes.ts'
 import type { FeedInstaller } from './feed.install.ts'
 import { FeedInstallRequest, UpdateFeed, UpdateFeedSettings } from './feed.schema.ts'
 import type { FeedService } from './feed.service.ts'
@@ -10,42 +10,16 @@ const tags = ['updates']
 
 export function feedRoutes(feed: FeedService, install: FeedInstaller): Routes {
   return api => {
-    api.get(
-      '/settings/update-feed',
-      {
-        schema: {
-          operationId: 'getUpdateFeedSettings',
-          tags: ['settings'],
-          summary: 'Get the feed that hosts check for new versions',
-          response: { 200: UpdateFeedSettings },
-        },
-        config: { permission: 'settings:read' },
-      },
-      async (_, reply) => {
-        const { settings, revision } = await feed.settings()
-        reply.header('etag', etagOf(revision))
-        return settings
-      },
-    )
-
-    api.put(
-      '/settings/update-feed',
-      {
-        schema: {
-          operationId: 'setUpdateFeedSettings',
-          tags: ['settings'],
-          summary: 'Change the feed that hosts check for new versions',
-          body: UpdateFeedSettings,
-          response: { 200: UpdateFeedSettings },
-        },
-        config: { permission: 'settings:write', audit: 'settings.update-feed' },
-      },
-      async request => {
-        const { revision } = await feed.settings()
-        requireIfMatch(request, revision)
-        return await feed.change(request.body, revision)
-      },
-    )
+    const settings = { get: feed.settings, change: feed.change }
+    addSettingsRoutes(api, settings, {
+      path: '/settings/update-feed',
+      tags: ['settings'],
+      response: UpdateFeedSettings,
+      body: UpdateFeedSettings,
+      get: { operationId: 'getUpdateFeedSettings', summary: 'Get the feed that hosts check for new versions' },
+      put: { operationId: 'setUpdateFeedSettings', summary: 'Change the feed that hosts check for new versions' },
+      audit: 'settings.update-feed',
+    })
 
     api.get(
       '/cluster/update-feed',

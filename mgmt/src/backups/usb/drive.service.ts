@@ -3,6 +3,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { contentsOf, diskWithId, idOf, userOf } from '../../host/disks/disk.rules.ts'
+import { requireHost } from '../../host/overview/host.rules.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import { failure } from '../engine/failure.rules.ts'
@@ -31,7 +32,7 @@ export function createDriveService(context: BackupContext, { driver, rotation, t
   const { core, store, engine, repositories, ports } = context
 
   const inspect = async (hostId: string) => {
-    if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+    requireHost(ports.hosts, hostId)
     const [pools, all] = [await ports.storage.poolsOnDisks(), await store.targets.list()]
     return (await driver.disks()).map(({ disk, drive }) => {
       const owner = drive === null ? undefined : targetWithDrive(all, drive)

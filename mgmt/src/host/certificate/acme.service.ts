@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
@@ -144,9 +145,7 @@ export function createAcmeService(
         await keepExternalKey(update)
         const kid = update.externalAccount?.kid
         const config = { ...update, externalAccount: kid === undefined ? null : { kid } }
-        if (!(await records.putConfig(config, revision))) {
-          throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
-        }
+        if (!(await records.putConfig(config, revision))) throw changedMeanwhile()
         // Problems with the previous settings no longer apply.
         await records.putRecord({ ...(await records.record()), problem: null })
         core.log.info({ directory: config.directory, enabled: config.enabled }, 'certificates from a CA')

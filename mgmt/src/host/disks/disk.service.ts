@@ -1,10 +1,11 @@
 import type { NeighbourPort } from '../../cluster/cluster.port.ts'
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { poolInLabel } from '../../storage/encryption/encryption.rules.ts'
 import type { PoolPort } from '../../storage/storage.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { DiskDriver } from './disk.driver.ts'
 import type { DiskPort } from './disk.port.ts'
 import { contentsOf, type Disk, idOf, isSeenByOthers, partnersOf, requireUnused, userOf } from './disk.rules.ts'
@@ -32,9 +33,6 @@ export function createDiskService(
   driver: DiskDriver,
   ports: DiskPorts,
 ): DiskService {
-  const requireHost = (hostId: string) => {
-    if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   /** The pool on a disk that no pool of this cluster uses. */
   const poolOn = async (hostId: string, disk: Disk): Promise<Pick<HostDisk, 'formerPool' | 'poolOwner'>> => {
     const found = await driver.poolOn(disk)
@@ -63,7 +61,7 @@ export function createDiskService(
 
   return {
     async list(hostId) {
-      requireHost(hostId)
+      requireHost(ports.hosts, hostId)
       const [disks, pools] = await Promise.all([driver.list(), ports.storage.poolsOnDisks()])
       return await Promise.all(
         disks.map(async disk => {
@@ -92,7 +90,7 @@ export function createDiskService(
     },
 
     async wipe(hostId, id, { confirm }, requestor) {
-      requireHost(hostId)
+      requireHost(ports.hosts, hostId)
       const { disk } = await findUnused(hostId, id)
       if (confirm !== id) {
         const lost = [disk.path, ...partnersOf(disk, await driver.list())].join(', ')
@@ -104,7 +102,7 @@ export function createDiskService(
     },
 
     async release(hostId, id, { confirm }, requestor) {
-      requireHost(hostId)
+      requireHost(ports.hosts, hostId)
       const findClaimed = async () => {
         const { disk, isClaimed } = await findUnused(hostId, id)
         if (!isClaimed) throw new ApiError('illegal_state', `${disk.path} does not contain another host’s pool.`)

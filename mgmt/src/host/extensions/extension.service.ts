@@ -1,9 +1,10 @@
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { UpdateKeys } from '../../core/lib/signatures.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import { compareVersions } from '../updates/version.rules.ts'
 import type { ExtensionDriver } from './extension.driver.ts'
 import type { ExtensionPeers } from './extension.peers.ts'
@@ -31,11 +32,8 @@ export function createExtensionService(
   peers: ExtensionPeers,
   retryMs = 5_000,
 ): ExtensionService {
-  const requireHost = (hostId: string) => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   const status: ExtensionService['status'] = async (name, hostId = core.hostId) => {
-    requireHost(hostId)
+    requireHost(hosts, hostId)
     return await driver.read(hostId, name)
   }
   const list = async (hostId: string): Promise<HostExtension[]> =>
@@ -108,7 +106,7 @@ export function createExtensionService(
       changed(hostId, name, 'system extension was activated')
     },
     async deactivate(name, hostId = core.hostId) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       if (!(await driver.used(hostId)).includes(name)) return
       await driver.deactivate(hostId, name)
       changed(hostId, name, 'system extension was deactivated')
@@ -124,7 +122,7 @@ export function createExtensionService(
       }
     },
     async receive(hostId, stream) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       if (keys().trusted.length === 0) {
         throw new ApiError('illegal_state', 'This host was built without a key for updates: install it from an ISO.')
       }
@@ -141,7 +139,7 @@ export function createExtensionService(
       return await list(hostId)
     },
     async open(hostId, name, version) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       const wanted = version ?? (await driver.version(hostId))
       const file = await driver.open(hostId, name, wanted)
       if (file !== undefined) return file

@@ -1,6 +1,7 @@
 import { IdParams } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
+import { requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { addHostSettingsGet } from '../../core/api/settings.routes.ts'
 import { Change } from '../changes/change.schema.ts'
 import { Firewall, FirewallUpdate } from './firewall.schema.ts'
 import type { FirewallService } from './firewall.service.ts'
@@ -10,24 +11,12 @@ const tags = ['hosts']
 /** `/hosts/{id}/firewall`: the management firewall of a host. */
 export function firewallRoutes(service: FirewallService): Routes {
   return api => {
-    api.get(
-      '/hosts/:id/firewall',
-      {
-        schema: {
-          operationId: 'getHostFirewall',
-          tags,
-          summary: 'Get the management firewall of a host',
-          params: IdParams,
-          response: { 200: Firewall },
-        },
-        config: { permission: 'hosts:read' },
-      },
-      async (request, reply) => {
-        const { firewall, tag } = await service.get(request.params.id)
-        reply.header('etag', etagOf(tag))
-        return firewall
-      },
-    )
+    addHostSettingsGet(api, service, {
+      path: '/hosts/:id/firewall',
+      tags,
+      response: Firewall,
+      get: { operationId: 'getHostFirewall', summary: 'Get the management firewall of a host' },
+    })
 
     api.put(
       '/hosts/:id/firewall',
@@ -44,7 +33,7 @@ export function firewallRoutes(service: FirewallService): Routes {
       },
       async (request, reply) => {
         const { id } = request.params
-        requireIfMatch(request, (await service.get(id)).tag)
+        requireIfMatch(request, (await service.get(id)).revision)
         const { config, confirmWithinSeconds } = request.body
         const requestor = { name: request.principal?.name ?? 'unknown' }
         const change = await service.change(id, config, confirmWithinSeconds, requestor)

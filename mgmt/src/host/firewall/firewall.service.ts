@@ -1,15 +1,15 @@
-import { notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { ChangeExecutor, ChangePort } from '../changes/change.port.ts'
 import type { Change } from '../changes/change.schema.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { FirewallDriver } from './firewall.driver.ts'
 import { firewallFile, firewallTitle, OPEN } from './firewall.rules.ts'
 import { type Firewall, FirewallConfig } from './firewall.schema.ts'
 
 export interface FirewallService extends Service {
-  /** The permanent config, with its tag. Throws `not_found`. */
-  get(hostId: string): Promise<{ firewall: Firewall; tag: string }>
+  /** The permanent config, with its revision. Throws `not_found`. */
+  get(hostId: string): Promise<{ settings: Firewall; revision: string }>
   /** Applies a config until it is confirmed. Throws `not_found`, `illegal_state` while another change is pending. */
   change(hostId: string, config: FirewallConfig, withinSeconds: number, requestor: Requestor): Promise<Change>
   /** Permanently allows access from every network, for the console menu. Throws `not_found`, `illegal_state`. */
@@ -23,22 +23,19 @@ export function createFirewallService(
   hosts: HostPort,
   changes: ChangePort,
 ): FirewallService {
-  const require = (hostId: string) => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   return {
     /** After a boot the kernel has no rules. */
     start: () => driver.revert(core.hostId),
     async close() {},
 
     async get(hostId) {
-      require(hostId)
-      const firewall = await driver.read(hostId)
-      return { firewall, tag: Buffer.from(firewallFile(firewall.config)).toString('base64url') }
+      requireHost(hosts, hostId)
+      const settings = await driver.read(hostId)
+      return { settings, revision: Buffer.from(firewallFile(settings.config)).toString('base64url') }
     },
 
     async change(hostId, config, confirmWithinSeconds, requestor) {
-      require(hostId)
+      requireHost(hosts, hostId)
       changes.requireNone(hostId)
       const title = firewallTitle(config, hosts.hostName(hostId))
       const change = { hostId, kind: 'firewall' as const, title, confirmWithinSeconds, addresses: [] }
@@ -46,7 +43,7 @@ export function createFirewallService(
     },
 
     async open(hostId) {
-      require(hostId)
+      requireHost(hosts, hostId)
       changes.requireNone(hostId)
       await driver.makePermanent(hostId, OPEN)
       core.events.resource('hosts', hostId, 'updated')

@@ -25,7 +25,7 @@ export function firewallFeature(context: FeatureContext, { hosts, changes }: Por
         schema: FirewallConfig,
         caution: `It is reverted unless you confirm it within ${CONFIRM_MINUTES} minutes.`,
         async read() {
-          const { config } = (await service.get(core.hostId)).firewall
+          const { config } = (await service.get(core.hostId)).settings
           return config.sources.length === 0 ? undefined : config
         },
         write: (saved, { by }) => service.change(core.hostId, saved, CONFIRM_MINUTES * 60, by),

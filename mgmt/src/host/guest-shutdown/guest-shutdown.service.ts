@@ -1,6 +1,6 @@
-import { notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import { endGuests } from './end-guests.ts'
 import type { GuestShutdownDriver } from './guest-shutdown.driver.ts'
 import type { GuestShutdownPort } from './guest-shutdown.port.ts'
@@ -12,10 +12,10 @@ export interface GuestShutdownPorts {
 }
 
 export interface GuestShutdownService extends GuestShutdownPort {
-  /** Throws `not_found`. */
-  get(hostId: string): Promise<GuestShutdown>
-  /** Persisted when it resolves. `checkCurrent` gets the current setting and throws when the client has not seen it. */
-  set(hostId: string, config: GuestShutdown, checkCurrent: (current: GuestShutdown) => void): Promise<GuestShutdown>
+  /** The timeout serves as its own revision. Throws `not_found`. */
+  get(hostId: string): Promise<{ settings: GuestShutdown; revision: number }>
+  /** Persisted when it resolves. `ifRevision` throws when the client has not seen the current setting. */
+  set(hostId: string, config: GuestShutdown, ifRevision: (revision: number) => void): Promise<GuestShutdown>
 }
 
 /** `ports` are read late, so that they may be created after this. */
@@ -25,13 +25,14 @@ export function createGuestShutdownService(
   ports: GuestShutdownPorts,
 ): GuestShutdownService {
   const get = async (hostId: string) => {
-    if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-    return await driver.read(hostId)
+    requireHost(ports.hosts, hostId)
+    const settings = await driver.read(hostId)
+    return { settings, revision: settings.timeoutSeconds }
   }
   return {
     get,
-    async set(hostId, config, checkCurrent) {
-      checkCurrent(await get(hostId))
+    async set(hostId, config, ifRevision) {
+      ifRevision((await get(hostId)).revision)
       await driver.write(hostId, config)
       core.events.resource('hosts', hostId, 'updated')
       return config

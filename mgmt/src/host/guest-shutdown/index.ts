@@ -22,8 +22,8 @@ export function guestShutdownFeature(
         scope: 'host',
         schema: GuestShutdown,
         async read() {
-          const current = await service.get(core.hostId)
-          return current.timeoutSeconds === DEFAULT_SECONDS ? undefined : current
+          const { settings } = await service.get(core.hostId)
+          return settings.timeoutSeconds === DEFAULT_SECONDS ? undefined : settings
         },
         write: saved => service.set(core.hostId, saved, () => {}),
       }),

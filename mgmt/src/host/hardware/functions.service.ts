@@ -1,8 +1,8 @@
-import { notFound } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { FunctionsDriver } from './functions.driver.ts'
 import { VirtualFunctions } from './inventory.schema.ts'
 
@@ -31,7 +31,7 @@ export function createFunctionsService(
     },
     async close() {},
     async set(hostId, wanted) {
-      if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+      requireHost(hosts, hostId)
       await driver.set(hostId, wanted.address, wanted.count)
       await (wanted.count === 0 ? records.delete(wanted.address) : records.put(wanted.address, wanted))
       return wanted

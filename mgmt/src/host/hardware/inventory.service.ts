@@ -1,5 +1,5 @@
-import { notFound } from '../../core/api/errors.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { InventoryDriver } from './inventory.driver.ts'
 import type { Inventory } from './inventory.schema.ts'
 
@@ -27,7 +27,7 @@ export function createInventoryService(
 
   return {
     async get(hostId) {
-      if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+      requireHost(hosts, hostId)
       const current = latest.get(hostId)
       if (current !== undefined && now() - current.at < maxAgeMs) return await current.inventory
       const inventory = collect(hostId)

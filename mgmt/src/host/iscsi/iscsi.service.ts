@@ -4,6 +4,7 @@ import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { PoolPort } from '../../storage/storage.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { IscsiDriver, Session } from './iscsi.driver.ts'
 import { requireLevelFor } from './iscsi.level.ts'
 import { keepConnected } from './iscsi.reconnect.ts'
@@ -73,11 +74,8 @@ export function createIscsiService(
   const store = iscsiStore(core.hostStore)
   const connections = keepConnected(core, driver, store, hosts, retryMs)
 
-  const known = (hostId: string) => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   const get = async (hostId: string): Promise<HostIscsi> => {
-    known(hostId)
+    requireHost(hosts, hostId)
     const [initiatorName, sessions, targets] = await Promise.all([
       driver.initiatorName(hostId),
       driver.sessions(hostId),
@@ -90,7 +88,7 @@ export function createIscsiService(
     return { initiatorName, targets: await Promise.all(views) }
   }
   const find = async (hostId: string, id: string): Promise<StoredTarget> => {
-    known(hostId)
+    requireHost(hosts, hostId)
     const stored = (await store.list(hostId)).find(each => each.id === id)
     if (stored === undefined) throw notFound('iSCSI target', id)
     return stored
@@ -115,7 +113,7 @@ export function createIscsiService(
     get,
 
     async discover(hostId, { address, chap }) {
-      known(hostId)
+      requireHost(hosts, hostId)
       const portal = parsePortal(address)
       if ('problem' in portal) throw new ApiError('invalid_request', `Check the address: ${portal.problem}.`)
       await driver.initiatorName(hostId)
@@ -132,7 +130,7 @@ export function createIscsiService(
     },
 
     async connect(hostId, { target, portals, chap }, requestor, { keep = false } = {}) {
-      known(hostId)
+      requireHost(hosts, hostId)
       requireLevelFor(core.level, target, chap)
       const before = (await store.list(hostId)).find(({ config }) => config.target === target)
       const id = before?.id ?? newId()
@@ -178,7 +176,7 @@ export function createIscsiService(
     },
 
     async rescan(hostId) {
-      known(hostId)
+      requireHost(hosts, hostId)
       await driver.rescan(hostId)
       return await get(hostId)
     },

@@ -10,6 +10,6 @@ export function keyboardFeature({ core, config, sim }: FeatureContext, { hosts }
   return {
     service,
     routes: [keyboardRoutes(service)],
-    supportData: { keyboard: async hostId => (await service.get(hostId)).config },
+    supportData: { keyboard: async hostId => (await service.get(hostId)).settings.config },
   }
 }

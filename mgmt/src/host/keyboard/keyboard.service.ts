@@ -1,17 +1,16 @@
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { KeyboardDriver } from './keyboard.driver.ts'
 import { LAYOUTS } from './keyboard.rules.ts'
-import type { HostKeyboard } from './keyboard.schema.ts'
+import type { HostKeyboard, KeyboardConfig } from './keyboard.schema.ts'
 
 export interface KeyboardService {
-  /** Throws `not_found`. */
-  get(hostId: string): Promise<HostKeyboard>
-  /**
-   * Persisted and in effect when it resolves; `checkCurrent` throws when the layout is no longer the one that was read.
-   */
-  set(hostId: string, layout: string, checkCurrent?: (current: HostKeyboard) => void): Promise<HostKeyboard>
+  /** The layout's index in the list serves as its revision. Throws `not_found`. */
+  get(hostId: string): Promise<{ settings: HostKeyboard; revision: number }>
+  /** Persisted and in effect when it resolves; `ifRevision` throws when the layout is not the one that was read. */
+  set(hostId: string, config: KeyboardConfig, ifRevision?: (revision: number) => void): Promise<HostKeyboard>
 }
 
 export function createKeyboardService(
@@ -19,14 +18,16 @@ export function createKeyboardService(
   driver: KeyboardDriver,
   hosts: HostPort,
 ): KeyboardService {
-  const get = async (hostId: string): Promise<HostKeyboard> => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-    return { config: { layout: await driver.read(hostId) }, layouts: [...LAYOUTS] }
+  const get = async (hostId: string) => {
+    requireHost(hosts, hostId)
+    const layout = await driver.read(hostId)
+    const revision = LAYOUTS.findIndex(({ id }) => id === layout)
+    return { settings: { config: { layout }, layouts: [...LAYOUTS] }, revision }
   }
   return {
     get,
-    async set(hostId, layout, checkCurrent) {
-      checkCurrent?.(await get(hostId))
+    async set(hostId, { layout }, ifRevision) {
+      ifRevision?.((await get(hostId)).revision)
       try {
         await driver.write(hostId, layout)
       } catch (error) {
@@ -35,7 +36,7 @@ export function createKeyboardService(
       }
       core.log.info({ host: hosts.hostName(hostId), layout }, 'keyboard layout was changed')
       core.events.resource('hosts', hostId, 'updated')
-      return await get(hostId)
+      return (await get(hostId)).settings
     },
   }
 }

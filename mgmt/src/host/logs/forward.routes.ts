@@ -1,48 +1,23 @@
-import { IdParams } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { addHostSettingsRoutes } from '../../core/api/settings.routes.ts'
 import { Forward, ForwardConfig } from './forward.schema.ts'
 import type { ForwardService } from './forward.service.ts'
-
-const tags = ['logs']
 
 /** `/hosts/{id}/log-forwarding`: where the journal of a host is sent. */
 export const forwardRoutes =
   (service: ForwardService): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/log-forwarding',
-      {
-        config: { permission: 'logs:read' },
-        schema: {
-          operationId: 'getLogForwarding',
-          tags,
-          summary: 'Get the log forwarding of a host',
-          params: IdParams,
-          response: { 200: Forward },
-        },
+    addHostSettingsRoutes(api, service, {
+      path: '/hosts/:id/log-forwarding',
+      tags: ['logs'],
+      response: Forward,
+      body: ForwardConfig,
+      get: { operationId: 'getLogForwarding', summary: 'Get the log forwarding of a host' },
+      permission: 'logs:read',
+      put: {
+        operationId: 'setLogForwarding',
+        summary: 'Forward the journal of a host to a server: syslog over TLS (RFC 5425)',
       },
-      async (request, reply) => {
-        const { forward, revision } = await service.get(request.params.id)
-        reply.header('etag', etagOf(revision))
-        return forward
-      },
-    )
-
-    api.put(
-      '/hosts/:id/log-forwarding',
-      {
-        config: { permission: 'settings:write', audit: 'host.forward-logs' },
-        schema: {
-          operationId: 'setLogForwarding',
-          tags,
-          summary: 'Forward the journal of a host to a server: syslog over TLS (RFC 5425)',
-          params: IdParams,
-          body: ForwardConfig,
-          response: { 200: Forward },
-        },
-      },
-      async request =>
-        await service.set(request.params.id, request.body, revision => requireIfMatch(request, revision)),
-    )
+      audit: 'host.forward-logs',
+    })
   }

@@ -1,21 +1,26 @@
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { checkCaCertificates } from '../../core/lib/certificates.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { ForwardDriver } from './forward.driver.ts'
-import type { Forward, ForwardConfig, ForwardState } from './forward.schema.ts'
-import { forwardStore } from './forward.store.ts'
+import { type Forward, ForwardConfig, type ForwardState, NOT_FORWARDED } from './forward.schema.ts'
 import { type Forwarder, type ForwarderOptions, startForwarder } from './forwarder.ts'
 import type { LogDriver } from './log.driver.ts'
 import { whyNotForward } from './syslog.rules.ts'
 
 export interface ForwardService extends Service {
   /** Throws `not_found`. */
-  get(hostId: string): Promise<{ forward: Forward; revision: number }>
+  get(hostId: string): Promise<{ settings: Forward; revision: number }>
   /** Persisted when it resolves. Throws `not_found`, `etag_mismatch`, `invalid_request`. */
   set(hostId: string, config: ForwardConfig, ifRevision: (revision: number) => void): Promise<Forward>
 }
+
+const forwardRecord = defineRecord({ key: 'settings/log-forward-', schema: ForwardConfig, scope: 'host' })
 
 type Times = Pick<ForwarderOptions, 'firstPauseMs' | 'longestPauseMs' | 'keepMs'>
 
@@ -30,14 +35,12 @@ export function createForwardService(
   hosts: HostPort,
   times: Times = {},
 ): ForwardService {
-  const records = forwardStore(core.hostStore)
+  const records = openRecords(core.hostStore, forwardRecord)
+  const read = async (hostId: string) => (await records.get(hostId)) ?? { value: NOT_FORWARDED, revision: 0 }
   const running = new Map<string, Forwarder>()
   const began = new Date().toISOString()
   const inTurn = inTurns()
 
-  const requireHost = (hostId: string) => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   const off = (): ForwardState => ({
     status: 'off',
     since: began,
@@ -60,9 +63,9 @@ export function createForwardService(
     running.delete(hostId)
   }
   const get = async (hostId: string) => {
-    requireHost(hostId)
-    const { config, revision } = await records.get(hostId)
-    return { forward: { config, state: (await running.get(hostId)?.state()) ?? off() }, revision }
+    requireHost(hosts, hostId)
+    const { value: config, revision } = await read(hostId)
+    return { settings: { config, state: (await running.get(hostId)?.state()) ?? off() }, revision }
   }
   const check = (config: ForwardConfig) => {
     const why = whyNotForward(config)
@@ -77,21 +80,19 @@ export function createForwardService(
 
   return {
     async start() {
-      for (const hostId of hosts.hostIds()) begin(hostId, (await records.get(hostId)).config)
+      for (const hostId of hosts.hostIds()) begin(hostId, (await read(hostId)).value)
     },
     async close() {
       await Promise.all([...running.keys()].map(end))
     },
     get,
     async set(hostId, config, ifRevision) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       check(config)
       return await inTurn(async () => {
-        const { revision } = await records.get(hostId)
+        const { revision } = await read(hostId)
         ifRevision(revision)
-        if (!(await records.put(hostId, config, revision))) {
-          throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
-        }
+        if ((await records.put(hostId, config, revision)) === undefined) throw changedMeanwhile()
         await end(hostId)
         begin(hostId, config)
         core.log.info(
@@ -99,7 +100,7 @@ export function createForwardService(
           'log forwarding',
         )
         core.events.resource('hosts', hostId, 'updated')
-        return (await get(hostId)).forward
+        return (await get(hostId)).settings
       })
     },
   }

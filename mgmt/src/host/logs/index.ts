@@ -25,8 +25,8 @@ export function logsFeature({ core, config, sim }: FeatureContext, { hosts }: Po
         scope: 'host',
         schema: ForwardConfig,
         async read() {
-          const { forward, revision } = await forwarding.get(core.hostId)
-          return ifSaved({ settings: forward.config, revision })
+          const { settings, revision } = await forwarding.get(core.hostId)
+          return ifSaved({ settings: settings.config, revision })
         },
         write: saved => forwarding.set(core.hostId, saved, () => {}),
       }),

@@ -1,6 +1,7 @@
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import { decodePageToken, encodePageToken } from '../../core/api/page.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { LogDriver } from './log.driver.ts'
 import { LogCursor, type LogEntry, type LogFilter, type LogPage, type LogQuery, type LogSources } from './log.schema.ts'
 
@@ -9,7 +10,7 @@ const MAX_SEARCHES = 4
 
 export interface LogService {
   /** Throws `not_found`. */
-  requireHost(hostId: string): void
+  requireHost(hosts, hostId: string): void
   /** Throws `not_found`, `invalid_request` for an invalid page token, `unavailable` when too many searches run. */
   search(hostId: string, query: LogQuery, signal: AbortSignal): Promise<LogPage>
   follow(hostId: string, filter: LogFilter, after: string | undefined, signal: AbortSignal): AsyncIterable<LogEntry>
@@ -24,15 +25,12 @@ function cursorOf(pageToken: string): string {
 
 export function createLogService(driver: LogDriver, hosts: HostPort): LogService {
   let searches = 0
-  const requireHost = (hostId: string) => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
 
   return {
     requireHost,
 
     async search(hostId, { limit, pageToken, ...filter }, signal) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       const before = pageToken === undefined ? undefined : cursorOf(pageToken)
       if (filter.since !== undefined && filter.until !== undefined && filter.since > filter.until) {
         throw new ApiError('invalid_request', 'The end of the time range is before its start.', {
@@ -55,12 +53,12 @@ export function createLogService(driver: LogDriver, hosts: HostPort): LogService
     },
 
     follow(hostId, filter, after, signal) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       return driver.follow(hostId, filter, after, signal)
     },
 
     async sources(hostId) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       return await driver.sources(hostId)
     },
   }

@@ -1,4 +1,4 @@
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
@@ -6,6 +6,7 @@ import type { VmMovePort } from '../../vms/migration/migration.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
 import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { MaintenancePort } from './maintenance.port.ts'
 import type { HostMaintenancePreview } from './maintenance.schema.ts'
 import { type MaintenanceRecord, maintenanceStore } from './maintenance.store.ts'
@@ -69,7 +70,7 @@ export function createMaintenanceService(
     core.events.resource('hosts', hostId, 'updated')
   }
   const nameOf = (hostId: string) => {
-    if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+    requireHost(ports.hosts, hostId)
     return ports.hosts.hostName(hostId)
   }
   const begin = (

@@ -1,6 +1,7 @@
 import { IdParams } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
+import { requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { addHostSettingsGet } from '../../core/api/settings.routes.ts'
 import { Change } from '../changes/change.schema.ts'
 import { ManagementNetwork, ManagementNetworkUpdate } from './management.schema.ts'
 import type { ManagementService } from './management.service.ts'
@@ -10,24 +11,12 @@ const tags = ['hosts']
 /** `/hosts/{id}/management-network`: the network configuration of the host itself. */
 export function managementRoutes(service: ManagementService): Routes {
   return api => {
-    api.get(
-      '/hosts/:id/management-network',
-      {
-        schema: {
-          operationId: 'getManagementNetwork',
-          tags,
-          summary: 'Get the management network of a host',
-          params: IdParams,
-          response: { 200: ManagementNetwork },
-        },
-        config: { permission: 'hosts:read' },
-      },
-      async (request, reply) => {
-        const { network, tag } = await service.get(request.params.id)
-        reply.header('etag', etagOf(tag))
-        return network
-      },
-    )
+    addHostSettingsGet(api, service, {
+      path: '/hosts/:id/management-network',
+      tags,
+      response: ManagementNetwork,
+      get: { operationId: 'getManagementNetwork', summary: 'Get the management network of a host' },
+    })
 
     api.put(
       '/hosts/:id/management-network',
@@ -44,7 +33,7 @@ export function managementRoutes(service: ManagementService): Routes {
       },
       async (request, reply) => {
         const { id } = request.params
-        requireIfMatch(request, (await service.get(id)).tag)
+        requireIfMatch(request, (await service.get(id)).revision)
         const { config, confirmWithinSeconds } = request.body
         const requestor = { name: request.principal?.name ?? 'unknown' }
         const change = await service.change(id, config, confirmWithinSeconds, requestor)

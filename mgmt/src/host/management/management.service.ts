@@ -9,7 +9,7 @@ import { ManagementConfig, type ManagementNetwork } from './management.schema.ts
 
 export interface ManagementService {
   /** The permanent config, with its tag. Throws `not_found`. */
-  get(hostId: string): Promise<{ network: ManagementNetwork; tag: string }>
+  get(hostId: string): Promise<{ settings: ManagementNetwork; revision: string }>
   /**
    * Applies a config until it is confirmed. Throws `not_found`, `invalid_request` for unknown interfaces,
    * `illegal_state`.
@@ -18,7 +18,7 @@ export interface ManagementService {
 }
 
 /** A short tag for a text. A fast hash is enough, because a collision has no benefit for an attacker. */
-function tagOf(text: string): string {
+function revisionOf(text: string): string {
   let hash = 0xcbf29ce484222325n
   for (const byte of new TextEncoder().encode(text)) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n)
   return hash.toString(16).padStart(16, '0')
@@ -32,8 +32,8 @@ export function createManagementService(
   return {
     async get(hostId) {
       hosts.get(hostId)
-      const network = await driver.read(hostId)
-      return { network, tag: tagOf(managementFile(network.config)) }
+      const settings = await driver.read(hostId)
+      return { settings, revision: revisionOf(managementFile(settings.config)) }
     },
 
     async change(hostId, config, confirmWithinSeconds, requestor) {

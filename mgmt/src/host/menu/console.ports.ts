@@ -3,7 +3,7 @@ import type { AuditRecord } from '../../auth/auth.schema.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Change } from '../changes/change.schema.ts'
-import type { HostKeyboard } from '../keyboard/keyboard.schema.ts'
+import type { HostKeyboard, KeyboardConfig } from '../keyboard/keyboard.schema.ts'
 import type { ManagementConfig } from '../management/management.schema.ts'
 import type { HostUpdate, InspectedUpdate } from '../updates/update.schema.ts'
 
@@ -29,7 +29,7 @@ export interface ConsolePorts {
   resetPassword(password: string): Promise<void>
   revokeTokens(): Promise<void>
   management: {
-    get(hostId: string): Promise<{ network: { config: ManagementConfig } }>
+    get(hostId: string): Promise<{ settings: { config: ManagementConfig } }>
     change(hostId: string, config: ManagementConfig, withinSeconds: number, requestor: Requestor): Promise<Change>
   }
   cluster: {
@@ -41,8 +41,8 @@ export interface ConsolePorts {
     open(hostId: string): Promise<void>
   }
   keyboard: {
-    get(hostId: string): Promise<HostKeyboard>
-    set(hostId: string, layout: string): Promise<HostKeyboard>
+    get(hostId: string): Promise<{ settings: HostKeyboard }>
+    set(hostId: string, config: KeyboardConfig): Promise<HostKeyboard>
   }
   changes: {
     get(id: string): Change

@@ -46,7 +46,7 @@ export function createConsoleService(ports: ConsolePorts, audit: AuditPort) {
 
     note: async (action: ConsoleAction): Promise<void> => recorded(`console.${action}`, host(), async () => {}),
 
-    network: async (): Promise<ManagementConfig> => (await ports.management.get(ports.hostId)).network.config,
+    network: async (): Promise<ManagementConfig> => (await ports.management.get(ports.hostId)).settings.config,
 
     async changeNetwork(config: ManagementConfig): Promise<Change> {
       return await recorded('console.change-network', host(), () =>
@@ -63,11 +63,11 @@ export function createConsoleService(ports: ConsolePorts, audit: AuditPort) {
       return await recorded('console.continue-alone', 'cluster', () => ports.cluster.continueAlone(confirmName, WHO))
     },
 
-    keyboard: async (): Promise<KeyboardConfig> => (await ports.keyboard.get(ports.hostId)).config,
+    keyboard: async (): Promise<KeyboardConfig> => (await ports.keyboard.get(ports.hostId)).settings.config,
 
     async setKeyboard({ layout }: KeyboardConfig): Promise<KeyboardConfig> {
       return await recorded('console.set-keyboard', host(), async () => {
-        return (await ports.keyboard.set(ports.hostId, layout)).config
+        return (await ports.keyboard.set(ports.hostId, { layout })).config
       })
     },
 

@@ -1,8 +1,9 @@
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import { type MirrorDriver, ReplaceError, type ReplaceProblem } from './mirror.driver.ts'
 import { followRebuild } from './mirror.rebuild.ts'
 import {
@@ -98,7 +99,7 @@ export function createMirrorService(
   const workers = core.workers.group()
 
   const get = async (hostId: string): Promise<HostMirror> => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+    requireHost(hosts, hostId)
     const array = await watch.read(hostId)
     const state = stateOf(array)
     if (array === null || state === 'none') return NONE
@@ -176,7 +177,7 @@ export function createMirrorService(
     get,
 
     async replace(hostId, request, requestor) {
-      if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+      requireHost(hosts, hostId)
       // Checked before the first await, so that only one of two concurrent requests succeeds.
       if (busy.has(hostId)) {
         throw new ApiError('in_use', 'A disk of this mirror is being replaced. Wait until the task has finished.')

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { IdParams, ListQuery } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
+import { addHostSettingsRoutes } from '../../core/api/settings.routes.ts'
 import {
   AnswerFileAssignment,
   AssignedMachines,
@@ -19,41 +19,18 @@ const tags = ['network-boot']
 export const pxeRoutes =
   (service: PxeService): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/network-boot',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getNetworkBoot',
-          tags,
-          summary: 'Get the network boot service of a host',
-          params: IdParams,
-          response: { 200: NetworkBoot },
-        },
+    addHostSettingsRoutes(api, service, {
+      path: '/hosts/:id/network-boot',
+      tags,
+      response: NetworkBoot,
+      body: PxeConfig,
+      get: { operationId: 'getNetworkBoot', summary: 'Get the network boot service of a host' },
+      put: {
+        operationId: 'setNetworkBoot',
+        summary: 'Start or stop serving network boot (DHCP, TFTP and HTTP) on the uplink of a host',
       },
-      async (request, reply) => {
-        const { boot, revision } = await service.get(request.params.id)
-        reply.header('etag', etagOf(revision))
-        return boot
-      },
-    )
-
-    api.put(
-      '/hosts/:id/network-boot',
-      {
-        config: { permission: 'settings:write', audit: 'host.set-network-boot' },
-        schema: {
-          operationId: 'setNetworkBoot',
-          tags,
-          summary: 'Start or stop serving network boot (DHCP, TFTP and HTTP) on the uplink of a host',
-          params: IdParams,
-          body: PxeConfig,
-          response: { 200: NetworkBoot },
-        },
-      },
-      async request =>
-        await service.set(request.params.id, request.body, revision => requireIfMatch(request, revision)),
-    )
+      audit: 'host.set-network-boot',
+    })
 
     api.get(
       '/hosts/:id/network-boot/machines',

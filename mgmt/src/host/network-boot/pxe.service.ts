@@ -1,9 +1,11 @@
 import { passwordIn, withPasswordHash } from '../../../../installer/answers.fill.ts'
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Service } from '../../core/api/ports.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { cachedByKey } from '../../core/lib/cached.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import { type MachineList, machineList } from './machines.ts'
 import { checkNames, validateAnswerFile } from './pxe.answer-file.ts'
 import type { PxeDriver } from './pxe.driver.ts'
@@ -17,7 +19,7 @@ const PUBLISH_MS = 500
 
 export interface PxeService extends Service {
   /** Throws `not_found`. */
-  get(hostId: string): Promise<{ boot: NetworkBoot; revision: number }>
+  get(hostId: string): Promise<{ settings: NetworkBoot; revision: number }>
   /** Persisted, then started or stopped. Throws `not_found`, `etag_mismatch`, `invalid_request`. */
   set(hostId: string, config: PxeConfig, ifRevision: (revision: number) => void): Promise<NetworkBoot>
   machines(hostId: string): Promise<Machine[]>
@@ -39,9 +41,6 @@ export function createPxeService(
   const workers = core.workers.group()
   const inTurn = inTurns()
 
-  const requireHost = (hostId: string) => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   const { wake: changed } = workers.addKeyed('network-boot-events', {
     title: 'Publishing the state of network boot',
     pauseMs: PUBLISH_MS,
@@ -66,9 +65,9 @@ export function createPxeService(
     running.delete(hostId)
   }
   const get = async (hostId: string) => {
-    requireHost(hostId)
+    requireHost(hosts, hostId)
     const { config, revision } = await records.config(hostId)
-    return { boot: { config, state: running.get(hostId)?.state() ?? notServing() }, revision }
+    return { settings: { config, state: running.get(hostId)?.state() ?? notServing() }, revision }
   }
   const check = async (hostId: string, config: PxeConfig) => {
     if (!config.enabled) return
@@ -91,27 +90,25 @@ export function createPxeService(
     },
     get,
     async set(hostId, config, ifRevision) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       return await inTurn(async () => {
         const { revision } = await records.config(hostId)
         ifRevision(revision)
         await check(hostId, config)
-        if (!(await records.putConfig(hostId, config, revision))) {
-          throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
-        }
+        if (!(await records.putConfig(hostId, config, revision))) throw changedMeanwhile()
         await end(hostId)
         await begin(hostId, config)
         core.log.info({ host: hosts.hostName(hostId), enabled: config.enabled, dhcp: config.dhcp.mode }, 'network boot')
         changed(hostId)
-        return (await get(hostId)).boot
+        return (await get(hostId)).settings
       })
     },
     async machines(hostId) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       return (await listOf(hostId)).list()
     },
     async assign(hostId, { answers, machines }) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       const list = await listOf(hostId)
       const { hostName } = validateAnswerFile(answers)
       const password = passwordIn(answers)
@@ -125,7 +122,7 @@ export function createPxeService(
       })
     },
     async forget(hostId, mac) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       await (await listOf(hostId)).forget(mac)
     },
   }

@@ -1,3 +1,4 @@
+import { notFound } from '../../core/api/errors.ts'
 import type { Point } from '../../core/metrics/history.ts'
 import type { HOST_SERIES } from '../../core/metrics/series.rules.ts'
 import type { HostCounters } from '../../monitoring.port.ts'
@@ -79,4 +80,9 @@ export function whyNotAct(action: HostAction, status: Host['state']['status']): 
 export function whyNotConfirmed(action: HostAction, confirmName: string, name: string): string | undefined {
   if (confirmName === name) return undefined
   return `To ${VERBS[action].doing} this host and stop its virtual machines, confirm with its name: ${name}`
+}
+
+/** Throws `not_found` unless this service manages the host. */
+export function requireHost(hosts: { hostIds(): string[] }, hostId: string): void {
+  if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
 }

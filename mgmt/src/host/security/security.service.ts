@@ -1,5 +1,6 @@
-import { ApiError, notFound } from '../../core/api/errors.ts'
+import { ApiError } from '../../core/api/errors.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import { KeyError, type KeyProblem, type SecurityDriver, type SecurityFacts } from './security.driver.ts'
 import { systemStateOf, tpmBindingOf, whyNotBind, whyNotEnrol, whyNotRenew } from './security.rules.ts'
 import type { HostSecurity } from './security.schema.ts'
@@ -28,7 +29,7 @@ export function createSecurityService(driver: SecurityDriver, hosts: HostPort): 
   const busy = new Set<string>()
 
   const facts = async (hostId: string): Promise<SecurityFacts> => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+    requireHost(hosts, hostId)
     return await driver.read(hostId)
   }
   const get = async (hostId: string): Promise<HostSecurity> => {

@@ -1,7 +1,7 @@
-import { notFound } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { AdapterDriver } from './adapter.driver.ts'
 import type { HostStorageAdapters } from './adapter.schema.ts'
 
@@ -16,9 +16,6 @@ export function createAdapterService(
   driver: AdapterDriver,
   ports: { readonly hosts: HostPort },
 ): AdapterService {
-  const requireHost = (hostId: string) => {
-    if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   return {
     async start() {
       // Pools on such disks are then offline, which raises an alert.
@@ -27,12 +24,12 @@ export function createAdapterService(
     close: async () => {},
 
     async get(hostId) {
-      requireHost(hostId)
+      requireHost(ports.hosts, hostId)
       return await driver.read()
     },
 
     async rescan(hostId, requestor) {
-      requireHost(hostId)
+      requireHost(ports.hosts, hostId)
       const host = { kind: 'hosts', id: hostId, name: ports.hosts.hostName(hostId) } as const
       const spec = {
         kind: 'host.rescan-adapters',

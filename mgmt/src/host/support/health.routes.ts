@@ -1,8 +1,8 @@
 import { IdParams } from '../../core/api/common.schema.ts'
-import { notFound } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { HealthReport } from '../health/health.schema.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 
 /** `GET /hosts/{id}/health`. Its errors are those of the journal, and need the same permission. */
 export const hostHealthRoutes =
@@ -21,7 +21,7 @@ export const hostHealthRoutes =
         },
       },
       async ({ params }) => {
-        if (!hosts.hostIds().includes(params.id)) throw notFound('host', params.id)
+        requireHost(hosts, params.id)
         return await report()
       },
     )

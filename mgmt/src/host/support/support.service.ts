@@ -4,6 +4,7 @@ import type { Core, Requestor, Service, SupportData } from '../../core/api/ports
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import { requireHost } from '../overview/host.rules.ts'
 import type { StoredBundle, SupportDriver } from './support.driver.ts'
 import { bundlePlan } from './support.plan.ts'
 import type { SupportBundle } from './support.schema.ts'
@@ -38,14 +39,11 @@ export function createSupportService(
   { keepMs = KEEP_MS, now = Date.now } = {},
 ): SupportService {
   const workers = core.workers.group()
-  const requireHost = (hostId: string) => {
-    if (!hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
-  }
   const bundlesOf = async (hostId: string): Promise<StoredBundle[]> =>
     (await driver.list()).filter(bundle => bundle.hostId === hostId && now() - bundle.createdAt < keepMs)
 
   const require = async (hostId: string, bundleId: string) => {
-    requireHost(hostId)
+    requireHost(hosts, hostId)
     const found = (await bundlesOf(hostId)).find(bundle => bundle.id === bundleId)
     if (found === undefined) throw notFound('support bundle', bundleId)
     return found
@@ -75,7 +73,7 @@ export function createSupportService(
     close: workers.close,
 
     async list(hostId) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       const bundles = (await bundlesOf(hostId)).sort((a, b) => b.createdAt - a.createdAt)
       return bundles.map(({ id, createdAt: since, sizeBytes }) => {
         const at = (ms: number) => new Date(ms).toISOString()
@@ -84,7 +82,7 @@ export function createSupportService(
     },
 
     async create(hostId, requestor) {
-      requireHost(hostId)
+      requireHost(hosts, hostId)
       const bundleId = newId()
       const name = hosts.hostName(hostId)
       const spec = {

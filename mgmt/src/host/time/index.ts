@@ -25,6 +25,6 @@ export function timeFeature({ core, config, sim }: FeatureContext, { hosts }: Po
         write: saved => service.set(core.hostId, saved, () => {}),
       }),
     ],
-    supportData: { time: async hostId => (await service.get(hostId)).time },
+    supportData: { time: async hostId => (await service.get(hostId)).settings },
   }
 }

@@ -1,6 +1,6 @@
 import { IdParams } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { addHostSettingsRoutes } from '../../core/api/settings.routes.ts'
 import { HostTime, TimeConfig, TimeZones } from './time.schema.ts'
 import type { TimeService } from './time.service.ts'
 
@@ -10,40 +10,15 @@ const tags = ['hosts']
 export const timeRoutes =
   (service: TimeService): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/time',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostTime',
-          tags,
-          summary: 'Get the time zone, time servers and clock status of a host',
-          params: IdParams,
-          response: { 200: HostTime },
-        },
-      },
-      async (request, reply) => {
-        const { time, tag } = await service.get(request.params.id)
-        reply.header('etag', etagOf(tag))
-        return time
-      },
-    )
-
-    api.put(
-      '/hosts/:id/time',
-      {
-        config: { permission: 'settings:write', audit: 'host.set-time' },
-        schema: {
-          operationId: 'setHostTime',
-          tags,
-          summary: 'Set the time zone and time servers of a host',
-          params: IdParams,
-          body: TimeConfig,
-          response: { 200: HostTime },
-        },
-      },
-      async request => await service.set(request.params.id, request.body, tag => requireIfMatch(request, tag)),
-    )
+    addHostSettingsRoutes(api, service, {
+      path: '/hosts/:id/time',
+      tags,
+      response: HostTime,
+      body: TimeConfig,
+      get: { operationId: 'getHostTime', summary: 'Get the time zone, time servers and clock status of a host' },
+      put: { operationId: 'setHostTime', summary: 'Set the time zone and time servers of a host' },
+      audit: 'host.set-time',
+    })
 
     api.get(
       '/hosts/:id/time-zones',

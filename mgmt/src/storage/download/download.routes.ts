@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { addSettingsRoutes } from '../../core/api/settings.routes.ts'
 import { CloudImage } from './cloud-images.schema.ts'
 import { CLOUD_IMAGES } from './cloud-images.ts'
 import { DownloadSettings, ImageImport } from './download.schema.ts'
@@ -67,42 +67,15 @@ export function downloadRoutes(downloads: DownloadService): Routes {
       async () => ({ items: [...CLOUD_IMAGES] }),
     )
 
-    api.get(
-      '/settings/downloads',
-      {
-        schema: {
-          operationId: 'getDownloadSettings',
-          tags: ['settings'],
-          summary: 'Get the download settings',
-          response: { 200: DownloadSettings },
-        },
-        config: { permission: 'settings:read' },
-      },
-      async (_, reply) => {
-        const { settings, revision } = await downloads.settings()
-        reply.header('etag', etagOf(revision))
-        return settings
-      },
-    )
-
-    api.put(
-      '/settings/downloads',
-      {
-        schema: {
-          operationId: 'setDownloadSettings',
-          tags: ['settings'],
-          summary: 'Change the download settings',
-          body: DownloadSettings,
-          response: { 200: DownloadSettings },
-        },
-        config: { permission: 'settings:write', audit: 'settings.downloads' },
-      },
-      async request => {
-        const { revision } = await downloads.settings()
-        requireIfMatch(request, revision)
-        await downloads.change(request.body, revision)
-        return request.body
-      },
-    )
+    const settings = { get: downloads.settings, change: downloads.change }
+    addSettingsRoutes(api, settings, {
+      path: '/settings/downloads',
+      tags: ['settings'],
+      response: DownloadSettings,
+      body: DownloadSettings,
+      get: { operationId: 'getDownloadSettings', summary: 'Get the download settings' },
+      put: { operationId: 'setDownloadSettings', summary: 'Change the download settings' },
+      audit: 'settings.downloads',
+    })
   }
 }

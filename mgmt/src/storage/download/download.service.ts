@@ -1,6 +1,9 @@
 import type { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { defineRecord } from '../../core/kinds/declarations.ts'
+import { openSingleton } from '../../core/kinds/record-store.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
@@ -18,8 +21,7 @@ import { hashUpload } from '../uploads/upload.verify.ts'
 import { parseChecksum } from './checksum.rules.ts'
 import type { DownloadClient, DownloadOptions } from './download.client.ts'
 import { createReceiver } from './download.receive.ts'
-import { type DownloadSettings, type ImageImport, redactedUrl } from './download.schema.ts'
-import { downloadStore } from './download.store.ts'
+import { DownloadSettings, type ImageImport, redactedUrl } from './download.schema.ts'
 
 export interface DownloadService {
   describeUrl: ArchivePort['describeUrl']
@@ -29,10 +31,13 @@ export interface DownloadService {
   begin(input: ImageImport, requestor: Requestor): Promise<{ task: Task; imageId: string }>
   /** Resumes a failed download. */
   resume(uploadId: string, requestor: Requestor): Promise<{ task: Task; imageId: string }>
+  /** The revision is 0 until a user changes the settings. */
   settings(): Promise<{ settings: DownloadSettings; revision: number }>
   /** Throws `etag_mismatch`. */
-  change(settings: DownloadSettings, revision: number): Promise<void>
+  change(settings: DownloadSettings, revision: number): Promise<DownloadSettings>
 }
+
+const settingsRecord = defineRecord({ key: 'settings/downloads', schema: DownloadSettings, scope: 'installation' })
 
 /** Reads the descriptor of an exported VM on a web server. Disks before it are skipped where the server allows it. */
 async function descriptorAt(
@@ -67,9 +72,13 @@ export function createDownloadService(
   client: DownloadClient,
 ): DownloadService {
   const { core, pools, records } = context
-  const store = downloadStore(core.store)
+  const stored = openSingleton(core.store, settingsRecord)
+  const readSettings = async () => {
+    const entry = await stored.get()
+    return { settings: entry?.value ?? { allowPrivateAddresses: false }, revision: entry?.revision ?? 0 }
+  }
   const { forget, finish } = createUploadEnd(context, images)
-  const allowPrivate = async () => (await store.get()).settings.allowPrivateAddresses
+  const allowPrivate = async () => (await readSettings()).settings.allowPrivateAddresses
   const receive = createReceiver(context, client, allowPrivate)
 
   /** Creates a VM from a complete archive. */
@@ -167,10 +176,10 @@ export function createDownloadService(
   }
 
   return {
-    settings: () => store.get(),
+    settings: readSettings,
     async change(settings, revision) {
-      if (await store.put(settings, revision)) return
-      throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
+      if ((await stored.put(settings, revision)) === undefined) throw changedMeanwhile()
+      return settings
     },
 
     async start() {

@@ -3,6 +3,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { refusedOnWitness } from '../../core/api/roles.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
@@ -54,9 +55,6 @@ const secretIn = ({ key, passphrase, unlockAutomatically }: PoolCreate) => ({
   secret: passphrase ?? key,
   unlockAutomatically,
 })
-
-const changedMeanwhile = () =>
-  new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
 
 /**
  * Verifies another address or key of the storage that a pool is on, and returns the source to store. Undefined when

@@ -3,6 +3,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { inProjectOf } from '../../core/api/project-id.ts'
+import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -299,8 +300,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         records.map(record => refOf('volumes', record)),
         'These linked clones depend on it. Delete them first.',
       )
-      if (existing.revision !== revision)
-        throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
+      if (existing.revision !== revision) throw changedMeanwhile()
       return await core.tasks.start(
         { kind: 'volume.delete', title: `Delete volume ${existing.name}`, targets: [ref], requestor: requestor.name },
         async () => {

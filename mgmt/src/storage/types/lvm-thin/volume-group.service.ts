@@ -3,6 +3,7 @@ import { ApiError, notFound } from '../../../core/api/errors.ts'
 import type { Core, Requestor } from '../../../core/api/ports.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { HostPort } from '../../../host/overview/host.port.ts'
+import { requireHost } from '../../../host/overview/host.rules.ts'
 import type { VolumeGroupDriver } from './volume-group.driver.ts'
 import { describeGroup, isOffered } from './volume-group.rules.ts'
 import type { HostVolumeGroup, ReleaseVolumeGroup } from './volume-group.schema.ts'
@@ -29,7 +30,7 @@ export function createVolumeGroupService(
   poolsOfAll: () => Promise<readonly { id: string }[]>,
 ): VolumeGroupService {
   const readGroups = async (hostId: string) => {
-    if (!ports.hosts.hostIds().includes(hostId)) throw notFound('host', hostId)
+    requireHost(ports.hosts, hostId)
     const [groups, pools, hosts] = await Promise.all([driver.list(), poolsOfAll(), ports.neighbours.hostsAround()])
     return groups
       .filter(group => isOffered(group, pools))
