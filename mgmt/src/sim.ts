@@ -6,6 +6,7 @@ import type { Core } from './core/api/ports.ts'
 import type { ApiEvent } from './core/events/event.schema.ts'
 import type { Kind } from './core/kinds/declarations.ts'
 import { readKind } from './core/kinds/kind-reader.ts'
+import { succeeds } from './core/lib/succeeds.ts'
 import type { Store } from './core/store/store.ts'
 import type { Ports } from './feature.ts'
 import type { DiskDriver } from './host/disks/disk.driver.ts'
@@ -108,11 +109,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   const number = sim.demo ? (SIM_HOST_NAMES as readonly string[]).indexOf(hostName) : 0
   const hostIds = async () => (await hosts.hosts()).map(({ id }) => id)
   const simHosts = async () => {
-    const responds = async (id: string) =>
-      await hosts.facts(id).then(
-        () => true,
-        () => false,
-      )
+    const responds = async (id: string) => await succeeds(hosts.facts(id))
     return await Promise.all((await hosts.hosts()).map(async host => ({ ...host, responds: await responds(host.id) })))
   }
   const poolTypes = simPoolTypes({

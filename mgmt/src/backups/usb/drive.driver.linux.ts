@@ -2,6 +2,7 @@ import { basename, join } from 'node:path'
 import { inspectJoinedDisks } from '../../../../installer/execute/serving.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { succeeds } from '../../core/lib/succeeds.ts'
 import { fileSystemOn } from '../../system/disks/lsblk.ts'
 import { stopArray } from '../../system/disks/md.ts'
 import { makeXfs } from '../../system/disks/mkfs.ts'
@@ -25,11 +26,7 @@ const pathOf = (drive: string) => join(ROOT, PREFIX + drive)
 const deviceOf = (drive: string) => linkTarget(join('/dev/disk/by-uuid', drive))
 
 /** After errors the file system shuts down, and reads nothing. */
-const responds = (path: string) =>
-  listNames(path).then(
-    () => true,
-    () => false,
-  )
+const responds = (path: string) => succeeds(listNames(path))
 
 async function mount(drive: string): Promise<string> {
   const [path, device] = [pathOf(drive), await deviceOf(drive)]

@@ -1,29 +1,20 @@
 import type { Disk } from '../../host/disks/disk.rules.ts'
+import { simDisk } from '../../host/disks/sim-disk.rules.ts'
 import type { DriveDriver } from './drive.driver.ts'
 
 /** Its user plugs an ejected drive in again. */
 const AWAY_MS = 600_000
 
-const usbDisk = (serial: string, letter: string): Disk => ({
-  path: `/dev/sd${letter}`,
-  links: [`/dev/disk/by-id/usb-Simulated_Portable_${serial}`],
-  model: 'Simulated Portable',
-  serial,
-  sizeBytes: 4e12,
-  sectorBytes: 512,
-  transport: 'usb',
-  rotational: true,
-  removable: false,
-  readOnly: false,
-  partitionTable: null,
-  content: 'exfat',
-  partitions: [],
-  mountPoints: [],
-  memberOf: [],
-  partOf: [],
-  holders: [],
-  array: null,
-})
+const usbDisk = (serial: string, letter: string): Disk =>
+  simDisk(`/dev/sd${letter}`, {
+    links: [`/dev/disk/by-id/usb-Simulated_Portable_${serial}`],
+    model: 'Simulated Portable',
+    serial,
+    sizeBytes: 4e12,
+    transport: 'usb',
+    rotational: true,
+    content: 'exfat',
+  })
 
 /** Two drives as they come from the shop. The simulated engine only uses their paths as names. */
 export function createSimDrives(): DriveDriver {

@@ -1,4 +1,4 @@
-import { mkdir, open, readFile, rm } from 'node:fs/promises'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { newId } from '../../core/lib/id.ts'
 import { pemBlocks } from '../../core/lib/pem.parse.ts'
 import { memberCertificate, newAuthority } from '../../system/openssl.ts'
@@ -10,15 +10,7 @@ export interface Authority {
   key: string
 }
 
-async function save(path: string, content: string): Promise<void> {
-  const file = await open(path, 'w', 0o600)
-  try {
-    await file.writeFile(content)
-    await file.sync()
-  } finally {
-    await file.close()
-  }
-}
+const save = (path: string, content: string) => writeFile(path, content, { mode: 0o600, flush: true })
 
 /** The certificates, and the private key, of a text in PEM. */
 function parts(pem: string): Authority {

@@ -1,4 +1,4 @@
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises'
+import { mkdir, open, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
@@ -78,13 +78,8 @@ const syncDirectory = async (path: string) => {
 /** Makes this host a member, atomically, also in a power failure. */
 export async function writeMembership(files: MembershipFiles, membership: Membership): Promise<void> {
   await mkdir(files.directory, { recursive: true, mode: 0o700 })
-  const file = await open(`${files.membership}.new`, 'w', 0o600)
-  try {
-    await file.writeFile(`${JSON.stringify(Membership.parse(membership), undefined, 2)}\n`)
-    await file.sync()
-  } finally {
-    await file.close()
-  }
+  const text = `${JSON.stringify(Membership.parse(membership), undefined, 2)}\n`
+  await writeFile(`${files.membership}.new`, text, { mode: 0o600, flush: true })
   await rename(`${files.membership}.new`, files.membership)
   await syncDirectory(files.directory)
 }

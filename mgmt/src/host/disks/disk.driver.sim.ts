@@ -2,30 +2,17 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { DiskDriver } from './disk.driver.ts'
 import { type Disk, diskWithId, idOf } from './disk.rules.ts'
 import { labelOfHost, POOL_LABEL } from './pool-owner.rules.ts'
+import { simDisk } from './sim-disk.rules.ts'
 
 const TB = 1e12
 
-const disk = (path: string, name: string, changes: Partial<Disk> = {}): Disk => ({
-  path,
-  links: [`/dev/disk/by-id/${name}`],
-  model: 'Simulated SSD',
-  serial: name.split('_').at(-1) ?? '',
-  sizeBytes: 2 * TB,
-  sectorBytes: 512,
-  transport: 'sata',
-  rotational: false,
-  removable: false,
-  readOnly: false,
-  partitionTable: null,
-  content: null,
-  partitions: [],
-  mountPoints: [],
-  memberOf: [],
-  partOf: [],
-  holders: [],
-  array: null,
-  ...changes,
-})
+const disk = (path: string, name: string, changes: Partial<Disk> = {}): Disk =>
+  simDisk(path, {
+    links: [`/dev/disk/by-id/${name}`],
+    serial: name.split('_').at(-1) ?? '',
+    sizeBytes: 2 * TB,
+    ...changes,
+  })
 
 const CLAIMED = 'dm-uuid-mpath-36001405000000002'
 /** The file systems of pools, by the serial numbers of their disks. */

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
 import { judgeDisk, judgeSensor } from './inventory.rules.ts'
@@ -43,11 +43,12 @@ it('are read only once in a while, however many clients ask, and a failure is no
     return simulatedInventory(0, time)
   }
   const hosts = { hostIds: () => [hostId], hostName: () => 'alpha' }
-  const service = createInventoryService({ collect }, hosts, { maxAgeMs: 100, now: () => time })
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => time)
+  const service = createInventoryService({ collect }, hosts)
   await expect(service.get(hostId)).rejects.toThrow('gone')
   await Promise.all([service.get(hostId), service.get(hostId)])
   expect(looks).toBe(2)
-  time += 200
+  time += 20_000
   await service.get(hostId)
   expect(looks).toBe(3)
   service.forget(hostId)

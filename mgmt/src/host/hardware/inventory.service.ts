@@ -1,3 +1,4 @@
+import { cachedByKey } from '../../core/lib/cached.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
 import type { InventoryDriver } from './inventory.driver.ts'
@@ -13,29 +14,17 @@ export interface InventoryService {
   forget(hostId: string): void
 }
 
-export function createInventoryService(
-  driver: InventoryDriver,
-  hosts: HostPort,
-  { maxAgeMs = MAX_AGE_MS, now = Date.now } = {},
-): InventoryService {
-  const latest = new Map<string, { at: number; inventory: Promise<Inventory> }>()
-
-  const collect = async (hostId: string): Promise<Inventory> => {
+export function createInventoryService(driver: InventoryDriver, hosts: HostPort): InventoryService {
+  const latest = cachedByKey(async (hostId): Promise<Inventory> => {
     const found = await driver.collect(hostId)
-    return { collectedAt: new Date(now()).toISOString(), ...found }
-  }
+    return { collectedAt: new Date().toISOString(), ...found }
+  }, MAX_AGE_MS)
 
   return {
     async get(hostId) {
       requireHost(hosts, hostId)
-      const current = latest.get(hostId)
-      if (current !== undefined && now() - current.at < maxAgeMs) return await current.inventory
-      const inventory = collect(hostId)
-      latest.set(hostId, { at: now(), inventory })
-      // A failure is not cached.
-      inventory.catch(() => latest.delete(hostId))
-      return await inventory
+      return await latest(hostId)
     },
-    forget: hostId => void latest.delete(hostId),
+    forget: latest.forget,
   }
 }

@@ -7,7 +7,6 @@ import { Id } from '../../core/api/common.schema.ts'
 export const InstallationAnswers = Answers.omit({ webhook: true, after: true })
 export type InstallationAnswers = z.output<typeof InstallationAnswers>
 /** The same before defaults are applied. */
-export type InstallationInput = z.input<typeof InstallationAnswers>
 
 export const InstallationRequest = z.strictObject({
   answers: InstallationAnswers,

@@ -1,28 +1,7 @@
 import { type Disk, type Partition, provisional, SIZE, TYPE } from '../../../../installer/planning.ts'
+import { simDisk } from '../disks/sim-disk.rules.ts'
 
 const GIB = 1024 ** 3
-
-const disk = (path: string, changes: Partial<Disk>): Disk => ({
-  path,
-  links: [],
-  model: 'Simulated SSD',
-  serial: '',
-  sizeBytes: 480e9,
-  sectorBytes: 512,
-  transport: 'sata',
-  rotational: false,
-  removable: false,
-  readOnly: false,
-  partitionTable: null,
-  content: null,
-  partitions: [],
-  mountPoints: [],
-  memberOf: [],
-  partOf: [],
-  holders: [],
-  array: null,
-  ...changes,
-})
 
 const partition = (path: string, number: number, changes: Partial<Partition>): Partition => ({
   path: `${path}${number}`,
@@ -53,8 +32,8 @@ export const partitionedFor = (path: string): Pick<Disk, 'partitionTable' | 'con
 
 /** Disks of the simulated machine: empty, with data, too small, and the installation medium. */
 export const simDisks = (): Disk[] => [
-  disk('/dev/sda', { serial: 'SIM-EMPTY' }),
-  disk('/dev/sdb', {
+  simDisk('/dev/sda', { serial: 'SIM-EMPTY' }),
+  simDisk('/dev/sdb', {
     serial: 'SIM-DATA',
     model: 'Simulated HDD',
     rotational: true,
@@ -62,8 +41,8 @@ export const simDisks = (): Disk[] => [
     partitionTable: 'gpt',
     partitions: [partition('/dev/sdb', 1, { label: 'photos', sizeBytes: 3_999e9, content: 'xfs' })],
   }),
-  disk('/dev/sdc', { serial: 'SIM-SMALL', sizeBytes: 4 * GIB }),
-  disk('/dev/sdd', {
+  simDisk('/dev/sdc', { serial: 'SIM-SMALL', sizeBytes: 4 * GIB }),
+  simDisk('/dev/sdd', {
     serial: 'SIM-MEDIUM',
     model: 'Simulated USB drive',
     sizeBytes: 8e9,

@@ -56,7 +56,6 @@ export type FilePool = Omit<
   | 'unpackLayer'
   | 'layers'
 > & {
-  folderPath(folder: Folder): string
   uploadPath(uploadId: string): string
   uploadedPath(file: UploadedFile): string
   /** Creates the directories of the pool. */
@@ -141,7 +140,6 @@ export function createFilePool(options: FilePoolOptions): FilePool {
   }
 
   return {
-    folderPath: folder => join(options.root, folder),
     volumePath: id => path('volumes', id),
     currentFile,
     rootPath: () => options.root,

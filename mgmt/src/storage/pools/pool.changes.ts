@@ -17,6 +17,7 @@ import type { StoredPool } from '../storage.store.ts'
 import { refuseDuplicateName } from '../types/ceph/ceph.rules.ts'
 import { isInPlaceOf } from '../types/lvm-thin/lvm-thin.rules.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
+import { sourceOf } from '../types/source.rules.ts'
 import { PoolSource } from '../types/source.schema.ts'
 import { createPoolGrowth } from './pool.grow.ts'
 import type { PoolPeers } from './pool.peers.ts'
@@ -66,8 +67,7 @@ async function changeAddress(
   { source, key }: Pick<PoolUpdate, 'source' | 'key'>,
 ): Promise<PoolSource | undefined> {
   if (source === undefined && key === undefined) return undefined
-  const current = PoolSource.safeParse(pool.config.source).data
-  const type: PoolType<PoolSource> | undefined = current && types[current.type]
+  const { source: current, type } = sourceOf(types, pool)
   const wanted = source ?? current
   if (current === undefined || wanted?.type !== current.type || type?.changeAddress === undefined)
     throw new ApiError('invalid_request', `"${pool.name}" has no address to change.`)

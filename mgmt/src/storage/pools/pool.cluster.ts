@@ -8,7 +8,8 @@ import type { StoredPool } from '../storage.store.ts'
 import { outageWarning, refuseCopies, whyIncomplete } from '../types/ceph/ceph.copies.rules.ts'
 import type { CephCluster, CephHostRemoval } from '../types/ceph/cluster.schema.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
-import { PoolSource } from '../types/source.schema.ts'
+import { sourceOf } from '../types/source.rules.ts'
+import type { PoolSource } from '../types/source.schema.ts'
 
 export interface PoolClusters extends CopiesPort {
   /** Throws `illegal_state` for a pool on an external cluster. */
@@ -44,8 +45,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
   const { core, pools, records } = context
   const open = async (id: string): Promise<OpenCluster> => {
     const pool = await records.pools.require(id)
-    const source = PoolSource.safeParse(pool.config.source).data
-    const type: PoolType<PoolSource> | undefined = source && types[source.type]
+    const { source, type } = sourceOf(types, pool)
     if (source === undefined || !isClusterType(type))
       throw new ApiError('illegal_state', `"${pool.name}" is not a Ceph pool.`)
     if ('monitors' in source && source.monitors !== undefined)
@@ -87,8 +87,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
   /** Pools on managed Ceph clusters, as opposed to external ones. */
   const managed = async () =>
     (await usedHere()).flatMap(pool => {
-      const source = PoolSource.safeParse(pool.config.source).data
-      const type: PoolType<PoolSource> | undefined = source && types[source.type]
+      const { source, type } = sourceOf(types, pool)
       const isOwn = source !== undefined && !('monitors' in source && source.monitors !== undefined)
       return isOwn && type?.cluster !== undefined && pool.phase === 'ready' ? [{ pool, source, type }] : []
     })
@@ -101,8 +100,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
 
     async whyNeeded() {
       const reasons = (await usedHere()).map(async pool => {
-        const source = PoolSource.safeParse(pool.config.source).data
-        const type: PoolType<PoolSource> | undefined = source && types[source.type]
+        const { source, type } = sourceOf(types, pool)
         return (source && (await type?.whyNeeded?.(pool, source))) ?? []
       })
       return (await Promise.all(reasons)).flat()

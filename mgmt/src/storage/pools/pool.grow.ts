@@ -6,8 +6,8 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { PoolDisks } from '../storage.schema.ts'
-import type { PoolType, PoolTypes } from '../types/pool.types.ts'
-import { PoolSource } from '../types/source.schema.ts'
+import type { PoolTypes } from '../types/pool.types.ts'
+import { sourceOf } from '../types/source.rules.ts'
 
 /** Adds more disks of their host to pools, while they are in use. */
 export const createPoolGrowth =
@@ -16,8 +16,7 @@ export const createPoolGrowth =
     const { core, pools, records } = context
     if (core.roles.isWitness(core.hostId)) throw refusedOnWitness()
     const pool = await records.pools.require(id)
-    const source = PoolSource.safeParse(pool.config.source).data
-    const type: PoolType<PoolSource> | undefined = source && types[source.type]
+    const { source, type } = sourceOf(types, pool)
     if (source === undefined || type?.addDisks === undefined)
       throw new ApiError(
         'illegal_state',

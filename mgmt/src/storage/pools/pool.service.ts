@@ -3,6 +3,7 @@ import type { Core } from '../../core/api/ports.ts'
 import { refusedOnWitness } from '../../core/api/roles.ts'
 import { followKind } from '../../core/kinds/kind-reader.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
+import { succeeds } from '../../core/lib/succeeds.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import { ConnectingError } from '../driver/pool.guard.ts'
 import { saysLocked } from '../encryption/encryption.rules.ts'
@@ -238,14 +239,7 @@ export function createPoolService(
       throw new ApiError('invalid_request', `The pool "${pool.name}" can store only volumes. Choose another one.`)
     },
     usable,
-    isOnline: async id =>
-      opened.ids().includes(id) &&
-      (await need(id)
-        .driver.space()
-        .then(
-          () => true,
-          () => false,
-        )),
+    isOnline: async id => opened.ids().includes(id) && (await succeeds(need(id).driver.space())),
     async takesNew(poolId) {
       if (isWitness()) throw refusedOnWitness()
       const { name, config } = await find(poolId)

@@ -4,8 +4,8 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { PoolPeers } from '../pools/pool.peers.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
-import type { PoolType, PoolTypes } from '../types/pool.types.ts'
-import { PoolSource } from '../types/source.schema.ts'
+import type { PoolTypes } from '../types/pool.types.ts'
+import { sourceOf } from '../types/source.rules.ts'
 import { recoverImages, recoverVolumes } from './record.recovery.ts'
 
 const CHECK_MS = 60_000
@@ -37,8 +37,7 @@ export function createPoolRecovery(context: StorageContext, types: PoolTypes, pe
 
   return async (id: string, requestor: Requestor): Promise<Task> => {
     const pool = await records.pools.require(id)
-    const source = PoolSource.safeParse(pool.config.source).data
-    const type: PoolType<PoolSource> | undefined = source && types[source.type]
+    const { source, type } = sourceOf(types, pool)
     if (pool.config.shared !== true || source === undefined || type === undefined)
       throw new ApiError(
         'illegal_state',

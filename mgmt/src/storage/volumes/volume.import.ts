@@ -6,8 +6,8 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { OtherVolume } from '../storage.schema.ts'
 import type { OtherVolumes } from '../types/lvm-thin/lvm-thin.others.ts'
-import type { PoolType, PoolTypes } from '../types/pool.types.ts'
-import { PoolSource } from '../types/source.schema.ts'
+import type { PoolTypes } from '../types/pool.types.ts'
+import { sourceOf } from '../types/source.rules.ts'
 
 /** Imports unmanaged volumes into a pool, without copying them. */
 export interface VolumeImports {
@@ -23,8 +23,7 @@ export function createVolumeImports(context: StorageContext, types: PoolTypes): 
 
   const find = async (poolId: string) => {
     const pool = await records.pools.require(poolId)
-    const source = PoolSource.safeParse(pool.config.source).data
-    const type: PoolType<PoolSource> | undefined = source && types[source.type]
+    const { source, type } = sourceOf(types, pool)
     const others = source && type?.others?.(pool, source)
     if (others === undefined)
       throw new ApiError('illegal_state', `"${pool.name}" is not an LVM pool, so it has no logical volumes to import.`)

@@ -1,3 +1,4 @@
+import { succeeds } from '../../core/lib/succeeds.ts'
 import { exec } from '../exec.ts'
 
 export interface PciDevice {
@@ -40,12 +41,6 @@ export async function listPciDevices(): Promise<PciDevice[]> {
   const { stdout } = await exec('udevadm', ['info', '--export-db', '--subsystem-match=pci'])
   return parsePciDevices(stdout)
 }
-
-const succeeds = (work: Promise<unknown>): Promise<boolean> =>
-  work.then(
-    () => true,
-    () => false,
-  )
 
 /**
  * Waits until udev has processed all events. False after half a minute: a failing disk can block it, and the others are

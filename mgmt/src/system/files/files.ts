@@ -35,6 +35,10 @@ export function isMissing(error: unknown): boolean {
   return codeOf(error) === 'ENOENT'
 }
 
+/** Undefined when `work` fails because a file is missing. */
+export const unlessMissing = <T>(work: Promise<T>): Promise<T | undefined> =>
+  work.catch(error => (isMissing(error) ? undefined : Promise.reject(error)))
+
 /** True when a path was read as a file and is a directory. */
 export function isDirectory(error: unknown): boolean {
   return codeOf(error) === 'EISDIR'
@@ -160,13 +164,8 @@ async function writeAndRename(path: string, content: string | Buffer, mode: numb
 
 /** Length and bytes taken on disk, or undefined when there is no such file. */
 export async function measure(path: string): Promise<{ sizeBytes: number; allocatedBytes: number } | undefined> {
-  try {
-    const info = await stat(path)
-    return { sizeBytes: info.size, allocatedBytes: info.blocks * 512 }
-  } catch (error) {
-    if (isMissing(error)) return undefined
-    throw error
-  }
+  const info = await unlessMissing(stat(path))
+  return info && { sizeBytes: info.size, allocatedBytes: info.blocks * 512 }
 }
 
 /** Makes a file of this length that takes no space yet, or changes the length of one. Not synced: for simulators. */
@@ -212,12 +211,7 @@ export function stream(path: string, first = 0, last = Number.POSITIVE_INFINITY)
 
 /** Names in a directory; none when it does not exist. */
 export async function listNames(path: string): Promise<string[]> {
-  try {
-    return await readdir(path)
-  } catch (error) {
-    if (isMissing(error)) return []
-    throw error
-  }
+  return (await unlessMissing(readdir(path))) ?? []
 }
 
 /** Size and free space (for everybody, not only root) of the file system that holds `path`. */
@@ -264,12 +258,7 @@ export async function digestOf(
 
 /** Content of a small text file, or undefined when there is none. */
 export async function readText(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8')
-  } catch (error) {
-    if (isMissing(error)) return undefined
-    throw error
-  }
+  return await unlessMissing(readFile(path, 'utf8'))
 }
 
 /**
@@ -293,12 +282,7 @@ export function watchDirectory(path: string, onChange: () => void, signal: Abort
 
 /** When a file was last written, in Unix milliseconds; undefined when there is none. */
 export async function modifiedAt(path: string): Promise<number | undefined> {
-  try {
-    return (await stat(path)).mtimeMs
-  } catch (error) {
-    if (isMissing(error)) return undefined
-    throw error
-  }
+  return (await unlessMissing(stat(path)))?.mtimeMs
 }
 
 /** Removes a file or a directory with everything in it; does nothing when it is missing. Not synced. */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { appendFile, lstat, mkdir, open, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { isMissing, sync } from './files.ts'
+import { sync, unlessMissing } from './files.ts'
 
 /** Files that several hosts write into one directory, each at once and never again. */
 
@@ -55,11 +55,6 @@ export async function readObject(path: string, offset: number, length: number): 
 
 /** Undefined when it is missing. Does not follow a link. */
 export async function describeObject(path: string) {
-  try {
-    const stats = await lstat(path)
-    return { isDirectory: stats.isDirectory(), sizeBytes: stats.size, modifiedAt: stats.mtimeMs }
-  } catch (error) {
-    if (isMissing(error)) return undefined
-    throw error
-  }
+  const stats = await unlessMissing(lstat(path))
+  return stats && { isDirectory: stats.isDirectory(), sizeBytes: stats.size, modifiedAt: stats.mtimeMs }
 }

@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { succeeds } from '../../core/lib/succeeds.ts'
 import { ExecError, type ExecOptions, exec } from '../exec.ts'
 import { failureIn, isNotFound, VirshError } from './virsh-error.ts'
 import { type DomainStats, parseDomainList, parseDomainStats } from './virsh-output.ts'
@@ -277,10 +278,7 @@ export class Virsh {
    */
   async #askGuest(name: 'shutdown' | 'reboot', domain: string): Promise<void> {
     const ping = ['--timeout', String(AGENT_SECONDS), domain, '{"execute":"guest-ping"}']
-    const responds = await this.alone('qemu-agent-command', ping, { timeoutMs: AGENT_MS }).then(
-      () => true,
-      () => false,
-    )
+    const responds = await succeeds(this.alone('qemu-agent-command', ping, { timeoutMs: AGENT_MS }))
     await this.alone(name, responds ? [domain] : [domain, '--mode', 'acpi'], { timeoutMs: GUEST_MS })
   }
 

@@ -2,6 +2,7 @@ import { constants, existsSync, readdirSync, readFileSync, readlinkSync } from '
 import { access, readdir, readFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { basename } from 'node:path'
+import { succeeds } from '../../core/lib/succeeds.ts'
 
 /**
  * A trimmed file in /sys; undefined when it does not exist or cannot be read, like the speed of a link that is down.
@@ -27,10 +28,7 @@ function attributeNow(path: string): string | undefined {
 }
 
 async function exists(path: string, mode = constants.F_OK): Promise<boolean> {
-  return await access(path, mode).then(
-    () => true,
-    () => false,
-  )
+  return await succeeds(access(path, mode))
 }
 
 /** True when the machine was booted by UEFI firmware. */

@@ -1,6 +1,7 @@
 import { access, readdir, readFile, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { z } from 'zod'
+import { succeeds } from '../../core/lib/succeeds.ts'
 import { exec } from '../exec.ts'
 
 /** ip(8), and interface settings in the kernel. */
@@ -27,10 +28,7 @@ export async function mtuOf(name: string): Promise<number | undefined> {
 }
 
 export async function exists(name: string): Promise<boolean> {
-  return await access(`/sys/class/net/${name}`).then(
-    () => true,
-    () => false,
-  )
+  return await succeeds(access(`/sys/class/net/${name}`))
 }
 
 /** Activates an interface with this as its only IPv4 address. */

@@ -1,3 +1,4 @@
+import { succeeds } from '../../core/lib/succeeds.ts'
 import { exec } from '../exec.ts'
 import { readTextNow } from '../files/files.ts'
 
@@ -64,10 +65,7 @@ export async function hangUpUnit(unit: string): Promise<void> {
 }
 
 export async function isActive(unit: string): Promise<boolean> {
-  return await exec('systemctl', ['is-active', '--quiet', unit]).then(
-    () => true,
-    () => false,
-  )
+  return await succeeds(exec('systemctl', ['is-active', '--quiet', unit]))
 }
 
 /**

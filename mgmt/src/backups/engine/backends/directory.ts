@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { isMissing, isNoSpace, listNames, remove, spaceOf } from '../../../system/files/files.ts'
+import { isMissing, isNoSpace, listNames, remove, spaceOf, unlessMissing } from '../../../system/files/files.ts'
 import { describeObject, makeSubdirectory, readObject, writeObject } from '../../../system/files/objects.ts'
 import { failure } from '../failure.rules.ts'
 import { atPace, type Backend, lengthOf, MAX_FILE_BYTES, type StoredFile, type Traffic } from './backend.ts'
@@ -70,10 +70,7 @@ export function directoryBackend(root: string, traffic: Traffic): Backend {
       const path = join(root, name)
       const bytes = await watched(async () => {
         const length = range?.length ?? Math.min((await describeObject(path))?.sizeBytes ?? 0, MAX_FILE_BYTES)
-        return await readObject(path, range?.offset ?? 0, length).catch(error => {
-          if (isMissing(error)) return undefined
-          throw error
-        })
+        return await unlessMissing(readObject(path, range?.offset ?? 0, length))
       })
       await traffic.pace(bytes?.length ?? 0)
       return bytes

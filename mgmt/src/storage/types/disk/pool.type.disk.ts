@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { inspectJoinedDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError } from '../../../core/api/errors.ts'
+import { succeeds } from '../../../core/lib/succeeds.ts'
 import { diskWithId, isSeenByOthers, requireBlank, requireUnused } from '../../../host/disks/disk.rules.ts'
 import { claimedDisk, isOfOtherHost, labelOfHost, POOL_LABEL } from '../../../host/disks/pool-owner.rules.ts'
 import { growXfs, makeXfs } from '../../../system/disks/mkfs.ts'
@@ -32,11 +33,7 @@ export function createDiskType(hostId: string): PoolType<DiskSource> {
   const whenResized = oncePerSize()
   const disks = async () => (await inspectJoinedDisks()).disks
   /** After errors the file system shuts down: it still reports its size, but reads nothing. */
-  const responds = async (path: string) =>
-    await files.listNames(path).then(
-      () => true,
-      () => false,
-    )
+  const responds = async (path: string) => await succeeds(files.listNames(path))
   const ownLabel = labelOfHost(hostId)
   /** A disk that is not found by its name may be one of a storage system. */
   const mayBeShared = async (id: string) => {
