@@ -5,6 +5,7 @@ import { backupsFeature } from './backups/index.ts'
 import { failoverFeature } from './cluster/failover/index.ts'
 import { clusterFeature } from './cluster/index.ts'
 import { rollingRestartFeature } from './cluster/rolling/index.ts'
+import { lazy } from './core/lib/lazy.ts'
 import { systemRestorer } from './core/restore/system-restorer.ts'
 import type { Feature, FeatureContext, Ports } from './feature.ts'
 import { certificateFeature } from './host/certificate/index.ts'
@@ -50,127 +51,61 @@ import { vmsFeature } from './vms/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
 import { standbysFeature } from './vms/standby/index.ts'
 
+type Executors = Record<ChangeKind, ChangeExecutor>
 export type Features = Awaited<ReturnType<typeof createFeatures>>
 
 /** Creates all features and connects them, without starting them. */
 export async function createFeatures(context: FeatureContext, hostDriver: HostDriver) {
-  const ports: Ports = {
-    get hosts() {
-      return hosts.service
-    },
-    get neighbours() {
-      return features.cluster.service
-    },
-    get changes() {
-      return changes.service
-    },
-    get disks() {
-      return disks.service
-    },
-    get storage() {
-      return storage.service
-    },
-    get networks() {
-      return networks.service
-    },
-    get routing() {
-      return features.routers.service
-    },
-    get connections() {
-      return features.securityGroups.service
-    },
-    get hostNetworks() {
-      return features.hostNetworks.service
-    },
-    get usage() {
-      return features.vms.service
-    },
-    get imports() {
-      return features.vms.service
-    },
-    get guests() {
-      return features.vms.service
-    },
-    get failover() {
-      return features.vms.service.failover
-    },
-    get protection() {
-      return failover.service
-    },
-    get vmBackups() {
-      return features.vms.service.backups
-    },
-    get vmMoves() {
-      return features.vms.service.migration
-    },
-    get guestShutdown() {
-      return features.guestShutdown.service
-    },
-    get extensions() {
-      return features.extensions.service
-    },
-    get maintenance() {
-      return maintenance.service
-    },
-    get updates() {
-      return features.updates.service
-    },
-    get rolling() {
-      return features.rollingRestart.service
-    },
-    get cluster() {
-      return features.cluster.service
-    },
-    get placement() {
-      return cluster.service.peers
-    },
-    get peers() {
-      return cluster.service.peers
-    },
-    get certificate() {
-      return features.certificate.service
-    },
-    get restorers() {
+  const monitoring: Ports['monitoring'] = monitoringPort(() => features, context.core, context.samlStatus)
+  const ports: Ports = lazy<Ports>({
+    hosts: () => hosts.service,
+    neighbours: () => features.cluster.service,
+    changes: () => changes.service,
+    disks: () => disks.service,
+    storage: () => storage.service,
+    networks: () => networks.service,
+    routing: () => features.routers.service,
+    connections: () => features.securityGroups.service,
+    hostNetworks: () => features.hostNetworks.service,
+    usage: () => features.vms.service,
+    imports: () => features.vms.service,
+    guests: () => features.vms.service,
+    failover: () => features.vms.service.failover,
+    protection: () => failover.service,
+    vmBackups: () => features.vms.service.backups,
+    vmMoves: () => features.vms.service.migration,
+    guestShutdown: () => features.guestShutdown.service,
+    extensions: () => features.extensions.service,
+    maintenance: () => maintenance.service,
+    updates: () => features.updates.service,
+    rolling: () => features.rollingRestart.service,
+    cluster: () => features.cluster.service,
+    placement: () => cluster.service.peers,
+    peers: () => cluster.service.peers,
+    certificate: () => features.certificate.service,
+    restorers() {
       const all = [...Object.values<Feature>(features), context.accessRestorers()]
       const settings = all.flatMap(({ systemSettings = [] }) => systemSettings)
       return [...all.flatMap(({ restorers = [] }) => restorers), systemRestorer(settings)]
     },
-    get repositories() {
-      return features.backups.service
-    },
-    get backupCatalog() {
-      return features.backups.service
-    },
-    get reports() {
-      return features.notifications.service
-    },
-    get proxy() {
-      return proxy.service
-    },
-    monitoring: monitoringPort(() => features, context.core, context.samlStatus),
-    get supportData() {
+    repositories: () => features.backups.service,
+    backupCatalog: () => features.backups.service,
+    reports: () => features.notifications.service,
+    proxy: () => proxy.service,
+    monitoring: () => monitoring,
+    supportData() {
       const all: Feature[] = Object.values(features)
       return Object.fromEntries(all.flatMap(({ supportData = {} }) => Object.entries(supportData)))
     },
-  }
+  })
   /** Carries out the pending changes of each kind. */
-  const executors: Record<ChangeKind, ChangeExecutor> = {
-    get 'host-name'() {
-      return hosts.executor
-    },
-    get 'management-network'() {
-      return features.management.executor
-    },
-    get 'host-networks'() {
-      return features.hostNetworks.executor
-    },
-    get firewall() {
-      return features.firewall.executor
-    },
-    get certificate() {
-      return features.certificate.executor
-    },
-  }
+  const executors: Executors = lazy<Executors>({
+    'host-name': () => hosts.executor,
+    'management-network': () => features.management.executor,
+    'host-networks': () => features.hostNetworks.executor,
+    firewall: () => features.firewall.executor,
+    certificate: () => features.certificate.executor,
+  })
   const hosts = hostsFeature(context, ports, hostDriver)
   const maintenance = maintenanceFeature(context, ports)
   const changes = await changesFeature(context, ports, executors)

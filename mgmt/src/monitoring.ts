@@ -11,32 +11,7 @@ const RECENT = 200
 
 /** What alerts and monitoring systems read of the features, in one place. */
 export const monitoringPort = (
-  features: () => Pick<
-    Features,
-    | 'alerts'
-    | 'backups'
-    | 'standbys'
-    | 'failover'
-    | 'hosts'
-    | 'insights'
-    | 'vms'
-    | 'storage'
-    | 'networks'
-    | 'routers'
-    | 'resourcePools'
-    | 'hostNetworks'
-    | 'hardware'
-    | 'mirror'
-    | 'notifications'
-    | 'nvme'
-    | 'time'
-    | 'updates'
-    | 'updateFeed'
-    | 'certificate'
-    | 'cluster'
-    | 'secrets'
-    | 'failover'
-  >,
+  features: () => Features,
   { tasks, store }: { tasks: TaskRunner; store: Store },
   saml: MonitoringPort['saml'],
 ): MonitoringPort => ({

@@ -10,7 +10,7 @@ const MAX_SEARCHES = 4
 
 export interface LogService {
   /** Throws `not_found`. */
-  requireHost(hosts, hostId: string): void
+  requireHost(hostId: string): void
   /** Throws `not_found`, `invalid_request` for an invalid page token, `unavailable` when too many searches run. */
   search(hostId: string, query: LogQuery, signal: AbortSignal): Promise<LogPage>
   follow(hostId: string, filter: LogFilter, after: string | undefined, signal: AbortSignal): AsyncIterable<LogEntry>
@@ -27,7 +27,7 @@ export function createLogService(driver: LogDriver, hosts: HostPort): LogService
   let searches = 0
 
   return {
-    requireHost,
+    requireHost: hostId => requireHost(hosts, hostId),
 
     async search(hostId, { limit, pageToken, ...filter }, signal) {
       requireHost(hosts, hostId)
