@@ -10,6 +10,7 @@ import { notificationsStage } from '../system/stages/notifications.ts'
 import { prometheusStage } from '../system/stages/prometheus.ts'
 import { quotasStage } from '../system/stages/quotas.ts'
 import { restartAllHosts } from '../system/stages/rolling-restart.ts'
+import { expectNoFailingWorker } from '../system/stages/workers.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
 import { startBmc } from './lab/bmc.ts'
 import { expectFencing } from './lab/bmc-fencing.ts'
@@ -53,6 +54,7 @@ onContainers('a cluster', { name: 'cluster', tolerated: FENCING_FAULTS }, hosts 
     await restartAllHosts(hosts, { moveVms: true })
     await vms.untilProtected(vm, BRAVO.name)
     expect(await vms.bootOf(vm)).toBe(boot)
+    await expectNoFailingWorker(hosts.api)
   })
 
   it('fences a host that is cut off through its BMC, and starts its VM elsewhere', async () => {

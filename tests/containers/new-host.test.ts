@@ -8,6 +8,7 @@ import { outsideStage } from '../system/stages/outside.ts'
 import { powerStage } from '../system/stages/power.ts'
 import { rebootStage } from '../system/stages/reboot.ts'
 import { setupStage } from '../system/stages/setup.ts'
+import { workersStage } from '../system/stages/workers.ts'
 import { onContainer } from './lab/suite.ts'
 
 /** A new host through what its administrator does first, a reboot, and its power button. */
@@ -22,6 +23,7 @@ onContainer({
     bridgedStage,
     interfaceStage,
     logsStage,
+    workersStage,
     outsideStage,
     grubStage,
     managementNetworkStage,
