@@ -12,9 +12,9 @@ import { sized } from './scale.ts'
 const NAME = 'bench-idle'
 const GROUP = `/sys/fs/cgroup/${NAME}`
 const VMS = sized(100, 2)
-const SECONDS = Number(process.env.IDLE_SECONDS ?? sized(120, 6))
-/** For the work that follows a boot or the start of a VM. */
-const WARM_UP_MS = sized(30_000, 0)
+const SECONDS = Number(process.env.IDLE_SECONDS ?? sized(90, 6))
+/** For the work that follows a boot or the start of a VM, such as the full garbage collections of V8. */
+const WARM_UP_MS = sized(60_000, 0)
 
 /** The processes in the control group of a unit, or of all units, whose executable has this name. */
 function processesOf(unit: string, executable: string): number[] {
