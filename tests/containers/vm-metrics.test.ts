@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import type { Metrics } from '../../mgmt/src/core/api/common.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
@@ -11,6 +12,7 @@ const COUNTERS = {
   diskReadBytesPerSecond: /^ *block\.\d+\.rd\.bytes=(\d+)/gm,
   netTxBytesPerSecond: /^ *net\.\d+\.tx\.bytes=(\d+)/gm,
 }
+const SECOND_READ_MS = 15_000
 const LOAD = [
   'dd if=/dev/vda of=/dev/null bs=64k count=64 iflag=direct',
   // Nothing replies to a broadcast, so the two directions differ.
@@ -55,6 +57,18 @@ export function vmMetricsStage(context: StageContext): void {
     const { series } = await metrics()
     expect(Math.max(...(series.cpuPercent ?? []).map(Number))).toBeGreaterThan(0)
     expect(series.memoryUsedMiB?.at(-1)).toBeGreaterThan(8)
+  })
+
+  it('follows and samples it after a restart of libvirtd', async () => {
+    const vm = await context.vm('measured')
+    await context.run('systemctl restart libvirtd')
+    await context.virsh(`suspend ${vm.id}`)
+    await context.expectPower(vm, 'paused')
+    // Later than the reads that follow a new connection, so only an event can report it in time.
+    await delay(SECOND_READ_MS)
+    await context.virsh(`resume ${vm.id}`)
+    await context.expectPower(vm, 'running')
+    await expect.poll(async () => (await context.vm('measured')).state.cpuPercent).not.toBeNull()
     await context.act(vm.id, 'stop')
     await context.deleteVm(vm.id)
   })
