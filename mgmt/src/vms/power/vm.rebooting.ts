@@ -1,7 +1,10 @@
+import { ApiError } from '../../core/api/errors.ts'
 import { BY_THE_SERVICE, REPAIR_RETRY_MS } from '../context/vm.tasks.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import { actOnVm } from './vm.power.ts'
 import { rebootJournal } from './vm.reboot.ts'
+
+const TRANSIENT = new Set(['unavailable', 'interrupted', 'locked'])
 
 /** Continues the reboots during which the service ended. Resolves when those of unlocked VMs were attempted once. */
 export async function finishReboots(
@@ -22,9 +25,13 @@ export async function finishReboots(
       if (vm && state?.power === 'running' && state.restartRequired)
         return await actOnVm(context, vm, 'reboot', BY_THE_SERVICE)
       if (vm && state?.power === 'off' && context.whyNoVms(vm.hostId) === undefined) {
-        const { error } = await core.tasks.wait((await actOnVm(context, vm, 'start', BY_THE_SERVICE)).id, signal)
-        // Any other failure needs a user, who sees the task.
-        if (error?.code === 'unavailable' || error?.code === 'interrupted') throw new Error(error.message)
+        const error = await actOnVm(context, vm, 'start', BY_THE_SERVICE).then(
+          async task => (await core.tasks.wait(task.id, signal)).error,
+          refusal => (refusal instanceof ApiError ? refusal : Promise.reject(refusal)),
+        )
+        if (error !== null && TRANSIENT.has(error.code)) throw new Error(error.message)
+        // Any other failure needs a user: the VM must not start by itself days later.
+        if (error !== null) core.log.warn({ vm: vm.name, reason: error.message }, 'a reboot could not be finished')
       }
       await journal.delete(id)
     },
