@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type Customer, type Provider, provider } from '../testing/customers.ts'
 import { created, uploadedIso } from '../testing/tenants.ts'
 import type { VmShownDisk } from '../vms/devices/device-config.schema.ts'
@@ -111,9 +111,56 @@ it("a member's clone of a template loses what was granted, and keeps what restri
 })
 
 describe('a limit', () => {
-  const RAISED = /^403 .*raise or remove a limit/
+  const RAISED = /^403 An administrator has set/
 
-  it('can be lowered by a member, but not raised or removed', async () => {
+  it('that a member has set can be raised and removed, also in the default project', async () => {
+    await admin.createVm({ name: 'lent', memoryMiB: 256, disks: [{ name: 'root', sizeGiB: 1 }] })
+    const borrower = await t.granted('borrower', { roleId: 'vm-administrator', vmId: 'lent' })
+    await borrower.change('/vms/lent', { cpuLimitPercent: 20, disks: [{ name: 'root', limits: { iops: 100 } }] })
+    await newVm('own', { cpuLimitPercent: 20, disks: [{ name: 'root', sizeGiB: 1, limits: { iops: 100 } }] })
+    for (const [member, name] of [
+      [borrower, 'lent'],
+      [acme, 'own'],
+    ] as const) {
+      await admin.change(`/vms/${name}`, { ...(await configOf(name)), description: 'only repeats the limits' })
+      await member.change(`/vms/${name}`, { cpuLimitPercent: 50, disks: [{ name: 'root', limits: { iops: 200 } }] })
+      await member.change(`/vms/${name}`, { cpuLimitPercent: null })
+      await member.change(`/vms/${name}/disks/root`, { limits: {} })
+      const { cpuLimitPercent, disks } = await configOf(name)
+      expect(cpuLimitPercent).toBe(100)
+      expect(disks[0].limits).toEqual({})
+    }
+  })
+
+  it('from before feature level 3 has no ceiling', async () => {
+    await newVm('early')
+    const level = vi.spyOn(t.host.deps.core.level, 'current').mockReturnValue(2)
+    await throttle('early').finally(() => level.mockRestore())
+    await acme.change('/vms/early', { cpuLimitPercent: null, disks: [{ name: 'root', limits: {} }] })
+    expect((await configOf('early')).cpuLimitPercent).toBe(100)
+  })
+
+  it('that an administrator gave a new VM or disk also holds for its clones, until it is removed', async () => {
+    const disk = { sizeGiB: 1, limits: { iops: 100 } }
+    const wanted = { projectId: 'acme', memoryMiB: 256, cpuLimitPercent: 20, disks: [{ name: 'root', ...disk }] }
+    await admin.createVm({ name: 'plan', ...wanted })
+    await admin.run('/vms/plan/disks', { name: 'data', ...disk })
+    await acme.run('/vms/plan/actions/clone', { name: 'plan-copy' })
+    for (const vm of ['/vms/plan', '/vms/plan-copy']) {
+      expect(await acme.outcome('PATCH', vm, { cpuLimitPercent: 21 })).toMatch(RAISED)
+      for (const name of ['root', 'data'])
+        expect(await acme.outcome('PATCH', `${vm}/disks/${name}`, { limits: {} })).toMatch(RAISED)
+    }
+    expect(JSON.stringify([await configOf('plan'), await acme.get('/volumes')])).not.toMatch(/ceiling/i)
+    await admin.change('/vms/plan', { cpuLimitPercent: null })
+    await admin.change('/vms/plan/disks/root', { limits: {} })
+    for (const limit of [10, 90]) {
+      await acme.change('/vms/plan', { cpuLimitPercent: limit })
+      await acme.change('/vms/plan/disks/root', { limits: { iops: limit * 10 } })
+    }
+  })
+
+  it('that an administrator has set can be lowered by a member, and raised again up to that value', async () => {
     await newVm('noisy')
     await throttle('noisy')
     for (const cpuLimitPercent of [21, 100, null])
@@ -127,6 +174,8 @@ describe('a limit', () => {
       cpuLimitPercent: 10,
       disks: [{ name: 'root', limits: { iops: 50, mibPerSecond: 5 } }],
     })
+    expect(await acme.outcome('PATCH', '/vms/noisy/disks/root', { limits: { iops: 101 } })).toMatch(RAISED)
+    await acme.change('/vms/noisy', { cpuLimitPercent: 20, disks: [{ name: 'root', limits: { iops: 100 } }] })
   })
 
   it('stays with a volume that is detached and attached again', async () => {
@@ -139,12 +188,16 @@ describe('a limit', () => {
     expect(await acme.outcome('POST', '/vms', { name: 'next', disks: [{ volumeId, limits: {} }] })).toMatch(RAISED)
     await acme.run('/vms/shuffled/snapshots/free/actions/revert', {})
     expect(await configOf('shuffled')).toMatchObject(THROTTLED)
+    expect(await acme.outcome('PATCH', '/vms/shuffled/disks/root', { limits: {} })).toMatch(RAISED)
+    await acme.completed(acme.send('DELETE', '/vms/shuffled/disks/root'))
+    await acme.run('/vms/shuffled/disks', { name: 'again', volumeId, limits: { iops: 50 } })
+    expect(await acme.outcome('PATCH', '/vms/shuffled/disks/again', { limits: {} })).toMatch(RAISED)
   })
 
   it('can be raised where the project allows it, but that of the project holds for every disk', async () => {
     const trusted = await t.customer('trusted', { membersRaiseLimits: true })
     const wanted = { cpuLimitPercent: 20, start: true, disks: [{ name: 'root', sizeGiB: 1, limits: { iops: 100 } }] }
-    await trusted.createVm({ name: 'free', ...wanted })
+    await admin.createVm({ name: 'free', projectId: 'trusted', ...wanted })
     await trusted.change('/vms/free', { cpuLimitPercent: null, disks: [{ name: 'root', limits: { iops: 9000 } }] })
     await trusted.run('/vms/free/disks', { sizeGiB: 1 })
     // A disk without limits of its own shows those in the hypervisor.

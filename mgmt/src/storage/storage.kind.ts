@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { Description, Id } from '../core/api/common.schema.ts'
 import { defineCollection, defineKind } from '../core/kinds/declarations.ts'
-import { DiskLimits } from '../vms/hardware/hardware.schema.ts'
+import { StoredDiskLimits } from '../vms/hardware/hardware.schema.ts'
 import { DownloadSource } from './download/download.schema.ts'
 import { BootFirmware, ImageKind } from './storage.schema.ts'
 import { StoredSource } from './types/source.schema.ts'
@@ -39,7 +39,7 @@ const VolumeRecord = z.strictObject({
   /** The image that it was created from, by the id that users know. */
   sourceImageId: Id.optional(),
   /** Limits of the last disk that it was, for the next one. */
-  limits: DiskLimits.optional(),
+  limits: StoredDiskLimits.optional(),
   /** The current file, when it is not the one that the volume was created with. */
   file: VolumeFile.optional(),
   /** Another pool that may contain files of it, during a move and until they are deleted. */

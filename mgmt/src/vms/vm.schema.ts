@@ -88,6 +88,8 @@ export const VmConfig = z.strictObject({
   cpus: Cpus,
   memoryMiB: MemoryMiB,
   ...HardwareOptions.shape,
+  // The CPU limit that an administrator has set last. Requires level 3.
+  cpuLimitCeiling: z.number().int().optional(),
   firmware: Firmware,
   hardwareVirtualisation: z.boolean().meta({ description: 'false runs the guest under emulation: slow, but anywhere' }),
   autostart: z.boolean(),
@@ -119,15 +121,17 @@ export const VmConfig = z.strictObject({
 export type VmConfig = z.infer<typeof VmConfig>
 
 /** The config without secrets, and with the effective value of each optional setting. */
-export const VmShownConfig = VmConfig.extend({
-  disks: z.array(VmShownDisk).max(LIMITS.disks.max),
-  nics: z.array(VmShownNic).max(LIMITS.nics.max),
-  cloudInit: CloudInit.optional(),
-  customisation: Customisation.optional().meta({
-    description:
-      'identity that the guest agent gives this clone at its first start; its network adapters are disconnected until then',
-  }),
-}).meta({ title: 'VmConfig' })
+export const VmShownConfig = VmConfig.omit({ cpuLimitCeiling: true })
+  .extend({
+    disks: z.array(VmShownDisk).max(LIMITS.disks.max),
+    nics: z.array(VmShownNic).max(LIMITS.nics.max),
+    cloudInit: CloudInit.optional(),
+    customisation: Customisation.optional().meta({
+      description:
+        'identity that the guest agent gives this clone at its first start; its network adapters are disconnected until then',
+    }),
+  })
+  .meta({ title: 'VmConfig' })
 export type VmShownConfig = z.infer<typeof VmShownConfig>
 
 export const PowerState = z.enum(['off', 'running', 'paused', 'shutting-down', 'crashed', 'unknown'])

@@ -270,7 +270,7 @@ export function createVmService(
       return await exportVm(context, context.require(id), networkName, by)
     },
     async update(id, change, revision, by = BY_THE_SERVICE) {
-      const remote = await updateVm(context, context.require(id), change, revision)
+      const remote = await updateVm(context, context.require(id), change, revision, by)
       supersedeInserts(context, id, change)
       if (Object.keys(remote).length === 0) return view(id)
       const task = await insertLater(context, context.require(id), remote, by)

@@ -7,6 +7,7 @@ import type { VmDisk, VmShownDisk } from './devices/device-config.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
+import { withoutCeiling } from './hardware/lowest-limits.rules.ts'
 import { withEffectiveValues } from './hardware/vm.settings.ts'
 import { heldSizeOf } from './resource-pools/held-size.rules.ts'
 import { withCurrentDefaults } from './vlans/open-ports.rules.ts'
@@ -89,7 +90,7 @@ const pendingOf = (observed: ObservedVm | undefined) =>
   observed?.restartRequired && observed.live !== null ? pendingChanges(observed.live, observed.hardware) : []
 
 function shownDisk({ controller, ...disk }: VmDisk, { observed, volumeOf }: ConfigContext): VmShownDisk {
-  const limits = disk.limits ?? observed?.hardware.disks.find(({ id }) => id === disk.id)?.limits ?? {}
+  const limits = withoutCeiling(disk.limits ?? observed?.hardware.disks.find(({ id }) => id === disk.id)?.limits ?? {})
   const volume = volumeOf(disk.volumeId)
   return { ...disk, bus: busOf({ bus: disk.bus, controller }), limits, ...(volume && shownVolume(volume)) }
 }
@@ -103,7 +104,12 @@ export const shownVolume = ({ sizeBytes, poolId, provisioning, sourceImageId }: 
 })
 
 export function shownConfig(stored: VmConfig, around: ConfigContext): VmShownConfig {
-  const { cloudInit, customisation, ...config } = withEffectiveValues(stored, around.observed?.hardware)
+  const {
+    cloudInit,
+    customisation,
+    cpuLimitCeiling: _,
+    ...config
+  } = withEffectiveValues(stored, around.observed?.hardware)
   return {
     ...config,
     disks: config.disks.map(disk => shownDisk(disk, around)),

@@ -119,7 +119,7 @@ export async function checkBody(context: GuardContext, request: FastifyRequest, 
     else if (isMember) throw invalid(field, `There is no ${nounOf(collection)} with the id ${id}.`)
   }
 
-  if (isMember) refuseRaisedLimits(context, projectId ?? '', fields.body)
+  if (isMember) refuseRaisedLimits(context, projectId ?? '', subject, fields.body)
   if (isMember && subject) {
     refuseUnsharedPools(context, call, subject, body)
     refuseRetagging(context, call, subject, body)

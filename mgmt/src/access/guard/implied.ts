@@ -3,6 +3,7 @@ import { isSameProject } from '../../core/api/project-id.ts'
 import type { RouterConfig } from '../../network/routers/router.schema.ts'
 import { isMember as hasMember, isInGroup } from '../../network/security/membership.rules.ts'
 import type { SecurityGroupConfig } from '../../network/security/security-group.schema.ts'
+import type { StoredDiskLimits } from '../../vms/hardware/hardware.schema.ts'
 import type { SnapshotConfig } from '../../vms/snapshots/snapshot.kind.ts'
 import type { VmConfig } from '../../vms/vm.schema.ts'
 import type { Item } from '../inventory.ts'
@@ -15,14 +16,26 @@ import type { Fields } from './subject.ts'
 
 const configOf = <C>({ inventory }: GuardContext, id: unknown) => inventory.find(String(id))?.config as C | undefined
 
-/** A volume keeps the limits of the disk that it was, so detaching it does not remove them. */
-export function refuseRaisedLimits(context: GuardContext, projectId: string, fields: readonly SetField[]): void {
+/** What an administrator has set. A volume keeps the limits of the disk that it was, so detaching it does not remove them. */
+function ceilingOf(context: GuardContext, subject: Item | undefined, { name, holder, current }: SetField): unknown {
+  if (name === 'cpuLimitPercent') return (subject?.config as VmConfig | undefined)?.cpuLimitCeiling
+  return ((current ?? configOf<Fields>(context, holder.volumeId)?.limits) as StoredDiskLimits | undefined)?.ceiling
+}
+
+export function refuseRaisedLimits(
+  context: GuardContext,
+  projectId: string,
+  subject: Item | undefined,
+  fields: readonly SetField[],
+): void {
   if (context.policy.projects.get(projectId)?.config.membersRaiseLimits) return
-  for (const { name, mark, value, holder, current } of fields) {
-    if (mark?.lowest === undefined) continue
-    if (!raisesLimit({ mark, value, current: current ?? configOf<Fields>(context, holder.volumeId)?.[name] })) continue
-    const message = `Only administrators of the installation can raise or remove a limit (${name}). You can lower it.`
-    throw new ApiError('forbidden', message, { details: { field: name } })
+  for (const field of fields.filter(({ mark }) => mark?.lowest !== undefined)) {
+    const ceiling = ceilingOf(context, subject, field)
+    // A limit can be above its ceiling from the time when the project allowed that.
+    if (!raisesLimit(field) && field.current !== undefined) continue
+    if (!raisesLimit({ ...field, current: ceiling })) continue
+    const message = `An administrator has set ${field.name} to ${JSON.stringify(ceiling)}. You can choose a lower limit, but not a higher one or none.`
+    throw new ApiError('forbidden', message, { details: { field: field.name, ceiling } })
   }
 }
 

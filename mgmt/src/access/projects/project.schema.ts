@@ -22,7 +22,7 @@ export const ProjectConfig = z.strictObject({
     description: 'apply to each disk of its VMs, unless that has lower ones; an empty object removes them',
   }),
   membersRaiseLimits: z.boolean().optional().meta({
-    description: 'members can raise and remove the limits of a VM and of a disk, and not only lower them',
+    description: 'members can also raise and remove the limits that an administrator has set for a VM or a disk',
   }),
 })
 export type ProjectConfig = z.infer<typeof ProjectConfig>

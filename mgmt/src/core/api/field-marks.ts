@@ -32,7 +32,7 @@ export const open = <T extends z.ZodType>(schema: T): T => marked(schema, { setB
 export const adminOnly = <T extends z.ZodType>(schema: T, options?: Pick<Mark, 'unset' | 'restricts'>): T =>
   marked(schema, { setBy: 'administrators', ...options })
 
-/** A limit that members may lower, but not raise or remove. */
+/** A limit that members may not raise above what an administrator has set. */
 export const lowerOnly = <T extends z.ZodType>(schema: T, lowest: NonNullable<Mark['lowest']>): T =>
   marked(schema, { setBy: 'members', lowest })
 

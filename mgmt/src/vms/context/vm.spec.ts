@@ -2,6 +2,7 @@ import type { NetworkPort } from '../../network/network.port.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import { busOf, modelOf } from '../devices/devices.rules.ts'
+import { withoutCeiling } from '../hardware/lowest-limits.rules.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -28,7 +29,7 @@ export function specResolver(storage: StoragePort, networks: NetworkPort): SpecO
     disks: await Promise.all(
       remainingDisks(config).map(async disk => {
         const { path, format, isThick } = await storage.volumeForVm(disk.volumeId)
-        const { limits } = disk
+        const limits = disk.limits && withoutCeiling(disk.limits)
         return { id: disk.id, path, format, bus: busOf(disk), ...(limits && { limits }), ...(isThick && { isThick }) }
       }),
     ),

@@ -4,7 +4,7 @@ import { Id, Name } from '../../core/api/common.schema.ts'
 import { lowerOnly, open, readOnly, refersTo } from '../../core/api/field-marks.ts'
 import { AdapterAddress, DeclaredAddress } from '../../network/security/adapter.schema.ts'
 import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
-import { DiskLimits } from '../hardware/hardware.schema.ts'
+import { DiskLimits, StoredDiskLimits } from '../hardware/hardware.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
 import { DiskBus, NicModel, StoredBus, StoredModel } from './devices.schema.ts'
@@ -25,7 +25,7 @@ export const VmDisk = z.strictObject({
   name: DeviceName.optional(),
   volumeId: readOnly(Id),
   ...StoredBus.shape,
-  limits: DiskLimits.optional(),
+  limits: StoredDiskLimits.optional(),
   // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
   temporary: readOnly(z.boolean().optional()).meta({
     description: 'added to prepare the switch to VirtIO, which deletes it',
@@ -40,6 +40,7 @@ export type VmDisk = z.infer<typeof VmDisk>
 /** A disk in a response, with the properties of its volume. */
 export const VmShownDisk = VmDisk.omit({ controller: true }).extend({
   bus: DiskBus,
+  limits: DiskLimits.optional(),
   sizeGiB: readOnly(z.number().int().optional()).meta({ description: 'size of the volume, rounded up' }),
   poolId: readOnly(Id).optional(),
   provisioning: readOnly(Provisioning).optional(),

@@ -5,6 +5,7 @@ import type { ClaimingVm } from '../../network/overlay/claims.rules.ts'
 import { newMac } from '../context/vm.checks.ts'
 import { burstProblem } from '../hardware/hardware.rules.ts'
 import type { DiskLimits } from '../hardware/hardware.schema.ts'
+import { underCeilingOf } from '../hardware/lowest-limits.rules.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmConfig, VmShownConfig } from '../vm.schema.ts'
@@ -112,7 +113,10 @@ function renamed<Device extends { name?: string | undefined }>(device: Device, n
 
 export function changedDisk(disk: VmDisk, { name, bus, limits }: VmDiskUpdate): VmDisk {
   checkLimits(limits)
-  return { ...withBus(renamed(disk, name), bus ?? busOf(disk)), ...(limits && { limits }) }
+  return {
+    ...withBus(renamed(disk, name), bus ?? busOf(disk)),
+    ...(limits && { limits: underCeilingOf(disk.limits, limits) }),
+  }
 }
 
 export const withoutAddresses = ({ addresses: _, fixedAddress: __, ...nic }: VmNic): VmNic => nic

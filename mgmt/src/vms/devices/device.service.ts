@@ -1,5 +1,6 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { Vm } from '../vm.schema.ts'
 import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
@@ -19,7 +20,7 @@ export interface VmWithRevision {
 export interface DeviceService {
   addDisk(id: string, disk: NewDisk, by: Requestor): Promise<Task>
   removeDisk(id: string, diskId: string, deleteVolume: boolean, by: Requestor): Promise<Task>
-  updateDisk(id: string, diskId: string, change: VmDiskUpdate): Promise<VmWithRevision>
+  updateDisk(id: string, diskId: string, change: VmDiskUpdate, by?: Requestor): Promise<VmWithRevision>
   addNic(id: string, nic: NewNic): Promise<VmWithRevision>
   updateNic(id: string, nicId: string, change: VmNicUpdate): Promise<VmWithRevision>
   removeNic(id: string, nicId: string): Promise<VmWithRevision>
@@ -43,7 +44,8 @@ export function createDeviceService(
     addDisk: async (id, disk, by) => await addDisk(context, require(id), disk, by),
     removeDisk: async (id, diskId, deleteVolume, by) =>
       await removeDisk(context, require(id), diskId, deleteVolume, by),
-    updateDisk: async (id, diskId, change) => await after(id, updateDisk(context, require(id), diskId, change)),
+    updateDisk: async (id, diskId, change, by = BY_THE_SERVICE) =>
+      await after(id, updateDisk(context, require(id), diskId, change, by)),
     addNic: async (id, nic) => await after(id, addNic(context, require(id), nic)),
     updateNic: async (id, nicId, change) => await after(id, updateNic(context, require(id), nicId, change)),
     removeNic: async (id, nicId) => await after(id, removeNic(context, require(id), nicId)),

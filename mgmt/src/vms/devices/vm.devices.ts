@@ -13,6 +13,7 @@ import { refuseOriginal } from '../lifecycle/vm.original.ts'
 import { planAddDisk, planDisk, planRemoveDisk, volumeName } from '../lifecycle/vm.plan.ts'
 import { newStorageGiB } from '../lifecycle/vm.quota.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
+import { setsCeilings, withCeilings, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -44,7 +45,8 @@ export async function addDisk(context: Context, record: StoredVm, wanted: NewDis
   checkNames(context, 'disk', [...disks, wanted], disks)
   await checkNewDisk(context, wanted)
   await checkQuota(context.core.store, record, { storageGiB: newStorageGiB(wanted) })
-  const disk = planDisk(wanted, volumeName(record.name, disks.length + 1), newId())
+  const settings = setsCeilings(context.core, by) ? withDiskCeiling(wanted) : wanted
+  const disk = planDisk(settings, volumeName(record.name, disks.length + 1), newId())
   const run = async (task: TaskContext) => {
     await runSteps(context.tools, record.id, planAddDisk(disk, on), task)
     await context.observer.refresh(record.id)
@@ -89,12 +91,13 @@ export async function updateDisk(
   record: StoredVm,
   diskId: string,
   change: VmDiskUpdate,
+  by: Requestor,
 ): Promise<StoredVm> {
   if (!record.config.disks.some(disk => disk.id === diskId)) throw notFound('disk', diskId)
-  return await updateDevices(context, record, config => ({
-    ...config,
-    disks: config.disks.map(disk => (disk.id === diskId ? changedDisk(disk, change) : disk)),
-  }))
+  return await updateDevices(context, record, config => {
+    const next = { ...config, disks: config.disks.map(disk => (disk.id === diskId ? changedDisk(disk, change) : disk)) }
+    return setsCeilings(context.core, by) ? withCeilings(config, next) : next
+  })
 }
 
 async function updateDevices(

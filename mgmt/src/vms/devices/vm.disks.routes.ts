@@ -1,6 +1,6 @@
-import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
+import { requestorOf } from '../../core/api/access.ts'
 import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import { etagOf } from '../../core/api/etag.ts'
 import { open } from '../../core/api/field-marks.ts'
@@ -13,8 +13,6 @@ const DiskParams = z.strictObject({ id: Id, diskId: Id })
 const DiskDeleteQuery = z.strictObject({
   deleteVolume: open(z.enum(['true', 'false']).default('false')).meta({ description: 'also delete the volume' }),
 })
-
-const by = (request: FastifyRequest) => ({ name: request.principal?.name ?? 'unknown' })
 
 /** `/vms/{id}/disks`: the disks of a VM. */
 export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | 'removeDisk' | 'moveDisks'>): Routes {
@@ -34,7 +32,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       },
       async (request, reply) => {
         const { id } = request.params
-        return accepted(reply, await service.addDisk(id, request.body, by(request)), id)
+        return accepted(reply, await service.addDisk(id, request.body, requestorOf(request)), id)
       },
     )
 
@@ -53,7 +51,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       },
       async (request, reply) => {
         const { id, diskId } = request.params
-        const { vm, revision } = await service.updateDisk(id, diskId, request.body)
+        const { vm, revision } = await service.updateDisk(id, diskId, request.body, requestorOf(request))
         reply.header('etag', etagOf(revision))
         return vm
       },
@@ -75,7 +73,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       async (request, reply) => {
         const { id, diskId } = request.params
         const deleteVolume = request.query.deleteVolume === 'true'
-        return accepted(reply, await service.removeDisk(id, diskId, deleteVolume, by(request)), id)
+        return accepted(reply, await service.removeDisk(id, diskId, deleteVolume, requestorOf(request)), id)
       },
     )
 
@@ -94,7 +92,7 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       },
       async (request, reply) => {
         const { id } = request.params
-        return accepted(reply, await service.moveDisks(id, request.body, by(request)), id)
+        return accepted(reply, await service.moveDisks(id, request.body, requestorOf(request)), id)
       },
     )
   }

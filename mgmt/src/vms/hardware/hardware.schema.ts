@@ -34,6 +34,10 @@ export const DiskLimits = z.strictObject({
 })
 export type DiskLimits = z.infer<typeof DiskLimits>
 
+/** The ceiling is what an administrator has set last. It follows the limits to volumes and clones. Requires level 3. */
+export const StoredDiskLimits = DiskLimits.extend({ ceiling: DiskLimits.optional() })
+export type StoredDiskLimits = z.infer<typeof StoredDiskLimits>
+
 /**
  * Hardware options that most VMs leave at their presets (`hardware.rules.ts`). When absent, a VM keeps what its
  * definition contains: those of earlier versions stay as they are. Earlier versions drop these fields when they change

@@ -7,6 +7,14 @@ interface Limits {
   burstMibPerSecond?: number | undefined
 }
 
+type StoredLimits = Limits & { ceiling?: Limits | undefined }
+
+export const withoutCeiling = ({ ceiling: _, ...limits }: StoredLimits): Limits => limits
+
+/** New limits of a disk stay under the ceiling of the `former` ones, unless they bring their own. */
+export const underCeilingOf = (former: StoredLimits | undefined, limits: StoredLimits): StoredLimits =>
+  former?.ceiling ? { ceiling: former.ceiling, ...limits } : limits
+
 export const lowestCpuLimit = (a?: number | null, b?: number | null): number => Math.min(a ?? 100, b ?? 100)
 
 const RATES = [

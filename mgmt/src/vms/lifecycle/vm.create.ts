@@ -12,7 +12,9 @@ import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
 import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
+import { withoutCeiling } from '../hardware/lowest-limits.rules.ts'
 import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
+import { setsCeilings, withCpuCeiling, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
@@ -108,7 +110,7 @@ export async function previewVm(context: Context, wanted: VmCreate): Promise<VmP
       }
     const volume = storage.describeVolume(disk.volumeId)
     const { limits = {} } = await storage.volumeForVm(disk.volumeId)
-    return { limits, ...disk, ...(volume && shownVolume(volume)) }
+    return { limits: withoutCeiling(limits), ...disk, ...(volume && shownVolume(volume)) }
   })
   const nics = shown.nics.map(({ id: _id, ...nic }, index) => ({ ...nic, mac: wanted.nics[index]?.mac }))
   return { name: wanted.name, hostId, config: { ...shown, disks: await Promise.all(disks), nics } }
@@ -127,10 +129,14 @@ export async function createVm(
   const { name, projectId } = wanted
   // Locked too: two VMs that request one volume at the same time must not both get it.
   const spec = { kind: 'vm.create', title: `Create virtual machine ${name}`, by, volumeIds: existingVolumes(wanted) }
-  return await buildVm(context, { name, projectId, ...(await newConfig(context, wanted)) }, spec, async (vm, task) => {
+  const { hostId, config } = await newConfig(context, wanted)
+  const hasCeilings = setsCeilings(context.core, by)
+  const disks = hasCeilings ? wanted.disks.map(withDiskCeiling) : wanted.disks
+  const fields = { name, projectId, hostId, config: hasCeilings ? withCpuCeiling(config) : config }
+  return await buildVm(context, fields, spec, async (vm, task) => {
     if (by.because !== undefined) task.log(by.because)
     await bringMedia(tools, vm, task)
-    await runSteps(tools, vm.id, planCreate(name, wanted, newId), task)
+    await runSteps(tools, vm.id, planCreate(name, { ...wanted, disks }, newId), task)
   })
 }
 

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { Requestor } from '../../core/api/ports.ts'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
@@ -9,6 +10,7 @@ import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { withSettings } from '../hardware/vm.settings.ts'
 import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
 import { keepCounting } from '../resource-pools/held-sizes.ts'
+import { setsCeilings, withCeilings } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmVerb } from '../vm.rules.ts'
 import type { Vm, VmConfig, VmUpdate } from '../vm.schema.ts'
@@ -148,10 +150,12 @@ export async function updateVm(
   record: StoredVm,
   update: VmUpdate,
   revision: number,
+  by: Requestor,
 ): Promise<{ [Key in Drive]?: string }> {
   const changes = await checkedChanges(context, record, update)
-  const { config, name, changed } = changes
+  const { name, changed } = changes
   const remote = await insertAvailable(context, record.config, changes)
+  const config = setsCeilings(context.core, by) ? withCeilings(record.config, changes.config) : changes.config
   await context.edit(record.id, 'its settings are being changed', async () => {
     if (verbsFor(changed).length === 0 && !changed.has('cloudInit'))
       return await context.records.update(record.id, { config }, revision)

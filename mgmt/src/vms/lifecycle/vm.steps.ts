@@ -3,6 +3,7 @@ import { together } from '../../core/lib/together.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StepTools } from '../context/vm.tools.ts'
 import { storedBus } from '../devices/devices.rules.ts'
+import { underCeilingOf } from '../hardware/lowest-limits.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { describeStep, type Step } from './vm.plan.ts'
@@ -106,7 +107,8 @@ function executors({
       // Checked again now that the volume is locked: another request may have been first.
       await checks.volume(volumeId)
       await storage.layers.ensurePermanentName(volumeId)
-      const limits = step.limits ?? (await storage.volumeForVm(volumeId)).limits
+      const kept = (await storage.volumeForVm(volumeId)).limits
+      const limits = step.limits ? underCeilingOf(kept, step.limits) : kept
       return await noteDisk(vm, {
         id: diskId,
         ...(diskName && { name: diskName }),

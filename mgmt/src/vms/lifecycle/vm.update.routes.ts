@@ -1,3 +1,4 @@
+import { requestorOf } from '../../core/api/access.ts'
 import { DryRunQuery, IdParams } from '../../core/api/common.schema.ts'
 import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
@@ -43,7 +44,7 @@ export function updateRoutes(service: Pick<VmService, 'get' | 'update' | 'previe
           reply.header('etag', etagOf(before.revision))
           return await service.previewUpdate(id, request.body)
         }
-        const by = { name: request.principal?.name ?? 'unknown' }
+        const by = requestorOf(request)
         const { vm, revision, task } = await service.update(id, request.body, before.revision, by)
         reply.header('etag', etagOf(revision))
         if (task !== undefined) reply.header('location', `/api/v1/tasks/${task.id}`)

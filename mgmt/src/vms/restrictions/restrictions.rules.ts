@@ -9,9 +9,10 @@ import { type VmConfig, VmUpdate } from '../vm.schema.ts'
 const fieldsIn = (field: Field | undefined) => field?.shapes[0]?.fields ?? new Map<string, Field>()
 const VM_FIELDS = fieldsIn(fieldOf(VmUpdate))
 const CLOSED: Mark = { setBy: 'administrators' }
+const CEILING: Mark = { ...CLOSED, restricts: () => true }
 
 /** A setting without a mark is closed. */
-const markOf = (key: string): Mark => VM_FIELDS.get(key)?.mark ?? CLOSED
+const markOf = (key: string): Mark => (key === 'cpuLimitCeiling' ? CEILING : (VM_FIELDS.get(key)?.mark ?? CLOSED))
 /** Devices are stored with keys that no request has, which stand for their bus or model. */
 const markOfDevice = (list: 'disks' | 'nics') => (key: string) => fieldsIn(VM_FIELDS.get(list)).get(key)?.mark
 

@@ -5,7 +5,7 @@ import { type InProject, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
-import { lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
+import { lowestDiskLimits, underCeilingOf } from '../hardware/lowest-limits.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { withCurrentRestrictions, withoutPrivileges } from './restrictions.rules.ts'
 
@@ -41,7 +41,9 @@ async function withLimitsOfVolumes(store: Store, former: VmConfig, current: VmCo
     if (current.disks.some(({ id }) => id === disk.id)) return disk
     const again = current.disks.find(({ volumeId }) => volumeId === disk.volumeId)
     const limits = again?.limits ?? (await readKind(store, volumeKind).get(disk.volumeId))?.config.limits
-    return limits === undefined ? disk : { ...disk, limits: lowestDiskLimits(disk.limits, limits) }
+    return limits === undefined
+      ? disk
+      : { ...disk, limits: underCeilingOf(limits, lowestDiskLimits(disk.limits, limits)) }
   })
   return { ...former, disks: await Promise.all(disks) }
 }

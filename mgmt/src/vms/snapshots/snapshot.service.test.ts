@@ -283,5 +283,5 @@ test('a disk that was added after a snapshot keeps its limits with its volume wh
   const [snapshot] = (await t.service.snapshots.list(id)).snapshots
   await t.ended(t.service.snapshots.revert(id, snapshot?.id ?? '', {}, BY))
   expect(t.service.get(id).vm.config.disks).toHaveLength(1)
-  expect((await t.storage.volumeForVm(added?.volumeId ?? '')).limits).toEqual(limits)
+  expect((await t.storage.volumeForVm(added?.volumeId ?? '')).limits).toMatchObject(limits)
 })

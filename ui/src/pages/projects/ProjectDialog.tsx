@@ -81,7 +81,7 @@ export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>;
       </fieldset>
       <Checkbox
         label="Members can raise limits"
-        hint="Otherwise they can only lower the CPU limit of a VM and the limits of a disk. The limits above always apply."
+        hint="Otherwise they cannot exceed what an administrator has set for a VM or a disk. The limits above always apply."
         checked={draft.membersRaiseLimits ?? false}
         onChange={membersRaiseLimits => setBody({ ...draft, membersRaiseLimits })}
       />

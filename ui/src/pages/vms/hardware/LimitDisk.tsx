@@ -38,7 +38,7 @@ export function LimitDisk({ vm, disk, name, onClose }: Props) {
       <DiskLimitFields texts={texts} onChange={setTexts} />
       {isMember && (
         <p className="text-xs text-ink-3">
-          Unless your project allows it, only an administrator can raise or remove a limit.
+          Members of a project cannot exceed what an administrator sets, unless the project allows it.
         </p>
       )}
     </FormDialog>

@@ -96,7 +96,7 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
             </Field>
             <Field
               label="Limit"
-              hint="Share of the VM’s CPUs. 100 means no limit. Members of a project may only be able to lower it."
+              hint="Share of the VM’s CPUs. 100 means no limit. Members of a project cannot exceed what an administrator sets."
             >
               <Input
                 inputMode="numeric"
