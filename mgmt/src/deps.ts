@@ -188,6 +188,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     directory,
     signal: closing.signal,
     held: heldResources(core, features),
+    hasStrictTransfers: () => security.current().strictTransfers,
   })
   holders = access.holderNamed
   const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { type Customer, type Provider, provider } from '../testing/customers.ts'
 import { created, uploadedIso } from '../testing/tenants.ts'
 
@@ -21,6 +21,23 @@ beforeAll(async () => {
   zenith = await t.customer('zenith')
 })
 afterAll(() => t.host.close())
+beforeEach(() => setStrict(true))
+
+async function setStrict(strictTransfers: boolean) {
+  expect((await admin.send('PUT', '/settings/security', { strictTransfers })).statusCode).toBe(200)
+}
+
+it('without the security setting, a transfer is only strict on request', async () => {
+  await setStrict(false)
+  await newVm('scripted', { cdromImageId: await uploadedIso(acme, 'installer') })
+  await acme.run('/vms/scripted/actions/clone', { name: 'scripted-clone', linked: true })
+  const holder = await t.granted('holder', { roleId: 'vm-administrator', vmId: 'scripted' })
+  expect(await transfer('/vms/scripted', { allowInsertedImages: false })).toMatch(/^409 .*inserted/)
+  expect(await transfer('/vms/scripted', { allowLinkedClones: false })).toMatch(/^409 .*is a linked clone of/)
+  for (const path of ['/vms/scripted', '/images/installer', '/vms/scripted-clone'])
+    expect(await transfer(path)).toBe('204')
+  expect(await holder.outcome('GET', '/vms/scripted')).toBe('200')
+})
 
 it('an inserted image keeps a VM and the image in their project', async () => {
   await newVm('installing', { cdromImageId: await uploadedIso(acme, 'private') })

@@ -1969,7 +1969,7 @@ export type GuestSshKeys = {
 
 export type GuestType = 'linux' | 'windows' | 'other'
 
-export type HardeningRule = 'requireSecondFactor' | 'requirePasswordForTokens' | 'requirePasswordChange' | 'disableAdminLogin' | 'refuseWeakSamlSignatures' | 'requireProviderSecondFactor' | 'strictTransportSecurity' | 'modernCiphersOnly'
+export type HardeningRule = 'requireSecondFactor' | 'requirePasswordForTokens' | 'requirePasswordChange' | 'disableAdminLogin' | 'refuseWeakSamlSignatures' | 'requireProviderSecondFactor' | 'strictTransportSecurity' | 'modernCiphersOnly' | 'strictTransfers'
 
 export type Health = {
   status: 'ok' | 'degraded'
@@ -4344,7 +4344,7 @@ export type ProjectConfig = {
   imageIds: string[]
   /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
   diskLimits?: DiskLimits | undefined
-  /** members can raise and remove the limits of a VM and of a disk, and not only lower them */
+  /** members can also raise and remove the limits that an administrator has set for a VM or a disk */
   membersRaiseLimits?: boolean | undefined
 }
 
@@ -4361,7 +4361,7 @@ export type ProjectCreate = {
   imageIds?: string[] | undefined
   /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
   diskLimits?: DiskLimits | undefined
-  /** members can raise and remove the limits of a VM and of a disk, and not only lower them */
+  /** members can also raise and remove the limits that an administrator has set for a VM or a disk */
   membersRaiseLimits?: boolean | undefined
 }
 
@@ -4387,10 +4387,12 @@ export type ProjectQuota = {
 export type ProjectTransfer = {
   /** id or name */
   projectId: string
-  /** keeps the grants on a VM, which are otherwise deleted */
+  /** keeps the grants on a VM, which are otherwise deleted; when absent, true unless `strictTransfers` is on in the security settings */
   keepGrants?: boolean | undefined
-  /** transfers a VM or a volume although a linked clone and its source end up in different projects */
+  /** a linked clone and its source can end up in different projects; when absent, true unless `strictTransfers` is on in the security settings */
   allowLinkedClones?: boolean | undefined
+  /** a VM can keep an image inserted that its project can no longer use; when absent, true unless `strictTransfers` is on in the security settings */
+  allowInsertedImages?: boolean | undefined
 }
 
 export type ProjectUpdate = {
@@ -4405,7 +4407,7 @@ export type ProjectUpdate = {
   imageIds?: string[] | undefined
   /** apply to each disk of its VMs, unless that has lower ones; an empty object removes them */
   diskLimits?: DiskLimits | undefined
-  /** members can raise and remove the limits of a VM and of a disk, and not only lower them */
+  /** members can also raise and remove the limits that an administrator has set for a VM or a disk */
   membersRaiseLimits?: boolean | undefined
   name?: string | undefined
 }
@@ -5243,6 +5245,8 @@ export type SecuritySettings = {
   strictTransportSecurity: boolean
   /** TLS 1.2 only with ECDHE, and AES-GCM or ChaCha20 */
   modernCiphersOnly: boolean
+  /** A transfer deletes the grants on a VM, and must leave no ties between two projects */
+  strictTransfers: boolean
   /** Addresses or networks of reverse proxies whose X-Forwarded-For names the client */
   trustedProxies: Array<string | string>
 }
@@ -5262,6 +5266,8 @@ export type SecuritySettingsInput = {
   strictTransportSecurity?: boolean | undefined
   /** TLS 1.2 only with ECDHE, and AES-GCM or ChaCha20 */
   modernCiphersOnly?: boolean | undefined
+  /** A transfer deletes the grants on a VM, and must leave no ties between two projects */
+  strictTransfers?: boolean | undefined
   /** Addresses or networks of reverse proxies whose X-Forwarded-For names the client */
   trustedProxies?: string[] | undefined
 }

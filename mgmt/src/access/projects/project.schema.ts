@@ -49,11 +49,16 @@ export const ProjectCreate = z.strictObject({
 })
 export const ProjectUpdate = ProjectConfig.extend({ name: Name }).partial()
 
+const exception = (what: string) =>
+  z
+    .boolean()
+    .optional()
+    .meta({ description: `${what}; when absent, true unless \`strictTransfers\` is on in the security settings` })
+
 export const ProjectTransfer = z.strictObject({
   projectId: Id,
-  keepGrants: z.boolean().optional().meta({ description: 'keeps the grants on a VM, which are otherwise deleted' }),
-  allowLinkedClones: z.boolean().optional().meta({
-    description: 'transfers a VM or a volume although a linked clone and its source end up in different projects',
-  }),
+  keepGrants: exception('keeps the grants on a VM, which are otherwise deleted'),
+  allowLinkedClones: exception('a linked clone and its source can end up in different projects'),
+  allowInsertedImages: exception('a VM can keep an image inserted that its project can no longer use'),
 })
 export type ProjectTransfer = z.infer<typeof ProjectTransfer>

@@ -30,12 +30,17 @@ const volumeIdsIn = (configs: readonly VmConfig[]) =>
   new Set(configs.flatMap(({ disks }) => disks.map(disk => disk.volumeId)))
 
 /** Gives a resource to another project, with what belongs to it, in one commit. */
-export function createTransferService(core: Core, inventory: Inventory, held: Pick<HeldResources, 'layers'>) {
+export function createTransferService(
+  core: Core,
+  inventory: Inventory,
+  held: Pick<HeldResources, 'layers'>,
+  isStrict: () => boolean,
+) {
   const { store } = core
   const projects = openKind(core, projectKind)
 
-  const plans: Record<Transferable, (id: string, target: Target) => Promise<Move[]>> = {
-    async vms(id, target) {
+  const plans: Record<Transferable, (id: string, target: Target, allowInsertedImages: boolean) => Promise<Move[]>> = {
+    async vms(id, target, allowInsertedImages) {
       const vm = await openKind(core, vmKind).require(id)
       const { name, config } = vm
       const groups = await readKind(store, securityGroupKind).list()
@@ -53,7 +58,7 @@ export function createTransferService(core: Core, inventory: Inventory, held: Pi
       }
       for (const imageId of mediaOf(config)) {
         const image = await inventory.read(imageId)
-        if (image !== undefined && !mayKeepImage(target, image))
+        if (!allowInsertedImages && image !== undefined && !mayKeepImage(target, image))
           throw refused(
             `"${name}" has the image "${image.name}" inserted. Eject it, or share it with "${target.name}" first.`,
           )
@@ -77,13 +82,13 @@ export function createTransferService(core: Core, inventory: Inventory, held: Pi
       return [{ kind: volumeKind, resource }]
     },
 
-    async images(id, target) {
+    async images(id, target, allowInsertedImages) {
       const images = openKind(core, imageKind)
       const copies = (await images.list()).filter(({ config }) => config.copyOf === id)
       const image = await images.require(id)
       const ids = new Set([id, ...copies.map(copy => copy.id)])
       for (const vm of await readKind(store, vmKind).list()) {
-        if (!mediaOf(vm.config).some(each => ids.has(each))) continue
+        if (allowInsertedImages || !mediaOf(vm.config).some(each => ids.has(each))) continue
         if (!mayKeepImage(await projects.get(projectIdOf(vm)), { id, projectId: target.id }))
           throw refused(
             `"${vm.name}" has "${image.name}" inserted. Eject it, or share it with the project of that VM first.`,
@@ -106,10 +111,12 @@ export function createTransferService(core: Core, inventory: Inventory, held: Pi
   }
 
   return async (collection: Transferable, id: string, wanted: ProjectTransfer): Promise<void> => {
-    const { projectId, keepGrants, allowLinkedClones } = wanted
+    // Released clients send none of the three, and Terraform and Ansible cannot.
+    const lenient = !isStrict()
+    const { projectId, keepGrants = lenient, allowLinkedClones = lenient, allowInsertedImages = lenient } = wanted
     const target = await projects.require(projectId)
     if ((await inventory.read(id))?.projectId === projectId) return
-    const moves = await plans[collection](id, target)
+    const moves = await plans[collection](id, target, allowInsertedImages)
     const volumeIds = new Set(moves.flatMap(({ kind, resource }) => (kind.name === 'volumes' ? resource.id : [])))
     if (!allowLinkedClones) await refuseLinks(store, held, volumeIds, projectId)
     // Their holders would see the networks and images of the new project.

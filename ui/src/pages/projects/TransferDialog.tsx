@@ -39,7 +39,7 @@ export function TransferDialog({ kind, items, onClose, onDone }: Props) {
   const [projectId, setProjectId] = useState('')
   const [keepGrants, setKeepGrants] = useState(false)
   const [allowLinkedClones, setAllowLinkedClones] = useState(false)
-  const body = { projectId, ...(keepGrants && { keepGrants }), ...(allowLinkedClones && { allowLinkedClones }) }
+  const body = { projectId, keepGrants, allowLinkedClones, allowInsertedImages: false }
   const options = useProjects()
     .filter(({ id }) => items.some(item => projectIdOf(item) !== id))
     .map(({ id, name }) => ({ value: id, label: name }))
