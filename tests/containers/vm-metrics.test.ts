@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import type { Metrics } from '../../mgmt/src/core/api/common.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
@@ -12,7 +11,6 @@ const COUNTERS = {
   diskReadBytesPerSecond: /^ *block\.\d+\.rd\.bytes=(\d+)/gm,
   netTxBytesPerSecond: /^ *net\.\d+\.tx\.bytes=(\d+)/gm,
 }
-const SECOND_READ_MS = 15_000
 const LOAD = [
   'dd if=/dev/vda of=/dev/null bs=64k count=64 iflag=direct',
   // Nothing replies to a broadcast, so the two directions differ.
@@ -62,12 +60,13 @@ export function vmMetricsStage(context: StageContext): void {
   it('follows and samples it after a restart of libvirtd', async () => {
     const vm = await context.vm('measured')
     await context.run('systemctl restart libvirtd')
-    await context.virsh(`suspend ${vm.id}`)
-    await context.expectPower(vm, 'paused')
-    // Later than the reads that follow a new connection, so only an event can report it in time.
-    await delay(SECOND_READ_MS)
-    await context.virsh(`resume ${vm.id}`)
-    await context.expectPower(vm, 'running')
+    // A new connection causes up to three reads of all VMs. Only events can report the further changes in time.
+    for (let round = 0; round < 2; round++) {
+      await context.virsh(`suspend ${vm.id}`)
+      await context.expectPower(vm, 'paused')
+      await context.virsh(`resume ${vm.id}`)
+      await context.expectPower(vm, 'running')
+    }
     await expect.poll(async () => (await context.vm('measured')).state.cpuPercent).not.toBeNull()
     await context.act(vm.id, 'stop')
     await context.deleteVm(vm.id)
