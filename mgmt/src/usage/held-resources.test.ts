@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type Customer, type Provider, provider } from '../testing/customers.ts'
 import { fileServer } from '../testing/file-server.ts'
 import { tinyIso } from '../testing/storage.ts'
@@ -141,5 +141,19 @@ describe('storage', () => {
     expect(await api.outcome('DELETE', `/exports/${first}`)).toBe('204')
     expect((await used('leaving')).storageGiB).toBe(2)
     await api.run('/vms/db/actions/export')
+  })
+
+  it('does not include a removed export whose files could not be cleaned up', async () => {
+    const api = await t.customer('unlucky', {}, { storageGiB: 2 })
+    await api.createVm({ name: 'db', disks: [{ sizeGiB: 1 }, { sizeGiB: 1 }] })
+    const id = await api.run('/vms/db/actions/export')
+    const { hostStore } = t.host.deps.core
+    const commit = hostStore.commit.bind(hostStore)
+    const failing = vi.spyOn(hostStore, 'commit').mockImplementation(async (operations, conditions) => {
+      if (operations.some(({ key }) => key.includes('settings/scratch-'))) throw new Error('disk I/O error')
+      return await commit(operations, conditions)
+    })
+    expect(await api.outcome('DELETE', `/exports/${id}`).finally(() => failing.mockRestore())).toMatch(/^500/)
+    expect((await used('unlucky')).storageGiB).toBe(2)
   })
 })

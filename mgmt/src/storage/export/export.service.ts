@@ -57,11 +57,10 @@ export function createExportService(context: StorageContext): ExportService {
   const view = ({ view, expiresAt }: Offered): Export => ({ ...view, expiresAt: new Date(expiresAt).toISOString() })
 
   const discard = async (parts: readonly ExportPart[]) => {
-    for (const part of parts) {
-      if (part instanceof Uint8Array) continue
-      await scratch.discard(pools.localId(), part.fileId)
-      await quota.release(part.fileId)
-    }
+    const fileIds = parts.flatMap(part => (part instanceof Uint8Array ? [] : part.fileId))
+    // Nothing repeats this, so a file that cannot be deleted must not keep a claim.
+    for (const fileId of fileIds) await quota.release(fileId)
+    for (const fileId of fileIds) await scratch.discard(pools.localId(), fileId)
   }
   const remove = async (id: string) => {
     const { parts } = need(id)
