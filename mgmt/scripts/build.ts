@@ -32,7 +32,12 @@ async function productVersion(): Promise<string> {
   }
 }
 
-async function bundle(entry: string, name: string, around: { head: string; foot: string }): Promise<string> {
+async function bundle(
+  entry: string,
+  name: string,
+  around: { head: string; foot: string },
+  without: string[] = [],
+): Promise<string> {
   const script = join(out, name)
   const { metafile } = await build({
     entryPoints: [join(root, 'mgmt', entry)],
@@ -47,7 +52,7 @@ async function bundle(entry: string, name: string, around: { head: string; foot:
     lineLimit: 120,
     legalComments: 'none',
     // The addon is loaded from beside the executable; the package's own search for it is never reached.
-    external: ['*.node'],
+    external: ['*.node', ...without],
     define: { LIMIQUANTIX_VERSION: JSON.stringify(version) },
     banner: { js: around.head },
     footer: { js: around.foot },
@@ -92,7 +97,9 @@ const parsers = await bundle('src/parsers.main.ts', 'parsers.cjs', WRAPPER)
 const lqx = join(out, 'lqx.cjs')
 await writeFile(lqx, WRAPPER.head + (await bundleLqx(root)) + WRAPPER.foot)
 await escapeToAscii(lqx)
-const path = await executable(main, await bundle('src/main.ts', 'limiquantixd.cjs', WRAPPER), {
+// The script of the service stays in memory, and only a parser process needs the list of common passwords.
+const service = await bundle('src/main.ts', 'limiquantixd.cjs', WRAPPER, ['@zxcvbn-ts/*'])
+const path = await executable(main, service, {
   guard,
   backupWorker,
   parsers,

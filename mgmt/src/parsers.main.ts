@@ -1,4 +1,5 @@
 import { samlResponseParser } from './auth/saml/response.parser.ts'
+import { guessablePassword } from './auth/security/password.parser.ts'
 import { serveParsers } from './core/parsers/serve.ts'
 import { inspections } from './storage/content/inspections.parser.ts'
 import { seedParser, userDataParser } from './vms/cloud-init/user-data.parser.ts'
@@ -13,4 +14,5 @@ void serveParsers([
   userDataParser,
   seedParser,
   samlResponseParser,
+  guessablePassword,
 ])

@@ -24,7 +24,7 @@ async function bundle(name: string, sourcesIn: (scratch: string) => string): Pro
       bundle: true,
       platform: 'node',
       format: 'cjs',
-      external: ['better-sqlite3'],
+      external: ['better-sqlite3', '@zxcvbn-ts/*'],
       plugins: [compressedDocument],
       logLevel: 'error',
     })

@@ -3,6 +3,7 @@ import { invalidField } from '../core/api/invalid-field.ts'
 import type { AccountStore } from './account.ts'
 import type { ChangePasswordRequest, LoginRequest, Session, SetupRequest, SetupStatus } from './auth.schema.ts'
 import type { Logins } from './logins.ts'
+import type { PasswordCheck } from './security/password-check.ts'
 import type { SecurityService } from './security/security.service.ts'
 import { type Client, type LiveSession, type ProviderLogin, SESSION_COOKIE, type SessionStore } from './sessions.ts'
 import { sameSetupCode } from './setup-code.ts'
@@ -28,6 +29,7 @@ const RECENT_LOGIN_MS = 10 * 60_000
 
 interface AuthParts {
   security: Pick<SecurityService, 'current' | 'onChange' | 'enableAdminLogin'>
+  checkPassword: PasswordCheck
   isAdministrator(username: string): boolean
   revokePersonalTokens(username: string): Promise<void>
 }
@@ -112,6 +114,7 @@ export function createAuthService(
       )
     if (newPassword.normalize() === password.normalize())
       throw invalidField('newPassword', 'Choose another password than the one that you were given.')
+    await ports.checkPassword('newPassword', newPassword, name)
     return newPassword
   }
 
@@ -202,6 +205,10 @@ export function createAuthService(
     /** For the console menu: lets `admin` log in with this password alone, and ends its sessions and personal tokens. */
     async resetPassword(password: string): Promise<void> {
       if (!(await accounts.exists())) throw new ApiError('setup_required', 'Set up this host in the browser first.')
+      // The console is the way back into a broken host, so a check that cannot run does not close it.
+      await ports.checkPassword('password', password, ADMINISTRATOR).catch((error: ApiError) => {
+        if (error.code === 'invalid_request') throw error
+      })
       // Before and after: a crash in between must not leave a session that outlives the old password.
       endAll()
       await accounts.changePassword(password)
@@ -220,6 +227,7 @@ export function createAuthService(
         throw new ApiError('illegal_state', 'Your password is managed by your identity provider. Change it there.')
       }
       await confirmPassword(username, body.currentPassword, client)
+      await ports.checkPassword('newPassword', body.newPassword, username)
       await logins.changePassword(username, body.newPassword)
       if (body.revokeTokens) await ports.revokePersonalTokens(username)
       return restart(username, client)

@@ -12,6 +12,7 @@ import { personalTokenRoutes } from './personal-token.routes.ts'
 import { downloadMetadata } from './saml/metadata.download.ts'
 import { samlRoutes } from './saml/saml.routes.ts'
 import { createSamlService, samlStore } from './saml/saml.service.ts'
+import { createPasswordCheck } from './security/password-check.ts'
 import { securityRoutes } from './security/security.routes.ts'
 import { createSecurityService } from './security/security.service.ts'
 import { securityStore } from './security/security.store.ts'
@@ -70,6 +71,11 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
     await each.follow(log, signal)
 
   const security = createSecurityService(rules, { twoFactor: policy, level, events, isSelfSigned })
+  const checkPassword = createPasswordCheck({
+    parsers: core.parsers,
+    isOn: () => security.current().refuseCommonPasswords,
+    hostName: ports.hostName,
+  })
   const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle(), level)
   const saml = createSamlService(providers.saml, known, core, {
     downloadMetadata,
@@ -99,6 +105,7 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
   const users = createUserService(known, logins, factors, {
     level,
     security: security.current,
+    checkPassword,
     revokePersonalTokens,
     async release(name) {
       await revokeGrants(name)
@@ -108,6 +115,7 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
   const auth = createAuthService(accounts, logins, sessions, throttle, secondFactor, {
     ...ports,
     security,
+    checkPassword,
     // The names that are typed at a login must not fill the cache of permissions.
     isAdministrator: name => logins.roleOf(name) !== undefined && isAdministrator(name),
     revokePersonalTokens,

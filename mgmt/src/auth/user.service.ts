@@ -5,6 +5,7 @@ import type { Level } from '../core/level/level.ts'
 import type { Logins } from './logins.ts'
 import { hashPassword } from './password.ts'
 import { requireLevelFor } from './role-level.ts'
+import type { PasswordCheck } from './security/password-check.ts'
 import type { SecuritySettings } from './security/security.schema.ts'
 import type { FactorsStore } from './two-factor/factors.store.ts'
 import { ADMINISTRATOR, isReserved, MAX_USERS } from './user.rules.ts'
@@ -25,6 +26,7 @@ function refuseOwn(name: string, by: Principal | undefined): void {
 interface UserPorts {
   level: Level
   security(): SecuritySettings
+  checkPassword: PasswordCheck
   /** Deletes the grants, memberships and tokens of a user, which a later user of that name must not inherit. */
   release(name: string): Promise<void>
   revokePersonalTokens(name: string): Promise<void>
@@ -35,7 +37,7 @@ export function createUserService(
   users: UserStore,
   logins: Logins,
   factors: FactorsStore,
-  { level, security, release, revokePersonalTokens }: UserPorts,
+  { level, security, checkPassword, release, revokePersonalTokens }: UserPorts,
 ) {
   const viewOf = (name: string, { fullName, role, disabled, external }: Shown): User => ({
     name,
@@ -96,7 +98,10 @@ export function createUserService(
       return { user: viewOf(name, user), revision }
     },
 
-    create,
+    async create(user: UserCreate): Promise<User> {
+      await checkPassword('password', user.password, user.name)
+      return await create(user)
+    },
 
     /** From a backup, which has no passwords. Nobody knows this one, so an administrator has to reset it. */
     restore: ({ disabled, ...user }: Omit<User, 'source' | 'twoFactor'>) =>
@@ -147,6 +152,7 @@ export function createUserService(
       if (name !== ADMINISTRATOR && (await require(name)).user.external !== undefined) {
         throw new ApiError('illegal_state', 'The password of this user is not stored here.')
       }
+      await checkPassword('newPassword', password, name)
       await reset(name, () => logins.changePassword(name, password, security().requirePasswordChange))
     },
   }

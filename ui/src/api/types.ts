@@ -1969,7 +1969,7 @@ export type GuestSshKeys = {
 
 export type GuestType = 'linux' | 'windows' | 'other'
 
-export type HardeningRule = 'requireSecondFactor' | 'requirePasswordForTokens' | 'requirePasswordChange' | 'disableAdminLogin' | 'refuseWeakSamlSignatures' | 'requireProviderSecondFactor' | 'strictTransportSecurity' | 'modernCiphersOnly' | 'strictTransfers'
+export type HardeningRule = 'requireSecondFactor' | 'requirePasswordForTokens' | 'refuseCommonPasswords' | 'requirePasswordChange' | 'disableAdminLogin' | 'refuseWeakSamlSignatures' | 'requireProviderSecondFactor' | 'strictTransportSecurity' | 'modernCiphersOnly' | 'strictTransfers'
 
 export type Health = {
   status: 'ok' | 'degraded'
@@ -5233,6 +5233,8 @@ export type SecurityRule = {
 export type SecuritySettings = {
   /** Users enter their password to create an API token */
   requirePasswordForTokens: boolean
+  /** New passwords that are common or easy to guess are refused */
+  refuseCommonPasswords: boolean
   /** Users replace a password that an administrator has set at their next login */
   requirePasswordChange: boolean
   /** The built-in user `admin` cannot log in; its tokens keep working */
@@ -5254,6 +5256,8 @@ export type SecuritySettings = {
 export type SecuritySettingsInput = {
   /** Users enter their password to create an API token */
   requirePasswordForTokens?: boolean | undefined
+  /** New passwords that are common or easy to guess are refused */
+  refuseCommonPasswords?: boolean | undefined
   /** Users replace a password that an administrator has set at their next login */
   requirePasswordChange?: boolean | undefined
   /** The built-in user `admin` cannot log in; its tokens keep working */

@@ -59,7 +59,10 @@ export const loginUrlOf = async (exchange: Exchange): Promise<string> =>
 
 const REMEDIES: [RegExp, string][] = [
   [/No decryption key/, 'Turn off the encryption of assertions at the provider.'],
-  [/signature|issuer/i, 'If the provider has a new certificate, load its metadata again in Settings → SAML.'],
+  [
+    /signature|issuer/i,
+    'If the provider has a new certificate, load its metadata again in Settings → SAML. With a metadata URL, try again in a minute.',
+  ],
   [/audience/i, 'The entity ID in Settings → SAML must match the one at the provider.'],
   [/expired|not yet valid|subject confirmation/, 'Check the clocks of this host and of the provider.'],
   [/InResponseTo/, 'Log in again from this page.'],

@@ -118,6 +118,32 @@ it('an assigned password only lets its user choose another', async () => {
   expect((await attempt()).statusCode).toBe(403)
 })
 
+it('guessable passwords are refused wherever one is set, and existing ones keep working', async () => {
+  expect((await post('/users', admin, { name: 'ada', role: 'viewer', password: 'password1234' })).statusCode).toBe(201)
+  await save({ refuseCommonPasswords: true, requirePasswordChange: true })
+  const ada = await logIn('ada', 'password1234')
+  const create = (password: string) =>
+    post('/users', admin, { name: 'zbigniew.wrzesniewski', role: 'viewer', password })
+  for (const password of [
+    '123456789012',
+    'LimiQuantix2026!',
+    'P@ssw0rd12345',
+    'ｐａｓｓｗｏｒｄ１２３４',
+    'Wrzesniewski1',
+  ])
+    expect((await create(password)).json().message, password).toContain('too easy to guess')
+  expect((await create(PASSWORD)).statusCode).toBe(201)
+  const newPassword = 'limiquantix1'
+  const refusals = [
+    await post('/account/actions/change-password', ada, { currentPassword: 'password1234', newPassword }),
+    await post('/users/ada/actions/reset-password', admin, { newPassword }),
+    await post('/session', {}, { username: 'zbigniew.wrzesniewski', password: PASSWORD, newPassword }),
+  ]
+  for (const refusal of refusals) expect(refusal.json().details.issues).toMatchObject([{ path: 'newPassword' }])
+  await expect(t.deps.auth.resetPassword(newPassword)).rejects.toThrow('too easy to guess')
+  expect(await statusOf(ada)).toBe(200)
+})
+
 it('only another administrator disables admin, and the console lets it back in', async () => {
   expect((await save({ disableAdminLogin: true }, await t.token('administrator'))).statusCode).toBe(409)
   const ada = await newUser('ada', 'administrator')

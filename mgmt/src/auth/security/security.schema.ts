@@ -15,6 +15,7 @@ const TrustedProxy = z
 /** Stricter rules. Each refuses something that a client of an earlier version may do, so all are off by default. */
 const rules = {
   requirePasswordForTokens: off('Users enter their password to create an API token'),
+  refuseCommonPasswords: off('New passwords that are common or easy to guess are refused'),
   requirePasswordChange: off('Users replace a password that an administrator has set at their next login'),
   disableAdminLogin: off('The built-in user `admin` cannot log in; its tokens keep working'),
   refuseWeakSamlSignatures: off('SAML responses with SHA-1, or with a key of less than 2048 bits, are refused'),

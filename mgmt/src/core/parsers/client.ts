@@ -78,6 +78,7 @@ export function createParsers(open: () => Channel, idleMs: number): Parsers {
     documents: createGroup(open, idleMs),
     files: createGroup(open, idleMs),
     logins: createGroup(open, idleMs),
+    passwords: createGroup(open, idleMs),
   }
   return { run: (parser, input, options) => groups[parser.group].run(parser, input, options) }
 }

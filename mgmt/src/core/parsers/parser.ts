@@ -3,7 +3,7 @@ import type { z } from 'zod'
 /** Parsers of what users send. They run in sandboxed processes, so their input and their result travel as JSON. */
 
 /** The parsers of a group share a process, and nothing that they read reaches the process of another group. */
-export type ParserGroup = 'documents' | 'files' | 'logins'
+export type ParserGroup = 'documents' | 'files' | 'logins' | 'passwords'
 
 /** A parser that asks for the parts of a file that it needs. */
 export type Reading<Result> = Generator<{ position: number; length: number }, Result, Uint8Array>

@@ -10,6 +10,10 @@ export const RULE_TEXTS: Record<HardeningRule, { label: string; hint: string }> 
     label: 'Require the password to create an API token',
     hint: 'A stolen session cannot become a token. Users of single sign-on log in again instead.',
   },
+  refuseCommonPasswords: {
+    label: 'Refuse common passwords',
+    hint: 'New passwords must not be leaked ones, patterns, or variations of a name. Existing passwords keep working.',
+  },
   requirePasswordChange: {
     label: 'Require users to replace assigned passwords',
     hint: 'A password that an administrator sets from now on is valid for choosing another, and for nothing else.',
