@@ -9,7 +9,12 @@ const silent = () => new Promise<void>(() => {})
 
 test('all parts are healthy', async () => {
   const health = createHealth('1.0', { store: well, libvirt: well })
-  expect(await health.report()).toEqual({ status: 'ok', version: '1.0', workers: [], checks: { store: null, libvirt: null } })
+  expect(await health.report()).toEqual({
+    status: 'ok',
+    version: '1.0',
+    workers: [],
+    checks: { store: null, libvirt: null },
+  })
 })
 
 test('the public summary names neither part nor reason', async () => {

@@ -6,9 +6,9 @@ import { storageRecords } from '../../storage/storage.store.ts'
 import { testCore } from '../../testing/core.ts'
 import { testVmBackups } from '../../testing/vm-backups.ts'
 import { BY } from '../../testing/vms.ts'
+import { beforeCopyingTop } from '../snapshots/layer-changes.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { beforeCopyingTop } from '../snapshots/layer-changes.ts'
 
 const BLOCK = 256 * 1024
 const block = (at: number): ByteRange[] => [{ offset: at * BLOCK, length: BLOCK }]

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Hardware } from '../domain-xml/spec.ts'
+import type { VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { ClusterPresets } from './cluster-cpu.ts'
 import { OPTION_PRESETS } from './hardware.rules.ts'
 import { presetGrowth, presetSecurity } from './presets.rules.ts'
-import type { VmConfig, VmUpdate } from '../vm.schema.ts'
 
 /** What the optional settings mean while they are not set. */
 const UNSET = {
