@@ -14,17 +14,41 @@ const IDLE_MS = sized(60_000, 500)
 const WARM_UP_MS = sized(20_000, 0)
 const MIB = 1024
 
-/** A process and all of its descendants. */
-function family(pid: number): number[] {
-  const children = readdirSync(`/proc/${pid}/task`).flatMap(thread =>
+/** Leaves out the commands of the service that end while they are being measured. */
+function whileAlive<T>(pids: readonly number[], read: (pid: number) => T): [pid: number, value: T][] {
+  return pids.flatMap((pid): [number, T][] => {
+    try {
+      return [[pid, read(pid)]]
+    } catch (error) {
+      if (/^(ENOENT|ESRCH)$/.test((error as NodeJS.ErrnoException).code ?? '')) return []
+      throw error
+    }
+  })
+}
+
+const childrenOf = (pid: number) =>
+  readdirSync(`/proc/${pid}/task`).flatMap(thread =>
     readFileSync(`/proc/${pid}/task/${thread}/children`, 'utf8').split(' ').filter(Boolean).map(Number),
   )
-  return [pid, ...children.flatMap(family)]
+/** A process and all of its descendants. */
+const family = (pid: number): number[] => [
+  pid,
+  ...whileAlive([pid], childrenOf).flatMap(([, pids]) => pids.flatMap(family)),
+]
+
+/** Returns a function that tells the share of a core that the processes have used since. */
+function measureCpu(pids: readonly number[]): () => number {
+  const before = new Map(whileAlive(pids, cpuMicroseconds))
+  const at = performance.now()
+  return () =>
+    whileAlive([...before.keys()], cpuMicroseconds).reduce((sum, [pid, now]) => sum + now - (before.get(pid) ?? 0), 0) /
+    (performance.now() - at) /
+    10
 }
-const cpuOf = (pids: readonly number[]) => pids.reduce((sum, pid) => sum + cpuMicroseconds(pid), 0)
+const residentKiB = (pid: number) =>
+  Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0)
 const memoryMiB = (pids: readonly number[]) =>
-  pids.reduce((sum, pid) => sum + Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]), 0) /
-  MIB
+  whileAlive(pids, residentKiB).reduce((sum, [, kib]) => sum + kib, 0) / MIB
 
 /**
  * How long it takes to add a host, and the cost of being a voting host of a cluster, compared with a host without one.
@@ -55,11 +79,9 @@ export async function benchMembers(): Promise<Figure[]> {
     // The measurement is about idle time.
     await pause(WARM_UP_MS)
     const [ofMember, ofAlone] = [family(member.pid), family(alone.pid)]
-    const before = { member: cpuOf(ofMember), alone: cpuOf(ofAlone), at: performance.now() }
+    const percent = { member: measureCpu(ofMember), alone: measureCpu(ofAlone) }
     await pause(IDLE_MS)
-    const percent = (pids: readonly number[], then: number) =>
-      (cpuOf(pids) - then) / (performance.now() - before.at) / 10
-    const cpu = { member: percent(ofMember, before.member), alone: percent(ofAlone, before.alone) }
+    const cpu = { member: percent.member(), alone: percent.alone() }
     const memory = { member: memoryMiB(ofMember), alone: memoryMiB(ofAlone) }
     const against = ({ member, alone }: typeof cpu, unit: string) =>
       `${member.toFixed(2)} ${unit} against ${alone.toFixed(2)} ${unit} of a lone host`
