@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { SANDBOX_SWITCH } from '../../system/systemd/sandbox.ts'
 import { killRepeatedly } from './run.ts'
 
 const [seed = 1, kills = 200, hosts = 2] = process.argv.slice(2).map(Number)
@@ -16,6 +17,7 @@ const program = join(directory, 'host.cjs')
 const env = {
   NODE_PATH: join(root, 'node_modules'),
   NODE_COMPILE_CACHE: join(directory, 'compiled'),
+  [SANDBOX_SWITCH]: 'off',
   LOG_LEVEL: process.env.LOG_LEVEL ?? 'warn',
 }
 
