@@ -9,7 +9,7 @@ export const SETTINGS_TABS = [
   { id: 'single-sign-on', label: 'Single sign-on', group: 'Identity providers', words: 'sso oidc openid' },
   { id: 'saml', label: 'SAML', group: 'Identity providers', words: 'sso' },
   { id: 'ldap', label: 'LDAP', group: 'Identity providers', words: 'active directory' },
-  { id: 'security', label: 'Security', group: 'Security', words: 'hardening recommended hsts ciphers trusted proxy' },
+  { id: 'security', label: 'Security', group: 'Security', words: 'hardening recommended hsts ciphers trusted proxies' },
   { id: 'certificate', label: 'Certificate', group: 'Security', words: 'tls ssl https acme' },
   { id: 'secrets', label: 'Secrets', group: 'Security', words: 'key rotation' },
   { id: 'downloads', label: 'Downloads', group: 'Connections', words: 'http proxy update feed' },
