@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { testVms } from '../testing/vms.ts'
 import type { VmDriver } from './vm.driver.ts'
+import { createObserver } from './vm.observer.ts'
 
 /** A driver whose next `get` can be delayed, or made to fail. */
 function testVmsWithSlowRead() {
@@ -72,4 +73,11 @@ test('a single failed refresh leaves nothing unknown for long', async () => {
   slow.failNext(new Error('the connection is gone'))
   t.driver.simulate.power(id, 'running')
   await expect.poll(() => t.service.get(id).vm.state.power).toBe('running')
+})
+
+test('a task that has already been cancelled does not wait for a VM', async () => {
+  await using t = await testVms()
+  const observer = createObserver(t.driver, t.core.workers)
+  const cancelled = AbortSignal.abort(new Error('cancelled'))
+  await expect(observer.until('any', () => false, 600_000, cancelled)).rejects.toThrow('cancelled')
 })

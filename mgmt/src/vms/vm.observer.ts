@@ -140,6 +140,7 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
     refresh,
 
     async until(id, condition, ms, signal) {
+      signal.throwIfAborted()
       const { promise, resolve } = Promise.withResolvers<boolean>()
       const check = () => {
         if (known && condition(seen.get(id))) resolve(true)
