@@ -86,12 +86,13 @@ it('sends its report by email and to chats', async () => {
   for (const channel of channels) await t.send('POST', '/notification-channels', channel)
   await t.send('PATCH', JOB, { reportChannelIds: channels.map(({ name }) => name) })
   await t.done(RUN)
-  const messages = [
-    mail.mails[0]?.content,
-    ...chats.map(({ type }) => web.requests(type === 'ntfy' ? '/' : `/${type}`)[0]?.body),
+  const received = [
+    mail.mails.map(({ content }) => content),
+    ...chats.map(({ type }) => web.requests(type === 'ntfy' ? '/' : `/${type}`).map(({ body }) => body)),
   ]
-  for (const message of messages)
-    expect(message).toMatch(/backed up 2 of 2 VMs on alpha.*db: backed up.*web: backed up/s)
+  // The channels also get the alerts of the host.
+  const report = expect.stringMatching(/backed up 2 of 2 VMs on alpha.*db: backed up.*web: backed up/s)
+  for (const messages of received) expect(messages).toContainEqual(report)
   await t.send('PATCH', JOB, { reportChannelIds: [] })
   for (const { name } of channels) await t.send('DELETE', `/notification-channels/${name}`)
 })
