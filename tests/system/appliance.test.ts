@@ -1,4 +1,8 @@
 import { expect, it } from 'vitest'
+import type { Metrics } from '../../mgmt/src/core/api/common.schema.ts'
+import { GUESTS } from '../lib/paths.ts'
+import { uploadImage } from '../lib/upload.ts'
+import { until } from '../lib/wait.ts'
 import { PASSWORD, type StageContext } from './context.ts'
 import { EmulatedMachine } from './emulated-machine.ts'
 import { setUp } from './saved-host.ts'
@@ -17,6 +21,17 @@ function confinedVmStage(context: StageContext): void {
     const vm = await context.createVm({ name: 'empty', memoryMiB: 64, disks, start: true })
     await context.expectPower(vm, 'running')
     expect(await context.virsh(`dominfo ${vm.id}`)).toContain(`libvirt-${vm.id} (enforcing)`)
+    // Only here does a VM have a control group, from which its CPU time is read.
+    const load = async () => (await context.api.get<Metrics>(`/api/v1/vms/${vm.id}/metrics`)).series.cpuPercent
+    await until('its CPU is measured', async () => (await load())?.some(Boolean), {
+      deadlineMs: 120_000,
+      everyMs: 2_000,
+    })
+  })
+
+  it('converts an upload in the sandbox, which needs namespaces of our kernel', async () => {
+    const image = await uploadImage(context.api, { name: 'guest', kind: 'disk', path: GUESTS.disk })
+    expect(image).toMatchObject({ state: { kind: 'disk' } })
   })
 }
 
