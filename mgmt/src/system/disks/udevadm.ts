@@ -12,35 +12,59 @@ export interface PciDevice {
   driver: string | null
 }
 
-/** Parses `udevadm info --export-db`: a block of lines per device, with names from systemd's hardware database. */
-export function parsePciDevices(database: string): PciDevice[] {
-  return database
+/** The properties of each PCI device in `udevadm info --export-db`, which prints a block of lines per device. */
+const pciProperties = (database: string): Map<string, string>[] =>
+  database
     .split('\n\n')
-    .map(block => {
-      const values = new Map<string, string>()
-      for (const line of block.split('\n')) {
-        const match = /^E: ([A-Z0-9_]+)=(.*)$/.exec(line)
-        if (match?.[1] !== undefined) values.set(match[1], match[2] ?? '')
-      }
-      return values
-    })
+    .map(block => [...block.matchAll(/^E: ([A-Z0-9_]+)=(.*)$/gm)])
+    .map(lines => new Map(lines.map(([, key = '', value = '']) => [key, value])))
     .filter(values => values.get('SUBSYSTEM') === 'pci' && values.has('PCI_SLOT_NAME'))
-    .map(values => ({
-      address: values.get('PCI_SLOT_NAME') ?? '',
-      ids: (values.get('PCI_ID') ?? '').toLowerCase(),
-      vendor: values.get('ID_VENDOR_FROM_DATABASE') ?? '',
-      device: values.get('ID_MODEL_FROM_DATABASE') ?? '',
-      kind: values.get('ID_PCI_SUBCLASS_FROM_DATABASE') ?? values.get('ID_PCI_CLASS_FROM_DATABASE') ?? '',
-      driver: values.get('DRIVER') ?? null,
-    }))
+
+/** The names are from systemd's hardware database. */
+const deviceOf = (values: Map<string, string>): PciDevice => ({
+  address: values.get('PCI_SLOT_NAME') ?? '',
+  ids: (values.get('PCI_ID') ?? '').toLowerCase(),
+  vendor: values.get('ID_VENDOR_FROM_DATABASE') ?? '',
+  device: values.get('ID_MODEL_FROM_DATABASE') ?? '',
+  kind: values.get('ID_PCI_SUBCLASS_FROM_DATABASE') ?? values.get('ID_PCI_CLASS_FROM_DATABASE') ?? '',
+  driver: values.get('DRIVER') ?? null,
+})
+
+export const parsePciDevices = (database: string): PciDevice[] =>
+  pciProperties(database)
+    .map(deviceOf)
     .sort((a, b) => a.address.localeCompare(b.address))
+
+export interface DriverlessController {
+  purpose: 'network' | 'storage'
+  /** Such as `Realtek RTL8127 [10ec:8127] at 0000:02:00.0`. */
+  description: string
 }
 
-/** The PCI devices of this machine. */
-export async function listPciDevices(): Promise<PciDevice[]> {
-  const { stdout } = await exec('udevadm', ['info', '--export-db', '--subsystem-match=pci'])
-  return parsePciDevices(stdout)
+/** By PCI class and subclass. Wi-Fi (0280) is left out, because the image has no drivers for it on purpose. */
+function purposeOf(pciClass: string): DriverlessController['purpose'] | undefined {
+  const code = pciClass.padStart(6, '0')
+  if (/^(01|0c04)/i.test(code)) return 'storage'
+  return /^020[07]/.test(code) ? 'network' : undefined
 }
+
+export const parseDriverlessControllers = (database: string): DriverlessController[] =>
+  pciProperties(database).flatMap(values => {
+    const { vendor, device, ids, address, driver } = deviceOf(values)
+    const purpose = purposeOf(values.get('PCI_CLASS') ?? '')
+    if (purpose === undefined || driver !== null) return []
+    const name = `${vendor} ${device}`.trim() || 'Unknown device'
+    return [{ purpose, description: `${name} [${ids}] at ${address}` }]
+  })
+
+const readPciDatabase = async () => (await exec('udevadm', ['info', '--export-db', '--subsystem-match=pci'])).stdout
+
+/** The PCI devices of this machine. */
+export const listPciDevices = async (): Promise<PciDevice[]> => parsePciDevices(await readPciDatabase())
+
+/** The network and storage controllers that no driver is bound to. During a boot, call `waitForUdev` first. */
+export const listDriverlessControllers = async (): Promise<DriverlessController[]> =>
+  parseDriverlessControllers(await readPciDatabase())
 
 /**
  * Waits until udev has processed all events. False after half a minute: a failing disk can block it, and the others are

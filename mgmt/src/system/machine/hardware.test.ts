@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { parsePciDevices } from '../disks/udevadm.ts'
+import { parseDriverlessControllers, parsePciDevices } from '../disks/udevadm.ts'
 import { parseEthtool } from '../network/ethtool.ts'
 import { readSensors } from './hwmon.ts'
 import { readBmcFirmware } from './ipmi.ts'
@@ -47,6 +47,20 @@ test('PCI devices by address, with the names that the database has', () => {
     },
   ])
   expect(parsePciDevices('')).toEqual([])
+})
+
+test('network and storage controllers without a driver, but no Wi-Fi or other devices', () => {
+  const device = (pciClass: string, ...more: string[]) =>
+    ['SUBSYSTEM=pci', `PCI_CLASS=${pciClass}`, 'PCI_ID=10EC:8127', 'PCI_SLOT_NAME=0000:02:00.0', ...more]
+      .map(line => `E: ${line}\n`)
+      .join('')
+  const ignored = [device('20000', 'DRIVER=r8169'), device('28000'), device('30000'), device('108000')]
+  const reported = [device('20000', 'ID_VENDOR_FROM_DATABASE=Realtek'), device('10400'), device('C0400')]
+  expect(parseDriverlessControllers([...ignored, ...reported].join('\n'))).toEqual([
+    { purpose: 'network', description: 'Realtek [10ec:8127] at 0000:02:00.0' },
+    { purpose: 'storage', description: 'Unknown device [10ec:8127] at 0000:02:00.0' },
+    { purpose: 'storage', description: 'Unknown device [10ec:8127] at 0000:02:00.0' },
+  ])
 })
 
 test('driver and firmware of a network adapter', () => {
