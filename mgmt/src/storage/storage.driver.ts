@@ -9,6 +9,7 @@ import type { DiskFile } from './storage.port.ts'
 import type { BootFirmware } from './storage.schema.ts'
 import type { StoredPool } from './storage.store.ts'
 import type { Span } from './tracking/tracking.port.ts'
+import type { VolumeWriter } from './volumes/layer.port.ts'
 import type { Provisioning } from './volumes/provisioning.schema.ts'
 
 export interface Space {
@@ -159,6 +160,8 @@ export interface VolumeDriver {
     signal: AbortSignal,
     provisioning?: Provisioning,
   ): Promise<void>
+  /** Opens a file that no VM uses. All writes are stored when this resolves. */
+  writeVolume(file: DiskFile, signal: AbortSignal, use: (writer: VolumeWriter) => Promise<void>): Promise<void>
   /** Throws `illegal_state` when a running VM has it open. */
   growVolume(volume: VolumeRef, sizeBytes: number): Promise<void>
   /** To be called before a running VM enlarges a volume itself; returns the size to request from the VM. */

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path'
 import { ApiError } from '../../core/api/errors.ts'
+import { withDiskWriter } from '../../system/disks/disk-writer.ts'
 import { removeBrokenBitmaps } from '../../system/disks/qemu-img.bitmaps.ts'
 import * as qemuLayers from '../../system/disks/qemu-img.layers.ts'
 import * as qemuImg from '../../system/disks/qemu-img.ts'
@@ -164,6 +165,11 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
         await readingForeign(source, signal, () => qemuImg.convertToQcow2(source, path, percent, signal, how))
         if (sizeBytes > virtualSizeBytes) await qemuImg.resize(path, 'qcow2', sizeBytes, undefined, how)
       })
+    },
+
+    async writeVolume(file, signal, use) {
+      await online()
+      await withDiskWriter(file, { signal }, use)
     },
 
     async growVolume(volume, sizeBytes) {

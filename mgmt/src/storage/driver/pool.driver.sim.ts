@@ -131,6 +131,13 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       }
     },
 
+    writeVolume: ({ path }, _signal, use) =>
+      use({
+        write: (offset, data) => files.writeAt(path, offset, data),
+        flush: async () => {},
+        read: (offset, length) => files.readAt(path, offset, length),
+      }),
+
     async growVolume(volume, sizeBytes) {
       await mayFail(volume.id)
       const { path } = pool.currentFile(volume)

@@ -44,6 +44,7 @@ export type FilePool = Omit<
   | 'space'
   | 'createVolume'
   | 'copyToVolume'
+  | 'writeVolume'
   | 'diskImage'
   | 'growVolume'
   | 'volumeInfo'

@@ -9,6 +9,15 @@ export interface VolumeLayer extends DiskFile {
   allocatedBytes: number
 }
 
+/** A volume as its guest sees it. Calls must not overlap, and neither may the ranges that are written between two flushes. */
+export interface VolumeWriter {
+  write(offset: number, data: Buffer): Promise<void>
+  /** Resolves when all writes so far survive a power failure. */
+  flush(): Promise<void>
+  /** Sees what has been flushed. */
+  read(offset: number, length: number): Promise<Buffer>
+}
+
 export type CopyTask = Pick<TaskContext, 'signal' | 'progress'>
 
 /**
@@ -39,6 +48,8 @@ export interface LayerPort {
     volume: { name: string; owner: ResourceRef; linked: boolean; poolId?: string | undefined },
     task: CopyTask,
   ): Promise<{ id: string }>
+  /** Changes the content of a volume that no VM uses. Throws `no_space` when only the reserve of its pool is left. */
+  write(volumeId: string, signal: AbortSignal, use: (writer: VolumeWriter) => Promise<void>): Promise<void>
   /** Size of the volume, and the free space of its pool: in total, and above the reserve for running VMs. */
   space(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number; isThick?: boolean }>
   /**

@@ -1,4 +1,6 @@
+import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
 import { checkNewVolume, usableBytesIn } from '../storage.rules.ts'
@@ -94,6 +96,15 @@ export function createLayerService(context: StorageContext): LayerPort {
         await undoVolume(context, record)
         throw error
       }
+    },
+    async write(volumeId, signal, use) {
+      const { record, driver, layers } = await open(volumeId)
+      const file = await layers.behind(driver.currentFile(record))
+      await driver.connect?.(file)
+      if (builtOn(await layers.list(), volumeId).length > 0)
+        throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
+      const write = (until: AbortSignal) => driver.writeVolume(file, until, use)
+      await ((await driver.space()).isThick ? write(signal) : aboveReserve(() => driver.space(), signal, write))
     },
     async space(volumeId) {
       const { record, driver } = await open(volumeId)

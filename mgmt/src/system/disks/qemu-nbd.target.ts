@@ -22,6 +22,8 @@ export interface TargetOptions {
   timeoutMs: number
   /** The length at which a file counts as full. */
   maxBytes?: number | undefined
+  /** Bypasses the host's cache, and carries out the client's flushes. */
+  isDirect?: boolean
 }
 
 /** The caller syncs the disk afterwards, as after any copy by qemu-img. */
@@ -42,14 +44,15 @@ async function newDirectory(): Promise<string> {
 /** Serves `disk` for one connection of `fill`. The disk is closed when this settles. */
 export async function withNbdTarget(
   disk: LayerFile,
-  { run, signal, timeoutMs, maxBytes }: TargetOptions,
+  { run, signal, timeoutMs, maxBytes, isDirect }: TargetOptions,
   fill: (target: { socket: string; imageOptions: string }) => Promise<unknown>,
 ): Promise<void> {
   const directory = await newDirectory()
   const socket = join(directory, 'socket')
   // It is written when the export is ready; the socket exists earlier.
   const pidFile = join(directory, 'pid')
-  const serve = ['qemu-nbd', WITHOUT_FLUSHES, `--format=${disk.format}`, `--socket=${socket}`, `--pid-file=${pidFile}`]
+  const cache = isDirect ? '--cache=none' : WITHOUT_FLUSHES
+  const serve = ['qemu-nbd', cache, `--format=${disk.format}`, `--socket=${socket}`, `--pid-file=${pidFile}`]
   const failed = new AbortController()
   const options = { signal: AbortSignal.any([signal, failed.signal]), timeoutMs }
   const server = run('prlimit', [`--fsize=${maxBytes ?? 'unlimited'}`, ...serve, disk.path], options)

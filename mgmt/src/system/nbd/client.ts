@@ -25,13 +25,15 @@ interface Request {
   complete(): void
 }
 
+const failureOf = ({ offset }: Request, code: number) => new NbdError(`NBD error ${code} at offset ${offset}`)
+
 export interface Extent {
   offset: number
   length: number
   flags: number
 }
 
-/** Reads an export on a Unix socket, with any number of requests at a time. Throws `NbdError`. */
+/** Reads and writes an export on a Unix socket, with any number of requests at a time. Throws `NbdError`. */
 export class NbdClient {
   sizeBytes = 0
   /** A server omits a context that it does not have, without an error. */
@@ -68,6 +70,17 @@ export class NbdClient {
   async read(offset: number, into: Buffer): Promise<void> {
     const { received } = await this.send(COMMAND.read, offset, into.length, into)
     if (received !== into.length) throw new NbdError('the NBD server sent too little data')
+  }
+
+  async write(offset: number, data: Buffer): Promise<void> {
+    const reply = this.send(COMMAND.write, offset, data.length)
+    if (this.failure === undefined) this.socket.write(data)
+    await reply
+  }
+
+  /** Stores the writes that have completed. */
+  async flush(): Promise<void> {
+    await this.send(COMMAND.flush, 0, 0)
   }
 
   /** The status of the context between two offsets, without gaps. */
@@ -130,12 +143,16 @@ export class NbdClient {
 
   private async receiveReplies(): Promise<never> {
     for (;;) {
-      const head = await this.receiver.take(20)
+      const head = await this.receiver.take(16)
       const cookie = Number(head.readBigUInt64BE(8))
       const request = this.requests.get(cookie)
-      if (head.readUInt32BE(0) !== MAGIC.reply || request === undefined) throw new NbdError('unexpected NBD reply')
-      await this.receivePart(request, head.readUInt16BE(6), head.readUInt32BE(16))
-      if ((head.readUInt16BE(4) & REPLY_DONE) === 0) continue
+      const magic = head.readUInt32BE(0)
+      if ((magic !== MAGIC.reply && magic !== MAGIC.simpleReply) || request === undefined)
+        throw new NbdError('unexpected NBD reply')
+      if (magic === MAGIC.reply) {
+        await this.receivePart(request, head.readUInt16BE(6), (await this.receiver.take(4)).readUInt32BE(0))
+        if ((head.readUInt16BE(4) & REPLY_DONE) === 0) continue
+      } else if (head.readUInt32BE(4) !== 0) request.error = failureOf(request, head.readUInt32BE(4))
       this.requests.delete(cookie)
       request.complete()
     }
@@ -152,8 +169,7 @@ export class NbdClient {
     if (type === REPLY.data) await this.receiver.fill(destination(length - 8))
     else if (type === REPLY.hole) destination(body.readUInt32BE(8)).fill(0)
     else if (type === REPLY.blockStatus) request.status = body.subarray(4)
-    else if (type !== REPLY.none)
-      request.error = new NbdError(`NBD error ${body.readUInt32BE(0)} at offset ${request.offset}`)
+    else if (type !== REPLY.none) request.error = failureOf(request, body.readUInt32BE(0))
   }
 
   private fail(error: NbdError): void {

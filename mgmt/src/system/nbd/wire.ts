@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { free } from '../free-buffer.ts'
 
-/** The part of the NBD protocol that backups need: fixed newstyle negotiation, structured replies, block status. */
+/** The part of the NBD protocol that we need: fixed newstyle negotiation, structured replies, block status. */
 
 export const MAGIC = {
   greeting: 0x4e42444d41474943n,
@@ -9,12 +9,13 @@ export const MAGIC = {
   optionReply: 0x3e889045565a9n,
   request: 0x25609513,
   reply: 0x668e33ef,
+  simpleReply: 0x67446698,
 } as const
 export const FIXED_NEWSTYLE_NO_ZEROES = 3
 export const OPTION = { abort: 2, go: 7, structuredReplies: 8, setContexts: 10 } as const
 export const OPTION_REPLY = { ack: 1, info: 3, context: 4, unsupported: 0x80000001, unknown: 0x80000006 } as const
 export const INFO_EXPORT = 0
-export const COMMAND = { read: 0, disconnect: 2, blockStatus: 7 } as const
+export const COMMAND = { read: 0, write: 1, disconnect: 2, flush: 3, blockStatus: 7 } as const
 export const REPLY = { none: 0, data: 1, hole: 2, blockStatus: 5, error: 0x8001 } as const
 export const REPLY_DONE = 1
 export const ALLOCATION = 'base:allocation'

@@ -1,3 +1,4 @@
+import { withDiskWriter } from '../../../system/disks/disk-writer.ts'
 import * as qemuImg from '../../../system/disks/qemu-img.ts'
 import type { Run } from '../../../system/exec.ts'
 import { sync } from '../../../system/files/files.ts'
@@ -91,6 +92,8 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
         await sync(path)
       })
     },
+
+    writeVolume: (file, signal, use) => withDiskWriter(file, { run, signal }, use),
 
     async growVolume(volume, sizeBytes) {
       const file = currentFile(volume)
