@@ -5,6 +5,7 @@ import { shownCloudInit } from './cloud-init/cloud-init.ts'
 import { shownCustomisation } from './customisation/customisation.schema.ts'
 import type { VmDisk, VmShownDisk } from './devices/device-config.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
+import { serialOf } from './devices/serial.rules.ts'
 import { hardwareOf } from './domain-xml/spec.ts'
 import { describeDrift, pendingChanges } from './hardware/hardware.ts'
 import { withoutCeiling } from './hardware/lowest-limits.rules.ts'
@@ -92,7 +93,8 @@ const pendingOf = (observed: ObservedVm | undefined) =>
 function shownDisk({ controller, ...disk }: VmDisk, { observed, volumeOf }: ConfigContext): VmShownDisk {
   const limits = withoutCeiling(disk.limits ?? observed?.hardware.disks.find(({ id }) => id === disk.id)?.limits ?? {})
   const volume = volumeOf(disk.volumeId)
-  return { ...disk, bus: busOf({ bus: disk.bus, controller }), limits, ...(volume && shownVolume(volume)) }
+  const serial = serialOf({ ...disk, controller })
+  return { ...disk, bus: busOf({ bus: disk.bus, controller }), serial, limits, ...(volume && shownVolume(volume)) }
 }
 
 /** The properties of a volume that its disk reports. */

@@ -1,6 +1,14 @@
 import { BiosUuid } from '../vms/devices/devices.schema.ts'
 import { guestNamed, OTHER, UEFI_32_BIT } from '../vms/import/guest.rules.ts'
-import { macFrom, type Notes, type SourceVm, traitsOfMode, vmwareModel } from '../vms/import/source.rules.ts'
+import {
+  macFrom,
+  type Notes,
+  type SourceVm,
+  traitsOfMode,
+  vmwareModel,
+  vmwareSerial,
+  vmwareSlot,
+} from '../vms/import/source.rules.ts'
 import { vmwareIdentity } from '../vms/ovf/identity.rules.ts'
 import type { InventoryVm } from './inventory.schema.ts'
 
@@ -26,19 +34,21 @@ export function sourceVmOf(vm: InventoryVm, networkName: (ref: string) => string
     secureBoot: vm.secureBoot,
     tpm: vm.tpm,
     bootOrder: ['disk', 'cdrom'],
-    disks: vm.disks.map(({ path, sizeBytes, bus, mode }) => ({
+    disks: vm.disks.map(({ path, sizeBytes, bus, mode, uuid }) => ({
       file: { name: path },
       sizeBytes,
       unitBytes: 1,
       bus,
       traits: traitsOfMode(mode),
+      serial: vm.showsDiskUuids ? vmwareSerial(uuid, bus) : undefined,
     })),
     cds: [],
-    nics: vm.nics.map(({ networkRef, model, mac, startsConnected }) => ({
+    nics: vm.nics.map(({ networkRef, model, mac, startsConnected, pciSlot }) => ({
       network: networkRef === null ? '' : networkName(networkRef),
       ...(model === '' ? { model: 'unknown' } : vmwareModel(model)),
       mac: macFrom(mac ?? undefined),
       connected: startsConnected,
+      pciSlot: vmwareSlot(pciSlot),
     })),
     identity: uuid === undefined ? {} : vmwareIdentity(uuid, vm.hardwareVersion ?? undefined, guest),
     tags: vm.tags,

@@ -15,6 +15,15 @@ const DeviceName = Name.refine(name => !Id.safeParse(name).success, 'use a name 
 const NewName = open(DeviceName).nullable().optional().meta({ description: 'null removes the name' })
 const IgnoredId = readOnly(Id).optional().meta({ description: 'ignored: a new device gets a new id', readOnly: true })
 
+const Serial = readOnly(z.string().max(36).optional()).meta({
+  description: 'the serial number that the guest sees; a new disk gets a new one, unless an import keeps it',
+  readOnly: true,
+})
+const PciSlot = readOnly(z.number().int().min(1).max(8191).optional()).meta({
+  description: 'the slot after which Linux names the interface, such as 192 for ens192; only an import sets it',
+  readOnly: true,
+})
+
 /** What happens to the volume of a removed disk. */
 export const DiskRemoval = z.enum(['keep-volume', 'delete-volume'])
 
@@ -26,6 +35,8 @@ export const VmDisk = z.strictObject({
   volumeId: readOnly(Id),
   ...StoredBus.shape,
   limits: StoredDiskLimits.optional(),
+  // Requires level 3. Only stored when an import has kept it.
+  serial: Serial,
   // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
   temporary: readOnly(z.boolean().optional()).meta({
     description: 'added to prepare the switch to VirtIO, which deletes it',
@@ -71,6 +82,7 @@ export const NewDisk = z
       .optional()
       .meta({ description: 'how the new volume takes space; thin when absent' }),
     bus: open(DiskBus).default('virtio'),
+    serial: Serial,
     limits: lowerOnly(DiskLimits, lowestDiskLimits).optional(),
   })
   .refine(({ volumeId, sizeGiB }) => volumeId !== undefined || sizeGiB !== undefined, {
@@ -128,6 +140,8 @@ export const VmNic = z.strictObject({
   addresses: open(Addresses).optional(),
   // Requires level 2.
   fixedAddress: open(FixedAddress).optional(),
+  // Requires level 3.
+  pciSlot: PciSlot,
 })
 export type VmNic = z.infer<typeof VmNic>
 
@@ -142,6 +156,7 @@ export const NewNic = z.strictObject({
   connected: VmNic.shape.connected,
   addresses: VmNic.shape.addresses,
   fixedAddress: VmNic.shape.fixedAddress,
+  pciSlot: PciSlot,
 })
 export type NewNic = z.infer<typeof NewNic>
 

@@ -168,7 +168,12 @@ export function changedDevices(
     return changedDisk(disk, { name, bus, limits: isRepeated ? undefined : limits })
   }
   const applyToNic = ([nic, entry]: [VmNic, VmNicEntry], index: number) => {
-    refuseChanged(nic, { mac: entry.mac }, 'Remove the network adapter and add another.', `nics.${index}.`)
+    refuseChanged(
+      nic,
+      { mac: entry.mac, pciSlot: entry.pciSlot },
+      'Remove the network adapter and add another.',
+      `nics.${index}.`,
+    )
     return changedNic(nic, entry)
   }
   return {

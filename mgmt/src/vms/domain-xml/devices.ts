@@ -1,12 +1,13 @@
 import { mtuOf } from '../../network/overlay/mtu.rules.ts'
 import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
 import { storedBus } from '../devices/devices.rules.ts'
+import { defaultSerial } from '../devices/serial.rules.ts'
 import { isOverlay } from '../vlans/filters.rules.ts'
 import { limitsElement } from './disk-limits.ts'
 import { spaceOf } from './disk-space.ts'
 import { type El, el } from './el.ts'
 import { diskType, sourceElement } from './source.ts'
-import { alias, type Boot, type Disk, files, type Hardware, type Nic, serialNumber } from './spec.ts'
+import { alias, type Boot, type Disk, files, type Hardware, type Nic } from './spec.ts'
 import { vlanElement } from './vlan.ts'
 
 /** `bootOrder` in libvirt's form: a number for each device, counted through the types in order. */
@@ -40,9 +41,9 @@ export function diskElement(disk: Disk, target: string, boot?: number): El {
     sourceElement(disk.path),
     el('target', { dev: target, bus: storedBus(disk.bus).bus }),
     limitsElement(disk.limits),
-    el('serial', {}, serialNumber(disk.id)),
+    el('serial', {}, defaultSerial(disk.id)),
     // QEMU reports it as the SAS address, and Linux ignores a disk without one.
-    disk.bus === 'lsi-sas' ? el('wwn', {}, `5${serialNumber(disk.id).slice(-15)}`) : null,
+    disk.bus === 'lsi-sas' ? el('wwn', {}, `5${defaultSerial(disk.id).slice(-15)}`) : null,
     bootElement(boot),
     el('alias', { name: alias.disk(disk.id) }),
     disk.bus === 'scsi' ? virtioScsiAddress(target) : null,

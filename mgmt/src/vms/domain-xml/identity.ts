@@ -1,14 +1,17 @@
 import type { VmConfig } from '../vm.schema.ts'
+import { setDeviceIdentity } from './device-identity.ts'
 import { attribute, type El, el, elements, find, put, remove } from './el.ts'
 import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 
 const UUID_OPTION = 'type=1,uuid='
 
 /** Sets the values that the config has. Others are kept: an earlier version may have dropped them from the record. */
-export function setIdentity(root: El, { biosUuid, serialNumber, generationId }: VmConfig): void {
+export function setIdentity(root: El, config: VmConfig): void {
+  const { biosUuid, serialNumber, generationId } = config
   if (generationId !== undefined) put(root, el('genid', {}, generationId))
   if (serialNumber !== undefined) setSerialNumber(root, serialNumber)
   if (biosUuid !== undefined) setBiosUuid(root, biosUuid)
+  setDeviceIdentity(root, config)
 }
 
 function setSerialNumber(root: El, serialNumber: string): void {

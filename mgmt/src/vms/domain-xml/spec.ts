@@ -85,9 +85,6 @@ export const alias = {
 
 export const aliasOf = (device: El | undefined): string => attribute(find(device, 'alias'), 'name') ?? ''
 
-/** Serial number of a disk as the guest sees it: `/dev/disk/by-id/virtio-<this>`. virtio limits it to 20 bytes. */
-export const serialNumber = (diskId: string): string => diskId.replaceAll('-', '').slice(-20)
-
 /**
  * Files of a VM outside the pool, named by its id so that a new VM never finds those of an old one. They are in
  * directories that the service may write to, so that it can create and delete them.

@@ -16,6 +16,7 @@ import { listed, short } from './source.rules.ts'
 export interface Layer {
   /** The file with its descriptor. */
   name: string
+  uuid?: string
   extents: (Extent & { name: string })[]
 }
 
@@ -143,12 +144,12 @@ function chainFrom(top: FileDetails, locate: Locate): Chain {
   const chain: Chain = []
   let expected: number | undefined
   for (let file = top; ; ) {
-    const { cid, parent, hasParentCid, extents: lines } = descriptorOf(file)
+    const { cid, parent, hasParentCid, uuid, extents: lines } = descriptorOf(file)
     if (sectorsOf(lines) * SECTOR > LIMITS.diskGiB.max * 2 ** 30)
       throw new Problem(`${named(file.name)} is larger than 64 TiB.`)
     if (chain.length === MAX_LAYERS || chain.flatMap(layer => layer.extents).length + lines.length > MAX_EXTENTS)
       throw new Problem(`${named(top.name)} consists of too many files. Delete its snapshots, or export the VM as OVF.`)
-    const layer = { name: file.name, extents: extentsOf(file, lines, locate) }
+    const layer = { name: file.name, ...(uuid && { uuid }), extents: extentsOf(file, lines, locate) }
     const child = chain.at(-1)
     if (child !== undefined) checkParent(child, expected, layer, cid)
     chain.push(layer)

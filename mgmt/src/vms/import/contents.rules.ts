@@ -42,7 +42,7 @@ function wrongChunk({ chunkBytes }: SourceFile, names: readonly string[], sizes:
     : `${short(name, 200)} is truncated: it should have ${chunkBytes} bytes. Copy it again.`
 }
 
-export function contentsOf(source: SourceVm, cds: readonly SourceFile[], descriptor: VmDescriptor): Contents {
+export function contentsOf(source: SourceVm, cds: readonly SourceFile[], descriptor: Partial<VmDescriptor>): Contents {
   const { format, fileDetails = [] } = descriptor
   const available = descriptor.fileDetails?.map(({ name }) => name) ?? descriptor.files
   const disks = source.disks.flatMap(({ file }) => file ?? [])

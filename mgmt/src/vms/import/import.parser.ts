@@ -4,8 +4,8 @@ import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
 import { parseManifest } from '../ovf/manifest.rules.ts'
 import { BootDevice, Firmware, GuestType } from '../vm.schema.ts'
-import { type ImportPlan, planImport } from './import.plan.ts'
 import { DeploymentOption, type ImportChoices } from './import.schema.ts'
+import { type ImportPlan, planImport } from './plan.rules.ts'
 
 const Texts = z.array(z.string())
 const Count = z.int().nonnegative()
@@ -16,6 +16,9 @@ const Stated = z
   .number()
   .nullable()
   .transform(value => value ?? 0)
+
+const Serial = z.hex().length(32)
+const PciSlot = z.int().min(1).max(8191)
 
 const File = z.strictObject({
   name: z.string(),
@@ -32,6 +35,7 @@ const Disk = z.strictObject({
     .transform(unit => unit ?? Infinity),
   bus: z.enum([...DiskBus.options, 'lsi-logic', 'buslogic', 'megaraid', 'ide', 'unknown']),
   traits: z.array(z.enum(['non-persistent', 'independent', 'shared', 'read-only'])).exactOptional(),
+  serial: Serial.optional(),
 })
 
 const Nic = z.strictObject({
@@ -41,6 +45,7 @@ const Nic = z.strictObject({
   modelLabel: z.string().exactOptional(),
   mac: orUndefined(z.string()),
   connected: z.boolean(),
+  pciSlot: PciSlot.optional(),
 })
 
 const Guest = z.strictObject({
@@ -71,6 +76,7 @@ const Source = Vm.extend({
   tpm: z.boolean(),
   bootOrder: z.array(BootDevice),
   disks: z.array(Disk),
+  showsDiskUuids: z.boolean().exactOptional(),
   nics: z.array(Nic),
   deploymentOptions: z.array(DeploymentOption),
   deploymentOption: z.string().nullable(),
@@ -84,11 +90,13 @@ const Extent = z.strictObject({
   sectors: Count,
   offset: Count,
 })
-const Chain = orUndefined(z.array(z.strictObject({ name: z.string(), extents: z.array(Extent) })))
+const Chain = orUndefined(
+  z.array(z.strictObject({ name: z.string(), uuid: z.string().exactOptional(), extents: z.array(Extent) })),
+)
 
 const Plan = Vm.extend({
   source: Source,
-  disks: z.array(z.strictObject({ source: Disk, bus: DiskBus, chain: Chain })),
+  disks: z.array(z.strictObject({ source: Disk, bus: DiskBus, chain: Chain, serial: orUndefined(Serial) })),
   isBusChosen: z.boolean(),
   nics: z.array(
     z.strictObject({
@@ -96,6 +104,7 @@ const Plan = Vm.extend({
       model: NicModel,
       networkId: orUndefined(z.string()),
       mac: orUndefined(z.string()),
+      pciSlot: orUndefined(PciSlot),
     }),
   ),
   files: z.strictObject({

@@ -33,7 +33,9 @@ export const ImportChoices = z.strictObject({
   keepMacAddresses: open(z.boolean().optional()).meta({
     description: 'keep the MAC addresses; refused when another VM has one of them',
   }),
-  keepBiosUuid: open(z.boolean().optional()).meta({ description: 'keep the BIOS UUID and the serial number' }),
+  keepBiosUuid: open(z.boolean().optional()).meta({
+    description: 'keep the BIOS UUID, and the serial numbers of the VM and its disks',
+  }),
 })
 export type ImportChoices = z.infer<typeof ImportChoices>
 

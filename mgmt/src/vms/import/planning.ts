@@ -3,8 +3,8 @@ import type { Core, Requestor } from '../../core/api/ports.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import { importPlanParser } from './import.parser.ts'
-import type { ImportPlan } from './import.plan.ts'
 import { ImportChoices } from './import.schema.ts'
+import type { ImportPlan } from './plan.rules.ts'
 
 /** Each archive that is opened may start a decompressor with up to 1 GiB, so a user opens one at a time. */
 export const inTurnOfUser = inTurnsByKey()

@@ -1,9 +1,10 @@
 import { formatSize } from '../../core/lib/size.ts'
 import { NIC_MODELS, whyNotTheseBuses } from '../devices/devices.rules.ts'
+import { serialOnBus } from '../devices/serial.rules.ts'
 import { busLabel } from './devices.rules.ts'
-import type { ImportPlan } from './import.plan.ts'
 import type { ImportReport } from './import.schema.ts'
 import { nameFrom } from './name.rules.ts'
+import type { ImportPlan } from './plan.rules.ts'
 import { type DiskTrait, listed, short } from './source.rules.ts'
 
 /** What an import keeps and changes, what the user has to do, and what prevents it. */
@@ -77,6 +78,19 @@ export function whyNoBoot({ guest, disks: [boot], isBusChosen }: ImportPlan): st
   return `This guest OS has no SATA driver, and its controller (${busLabel(boot.source.bus)}) is not available here, so it will not boot. Choose a disk bus that it has a driver for, such as LSI 53C895A or VirtIO, or install one before you export.`
 }
 
+function serialNumbers({ disks, guest }: ImportPlan, { kept, changed }: ImportReport): void {
+  for (const [index, { serial, bus }] of disks.entries()) {
+    if (serial === undefined) continue
+    const shown = serialOnBus(serial, bus)
+    if (shown === serial) kept.push(`Disk ${index + 1}: serial number ${serial}`)
+    else
+      changed.push(`The serial number of disk ${index + 1} is shortened to ${shown}: only SCSI has room for all of it.`)
+  }
+  const what = disks.some(({ serial }) => serial) ? 'WWNs' : 'serial numbers'
+  const effect = guest.type === 'windows' ? '' : ', so their names in /dev/disk/by-id and /dev/disk/by-path change'
+  if (disks.length > 0) changed.push(`Disks get new ${what} and addresses${effect}.`)
+}
+
 function storage(plan: ImportPlan, report: ImportReport): void {
   const { source, disks, cds, files, guest, firmware } = plan
   const { kept, changed, actions, problems } = report
@@ -94,11 +108,7 @@ function storage(plan: ImportPlan, report: ImportReport): void {
       )
     }
   }
-  if (disks.length > 0) {
-    changed.push(
-      `Disks get new serial numbers and addresses${guest.type === 'windows' ? '' : ', so their names in /dev/disk/by-id and /dev/disk/by-path change'}.`,
-    )
-  }
+  serialNumbers(plan, report)
   const noBoot = whyNoBoot(plan)
   const [boot] = disks
   if (boot === undefined) changed.push('The VM has no disks.')
@@ -164,7 +174,7 @@ function network(
   owners: Owners,
   { kept, changed, actions, problems }: ImportReport,
 ): void {
-  for (const [index, { source, model, networkId, mac }] of nics.entries()) {
+  for (const [index, { source, model, networkId, mac, pciSlot }] of nics.entries()) {
     const name = `Network adapter ${index + 1}`
     if (networkId === undefined) {
       changed.push(`${name} is not imported: no network was chosen for "${source.network}".`)
@@ -174,6 +184,7 @@ function network(
     const same = [
       model === source.model && label,
       mac && `MAC address ${mac}`,
+      pciSlot && `interface name ens${pciSlot}`,
       !source.connected && 'disconnected',
     ].filter(Boolean)
     const formerLabel =
@@ -200,7 +211,10 @@ function network(
     guest.type === 'windows'
       ? 'Windows treats the adapters as new'
       : 'Interface names may change, such as ens192 to enp1s0'
-  actions.push(`${how}. Note static IP addresses, and set them again at the console.`)
+  if (available.some(({ pciSlot }) => pciSlot === undefined))
+    actions.push(`${how}. Note static IP addresses, and set them again at the console.`)
+  else if (available.some(({ mac }) => mac === undefined))
+    actions.push('Network settings that are bound to a MAC address no longer apply. Set them again at the console.')
   if (available.some(({ mac }) => mac !== undefined))
     actions.push('Keep the original VM off: it has the same MAC addresses.')
 }

@@ -37,6 +37,14 @@ export interface SourceDisk {
   unitBytes: number
   bus: SourceBus
   traits?: DiskTrait[]
+  /** The serial number that the guest saw. */
+  serial?: string | undefined
+}
+
+/** With `disk.EnableUUID`, VMware presents the UUID of a SCSI disk as its serial number. */
+export function vmwareSerial(uuid: string | null | undefined, bus: SourceBus): string | undefined {
+  const digits = (uuid ?? '').toLowerCase().replace(/[\s-]/g, '')
+  return /^[0-9a-f]{32}$/.test(digits) && !['sata', 'nvme', 'ide'].includes(bus) ? digits : undefined
 }
 
 export interface SourceNic {
@@ -48,6 +56,14 @@ export interface SourceNic {
   modelLabel?: string
   mac: string | undefined
   connected: boolean
+  /** The slot that the guest saw. */
+  pciSlot?: number | undefined
+}
+
+/** From VMware's `pciSlotNumber`, whose bits from the tenth on are the function of a bridge: 1184 is `ens161`. */
+export function vmwareSlot(stated: string | number | null | undefined): number | undefined {
+  const number = Number(stated)
+  return Number.isInteger(number) && number > 0 && number < 8192 ? (number % 1024) + (number >> 10) : undefined
 }
 
 const VMWARE_ADAPTERS: readonly [RegExp, string][] = [
@@ -88,6 +104,8 @@ export interface SourceVm {
   bootOrder: VmConfig['bootOrder']
   /** The boot disk comes first. */
   disks: SourceDisk[]
+  /** The UUIDs in the descriptors of its disks are their serial numbers. */
+  showsDiskUuids?: boolean
   cds: SourceFile[]
   nics: SourceNic[]
   identity: Identity

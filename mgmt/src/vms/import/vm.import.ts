@@ -20,9 +20,9 @@ import type { StoredVm } from '../vm.store.ts'
 import { type Chain, filesOfChain } from './chain.rules.ts'
 import { missingDisks } from './contents.rules.ts'
 import { manifestParser } from './import.parser.ts'
-import type { ImportPlan } from './import.plan.ts'
 import type { VmImport } from './import.schema.ts'
 import { archivedFinder, verifyManifest } from './manifest.ts'
+import type { ImportPlan } from './plan.rules.ts'
 import { inTurnOfUser, planInSandbox } from './planning.ts'
 import { ownersIn } from './preview.ts'
 import { reportOf, whyNoBoot } from './report.rules.ts'
@@ -30,8 +30,13 @@ import { refused, type SourceFile, short } from './source.rules.ts'
 
 type Context = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'presets' | 'forget' | 'assertCan' | 'task'>
 
+function checkLevel({ core }: Pick<Context, 'core'>, { disks, nics }: ImportPlan): void {
+  if (disks.some(disk => disk.serial) || nics.some(nic => nic.pciSlot))
+    core.level.require(3, 'Keeping the identity of disks and network adapters')
+}
+
 /** The config without disks and CDs. Throws when this host cannot create such a VM. */
-async function configFor(context: Context, plan: ImportPlan): Promise<VmConfig> {
+export async function configFor(context: Context, plan: ImportPlan): Promise<VmConfig> {
   const { core, checks } = context
   const { source, description, cpus, sockets, threads, memoryMiB, firmware, tags } = plan
   const guestType = plan.guest.type
@@ -39,6 +44,7 @@ async function configFor(context: Context, plan: ImportPlan): Promise<VmConfig> 
   const presets = (await context.presets())({ guestType, cpus, ...platform })
   const devices = { disks: plan.disks, nics: plan.nics.filter(nic => nic.networkId) }
   requireLevelFor(core.level, { ...plan.identity, ...devices, cpuModel: presets.cpuModel })
+  checkLevel(context, plan)
   checks.host(core.hostId)
   checks.platform({ ...platform, guestType }, core.hostId)
   checks.disks(
@@ -46,14 +52,21 @@ async function configFor(context: Context, plan: ImportPlan): Promise<VmConfig> 
     plan.disks.map(({ bus }) => bus),
   )
   const nics: VmConfig['nics'] = []
-  for (const { networkId, mac = newMac(), model, source: nic } of plan.nics) {
+  for (const { networkId, mac = newMac(), model, pciSlot, source: nic } of plan.nics) {
     if (networkId === undefined) continue
     await checks.network(networkId)
     checks.mac(
       mac,
       nics.map(each => each.mac),
     )
-    nics.push({ id: newId(), networkId, mac, ...storedModel(model), ...(!nic.connected && { connected: false }) })
+    nics.push({
+      id: newId(),
+      networkId,
+      mac,
+      ...storedModel(model),
+      ...(pciSlot && { pciSlot }),
+      ...(!nic.connected && { connected: false }),
+    })
   }
   return {
     description,
@@ -95,10 +108,10 @@ function contentOf(file: SourceFile, chain: Chain | undefined, files: readonly A
 }
 
 function volumeSteps({ name, disks }: ImportPlan, files: readonly ArchivedFile[], poolId: string | undefined): Step[] {
-  return disks.map(({ source: { file, sizeBytes, unitBytes }, bus, chain }, index) => {
+  return disks.map(({ source: { file, sizeBytes, unitBytes }, bus, chain, serial }, index) => {
     const content = file ? { ...contentOf(file, chain, files), capacity: { bytes: sizeBytes, unitBytes } } : undefined
     const volume = { name: volumeName(name, index + 1), sizeBytes, imageId: null, poolId, content }
-    return { kind: 'createVolume', diskId: newId(), bus, ...volume }
+    return { kind: 'createVolume', diskId: newId(), bus, serial, ...volume }
   })
 }
 
@@ -164,6 +177,7 @@ export async function importVm(
     // The files of a compressed archive are only known now.
     const whole = await planInSandbox(core, { descriptor: complete, request: wanted, level }, by)
     checkFiles(whole)
+    checkLevel(context, whole)
     const { changed, actions, problems } = reportOf(whole, ownersIn(context, record.id))
     for (const line of [...problems, ...changed, ...actions]) task.log(line)
     const steps = volumeSteps(whole, files, poolId)

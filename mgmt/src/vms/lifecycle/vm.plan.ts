@@ -15,6 +15,7 @@ interface DiskSettings {
   diskName?: string | undefined
   bus: z.infer<typeof DiskBus>
   limits?: DiskLimits | undefined
+  serial?: string | undefined
 }
 
 /** A single step for a VM. `vm.steps.ts` implements each, and its undo. */

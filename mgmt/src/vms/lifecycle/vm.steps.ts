@@ -67,7 +67,7 @@ function executors({
   /** Creates a volume for a disk. The default name may belong to a volume that an earlier VM of this name left. */
   const makeDisk = async (
     vm: StoredVm,
-    { name, diskId, diskName, bus, limits, ...step }: Extract<Step, { kind: 'createVolume' | 'cloneVolume' }>,
+    { name, diskId, diskName, bus, limits, serial, ...step }: Extract<Step, { kind: 'createVolume' | 'cloneVolume' }>,
     make: (name: string) => Promise<{ id: string }>,
   ): Promise<Undo> => {
     const volume = await make(name).catch(error => {
@@ -82,6 +82,7 @@ function executors({
       ...(diskName && { name: diskName }),
       volumeId: volume.id,
       ...settings,
+      ...(serial && { serial }),
     })
     return async () => {
       await forget()

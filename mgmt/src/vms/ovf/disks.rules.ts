@@ -12,6 +12,7 @@ import {
   type SourceFile,
   short,
   traitsOfMode,
+  vmwareSerial,
 } from '../import/source.rules.ts'
 import { isTrue } from './envelope.rules.ts'
 import { type Item, isItem, itemFrom, TYPES, unitBytes } from './items.rules.ts'
@@ -188,7 +189,9 @@ export function storageOf(
     const size = disk ? capacityOf(disk, properties) : { sizeBytes: checked(reserved), unitBytes: 1 }
     const controller = controllerOf(item)
     const traits = traitsOf(item, disk, controller)
-    const source = { file: fileOf(item), ...size, bus: busOf(item, disk, controller), traits }
+    const bus = busOf(item, disk, controller)
+    const serial = vmwareSerial(item.attributes.serial, 'scsi') ?? vmwareSerial(item.settings.get('backing.uuid'), bus)
+    const source = { file: fileOf(item), ...size, bus, traits, serial }
     if (source.file !== null || source.sizeBytes > 0) return { source, item, disk }
     notes.omitted.push('a disk without a file or a size')
     return []

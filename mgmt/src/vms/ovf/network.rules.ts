@@ -1,7 +1,7 @@
 import { NicModel } from '../devices/devices.schema.ts'
 import { attribute, type El, elements, find } from '../domain-xml/el.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
-import { macFrom, refused, type SourceModel, type SourceNic, vmwareModel } from '../import/source.rules.ts'
+import { macFrom, refused, type SourceModel, type SourceNic, vmwareModel, vmwareSlot } from '../import/source.rules.ts'
 import { isTrue } from './envelope.rules.ts'
 import { type Item, TYPES } from './items.rules.ts'
 
@@ -54,6 +54,9 @@ export function nicsOf(system: El, items: readonly Item[], setting: (key: string
       ...modelOf(item, attribute(virtualBox, 'type') ?? values.get('resourcesubtype') ?? ''),
       mac: macs.map(macFrom).find(Boolean),
       connected: !links.some(link => /^(false|0)$/i.test(link ?? '')),
+      pciSlot: vmwareSlot(
+        attributes.pciSlot ?? item.settings.get('slotInfo.pciSlotNumber') ?? setting(`ethernet${index}.pcislotnumber`),
+      ),
     }
   })
 }

@@ -33,7 +33,7 @@ const isTaken = (item: Item) =>
   [isController, isCdDrive, isDiskDrive, isTpm].some(is => is(item))
 
 /** Settings of devices that the report words itself, or that VMware writes for every device. */
-const ROUTINE = /^(slotInfo\.|connectable\.|backing\.(diskMode|sharing)$|sharedBus$|wakeOnLan|uptCompat)/i
+const ROUTINE = /^(slotInfo\.|connectable\.|backing\.(diskMode|sharing|uuid)$|sharedBus$|wakeOnLan|uptCompat)/i
 
 const deviceSettings = ({ settings }: Item) =>
   [...settings].flatMap(([key, value]) => (ROUTINE.test(key) || /^(false|0|)$/i.test(value) ? [] : key))

@@ -69,7 +69,7 @@ function storage({ disks, guestType }: VmConfig): El[] {
       Parent: controller.id,
       ResourceType: TYPES.disk,
     }
-    return item(values, { 'lqx:bus': bus })
+    return item(values, { 'lqx:bus': bus, ...(disk.serial && { 'lqx:serial': disk.serial }) })
   })
   const kindOf = ({ type, subtype }: (typeof controllers)[number]) => (type === TYPES.scsi ? 'SCSI' : subtype)
   const items = controllers.map((controller, index) =>
@@ -95,7 +95,11 @@ function hardware(config: VmConfig, networks: readonly string[]): El {
       ResourceSubType: MODELS[modelOf(nic)],
       ResourceType: TYPES.nic,
     }
-    return item(values, { 'lqx:model': modelOf(nic), 'lqx:mac': nic.mac })
+    return item(values, {
+      'lqx:model': modelOf(nic),
+      'lqx:mac': nic.mac,
+      ...(nic.pciSlot && { 'lqx:pciSlot': `${nic.pciSlot}` }),
+    })
   })
   const system = el(
     'System',

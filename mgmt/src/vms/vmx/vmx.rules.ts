@@ -10,6 +10,7 @@ import {
   type SourceVm,
   short,
   vmwareModel,
+  vmwareSlot,
 } from '../import/source.rules.ts'
 import { vmwareIdentity } from '../ovf/identity.rules.ts'
 import { drivesOf } from './drives.rules.ts'
@@ -55,6 +56,7 @@ function nicsOf(settings: Settings): SourceNic[] {
       ...vmwareModel(adapter.startsWith('ethernet') ? (get('virtualdev') ?? 'vlance') : 'sriov'),
       mac: macs.map(macFrom).find(Boolean),
       connected: !isOff(get('startconnected')),
+      pciSlot: vmwareSlot(get('pcislotnumber')),
     }
   })
 }
@@ -164,6 +166,7 @@ export function parseVmx(text: string): SourceVm {
     tpm: isOn(get('vtpm.present')),
     bootOrder: bootOrderOf(settings),
     ...drivesOf(settings, notes),
+    ...(isOn(get('disk.enableuuid')) && { showsDiskUuids: true }),
     nics: nicsOf(settings),
     identity: {
       ...(uuid && vmwareIdentity(uuid, number('virtualhw.version'), guest)),

@@ -20,6 +20,7 @@ export interface DiskDescriptor {
   hasParentCid: boolean
   /** VirtualBox names the parent only by a UUID of its own, so the disk looks whole to other programs. */
   isVirtualBoxSnapshot: boolean
+  uuid: string | undefined
   extents: ExtentLine[]
   /** It stands for a physical disk or LUN. */
   isDevice: boolean
@@ -63,6 +64,7 @@ export function parseDiskDescriptor(text: string): DiskDescriptor {
     parent: isSnapshot ? parent : undefined,
     hasParentCid: parent.cid !== undefined,
     isVirtualBoxSnapshot: !isSnapshot && /[1-9a-f]/i.test(settings.get('ddb.uuid.parent') ?? ''),
+    uuid: settings.get('ddb.uuid')?.slice(0, 64),
     extents,
     isDevice:
       /device|vmfsraw|rdm/i.test(settings.get('createtype') ?? '') || extents.some(({ type }) => /RDM|RAW/.test(type)),

@@ -14,7 +14,14 @@ import { busesFor, modelFor } from './devices.rules.ts'
 import type { ImportChoices } from './import.schema.ts'
 import { nameFrom } from './name.rules.ts'
 import { type NamedNic, withDistinctNetworks } from './networks.rules.ts'
-import type { Guest, SourceDisk, SourceFile, SourceNic, SourceVm } from './source.rules.ts'
+import {
+  type Guest,
+  type SourceDisk,
+  type SourceFile,
+  type SourceNic,
+  type SourceVm,
+  vmwareSerial,
+} from './source.rules.ts'
 
 /** The VM that an import creates. The preview and the import itself both follow this. */
 export interface ImportPlan extends Pick<VmConfig, 'description' | 'cpus' | 'memoryMiB' | 'firmware' | 'tags'> {
@@ -25,12 +32,18 @@ export interface ImportPlan extends Pick<VmConfig, 'description' | 'cpus' | 'mem
   threads: number
   secureBoot: boolean
   identity: Identity
-  disks: { source: SourceDisk; bus: DiskBus; chain: Chain | undefined }[]
+  disks: { source: SourceDisk; bus: DiskBus; chain: Chain | undefined; serial: string | undefined }[]
   /** The user has chosen the bus, and is responsible for its driver. */
   isBusChosen: boolean
   cds: SourceFile[]
   /** Without `networkId` an adapter is left out; without `mac` it gets a new address. */
-  nics: { source: NamedNic; model: NicModel; networkId: string | undefined; mac: string | undefined }[]
+  nics: {
+    source: NamedNic
+    model: NicModel
+    networkId: string | undefined
+    mac: string | undefined
+    pciSlot: number | undefined
+  }[]
   files: Contents
 }
 
@@ -57,9 +70,19 @@ function read({ format, text }: VmDescriptor, deploymentOption: string | undefin
   })
 }
 
-/** At feature level 1, the devices that it chooses are those that every host knows. */
-export function planImport(descriptor: VmDescriptor, choices: ImportChoices, level = SUPPORTED_LEVEL): ImportPlan {
-  const source = read(descriptor, choices.deploymentOption)
+export const planImport = (descriptor: VmDescriptor, choices: ImportChoices, level = SUPPORTED_LEVEL): ImportPlan =>
+  planSource(read(descriptor, choices.deploymentOption), choices, level, descriptor)
+
+/**
+ * `descriptor` has the files of an upload. At feature level 1, the devices that it chooses are those that every host
+ * knows.
+ */
+export function planSource(
+  source: SourceVm,
+  choices: ImportChoices,
+  level = SUPPORTED_LEVEL,
+  descriptor: Partial<VmDescriptor> = {},
+): ImportPlan {
   const { guestType = source.guest.type, firmware = source.firmware } = choices
   const guest = guestType === source.guest.type ? source.guest : { type: guestType, hasAllDrivers: false }
   const cpus = choices.cpus ?? within(source.cpus || 1, LIMITS.cpus)
@@ -73,6 +96,7 @@ export function planImport(descriptor: VmDescriptor, choices: ImportChoices, lev
   }
   const networks = new Map(Object.entries(choices.networks))
   const macs = new Set<string | undefined>()
+  const slots = new Set<number | undefined>()
   const cds = source.cds.slice(0, CD_DRIVES)
   const files = contentsOf(source, cds, descriptor)
   return {
@@ -90,7 +114,12 @@ export function planImport(descriptor: VmDescriptor, choices: ImportChoices, lev
     disks: source.disks.map((disk, index) => {
       const chain = files.chains[index]
       const sizeBytes = disk.sizeBytes || bytesOfChain(chain ?? [])
-      return { source: { ...disk, sizeBytes }, bus: choices.diskBus ?? buses[index] ?? 'sata', chain }
+      const uuid = source.showsDiskUuids ? chain?.find(layer => layer.uuid)?.uuid : undefined
+      const seen = disk.serial ?? vmwareSerial(uuid, disk.bus)
+      const serial = choices.keepBiosUuid && level >= 3 ? seen : undefined
+      // VirtIO SCSI has room for the whole serial number.
+      const bus = serial && buses[index] === 'virtio' && !source.isOwnExport ? 'scsi' : buses[index]
+      return { source: { ...disk, sizeBytes, serial: seen }, bus: choices.diskBus ?? bus ?? 'sata', chain, serial }
     }),
     isBusChosen: choices.diskBus !== undefined,
     cds,
@@ -98,7 +127,9 @@ export function planImport(descriptor: VmDescriptor, choices: ImportChoices, lev
       const networkId = networks.get(nic.network) ?? networks.get(nic.commonName)
       const mac = choices.keepMacAddresses && networkId !== undefined && !macs.has(nic.mac) ? nic.mac : undefined
       macs.add(mac)
-      return { source: nic, model: choices.nicModel ?? modelOf(nic), networkId, mac }
+      const pciSlot = guest.type === 'linux' && level >= 3 && !slots.has(nic.pciSlot) ? nic.pciSlot : undefined
+      slots.add(pciSlot)
+      return { source: nic, model: choices.nicModel ?? modelOf(nic), networkId, mac, pciSlot }
     }),
     files,
   }

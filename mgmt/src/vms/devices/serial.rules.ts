@@ -1,0 +1,15 @@
+import type { VmDisk } from './device-config.schema.ts'
+import { busOf } from './devices.rules.ts'
+import type { DiskBus } from './devices.schema.ts'
+
+/** Only SCSI has room for a longer serial number. */
+const SHORT_LENGTH = 20
+
+export const defaultSerial = (diskId: string): string => diskId.replaceAll('-', '').slice(-SHORT_LENGTH)
+
+export const serialOnBus = (serial: string, bus: DiskBus): string =>
+  bus === 'virtio' || bus === 'sata' || bus === 'nvme' ? serial.slice(0, SHORT_LENGTH) : serial
+
+/** The serial number that the guest sees, as in `/dev/disk/by-id/virtio-<serial>`. */
+export const serialOf = (disk: Pick<VmDisk, 'id' | 'serial' | 'bus' | 'controller'>): string =>
+  serialOnBus(disk.serial ?? defaultSerial(disk.id), busOf(disk))
