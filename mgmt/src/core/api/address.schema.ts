@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { parseHostOn } from '../lib/endpoint.ts'
+import { parseEndpoint, parseHostOn } from '../lib/endpoint.ts'
 import { parseMac } from '../lib/mac.ts'
 
 /** Accepts the common notations and stores one of them. */
@@ -33,3 +33,33 @@ const DNS_PORT = 53
 /** A name server has to be an address, because its name could not be resolved. */
 export const NameServer = hostOn(DNS_PORT).pipe(z.union([z.ipv4(), z.ipv6()], 'enter an IP address'))
 export const NameServer4 = hostOn(DNS_PORT).pipe(z.ipv4('enter an IPv4 address'))
+
+/** Users paste the address bar of a server's web interface. */
+const withoutPath = (text: string) => text.trim().replace(/^(https?:\/\/[^/?#]+).*$/i, '$1')
+
+/** A host with an optional port. */
+export const WebAddress = z
+  .string()
+  .max(2048)
+  .overwrite(text => {
+    const found = parseEndpoint(withoutPath(text))
+    if ('problem' in found) return text
+    const host = found.host.toLowerCase()
+    if (found.port === undefined) return host
+    return `${host.includes(':') ? `[${host}]` : host}:${found.port}`
+  })
+  .superRefine((text, context) => {
+    const found = parseEndpoint(text)
+    if ('problem' in found) context.addIssue(found.problem)
+  })
+
+/** The SHA-256 of a certificate. */
+export const Fingerprint = z
+  .string()
+  .overwrite(text =>
+    text
+      .replace(/[\s:]/g, '')
+      .toUpperCase()
+      .replace(/(..)(?=.)/g, '$1:'),
+  )
+  .regex(/^[0-9A-F]{2}(:[0-9A-F]{2}){31}$/, 'enter a SHA-256 fingerprint, which has 64 hexadecimal digits')

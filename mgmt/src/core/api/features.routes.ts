@@ -70,6 +70,8 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'held-resource-quotas': 3,
   'ip-protocol-rules': 3,
   'update-feed': 3,
+  'vmware-sources': 3,
+  'vm-device-identity': 3,
   'project-limits': 3,
   'vpn-endpoint-names': 3,
   'vpn-preshared-keys': 3,

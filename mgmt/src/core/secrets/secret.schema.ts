@@ -21,6 +21,7 @@ export const SecretType = z.enum([
   's3-secret-key',
   'totp-secret',
   'tpm-state',
+  'vmware-password',
   'vpn-preshared-keys',
   'vpn-private-key',
 ])

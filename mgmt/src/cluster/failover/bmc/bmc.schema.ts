@@ -1,6 +1,6 @@
 import { z } from 'zod'
+import { Fingerprint, WebAddress } from '../../../core/api/address.schema.ts'
 import { Id } from '../../../core/api/common.schema.ts'
-import { parseEndpoint } from '../../../core/lib/endpoint.ts'
 
 export const BmcProtocol = z.enum(['redfish', 'ipmi'])
 export type BmcProtocol = z.infer<typeof BmcProtocol>
@@ -9,34 +9,9 @@ export type BmcProtocol = z.infer<typeof BmcProtocol>
 export const SystemIdentity = z.strictObject({ uuid: z.string(), serial: z.string() })
 export type SystemIdentity = z.infer<typeof SystemIdentity>
 
-/** Users paste the address bar of the BMC's web interface. */
-const withoutPath = (text: string) => text.trim().replace(/^(https?:\/\/[^/?#]+).*$/i, '$1')
-
-const Address = z
-  .string()
-  .max(2048)
-  .overwrite(text => {
-    const found = parseEndpoint(withoutPath(text))
-    if ('problem' in found) return text
-    const host = found.host.toLowerCase()
-    if (found.port === undefined) return host
-    return `${host.includes(':') ? `[${host}]` : host}:${found.port}`
-  })
-  .superRefine((text, context) => {
-    const found = parseEndpoint(text)
-    if ('problem' in found) context.addIssue(found.problem)
-  })
-  .meta({ description: 'A name or an IP address, with the port unless it is 443 for Redfish, or 623 for IPMI' })
-
-const Fingerprint = z
-  .string()
-  .overwrite(text =>
-    text
-      .replace(/[\s:]/g, '')
-      .toUpperCase()
-      .replace(/(..)(?=.)/g, '$1:'),
-  )
-  .regex(/^[0-9A-F]{2}(:[0-9A-F]{2}){31}$/, 'enter a SHA-256 fingerprint, which has 64 hexadecimal digits')
+const Address = WebAddress.meta({
+  description: 'A name or an IP address, with the port unless it is 443 for Redfish, or 623 for IPMI',
+})
 
 const printable = (text: z.ZodString) =>
   text.max(255).refine(each => !/\p{Cc}/u.test(each), 'remove control characters')
