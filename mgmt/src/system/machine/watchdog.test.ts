@@ -10,7 +10,10 @@ const open = () => {
   const store = { inherited: new Map(kept), keep: kept.set.bind(kept), release() {} }
   return openWatchdogs(store, join(directory, 'sys'), directory)
 }
-const add = (name: string, attributes: { identity: string; timeout: number; options?: string }) => {
+const add = (
+  name: string,
+  attributes: { identity: string; timeout: number; options?: string; pretimeout?: number },
+) => {
   mkdirSync(join(directory, 'sys', name))
   for (const [file, value] of Object.entries({ options: '0x8180', ...attributes }))
     writeFileSync(join(directory, 'sys', name, file), `${value}\n`)
@@ -44,4 +47,12 @@ test('does not rely on a watchdog that only raises an alarm, or is too slow', ()
   expect(open).toThrow('no usable watchdog')
   add('watchdog2', { identity: 'Software Watchdog', timeout: 10 })
   expect(open()).toMatchObject({ timeoutMs: 10_000, isHardware: false })
+})
+
+test('does not arm a watchdog whose pretimeout would stop the host after one second', () => {
+  add('watchdog0', { identity: 'HPE iLO2+ HW Watchdog Timer', timeout: 10, pretimeout: 9 })
+  expect(open).toThrow('watchdog0 has a pretimeout of 9 s')
+  add('watchdog1', { identity: 'Software Watchdog', timeout: 10, pretimeout: 0 })
+  open().feed()
+  expect([written('watchdog0'), written('watchdog1')]).toEqual(['', '.'])
 })
