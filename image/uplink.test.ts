@@ -65,6 +65,7 @@ interface InterfaceFacts {
   device?: boolean
   wireless?: boolean
   driver?: string
+  usb?: readonly [vendor: string, product: string]
 }
 
 /** A network interface as sysfs shows it; virtual ones have no device, wireless ones a phy80211. */
@@ -73,6 +74,10 @@ async function addInterface(name: string, facts: InterfaceFacts) {
   await mkdir(path)
   if (facts.device !== false) await mkdir(join(path, 'device'))
   if (facts.driver !== undefined) await symlink(`../drivers/${facts.driver}`, join(path, 'device/driver'))
+  if (facts.usb !== undefined) {
+    await writeFile(join(path, 'device/../idVendor'), `${facts.usb[0]}\n`)
+    await writeFile(join(path, 'device/../idProduct'), `${facts.usb[1]}\n`)
+  }
   if (facts.wireless === true) await mkdir(join(path, 'phy80211'))
   await writeFile(join(path, 'type'), '1\n')
   await writeFile(join(path, 'address'), `${facts.address}\n`)
@@ -87,6 +92,7 @@ async function uplink(...args: string[]): Promise<{ log: string; stderr: string 
   const env = {
     PATH: `${join(dir, 'bin')}:${process.env.PATH}`,
     SYS_CLASS_NET: join(dir, 'net'),
+    SMBIOS_ENTRIES: dir,
     STATE: dir,
     STATE_DIR: dir,
     RUN_DIR: join(dir, 'run'),
@@ -165,6 +171,31 @@ it('does not use the interface of the management controller, unless there is no 
   expect(await waitsForLink()).toBe(false)
   await addInterface('enp1s0', { address: '52:54:00:00:00:02', driver: 'igb', carrier: true })
   expect((await uplink()).log).toContain('add-port br-uplink enp1s0')
+})
+
+describe('a USB interface with the driver cdc_ncm, beside one whose link comes late', () => {
+  const plugIn = async (usb: readonly [string, string], hostInterface: string) => {
+    await addInterface('eno5', { address: '52:54:00:00:00:02', driver: 'i40e' })
+    await addInterface('enx1', { address: '52:54:00:00:00:01', carrier: true, driver: 'cdc_ncm', usb })
+    await mkdir(join(dir, '42-0'))
+    await writeFile(join(dir, '42-0/raw'), Buffer.from(hostInterface, 'hex'))
+  }
+
+  it.each([
+    ['its USB ID', ['03f0', '2927'], ''],
+    ['SMBIOS', ['046b', 'ffb0'], '2a7600504007026b04b0ff0203'],
+    ['the newer descriptor in SMBIOS', ['046b', 'ffb0'], '2a760050401104116b04b0ff00'],
+  ] as const)('is not used when %s shows a BMC, even if an earlier version has chosen it', async (_, usb, entry) => {
+    await plugIn(usb, entry)
+    for (const file of ['plugged', 'remembered']) await writeFile(join(dir, file), 'enx1\n')
+    expect((await uplink()).log).toContain('add-port br-uplink eno5')
+    expect(await waitsForLink()).toBe(true)
+  })
+
+  it('is used and remembered when it is an ordinary adapter', async () => {
+    await plugIn(['0b95', '1790'], '2a7600504007026b04b0ff0203')
+    expect((await uplink()).log).toMatch(/limiquantix-card enx1 --.*add-port br-uplink enx1/)
+  })
 })
 
 it('uses such an interface when the machine was installed over it, and looks for a better one at every boot', async () => {
