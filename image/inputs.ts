@@ -21,7 +21,7 @@ const INPUTS = [
   'image/mkosi.*/**',
   'image/{notices,tools}/*',
   'LICENSE',
-  'image/keymaps.ts',
+  'image/{addon,kernel-arguments,keymaps}.ts',
   'kernel-config/*',
   'rootfs-overlay/**',
   'keys/{*.pub,secure-boot.crt}',

@@ -1,14 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { nextSectionAddress, withoutTime } from './addon.ts'
 import { type Partition, partitionsOf } from './disk-image.ts'
-import {
-  espBytes,
-  liveCommandLine,
-  MENU,
-  mediumUuid,
-  nextSectionAddress,
-  withoutTime,
-  xorrisoArguments,
-} from './iso.ts'
+import { espBytes, liveCommandLine, MENU, mediumUuid, xorrisoArguments } from './iso.ts'
 
 const ROOT_UUID = '84cad7ef-6071-5321-8993-5eb715e92e90'
 /** As `sfdisk --json` prints the image. */

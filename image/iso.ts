@@ -7,12 +7,12 @@ import { createHash } from 'node:crypto'
 import { mkdir, mkdtemp, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { writeAddon } from './addon.ts'
 import { buildLock } from './build-lock.ts'
 import { appendTo, type Partition, partitionsOf, SECTOR, sha256, TYPES, wholeFile } from './disk-image.ts'
 import { ensureExtension } from './extensions.ts'
-import { IMAGE, IMAGE_ADDON_STUB, IMAGE_UKI, ROOT } from './paths.ts'
+import { IMAGE, IMAGE_UKI, ROOT } from './paths.ts'
 import { program } from './qemu/program.ts'
-import { signForFirmware } from './signing.ts'
 
 /** Volume id by which the initrd recognises the CD (65-limiquantix-medium.rules). */
 const VOLUME = 'LIMIQUANTIX'
@@ -99,38 +99,6 @@ export function xorrisoArguments(parts: IsoParts): string[] {
     ...['-e', '--interval:appended_partition_2:all::', '-no-emul-boot'],
     parts.tree,
   ]
-}
-
-/** Offset of the optional header of a PE32+ program. */
-const optionalHeader = (pe: Buffer) => pe.readUInt32LE(0x3c) + 24
-
-/** Address of a new section in a PE32+ program: after the last one. */
-export function nextSectionAddress(pe: Buffer): bigint {
-  const header = optionalHeader(pe)
-  return pe.readBigUInt64LE(header + 24) + BigInt(pe.readUInt32LE(header + 56))
-}
-
-/** Removes the build time from a program, and the checksum that depends on it, which firmware ignores. */
-export function withoutTime(pe: Buffer): Buffer {
-  const copy = Buffer.from(pe)
-  copy.writeUInt32LE(0, optionalHeader(pe) - 16)
-  copy.writeUInt32LE(0, optionalHeader(pe) + 64)
-  return copy
-}
-
-/** The add-on for systemd-stub: a program without code, with the command line in its section `.cmdline`. */
-async function writeAddon(path: string, commandLine: string): Promise<void> {
-  const words = `${path}.cmdline`
-  await writeFile(words, `${commandLine}\0`)
-  const unsigned = `${path}.unsigned`
-  const address = nextSectionAddress(await readFile(IMAGE_ADDON_STUB))
-  await program('objcopy', [
-    ...['--add-section', `.cmdline=${words}`, '--set-section-flags', '.cmdline=data,readonly'],
-    ...['--change-section-vma', `.cmdline=0x${address.toString(16)}`, IMAGE_ADDON_STUB, unsigned],
-  ])
-  await writeFile(unsigned, withoutTime(await readFile(unsigned)))
-  // With Secure Boot, unsigned add-ons are ignored.
-  signForFirmware(unsigned, path)
 }
 
 /** Writes the boot partition: the image's boot loader and kernel, the menu, and the add-on. */

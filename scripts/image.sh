@@ -62,6 +62,7 @@ if [ -z "${IMAGE_OUTPUT:-}" ] || [ ! -d "$tree" ]; then
   install -D -m 0644 "$loader_doc/copyright" "$tree.new/usr/share/doc/systemd-boot-loader/copyright"
   install -D -m 0644 "$keymap_doc/copyright" "$tree.new/usr/share/doc/xkb-keymaps/copyright"
   install -m 0644 "$service/notices.json" "$tree.new/usr/share/limiquantix/ui/notices/service.json"
+  node "$ROOT/image/kernel-arguments.ts" "${loader%/*}/addonx64.efi.stub" "$tree.new"
   mv "$tree.new" "$tree"
 fi
 
