@@ -1,36 +1,14 @@
-import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls'
+import { expectBytes, take, u32, VERSION } from './rfb.ts'
 
-const VERSION = 'RFB 003.008\n'
-const NO_PASSWORD = 1
 const VENCRYPT = 19
 /** VeNCrypt with user name and password over TLS: anonymous, or with the certificate of the host. */
 const TLS_PLAIN = 259
 const X509_PLAIN = 262
 /** Longer than any that this service issues. */
 const MAX_LOGIN = 256
-
-const u32 = (value: number): Buffer => {
-  const bytes = Buffer.alloc(4)
-  bytes.writeUInt32BE(value)
-  return bytes
-}
-
-/** The next `count` bytes. Throws when the connection ends before. */
-async function take(stream: Duplex, count: number, signal: AbortSignal): Promise<Buffer> {
-  for (;;) {
-    const bytes: unknown = stream.read(count)
-    if (Buffer.isBuffer(bytes) && bytes.length === count) return bytes
-    if (bytes !== null || stream.readableEnded || stream.destroyed) throw new Error('the connection ended')
-    await once(stream, 'readable', { signal })
-  }
-}
-
-async function expectBytes(stream: Duplex, wanted: Buffer, signal: AbortSignal): Promise<void> {
-  if (!(await take(stream, wanted.length, signal)).equals(wanted)) throw new Error('not the protocol of this server')
-}
 
 /** For a host whose certificate viewers would not trust. */
 const anonymous = (): SecureContext =>
@@ -74,15 +52,4 @@ export function sendResult(secured: Duplex, refusal?: string): void {
   if (refusal === undefined) return void secured.write(u32(0))
   const reason = Buffer.from(refusal)
   secured.end(Buffer.concat([u32(1), u32(reason.length), reason])).once('finish', () => secured.destroy())
-}
-
-/** Acts as a VNC client of the VM until the handshake reaches the point at which `sendResult` leaves the viewer. */
-export async function enterScreen(screen: Duplex, signal: AbortSignal): Promise<void> {
-  await expectBytes(screen, Buffer.from(VERSION), signal)
-  screen.write(VERSION)
-  const [count = 0] = await take(screen, 1, signal)
-  const types = count === 0 ? Buffer.alloc(0) : await take(screen, count, signal)
-  if (!types.includes(NO_PASSWORD)) throw new Error('the screen asks for a password')
-  screen.write(Buffer.from([NO_PASSWORD]))
-  await expectBytes(screen, u32(0), signal)
 }

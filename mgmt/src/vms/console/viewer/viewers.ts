@@ -10,7 +10,8 @@ import { repeatEvery } from '../../../core/lib/repeat.ts'
 import { type Holder, SYSTEM } from '../../../core/shares/share.rules.ts'
 import { createShares, type Release } from '../../../core/shares/shares.ts'
 import type { IdentityPort } from '../../../host/certificate/certificate.port.ts'
-import { enterScreen, readLogin, sendResult } from './vencrypt.ts'
+import { enterScreen } from './rfb.ts'
+import { readLogin, sendResult } from './vencrypt.ts'
 
 /** The usual port of VNC. */
 export const VIEWER_PORT = 5900
