@@ -5,17 +5,20 @@ import { deriveCommands } from '../commands/derive.ts'
 
 export const LIBRARIES = ['commander', 'ws']
 
-/** `lqx` as one script without dependencies, for Node.js 20 or later. `root` is the checkout. */
-export async function bundleLqx(root: string, modules = join(root, 'node_modules')): Promise<string> {
+/** What `built-in.ts` reads. `root` is the checkout. */
+export function buildInfo(root: string) {
   const readJson = (path: string) => JSON.parse(readFileSync(join(root, path), 'utf8'))
   const specs = deriveCommands(readJson('mgmt/openapi.json'))
   const commands = specs.map(spec => [spec.words?.join(' ') ?? '', JSON.stringify(spec)])
+  return { version: readJson('package.json').version, commands }
+}
+
+/** `lqx` as one script without dependencies, for Node.js 20 or later. */
+export async function bundleLqx(root: string, modules = join(root, 'node_modules')): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [join(root, 'automation/cli/main.ts')],
     nodePaths: [modules],
-    define: {
-      LQX_BUILD: JSON.stringify({ version: readJson('package.json').version, commands }),
-    },
+    define: { LQX_BUILD: JSON.stringify(buildInfo(root)) },
     bundle: true,
     platform: 'node',
     target: 'node20',

@@ -7,10 +7,21 @@ import { printEvents } from './events.ts'
 import { report } from './exit.ts'
 import { download, fileBody } from './files.ts'
 import { table } from './format.ts'
-import { COLUMNS, DEFAULT_LIMITS } from './listings.ts'
-import { addFields, BODY_OPTION, collect, readBody, readFields, requireFields, unset, wholeNumber } from './options.ts'
+import { COLUMNS, DEFAULT_LIMITS, DOCUMENTS } from './listings.ts'
+import {
+  addFields,
+  BODY_OPTION,
+  COLUMNS_OPTION,
+  collect,
+  readBody,
+  readFields,
+  requireFields,
+  unset,
+  wholeNumber,
+} from './options.ts'
 import { Session, segment } from './session.ts'
-import { confirm, say } from './terminal.ts'
+import { confirm, printDocument, say } from './terminal.ts'
+import { VERDICTS } from './verdicts.ts'
 
 interface Call {
   spec: CommandSpec
@@ -19,8 +30,15 @@ interface Call {
   body: Values | undefined
 }
 
-/** Completes the body with the options that are written by hand. */
-export type Refine = (session: Session, body: Values) => Promise<void>
+/** How a command that is written by hand extends the derived one. */
+export interface Hooks {
+  /** Completes the body. */
+  refine?(session: Session, body: Values): Promise<void>
+  /** Returns those of the names that the command acts on, before it acts on any. */
+  select?(session: Session, names: string[], body: Values): Promise<string[]>
+  /** Runs before each request, once the user has confirmed it. */
+  prepare?(session: Session, path: string): Promise<void>
+}
 
 const POWER_AFTER: Record<string, string> = { startVm: 'running', stopVm: 'off', shutdownVm: 'off' }
 
@@ -79,11 +97,13 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
   }
   const isEcho = (spec.method !== 'POST' || result?.config !== undefined) && !query.dryRun
   if (options.json || !isEcho) session.show(result)
+  const problem = VERDICTS[spec.id]?.(result as never)
+  if (problem) throw new Error(`The test failed. ${problem}`)
   if (status === 202 && result?.confirmWithinSeconds) {
     say(
       `This change reverts unless you confirm it within ${result.confirmWithinSeconds} s: lqx change confirm ${result.id}`,
     )
-  } else if (isEcho || result === undefined) say(`${subject}: done`)
+  } else if (isEcho || result === undefined || spec.id in VERDICTS) say(`${subject}: done`)
   if (valueAt(result, ['state', 'restartRequired'])) say('Some changes take effect when the VM is rebooted.')
 }
 
@@ -96,6 +116,8 @@ async function perform(session: Session, call: Call, subject: string): Promise<v
     const response = await session.client.stream(spec.method, path, { query, body, once: spec.once })
     return download(response, session.options.output as string | undefined)
   }
+  const document = session.options.json ? undefined : DOCUMENTS[spec.id]
+  if (document) return printDocument(String(valueAt(await read(session, call), [document])))
   if (spec.method === 'GET') return session.show(await read(session, call), columns)
   await change(session, call, subject).catch(error => {
     const wanted = POWER_AFTER[spec.id]
@@ -117,7 +139,7 @@ async function bodyOf(spec: CommandSpec, options: Values, name: string | undefin
   return body
 }
 
-async function run(command: Command, spec: CommandSpec, refine?: Refine): Promise<void> {
+export async function runDerived(command: Command, spec: CommandSpec, hooks: Hooks = {}): Promise<void> {
   const session = new Session(command)
   const { options } = session
   const given: (string | string[])[] = command.processedArgs.slice(0, spec.parameters.length)
@@ -126,27 +148,34 @@ async function run(command: Command, spec: CommandSpec, refine?: Refine): Promis
   await requireFields(spec.query, query)
   const body = spec.sends === 'json' ? await bodyOf(spec, options, name) : undefined
   if (body && spec.method === 'POST') await requireFields(spec.fields, body)
-  if (body) await refine?.(session, body)
+  if (body) await hooks.refine?.(session, body)
   if (spec.destroys && !options.yes) {
     const also = spec.id === 'deleteVm' && query.deleteVolumes !== false ? ' and its disks' : ''
     await confirm(`${spec.summary}${also}: ${given.flat().join(', ') || 'continue'}?`, 'Add --yes to confirm.')
   }
-  const targets = [given.at(-1) ?? ''].flat()
+  const names = [given.at(-1) ?? ''].flat()
+  const targets = (await hooks.select?.(session, names, body ?? {})) ?? names
   for (const target of targets) {
     const values = [...given.slice(0, -1).flat(), target]
     const subject = [...(spec.words ?? []), ...values, name].filter(Boolean).join(' ')
     const path = spec.path.replace(/\{\w+\}/g, () => segment(values.shift() ?? ''))
     const call = { spec, path, query, body: structuredClone(body) }
-    await perform(session, call, subject).catch(error => report(error, targets.length > 1 ? target : undefined))
+    try {
+      await hooks.prepare?.(session, path)
+      await perform(session, call, subject)
+    } catch (error) {
+      report(error, targets.length > 1 ? target : undefined)
+    }
   }
 }
 
 /** Gives a command the arguments, options and action of an operation. */
-export function derive(command: Command, spec: CommandSpec, refine?: Refine): void {
+export function derive(command: Command, spec: CommandSpec, hooks?: Hooks): void {
   const { parameters, method } = spec
   const hasName = nameFieldOf(spec) !== undefined
   const takesSeveral = method !== 'GET' && !hasName && spec.returns === 'json'
-  command.summary(spec.summary).description([spec.summary, spec.description].filter(Boolean).join('\n\n'))
+  const summary = spec.summary.replace(/^Get /, 'Show ')
+  command.summary(summary).description([summary, spec.description].filter(Boolean).join('\n\n'))
   for (const [at, name] of parameters.entries())
     command.argument(`<${name}${takesSeveral && at === parameters.length - 1 ? '...' : ''}>`)
   if (hasName) command.argument('[name]')
@@ -154,9 +183,7 @@ export function derive(command: Command, spec: CommandSpec, refine?: Refine): vo
   addFields(command, spec.query)
   command.options.find(option => hasName && option.long === '--name')?.hideHelp()
   if (spec.sends === 'json')
-    command
-      .option('--unset <option>', 'send null for an option, which resets or removes it', collect)
-      .option(...BODY_OPTION)
+    command.option('--unset <option>', 'reset or remove a setting', collect).option(...BODY_OPTION)
   if (spec.sends === 'file') command.requiredOption('--file <file>', 'the file to send')
   if (spec.returns === 'file') command.option('-o, --output <file>', 'write to a file instead of standard output')
   if (spec.pageSize)
@@ -164,6 +191,6 @@ export function derive(command: Command, spec: CommandSpec, refine?: Refine): vo
   if (method !== 'GET') {
     command.option('--no-wait', 'if this starts a task, print its id instead of waiting')
     command.addOption(new Option('-y, --yes', 'do not ask for confirmation').hideHelp(!spec.destroys))
-  } else if (spec.returns === 'json') command.option('-c, --columns <fields>', 'the fields to print, such as name,id')
-  command.action(() => run(command, spec, refine))
+  } else if (spec.returns === 'json') command.option(...COLUMNS_OPTION)
+  command.action(() => runDerived(command, spec, hooks))
 }

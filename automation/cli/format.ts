@@ -25,6 +25,9 @@ const cellOf = (item: unknown, column: string) =>
     .map(prefix => valueAt(item, [...prefix, ...column.split('.')]))
     .find(value => value !== undefined)
 
+export const pick = (item: unknown, columns: string[]) =>
+  Object.fromEntries(columns.map(column => [column, cellOf(item, column) ?? null]))
+
 export function checkColumns(items: unknown[], columns: string[]): void {
   const unknown = columns.find(column => items.every(item => cellOf(item, column) === undefined))
   if (items.length > 0 && unknown !== undefined)
@@ -33,7 +36,7 @@ export function checkColumns(items: unknown[], columns: string[]): void {
 
 const MAX_COLUMNS = 7
 
-/** The name or id, and the first short values. */
+/** The name or id, the first short values, and the status. */
 export function guessColumns([item]: unknown[]): string[] {
   if (!isValues(item)) return []
   const entries = [item, item.config, item.state].filter(isValues).flatMap(Object.entries)
@@ -42,7 +45,8 @@ export function guessColumns([item]: unknown[]): string[] {
       (value === null || typeof value !== 'object') && !/^(id|description|updatedAt|createdAt)$|Id$/.test(key),
   )
   const first = ['name', 'id'].filter(key => key in item).slice(0, 1)
-  return [...new Set([...first, ...short.map(([key]) => key)])].slice(0, MAX_COLUMNS)
+  const keys = [...new Set([...first, ...short.map(([key]) => key)])]
+  return keys.filter((key, at) => at < MAX_COLUMNS || key === 'status')
 }
 
 /** Aligned with a header for a terminal; otherwise exact values, separated by tabs. */

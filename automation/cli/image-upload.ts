@@ -11,7 +11,7 @@ import { sizeOf } from './files.ts'
 import { formatBytes } from './format.ts'
 import { Session } from './session.ts'
 import { say, transfer } from './terminal.ts'
-import { joined } from './vm-files.ts'
+import { joined } from './vm/files.ts'
 
 interface Options {
   name?: string
@@ -57,12 +57,11 @@ async function uploadFor({ client }: Session, file: string, options: Options): P
 
 export function uploadCommand(command: Command): void {
   command
-    .description('Upload an ISO or a disk image')
     .argument('<file>')
     .option('--name <text>', 'by default, the name of the file without its extension')
     .option('--pool <name>', 'by default, the local storage of the host')
-    .option('--project <name>')
-    .option('--description <text>')
+    .option('--project <name>', 'the project that owns the image')
+    .option('--description <text>', 'a note on the image')
     .option('--resume', 'continue an interrupted upload of the same file')
     .action(async (file: string, options: Options) => {
       const session = new Session(command)

@@ -9,6 +9,7 @@ export const COLUMNS: Record<string, string> = {
   listBackups: 'id,vmName,time,backupTargetId,consistency,sizeBytes,verification',
   listTasks: 'id,status,createdAt,requestor,title',
   listAlerts: 'id,severity,raisedAt,resource,title',
+  listNotificationChannels: 'name,type,enabled,minSeverity,status,server,lastSentAt',
   listAuditRecords: 'at,who,action,outcome,target',
   listLogEntries: 'at,identifier,message',
   followLogEntries: 'at,identifier,message',
@@ -21,3 +22,6 @@ export const DEFAULT_LIMITS: Record<string, number> = {
   listLogEntries: 200,
   getTimeline: 100,
 }
+
+/** Responses that are the text of a file, and the field that has it. */
+export const DOCUMENTS: Record<string, string> = { getVmUserData: 'userData' }

@@ -94,7 +94,6 @@ async function revoke(context: Context | undefined): Promise<void> {
 
 export function loginCommand(command: Command): void {
   command
-    .description('Log in to a host or cluster. The API token or password is prompted for, or read from standard input.')
     .argument('<host...>', 'name, address or URL; several hosts of a cluster are tried in turn')
     .option('--fingerprint <sha256>', 'of the certificate, as on the console of the host; separate several by commas')
     .option('--ca-file <file>', 'certificate of the CA to trust')

@@ -1,10 +1,10 @@
 import { CommanderError } from 'commander'
 import { complete } from './completion.ts'
 import { EXIT, report } from './exit.ts'
-import { programFor } from './program.ts'
+import { programFor, withCurrentNames } from './program.ts'
 
 async function main(args: string[]): Promise<void> {
-  const program = programFor(args)
+  const program = await programFor(args)
   if (args[0] !== '__complete') return void (await program.parseAsync(args, { from: 'user' }))
   await complete(program, args.slice(1))
   // A connection to a host that does not respond would keep the shell waiting.
@@ -17,7 +17,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit()
 })
 
-main(process.argv.slice(2)).catch(error => {
-  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : EXIT.usage
+main(withCurrentNames(process.argv.slice(2))).catch(error => {
+  if (error instanceof CommanderError) process.exitCode ||= error.exitCode === 0 ? 0 : EXIT.usage
   else report(error)
 })

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type Field, kebab } from '../commands/fields.ts'
 import { isValues, parseJson, parseValue, setAt, UsageError, type Values, valueAt } from '../commands/values.ts'
+import { helpFor } from './help/wording.ts'
 import { isInteractive, readSecret, readText } from './terminal.ts'
 
 export const collect = (text: string, earlier: string[] = []) => [...earlier, text]
@@ -25,30 +26,16 @@ export class FieldOption extends Option {
   }
 }
 
-function helpFor(field: Field, showsDefault: boolean): string {
-  const notes = [
-    field.required && showsDefault && 'required',
-    field.choices?.join(', '),
-    field.unit && `such as 4G; a number is in ${field.unit}`,
-    field.fields && `keys: ${field.fields.map(({ flag }) => flag).join(', ')}`,
-    field.list && 'repeatable',
-    field.type === 'boolean' && `or --no-${field.flag}`,
-    showsDefault && field.default && !isValues(field.default) && `${field.default}` && `default: ${field.default}`,
-  ].filter(Boolean)
-  return [field.help, notes.length > 0 && `(${notes.join('; ')})`].filter(Boolean).join(' ')
-}
-
 export function addFields(command: Command, fields: Field[], showsDefault = true): void {
   for (const field of fields) {
     const { flag, type, secret } = field
-    const option = (flags: string, help = helpFor(field, showsDefault)) => new FieldOption(field, flags, help)
+    const option = (flags: string, help = helpFor(field, fields, showsDefault)) => new FieldOption(field, flags, help)
     const placeholder = field.unit ? 'size' : field.fields ? 'key=value,...' : field.reference ? 'name' : type
     if (type === 'boolean') command.addOption(option(`--${flag}`)).addOption(option(`--no-${flag}`).hideHelp())
     else if (!secret) command.addOption(option(`--${flag} <${placeholder}>`).argParser(collect))
-    if (secret || field.long) {
-      const help = `${secret ? helpFor(field, showsDefault) : 'the same'} from a file, or - for standard input`
-      command.addOption(option(`--${flag}-file <file>`, help.trim()))
-    }
+    if (secret) command.addOption(option(`--${flag}-file <file>`))
+    else if (field.long)
+      command.addOption(option(`--${flag}-file <file>`, `read --${flag} from a file, or - for standard input`))
   }
 }
 
@@ -90,6 +77,7 @@ export async function requireFields(fields: Field[], values: Values): Promise<vo
   for (const { path, flag } of missing) setAt(values, path, await readSecret('-', flag))
 }
 
+export const COLUMNS_OPTION = ['-c, --columns <fields>', 'the fields to print, such as name,id'] as const
 export const BODY_OPTION = ['--body <json>', 'the request as JSON: the text, a file, or - for standard input'] as const
 
 export async function readBody(source: string): Promise<Values> {

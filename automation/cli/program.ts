@@ -1,31 +1,10 @@
 import { Command } from 'commander'
-import type { CommandSpec } from '../commands/derive.ts'
-import { apiCommand } from './api.ts'
 import { specsNamed, VERSION } from './built-in.ts'
-import { completionCommand, paths } from './completion.ts'
+import { BY_HAND, EXTENDED } from './by-hand.ts'
+import { paths } from './completion.ts'
 import { derive } from './derived.ts'
-import { eventsCommand, watchCommand } from './events.ts'
 import { SECTIONS } from './groups.ts'
-import { uploadCommand } from './image-upload.ts'
-import { listContextsCommand, loginCommand, logoutCommand, useContextCommand } from './login.ts'
-import { consoleCommand } from './vm-console.ts'
-import { createVmCommand } from './vm-create.ts'
-import { execCommand } from './vm-exec.ts'
-import { importVmCommand, previewImportCommand } from './vm-import.ts'
-
-const BY_HAND: Record<string, (command: Command) => void> = {
-  login: loginCommand,
-  logout: logoutCommand,
-  'context list': listContextsCommand,
-  'context use': useContextCommand,
-  completion: completionCommand,
-  api: apiCommand,
-  events: eventsCommand,
-  'task watch': watchCommand,
-  'image upload': uploadCommand,
-  'vm console': consoleCommand,
-  'vm exec': execCommand,
-}
+import { describeCommand, describeGroup } from './help/describe.ts'
 
 const ALIASES: Record<string, string[]> = {
   list: ['ls'],
@@ -33,7 +12,11 @@ const ALIASES: Record<string, string[]> = {
   edit: ['update'],
   delete: ['rm'],
   remove: ['rm'],
+  reboot: ['restart'],
+  'back-up': ['backup'],
 }
+
+const FORMER_NAMES = new Map([['effective-acces', 'effective-access']])
 
 const withCommonOptions = (command: Command) =>
   command.option('--json', 'print JSON').option('--context <name>', 'use this context instead of the current one')
@@ -44,38 +27,45 @@ function commandAt(parent: Command, [word, ...rest]: string[]): Command {
 }
 
 function finish(command: Command): void {
-  const names = command.commands.map(each => each.name())
-  if (names.length === 0) withCommonOptions(command)
-  else if (!command.summary() && !command.description()) command.summary(names.join(', '))
   for (const child of command.commands) {
     const taken = command.commands.flatMap(each => [each.name(), ...each.aliases()])
     child.aliases(ALIASES[child.name()]?.filter(alias => !taken.includes(alias)) ?? [])
     finish(child)
   }
+  if (command.commands.length > 0) describeGroup(command)
+  else describeCommand(withCommonOptions(command))
 }
 
-function addDerived(root: Command, spec: CommandSpec): void {
-  const command = commandAt(root, spec.words ?? [])
-  paths.set(command, spec.path)
-  if (spec.id === 'createVm') createVmCommand(command, spec)
-  else if (spec.id === 'importVm') importVmCommand(command, spec)
-  else if (spec.id === 'previewVmImport') previewImportCommand(command, spec)
-  else derive(command, spec)
-}
-
-/** Every group, but only the derived commands of those that `args` mentions. */
-function addGroups(root: Command, args: string[]): void {
-  for (const [heading, groups] of Object.entries(SECTIONS)) {
-    for (const [name, summary] of Object.entries(groups))
-      root.command(name).summary(summary).description(summary).helpGroup(heading)
+async function addCommands(root: Command, isWanted: (name: string) => boolean): Promise<void> {
+  for (const [name, load] of Object.entries(BY_HAND)) {
+    const define = isWanted(name) ? await load() : undefined
+    define?.(commandAt(root, name.split(' ')))
   }
-  for (const [name, define] of Object.entries(BY_HAND)) define(commandAt(root, name.split(' ')))
-  const skipped = new Set(['', ...root.commands.map(each => each.name()).filter(group => !args.includes(group))])
-  for (const spec of specsNamed(name => !skipped.has(name.split(' ')[0] ?? ''))) addDerived(root, spec)
+  for (const spec of specsNamed(name => name !== '' && isWanted(name))) {
+    const command = commandAt(root, spec.words ?? [])
+    const define = (await EXTENDED[spec.id]?.()) ?? derive
+    paths.set(command, spec.path)
+    define(command, spec)
+  }
+}
+
+/** Every group, but only the commands of those that `args` mentions. */
+async function addGroups(root: Command, args: string[]): Promise<void> {
+  for (const [heading, groups] of Object.entries(SECTIONS)) {
+    for (const name of Object.keys(groups)) root.command(name).helpGroup(heading)
+  }
+  const skipped = new Set(root.commands.map(each => each.name()).filter(group => !args.includes(group)))
+  await addCommands(root, name => !skipped.has(name.split(' ')[0] ?? ''))
+}
+
+/** Replaces the former name of a group with its current one. */
+export function withCurrentNames(args: string[]): string[] {
+  const group = args.findIndex((word, at) => !word.startsWith('-') && args[at - 1] !== '--context')
+  return args.map((word, at) => (at === group && FORMER_NAMES.get(word)) || word)
 }
 
 /** The tree of commands. To start quickly, it has only one if `args` begins with its name. */
-export function programFor(args: string[]): Command {
+export async function programFor(args: string[]): Promise<Command> {
   const root = new Command('lqx')
     .description('Manage LimiQuantix hosts and clusters. A name is accepted wherever an id is.')
     .version(VERSION)
@@ -84,9 +74,10 @@ export function programFor(args: string[]): Command {
     .showHelpAfterError('Add --help for usage.')
     .configureHelp({ subcommandTerm: command => command.name() })
   const line = `${args.join(' ')} `
-  const [named] = specsNamed(name => name !== '' && line.startsWith(`${name} `))
-  if (named) addDerived(root, named)
-  else addGroups(root, args)
+  await addCommands(root, name => line.startsWith(`${name} `))
+  if (root.commands.length === 0) await addGroups(root, args)
+  const summaries: Record<string, string> = Object.assign({}, ...Object.values(SECTIONS))
+  for (const group of root.commands) group.description(group.description() || (summaries[group.name()] ?? ''))
   finish(root)
   return withCommonOptions(root)
 }

@@ -5,7 +5,7 @@ import { type Settings, settingsOf } from '../client/settings.ts'
 import { isValues, UsageError, type Values } from '../commands/values.ts'
 import { contextOf, readConfig } from './config.ts'
 import { EXIT } from './exit.ts'
-import { checkColumns, details, formatBytes, guessColumns, table } from './format.ts'
+import { checkColumns, details, formatBytes, guessColumns, pick, table } from './format.ts'
 import { bar, print, say, status } from './terminal.ts'
 
 export interface Options extends Values {
@@ -54,7 +54,8 @@ export class Session {
     const items = [result].flat()
     const chosen = (columns ?? defaultColumns)?.split(',') ?? guessColumns(items)
     if (columns) checkColumns(items, chosen)
-    if (json) print(JSON.stringify(result, undefined, 2))
+    const picked = json && columns ? items.map(item => pick(item, chosen)) : items
+    if (json) print(JSON.stringify(Array.isArray(result) ? picked : picked[0], undefined, 2))
     else if (isValues(result) && !columns) print(details(result).join('\n'))
     else if (items.length === 0 && process.stdout.isTTY) say('Nothing found.')
     else print(table(items, chosen, process.stdout.isTTY))

@@ -1,4 +1,5 @@
-import { readFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
 import { Writable } from 'node:stream'
 import { UsageError } from '../commands/values.ts'
 import { formatBytes, printable } from './format.ts'
@@ -17,6 +18,12 @@ export function status(text: string): void {
 export function print(text: string): void {
   status('')
   if (text !== '') process.stdout.write(`${text}\n`)
+}
+
+/** The text of a file: exactly in a pipe, and without control characters on a terminal. */
+export function printDocument(text: string): void {
+  if (process.stdout.isTTY) print(text.trimEnd().replace(/[^\n\t]+/g, printable))
+  else process.stdout.write(text)
 }
 
 /** A message for the user, on standard error. */
@@ -66,12 +73,18 @@ export async function confirm(question: string, hint: string): Promise<void> {
   if (!/^y(es)?$/i.test((await ask(`${question} [y/N] `)).trim())) throw new Error('Cancelled.')
 }
 
-/** `-` is standard input. */
+/** Windows PowerShell writes UTF-16, and other Windows programs begin UTF-8 with a byte order mark. */
+const decode = (bytes: Buffer) =>
+  new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes)
+
+/** `-` is standard input. The shells of Windows leave `~` to the program. */
 export async function readText(file: string): Promise<string> {
-  if (file === '-') return Buffer.concat(await process.stdin.toArray()).toString()
-  return readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    throw new UsageError(`Cannot read ${file} (${error.code}).`)
-  })
+  if (file === '-') return decode(Buffer.concat(await process.stdin.toArray()))
+  try {
+    return decode(readFileSync(file.replace(/^~(?=[/\\])/, homedir)))
+  } catch (error) {
+    throw new UsageError(`Cannot read ${file} (${(error as NodeJS.ErrnoException).code}).`)
+  }
 }
 
 /** A single line loses its line break. On a terminal, `-` prompts without echo. */

@@ -35,7 +35,7 @@ const NAMES: Record<string, string> = {
   writeGuestFile: 'vm guest file write',
 }
 
-const singular = (word: string) => word.replace(/ies$/, 'y').replace(/s$/, '')
+const singular = (word: string) => word.replace(/ies$/, 'y').replace(/(?<!s)s$/, '')
 
 export const isListing = ({ operationId }: Operation) => operationId.startsWith('list')
 

@@ -9,24 +9,35 @@ import { sized } from './scale.ts'
 const VMS = sized(100, 2)
 const RUNS = sized(21, 1)
 
-/** Medians in milliseconds, as the shell measures them. */
-async function timed(user: Workstation, command: string) {
+/** The least that any client needs: Node.js starts, and fetches the same list. It loads no CAs, and prints nothing. */
+const BARE_REQUEST = `const headers = { authorization: 'Bearer ' + process.env.LQX_TOKEN }
+require('https').get(process.env.LQX_URL + '/api/v1/vms', { headers, ca: [], rejectUnauthorized: false }, response => {
+  process.exitCode = response.resume().statusCode === 200 ? 0 : 1
+})`
+
+const median = (values: number[]) =>
+  Math.round(
+    quantile(
+      values.toSorted((a, b) => a - b),
+      0.5,
+    ),
+  )
+
+/** Medians in milliseconds, as the shell measures them. The commands take turns, so that load affects them alike. */
+async function timed(user: Workstation, first: string, second: string) {
   const output = await user.run(
-    `TIMEFORMAT='%R %U %S'; for run in {1..${RUNS}}; do time ${command} >/dev/null; done 2>&1`,
+    `TIMEFORMAT='%R %U %S'; for run in {1..${RUNS}}; do time ${first}; time ${second}; done 2>&1 >/dev/null`,
     { LC_ALL: 'C' },
   )
-  const runs = output.split('\n').map(line => line.split(' ').map(seconds => 1000 * Number(seconds)))
-  const median = (values: number[]) =>
-    Math.round(
-      quantile(
-        values.sort((a, b) => a - b),
-        0.5,
-      ),
-    )
-  return {
-    clock: median(runs.map(([real = 0]) => real)),
-    cpu: median(runs.map(([, own = 0, system = 0]) => own + system)),
+  const all = output.split('\n').map(line => line.split(' ').map(seconds => 1000 * Number(seconds)))
+  const mediansOf = (turn: number) => {
+    const runs = all.filter((_, at) => at % 2 === turn)
+    return {
+      clock: median(runs.map(([real = 0]) => real)),
+      cpu: median(runs.map(([, own = 0, system = 0]) => own + system)),
+    }
   }
+  return [mediansOf(0), mediansOf(1)] as const
 }
 
 export async function benchCommandLine(): Promise<Figure[]> {
@@ -35,10 +46,11 @@ export async function benchCommandLine(): Promise<Figure[]> {
   const service = await SimService.start({ seed: VMS, hosts: ['alpha'], validateResponses: false })
   try {
     Object.assign(user.env, await lqxVariables(await service.setUp()))
-    const [list, bare] = [await timed(user, 'lqx vm list'), await timed(user, 'node -e 0')]
-    const note = `the installed package, from start to exit, median of ${RUNS} at load average ${loadavg()[0]?.toFixed(0)}; ${list.cpu} ms of CPU time, of which Node.js ${await user.run('node --version')} needs ${bare.cpu} ms to start`
-    const what = `\`lqx vm list\` with ${await user.run('lqx vm list | wc -l')} VMs`
-    return [figure({ key: 'lqxListMs', what, goal: '≤ 150 ms', unit: 'ms', note }, list.clock, { atMost: 150 })]
+    user.write('bare.cjs', BARE_REQUEST)
+    const what = `\`lqx vm list\` with ${await user.run('lqx vm list | wc -l')} VMs, against starting Node.js and making that TLS request`
+    const [list, bare] = await timed(user, 'lqx vm list', 'node bare.cjs')
+    const note = `the installed package on Node.js ${await user.run('node --version')}, median of ${RUNS}: ${list.cpu} against ${bare.cpu} ms of CPU time; ${list.clock} against ${bare.clock} ms on the clock at load average ${loadavg()[0]?.toFixed(0)}`
+    return [figure({ key: 'lqxListRatio', what, goal: '≤ 1.5', unit: '×', note }, list.cpu / bare.cpu, { atMost: 1.5 })]
   } finally {
     await service.stop()
   }

@@ -1,13 +1,13 @@
 import type { Command } from 'commander'
-import type { CloudImage, Image } from '../../ui/src/api/types.ts'
-import { hasCode } from '../client/errors.ts'
-import type { CommandSpec } from '../commands/derive.ts'
-import { UNITS } from '../commands/fields.ts'
-import { parseObject, setAt, UsageError, type Values } from '../commands/values.ts'
-import { derive } from './derived.ts'
-import { collect } from './options.ts'
-import { type Session, segment } from './session.ts'
-import { readText, say } from './terminal.ts'
+import type { CloudImage, Image } from '../../../ui/src/api/types.ts'
+import { hasCode } from '../../client/errors.ts'
+import type { CommandSpec } from '../../commands/derive.ts'
+import { UNITS } from '../../commands/fields.ts'
+import { parseObject, setAt, UsageError, type Values } from '../../commands/values.ts'
+import { derive } from '../derived.ts'
+import { collect } from '../options.ts'
+import { type Session, segment } from '../session.ts'
+import { readText, say } from '../terminal.ts'
 
 const DEFAULT_DISK_GIB = 20
 
@@ -60,17 +60,27 @@ export function createVmCommand(command: Command, spec: CommandSpec): void {
     .option('--disk <size>', 'such as 20G or 100G,pool=fast, with the keys of --disks (repeatable)', collect)
     .option('--network <name>', 'such as lan or lan,model=e1000e, with the keys of --nics (repeatable)', collect)
     .option('--ssh-key <file>', 'public key that cloud-init installs (repeatable)', collect)
-  derive(command, spec, async (session, body) => {
-    const given = command.opts<{ image?: string; disk?: string[]; network?: string[]; sshKey?: string[] }>()
-    for (const [flag, list, main] of [
-      ['disk', 'disks', 'size'],
-      ['network', 'nics', 'network'],
-    ] as const) {
-      const field = spec.fields.find(each => each.flag === list)
-      const devices = field && given[flag]?.map(text => parseObject({ ...field, flag }, text, main))
-      if (devices) body[list] = [...devices, ...((body[list] ?? []) as Values[])]
-    }
-    if (given.sshKey) setAt(body, ['cloudInit', 'sshKeys'], await publicKeys(given.sshKey))
-    if (given.image !== undefined) await useImage(session, given.image, body)
+    .option('--user-data <file>', 'cloud-config, script, Talos configuration or Ignition config')
+  derive(command, spec, {
+    async refine(session, body) {
+      const given = command.opts<{
+        image?: string
+        disk?: string[]
+        network?: string[]
+        sshKey?: string[]
+        userData?: string
+      }>()
+      for (const [flag, list, main] of [
+        ['disk', 'disks', 'size'],
+        ['network', 'nics', 'network'],
+      ] as const) {
+        const field = spec.fields.find(each => each.flag === list)
+        const devices = field && given[flag]?.map(text => parseObject({ ...field, flag }, text, main))
+        if (devices) body[list] = [...devices, ...((body[list] ?? []) as Values[])]
+      }
+      if (given.sshKey) setAt(body, ['cloudInit', 'sshKeys'], await publicKeys(given.sshKey))
+      if (given.userData !== undefined) setAt(body, ['cloudInit', 'userData'], await readText(given.userData))
+      if (given.image !== undefined) await useImage(session, given.image, body)
+    },
   })
 }

@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { EXIT } from './exit.ts'
-import { wholeNumber } from './options.ts'
-import { Session, segment } from './session.ts'
-import { readText, say } from './terminal.ts'
+import { EXIT } from '../exit.ts'
+import { wholeNumber } from '../options.ts'
+import { Session, segment } from '../session.ts'
+import { readText, say } from '../terminal.ts'
 
 interface Result {
   exitCode: number | null
@@ -13,7 +13,6 @@ interface Result {
 
 export function execCommand(command: Command): void {
   command
-    .description('Run a command in a VM, through its guest agent')
     .usage('[options] <vm> -- <command...>')
     .argument('<vm>')
     .argument('<command...>', "a program and its arguments, or one line for the guest's shell")

@@ -1,24 +1,24 @@
 import type { Command } from 'commander'
-import { Bytes } from '../../mgmt/src/storage/content/bytes.rules.ts'
-import { compressionOf } from '../../mgmt/src/storage/content/content.rules.ts'
+import { Bytes } from '../../../mgmt/src/storage/content/bytes.rules.ts'
+import { compressionOf } from '../../../mgmt/src/storage/content/content.rules.ts'
 import {
   asRequest,
   COMPRESSED_HEAD_BYTES,
   inspectExportedVm,
-} from '../../mgmt/src/storage/content/exported-vm.rules.ts'
-import { runInspection } from '../../mgmt/src/storage/content/inspection.ts'
-import { filesToSend } from '../../mgmt/src/storage/content/selection.rules.ts'
-import type { ImportPreview, Pool, Upload } from '../../ui/src/api/types.ts'
-import { failure } from '../client/errors.ts'
-import { sendContent } from '../client/upload.ts'
-import type { CommandSpec } from '../commands/derive.ts'
-import { UsageError, type Values } from '../commands/values.ts'
-import { specsNamed } from './built-in.ts'
-import { derive } from './derived.ts'
-import { unfinishedUpload } from './image-upload.ts'
-import { type Session, segment } from './session.ts'
-import { say, transfer } from './terminal.ts'
-import { type Content, joined, packed, vmAt } from './vm-files.ts'
+} from '../../../mgmt/src/storage/content/exported-vm.rules.ts'
+import { runInspection } from '../../../mgmt/src/storage/content/inspection.ts'
+import { filesToSend } from '../../../mgmt/src/storage/content/selection.rules.ts'
+import type { ImportPreview, Pool, Upload } from '../../../ui/src/api/types.ts'
+import { failure } from '../../client/errors.ts'
+import { sendContent } from '../../client/upload.ts'
+import type { CommandSpec } from '../../commands/derive.ts'
+import { UsageError, type Values } from '../../commands/values.ts'
+import { specsNamed } from '../built-in.ts'
+import { derive } from '../derived.ts'
+import { unfinishedUpload } from '../image-upload.ts'
+import { type Session, segment } from '../session.ts'
+import { say, transfer } from '../terminal.ts'
+import { type Content, joined, packed, vmAt } from './files.ts'
 
 const FILES = ['[files...]', 'an OVA, a Proxmox backup, or the folder or the files of an OVF or a VMware VM'] as const
 
@@ -79,14 +79,18 @@ async function poolForUpload({ client }: Session, { poolId }: Values): Promise<u
 /** The derived command, which also takes files of this computer. */
 export function importVmCommand(command: Command, spec: CommandSpec): void {
   command.argument(...FILES).option('--resume', 'continue an interrupted upload of the same files')
-  derive(command, spec, async (session, body) => {
-    if (command.args.length > 0) await upload(session, command.args, body)
+  derive(command, spec, {
+    async refine(session, body) {
+      if (command.args.length > 0) await upload(session, command.args, body)
+    },
   })
 }
 
 export function previewImportCommand(command: Command, spec: CommandSpec): void {
   command.argument(...FILES)
-  derive(command, spec, async (_, body) => {
-    if (command.args.length > 0) Object.assign(body, (await sourceAt(command.args, body)).description)
+  derive(command, spec, {
+    async refine(_, body) {
+      if (command.args.length > 0) Object.assign(body, (await sourceAt(command.args, body)).description)
+    },
   })
 }

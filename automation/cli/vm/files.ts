@@ -1,10 +1,10 @@
 import { open, readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { descriptorsAmong } from '../../mgmt/src/storage/content/exported-vm.rules.ts'
-import { tarParts, vmAmong } from '../../mgmt/src/storage/content/selection.rules.ts'
-import { failure } from '../client/errors.ts'
-import type { ReadAt } from '../client/upload.ts'
-import { UsageError } from '../commands/values.ts'
+import { descriptorsAmong } from '../../../mgmt/src/storage/content/exported-vm.rules.ts'
+import { tarParts, vmAmong } from '../../../mgmt/src/storage/content/selection.rules.ts'
+import { failure } from '../../client/errors.ts'
+import type { ReadAt } from '../../client/upload.ts'
+import { UsageError } from '../../commands/values.ts'
 
 /** The files of a VM on this computer. */
 
