@@ -19,7 +19,7 @@ const INPUTS = [
   'ui/{src,public}/**',
   'image/mkosi*',
   'image/mkosi.*/**',
-  'image/{notices,tools}/*',
+  'image/{guest-firmware,notices,tools}/*',
   'LICENSE',
   'image/{addon,kernel-arguments,keymaps}.ts',
   'kernel-config/*',
