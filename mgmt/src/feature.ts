@@ -44,6 +44,7 @@ import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
 import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vms/vm.port.ts'
+import type { MappingTargets } from './vmware/mapping/targets.port.ts'
 
 /** The context of every feature. */
 export interface FeatureContext {
@@ -105,6 +106,7 @@ export interface Ports {
   readonly peers: PeerPort & MemberPort & StreamPort
   readonly repositories: RepositoryPort
   readonly backupCatalog: CatalogPort
+  readonly mappingTargets: MappingTargets
   readonly restorers: readonly Restorer[]
   readonly proxy: ProxyPort
   readonly reports: ReportPort

@@ -83,6 +83,12 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     placement: () => cluster.service.peers,
     peers: () => cluster.service.peers,
     certificate: () => features.certificate.service,
+    mappingTargets: () => ({
+      networks: networks.service,
+      folders: vms.service.folders,
+      resourcePools: features.resourcePools.service.pools,
+      affinityRules: cluster.service.affinity,
+    }),
     restorers() {
       const all = [...Object.values<Feature>(features), context.accessRestorers()]
       const settings = all.flatMap(({ systemSettings = [] }) => systemSettings)

@@ -176,7 +176,7 @@ export function clusterFeature(
   const keys = createRotationService(core, own, service, peers)
   const balanced = balancing(context, ports, peers)
   return {
-    service: { ...service, joining, peers, keys, hostsAround },
+    service: { ...service, joining, peers, keys, hostsAround, affinity },
     restorers: [kindRestorer(affinity, { topic: 'affinity-rules', adapt: adaptAffinityRule })],
     routes: [
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),

@@ -1,4 +1,3 @@
-import { BiosUuid } from '../vms/devices/devices.schema.ts'
 import { guestNamed, OTHER, UEFI_32_BIT } from '../vms/import/guest.rules.ts'
 import {
   macFrom,
@@ -9,8 +8,10 @@ import {
   vmwareSerial,
   vmwareSlot,
 } from '../vms/import/source.rules.ts'
-import { vmwareIdentity } from '../vms/ovf/identity.rules.ts'
+import { vmwareIdentity } from '../vms/import/vmware-identity.rules.ts'
 import type { InventoryVm } from './inventory.schema.ts'
+
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
 
 const is32Bit = ({ guestId }: InventoryVm) => guestId !== '' && !/64|vmkernel|esx/i.test(guestId)
 
@@ -20,7 +21,7 @@ export function sourceVmOf(vm: InventoryVm, networkName: (ref: string) => string
   // VMware Tools know what is installed. The configured guest OS often dates from before an upgrade.
   const guest = guestNamed([vm.guestName, vm.guestId], notes) ?? OTHER
   if (vm.firmware === 'uefi' && is32Bit(vm)) notes.actions.push(UEFI_32_BIT)
-  const uuid = vm.uuid === null ? undefined : BiosUuid.safeParse(vm.uuid).data
+  const uuid = vm.uuid?.toLowerCase().match(UUID)?.[0]
   return {
     name: vm.name,
     description: vm.notes,

@@ -232,6 +232,8 @@ export function createPeers(options: {
     whyNotAdmitted: failoverCapacity.whyNotAdmitted,
     whyReserved: async (vm, starting) => await whyReserved(vm, starting, cluster()),
     allVms: async () => await cluster().all.vms(),
+    allPools: async () => await cluster().all.pools(),
+    hostCapacities: async () => capacitiesOf(await cluster().all.hosts(), await cluster().all.vms(), []),
     totalCapacity: async () => totalCapacity(capacitiesOf(await cluster().all.hosts(), [], [])),
     whyOnlyOnItsHost: vm => whyOnlyOnItsHost(core.store, vm),
     localResources: vm => localResources(core.store, vm),

@@ -1,7 +1,9 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
+import type { Pool } from '../../storage/storage.schema.ts'
 import type { CpuLayout } from '../../vms/hardware/cpu-layout.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
+import type { HostCapacity } from './placement.rules.ts'
 
 /** A VM to be migrated. */
 export interface MovingVm {
@@ -130,6 +132,9 @@ export interface PlacementPort {
 /** The cluster as a whole, which resource pools divide. */
 export interface ClusterLoadPort {
   allVms(): Promise<Vm[]>
+  allPools(): Promise<Pool[]>
+  /** The CPUs and memory of each host that runs VMs. */
+  hostCapacities(): Promise<HostCapacity[]>
   /** Of the hosts that accept VMs. */
   totalCapacity(): Promise<{ cpus: number; memoryMiB: number }>
 }

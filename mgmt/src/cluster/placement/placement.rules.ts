@@ -56,10 +56,10 @@ const HOST_MEMORY_MIB = 1_024
 /** A host that has the images is preferred to one that is less full by up to this share. */
 const COPYING = 0.1
 /** Virtual CPUs per thread before guests become noticeably slower. */
-const CPUS_PER_THREAD = 4
+export const CPUS_PER_THREAD = 4
 
 const gib = (mib: number): string => `${Math.max(0, Math.floor(mib / 102.4) / 10)} GiB`
-export const freeMiB = ({ memoryMiB, givenMemoryMiB }: HostCapacity): number =>
+export const freeMiB = ({ memoryMiB, givenMemoryMiB }: Pick<HostCapacity, 'memoryMiB' | 'givenMemoryMiB'>): number =>
   memoryMiB - HOST_MEMORY_MIB - givenMemoryMiB
 
 /** What the hosts that accept VMs have for them, used or not. */

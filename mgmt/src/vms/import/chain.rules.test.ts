@@ -4,7 +4,7 @@ import { inspectExportedVm } from '../../storage/content/exported-vm.rules.ts'
 import { runInspection } from '../../storage/content/inspection.ts'
 import { partitioned, tar } from '../../testing/files.ts'
 import { BESIDE_VMX, diskDescriptor, esxiDisk, type Files, seSparse, vmx } from '../../testing/vmware.ts'
-import { planImport } from './plan.rules.ts'
+import { planImport } from './import.plan.ts'
 import { reportOf } from './report.rules.ts'
 
 const base = randomBytes(65_536)

@@ -4,8 +4,9 @@ import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
 import { parseManifest } from '../ovf/manifest.rules.ts'
 import { BootDevice, Firmware, GuestType } from '../vm.schema.ts'
+import { planImport } from './import.plan.ts'
 import { DeploymentOption, type ImportChoices } from './import.schema.ts'
-import { type ImportPlan, planImport } from './plan.rules.ts'
+import type { ImportPlan } from './plan.rules.ts'
 
 const Texts = z.array(z.string())
 const Count = z.int().nonnegative()

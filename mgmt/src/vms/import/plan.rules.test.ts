@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { disk, drive, file, item, type OvfParts, ovf, setting } from '../../testing/ovf.ts'
+import { planImport } from './import.plan.ts'
 import type { ImportChoices } from './import.schema.ts'
-import { planImport } from './plan.rules.ts'
 import { reportOf } from './report.rules.ts'
 
 const NOBODY = { ofMac: () => undefined, ofUuid: () => undefined }

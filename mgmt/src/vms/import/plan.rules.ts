@@ -1,13 +1,9 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import { storedBus, storedModel } from '../devices/devices.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
-import { parseOvf } from '../ovf/ovf.rules.ts'
-import { parseQemuServer } from '../proxmox/qemu-server.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
-import { parseVmx } from '../vmx/vmx.rules.ts'
 import { bytesOfChain, type Chain } from './chain.rules.ts'
 import { type Contents, contentsOf } from './contents.rules.ts'
 import { busesFor, modelFor } from './devices.rules.ts'
@@ -61,17 +57,6 @@ function topologyOf(source: SourceVm, cpus: number): Pick<ImportPlan, 'sockets' 
   while (cpus % (sockets * threads) !== 0) sockets--
   return { sockets, threads }
 }
-
-function read({ format, text }: VmDescriptor, deploymentOption: string | undefined): SourceVm {
-  if (format === 'ovf') return parseOvf(text, deploymentOption)
-  if (deploymentOption === undefined) return format === 'vmx' ? parseVmx(text) : parseQemuServer(text)
-  throw new ApiError('invalid_request', 'Only an OVF has deployment options.', {
-    details: { field: 'deploymentOption' },
-  })
-}
-
-export const planImport = (descriptor: VmDescriptor, choices: ImportChoices, level = SUPPORTED_LEVEL): ImportPlan =>
-  planSource(read(descriptor, choices.deploymentOption), choices, level, descriptor)
 
 /**
  * `descriptor` has the files of an upload. At feature level 1, the devices that it chooses are those that every host

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import { disk, drive, file, item, type OvfParts, ovf, setting, VIRTUALBOX_OVF } from '../../testing/ovf.ts'
 import { vmx } from '../../testing/vmware.ts'
+import { planImport } from './import.plan.ts'
 import type { ImportChoices } from './import.schema.ts'
-import { planImport } from './plan.rules.ts'
 import { reportOf } from './report.rules.ts'
 
 /** Whatever the source, nothing changes without a word in the report. */

@@ -202,7 +202,8 @@ function network(
   }
   const available = nics.filter(({ networkId }) => networkId !== undefined)
   if (available.length === 0) return
-  for (const joined of Map.groupBy(available, ({ networkId }) => networkId).values()) {
+  for (const id of new Set(available.map(({ networkId }) => networkId))) {
+    const joined = available.filter(({ networkId }) => networkId === id)
     const names = new Set(joined.map(({ source }) => `"${source.network}"`))
     if (names.size > 1)
       changed.push(`The separate networks ${[...names].join(' and ')} become one: they are mapped to the same network.`)
@@ -234,7 +235,12 @@ function identity(
   if (guest.type === 'windows') report.actions.push('Windows may have to be activated again.')
 }
 
-export function reportOf(plan: ImportPlan, owners: Owners): ImportReport {
+const GUEST_TOOLS = {
+  upload: 'Uninstall the guest tools of the former hypervisor before you export, and install the QEMU guest agent.',
+  wave: 'Keep VMware Tools until the cutover, which needs them. Afterwards, replace them with the QEMU guest agent.',
+}
+
+export function reportOf(plan: ImportPlan, owners: Owners, way: keyof typeof GUEST_TOOLS = 'upload'): ImportReport {
   const { notes, isOwnExport, disks } = plan.source
   const report: ImportReport = { kept: [], changed: [], actions: [], problems: [] }
   machine(plan, report)
@@ -247,10 +253,7 @@ export function reportOf(plan: ImportPlan, owners: Owners): ImportReport {
   ]
   if (omitted.length > 0) report.changed.push(`Not imported: ${listed(omitted, 2000)}.`)
   const ranOnKvm = isOwnExport || disks.some(({ bus }) => bus === 'virtio' || bus === 'scsi')
-  if (!ranOnKvm)
-    report.actions.push(
-      'Uninstall the guest tools of the former hypervisor before you export, and install the QEMU guest agent.',
-    )
+  if (!ranOnKvm) report.actions.push(GUEST_TOOLS[way])
   return {
     ...report,
     changed: [...report.changed, ...notes.changed],

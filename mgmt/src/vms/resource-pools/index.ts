@@ -18,7 +18,7 @@ export function resourcePoolsFeature({ core, sim }: FeatureContext, ports: Ports
     vms: () => ports.placement.allVms(),
   })
   return {
-    service: enforcer,
+    service: { ...enforcer, pools },
     restorers: [kindRestorer(pools)],
     routes: [resourceRoutes(pools, { item: ResourcePool, create: ResourcePoolCreate, update: ResourcePoolUpdate })],
     background: { 'resource pools': enforcer },

@@ -12,7 +12,7 @@ import {
   vmwareModel,
   vmwareSlot,
 } from '../import/source.rules.ts'
-import { vmwareIdentity } from '../ovf/identity.rules.ts'
+import { vmwareIdentity } from '../import/vmware-identity.rules.ts'
 import { drivesOf } from './drives.rules.ts'
 import { isOff, isOn, type Settings, settingsOf } from './settings.rules.ts'
 

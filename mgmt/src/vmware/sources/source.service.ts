@@ -3,6 +3,7 @@ import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { asStored, createResourceService } from '../../core/kinds/resource.service.ts'
+import { mappingRecord } from '../mapping/mapping.kind.ts'
 import { failedLogin, worstOf } from './check.rules.ts'
 import { createConnections } from './connections.ts'
 import type { SourceDriver } from './source.driver.ts'
@@ -100,6 +101,7 @@ export function createSourceService(core: Core, driver: SourceDriver, hostName: 
   async function remove(id: string): Promise<void> {
     await plain.store.delete(id)
     await checks.delete(id)
+    await openRecords(core.store, mappingRecord).delete(id)
     await connections.forget(id)
   }
 
