@@ -7,7 +7,7 @@ export interface ForwardConnection {
    * lost.
    */
   send(frame: Uint8Array): Promise<void>
-  /** Waits until the receiver has acknowledged all data at TCP level; returns false when it does not. */
+  /** Waits until the receiver has acknowledged all data at TCP level; returns false when it does not. UDP cannot tell. */
   confirmed(signal: AbortSignal): Promise<boolean>
   /** Aborted when the connection ends, with the reason. */
   readonly lost: AbortSignal

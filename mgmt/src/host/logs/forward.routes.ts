@@ -16,7 +16,7 @@ export const forwardRoutes =
       permission: 'logs:read',
       put: {
         operationId: 'setLogForwarding',
-        summary: 'Forward the journal of a host to a server: syslog over TLS (RFC 5425)',
+        summary: 'Forward the journal of a host to a syslog server',
       },
       audit: 'host.forward-logs',
     })

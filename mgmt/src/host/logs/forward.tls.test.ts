@@ -8,7 +8,7 @@ import { newId } from '../../core/lib/id.ts'
 import { selfSigned } from '../../system/openssl.ts'
 import { testWorkers } from '../../testing/core.ts'
 import { createSimForwardDriver } from './forward.driver.sim.ts'
-import { createTlsForwardDriver } from './forward.driver.tls.ts'
+import { createSyslogDriver } from './forward.driver.syslog.ts'
 import type { ForwardDriver } from './forward.driver.ts'
 import { NOT_FORWARDED } from './forward.schema.ts'
 import { type Forwarder, startForwarder } from './forwarder.ts'
@@ -76,7 +76,7 @@ const begin = (change: object = {}) => {
     config: configOf(change),
     logs,
     onChange: () => {},
-    driver: createTlsForwardDriver({ stateDir: directory }),
+    driver: createSyslogDriver({ stateDir: directory }),
     firstPauseMs: 20,
     longestPauseMs: 50,
     keepMs: 50,
@@ -154,7 +154,7 @@ it('stores no position that the receiver did not acknowledge: the entries are se
 })
 
 it('determines what the receiver has acknowledged', async () => {
-  const connection = await createTlsForwardDriver({ stateDir: directory }).connect(configOf(), never)
+  const connection = await createSyslogDriver({ stateDir: directory }).connect(configOf(), never)
   const soon = () => connection.confirmed(AbortSignal.timeout(300))
   await connection.send(Buffer.from('a'))
   expect(await connection.confirmed(AbortSignal.timeout(10_000))).toBe(true)

@@ -65,19 +65,19 @@ export function startForwarder(options: ForwarderOptions) {
     if (entries[0] !== undefined) await keep(entries[0].cursor)
   }
 
-  const pump = async (connection: ForwardConnection) => {
+  const pump = async (connection: ForwardConnection, onConfirmed: () => void) => {
     const signal = AbortSignal.any([workers.signal, connection.lost])
     let cursor = kept
     try {
       for await (const entry of logs.follow(hostId, { priority: config.priority }, kept, signal)) {
         if (signal.aborted) break
-        await connection.send(syslogFrame(entry, hostName()))
+        await connection.send(syslogFrame(entry, hostName(), config.protocol))
         cursor = entry.cursor
         lastSent = entry.at
         state = { ...state, sent: state.sent + 1, lastSentAt: now() }
         if (Date.now() - keptAt < keepMs) continue
         const idle = AbortSignal.any([signal, AbortSignal.timeout(confirmMs)])
-        if (await connection.confirmed(idle)) await keep(cursor)
+        if (await connection.confirmed(idle)) await keep(cursor).then(onConfirmed)
         else if (!signal.aborted) throw new Error(`The server did not acknowledge anything for ${confirmMs / 1000} s.`)
       }
       if (!workers.signal.aborted) {
@@ -99,9 +99,14 @@ export function startForwarder(options: ForwarderOptions) {
       try {
         if (kept === undefined) await begin()
         const connection = await driver.connect(config, signal)
-        connected()
-        set({ status: 'connected' })
-        await pump(connection)
+        const established = () => {
+          if (state.status !== 'connected') connected()
+          set({ status: 'connected' })
+        }
+        // Connecting proves nothing with UDP, so a failure lasts until the first entry has been confirmed.
+        if (config.protocol === 'udp' && state.status === 'waiting') keptAt = 0
+        else established()
+        await pump(connection, established)
       } catch (error) {
         if (!signal.aborted) set({ status: 'waiting', lastError: { at: now(), message: message(error) } })
         throw error

@@ -1,7 +1,7 @@
 import { ifSaved, systemSetting } from '../../core/api/system-setting.ts'
 import type { Feature, FeatureContext, Ports } from '../../feature.ts'
 import { createSimForwardDriver } from './forward.driver.sim.ts'
-import { createTlsForwardDriver } from './forward.driver.tls.ts'
+import { createSyslogDriver } from './forward.driver.syslog.ts'
 import { forwardRoutes } from './forward.routes.ts'
 import { ForwardConfig } from './forward.schema.ts'
 import { createForwardService } from './forward.service.ts'
@@ -12,7 +12,7 @@ import { createLogService, type LogService } from './log.service.ts'
 
 export function logsFeature({ core, config, sim }: FeatureContext, { hosts }: Ports): Feature<LogService> {
   const journal = sim ? createSimLogDriver(sim) : createJournalDriver()
-  const receivers = sim ? createSimForwardDriver() : createTlsForwardDriver({ stateDir: config.stateDir })
+  const receivers = sim ? createSimForwardDriver() : createSyslogDriver({ stateDir: config.stateDir })
   const service = createLogService(journal, hosts)
   const forwarding = createForwardService(core, journal, receivers, hosts)
   return {

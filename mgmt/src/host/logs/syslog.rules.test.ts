@@ -68,3 +68,8 @@ it("a port in the server's address is used, unless another one is set", () => {
   expect(read('logs.example:7000', 7000)).toBe('logs.example 7000')
   expect(read('logs.example:7000', 7001)).toBe('is 7001, but the server was given with port 7000')
 })
+
+it('a line break in a message does not begin another entry over TCP', () => {
+  const frame = Buffer.from(syslogFrame({ ...entry, message: 'one\n<0>1 two' }, 'alpha', 'tcp')).toString()
+  expect(frame).toMatch(/^<\d+>1 [^\n]*one <0>1 two\n$/)
+})

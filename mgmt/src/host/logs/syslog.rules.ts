@@ -1,5 +1,5 @@
 import { parseEndpoint } from '../../core/lib/endpoint.ts'
-import type { ForwardConfig } from './forward.schema.ts'
+import type { ForwardConfig, SyslogProtocol } from './forward.schema.ts'
 import type { LogEntry } from './log.schema.ts'
 
 /** syslog facilities: kernel, and daemon as the default. */
@@ -30,8 +30,11 @@ function cut(bytes: Uint8Array, length: number): Uint8Array {
   return bytes.subarray(0, end)
 }
 
-/** A syslog message (RFC 5424) in a frame with its length (RFC 5425). */
-export function syslogFrame(entry: LogEntry, hostName: string): Uint8Array {
+/**
+ * A syslog message (RFC 5424): after its length for TLS (RFC 5425), and alone for UDP (RFC 5426). For TCP it is a line,
+ * the framing of RFC 6587 that every collector reads.
+ */
+export function syslogFrame(entry: LogEntry, hostName: string, protocol: SyslogProtocol = 'tls'): Uint8Array {
   const priority = facilityOf(entry) * 8 + entry.priority
   const identifier = entry.identifier || entry.unit || ''
   const header = [
@@ -43,12 +46,11 @@ export function syslogFrame(entry: LogEntry, hostName: string): Uint8Array {
     field(entry.fields.MESSAGE_ID ?? '', 32),
     '-',
   ].join(' ')
-  const message = cut(encoder.encode(`${header} \ufeff${entry.message}`), MAX_MESSAGE_BYTES)
-  const length = encoder.encode(`${message.length} `)
-  const frame = new Uint8Array(length.length + message.length)
-  frame.set(length)
-  frame.set(message, length.length)
-  return frame
+  // Without a length, a line break in a message would begin a forged entry.
+  const text = protocol === 'tls' ? entry.message : entry.message.replace(/\p{Cc}/gu, ' ')
+  const message = cut(encoder.encode(`${header} \ufeff${text}`), MAX_MESSAGE_BYTES)
+  if (protocol === 'udp') return message
+  return Buffer.concat(protocol === 'tcp' ? [message, Buffer.from('\n')] : [Buffer.from(`${message.length} `), message])
 }
 
 /** Why the settings cannot be used; undefined when they can. */

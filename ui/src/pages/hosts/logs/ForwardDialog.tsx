@@ -28,6 +28,13 @@ const STATUS = {
 
 const PRIORITIES = [3, 4, 5, 6, 7].map(level => ({ value: String(level), label: `${LEVELS[level]} and above` }))
 
+const PROTOCOLS = [
+  { value: 'tls', label: 'TLS' },
+  { value: 'tcp', label: 'TCP (unencrypted)' },
+  { value: 'udp', label: 'UDP (unencrypted, may lose entries)' },
+] as const
+const DEFAULT_PORTS = { tls: 6514, tcp: 514, udp: 514 }
+
 function State({ state }: { state: Forward['state'] }) {
   const { status, lastError, behindSeconds } = state
   return (
@@ -63,6 +70,7 @@ type FieldsProps = { config: ForwardConfig; onChange: (config: ForwardConfig) =>
 
 function Fields({ config, onChange, error }: FieldsProps) {
   const change = (values: Partial<ForwardConfig>) => onChange({ ...config, ...values })
+  const { protocol = 'tls', port } = config
   return (
     <>
       <Switch
@@ -70,11 +78,20 @@ function Fields({ config, onChange, error }: FieldsProps) {
         checked={config.enabled}
         onChange={enabled => change({ enabled })}
       />
+      <Field label="Protocol">
+        <Select
+          options={PROTOCOLS}
+          value={protocol}
+          onChange={next =>
+            change({ protocol: next, port: port === DEFAULT_PORTS[protocol] ? DEFAULT_PORTS[next] : port })
+          }
+        />
+      </Field>
       <div className="grid gap-4 sm:grid-cols-[minmax(0,1fr)_7rem]">
         <Field
           label="Server"
           error={errorOf(error, 'server')}
-          hint="Name or address; the server's certificate must be valid for it."
+          hint="Name or address. With TLS, the server's certificate must be valid for it."
         >
           <Input value={config.server} onChange={event => change({ server: event.target.value })} />
         </Field>
@@ -95,13 +112,15 @@ function Fields({ config, onChange, error }: FieldsProps) {
           onChange={value => change({ priority: Number(value) })}
         />
       </Field>
-      <Field
-        label="CA certificate (PEM)"
-        error={errorOf(error, 'ca')}
-        hint="The CA that issued the server's certificate. Leave empty for public CAs."
-      >
-        <TextArea mono rows={5} value={config.ca ?? ''} onChange={event => change({ ca: event.target.value })} />
-      </Field>
+      {protocol === 'tls' && (
+        <Field
+          label="CA certificate (PEM)"
+          error={errorOf(error, 'ca')}
+          hint="The CA that issued the server's certificate. Leave empty for public CAs."
+        >
+          <TextArea mono rows={5} value={config.ca ?? ''} onChange={event => change({ ca: event.target.value })} />
+        </Field>
+      )}
     </>
   )
 }
@@ -137,7 +156,7 @@ export function ForwardDialog({ host, onClose }: { host: Host; onClose: () => vo
     <FormDialog
       onClose={onClose}
       title="Forward logs"
-      description="Syslog over TLS (RFC 5425). Resumes where it stopped after an interruption."
+      description="Sends the journal, including the audit log, to a syslog collector."
       action="Save"
       cancel="Close"
       reason={denied}

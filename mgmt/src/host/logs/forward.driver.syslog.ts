@@ -1,15 +1,16 @@
 import { join } from 'node:path'
 import { trusting } from '../../core/lib/certificates.ts'
 import { readText, replaceFile } from '../../system/files/files.ts'
-import { connectSyslog } from '../../system/network/syslog-tls.ts'
+import { connectSyslog } from '../../system/network/syslog.ts'
 import type { ForwardDriver } from './forward.driver.ts'
 import { LogCursor } from './log.schema.ts'
 
-/** Syslog over TLS. The cursor is a file, because databases can be replicated to other hosts. */
-export function createTlsForwardDriver({ stateDir }: { stateDir: string }): ForwardDriver {
+/** The cursor is a file, because databases can be replicated to other hosts. */
+export function createSyslogDriver({ stateDir }: { stateDir: string }): ForwardDriver {
   const file = (hostId: string) => join(stateDir, `forward-${hostId}.cursor`)
   return {
-    connect: async ({ server, port, ca }, signal) => await connectSyslog({ server, port, trust: trusting(ca) }, signal),
+    connect: async ({ server, port, protocol = 'tls', ca }, signal) =>
+      await connectSyslog({ server, port, protocol, trust: trusting(ca) }, signal),
     async readCursor(hostId) {
       const cursor = LogCursor.safeParse((await readText(file(hostId)))?.trim())
       return cursor.success ? cursor.data : undefined

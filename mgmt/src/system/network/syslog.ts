@@ -1,12 +1,16 @@
-import { isIP } from 'node:net'
+import { createSocket } from 'node:dgram'
+import { lookup } from 'node:dns/promises'
+import { once } from 'node:events'
+import { createConnection, isIP, type Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls'
+import { type ConnectionOptions, connect } from 'node:tls'
 import { readUnacknowledged } from '../machine/proc.ts'
 import { explainConnection } from './connection-error.ts'
 
 export interface SyslogServer {
   server: string
   port: number
+  protocol: 'tls' | 'tcp' | 'udp'
   /** Trusted CAs; the public ones by default. */
   trust: Pick<ConnectionOptions, 'ca' | 'allowPartialTrustChain'>
 }
@@ -24,8 +28,10 @@ const KEEP_ALIVE_MS = 30_000
 const SEND_MS = 60_000
 /** Milliseconds between checks for unacknowledged data. */
 const CONFIRM_POLL_MS = 100
+/** A datagram counts as delivered when no ICMP error has arrived within this time. */
+const ICMP_MS = 500
 
-function connectionOver(socket: TLSSocket, target: SyslogServer): SyslogConnection {
+function connectionOver(socket: Socket, target: SyslogServer): SyslogConnection {
   const lost = new AbortController()
   const end = (error: unknown) => {
     lost.abort(explainConnection(error, target))
@@ -66,13 +72,42 @@ function connectionOver(socket: TLSSocket, target: SyslogServer): SyslogConnecti
   }
 }
 
-/** Connects with TLS 1.2 or later, and verifies the server's certificate and name. */
+/** A connected socket learns through ICMP that nothing listens, which is the only feedback that UDP has. */
+async function connectDatagrams(target: SyslogServer, signal: AbortSignal): Promise<SyslogConnection> {
+  const { address, family } = await lookup(target.server)
+  const closed = new AbortController()
+  const socket = createSocket({ type: family === 6 ? 'udp6' : 'udp4', signal: closed.signal })
+  const end = (error: unknown) => closed.abort(explainConnection(error, target))
+  socket.on('error', end).connect(target.port, address)
+  await once(socket, 'connect', { signal }).catch(error => {
+    end(error)
+    throw error
+  })
+  return {
+    lost: closed.signal,
+    close: () => closed.abort(),
+    async send(frame) {
+      closed.signal.throwIfAborted()
+      const error = await new Promise(resolve => socket.send(frame, resolve))
+      if (error) end(error)
+      closed.signal.throwIfAborted()
+    },
+    confirmed: () => delay(ICMP_MS, true, { signal: closed.signal }).catch(() => false),
+  }
+}
+
+/** With TLS, requires version 1.2 or later, and verifies the server's certificate and name. */
 export async function connectSyslog(target: SyslogServer, signal: AbortSignal): Promise<SyslogConnection> {
   signal.throwIfAborted()
-  const { server, port, trust } = target
+  const { server, port, protocol, trust } = target
+  if (protocol === 'udp')
+    return await connectDatagrams(target, signal).catch(error => Promise.reject(explainConnection(error, target)))
   const name = isIP(server) === 0 ? { servername: server } : {}
   return await new Promise((resolve, reject) => {
-    const socket = connect({ host: server, port, minVersion: 'TLSv1.2', ...name, ...trust })
+    const socket: Socket =
+      protocol === 'tcp'
+        ? createConnection(port, server)
+        : connect({ host: server, port, minVersion: 'TLSv1.2', ...name, ...trust })
     const fail = (error: unknown) => {
       finish()
       socket.on('error', () => {})
@@ -88,7 +123,7 @@ export async function connectSyslog(target: SyslogServer, signal: AbortSignal): 
     }
     signal.addEventListener('abort', onAbort)
     socket.on('error', fail)
-    socket.once('secureConnect', () => {
+    socket.once(protocol === 'tcp' ? 'connect' : 'secureConnect', () => {
       finish()
       resolve(connectionOver(socket, target))
     })
