@@ -69,6 +69,8 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch(`/vms/old-app/nics/${nic?.id}`, { addresses: ['10.244.1.0/24'] }),
     { ...patch('/vpns/old-office', { peers: [{ ...site, endpoint: 'branch.invalid:51820' }] }), onlyRefused: true },
     patch('/vpns/old-office', { peers: [{ ...site, presharedKey: Buffer.alloc(32, 8).toString('base64') }] }),
+    patch('/notification-channels/old-hook', { headers: 'X-Site: north' }),
+    put('/hosts/alpha/log-forwarding', { enabled: false, server: '', protocol: 'udp' }),
     post('/projects', { name: 'limited', diskLimits: { iops: 500 } }),
     post('/projects', { name: 'trusted', membersRaiseLimits: true }),
     patch('/backup-jobs/old-nightly', { retries: 1 }),

@@ -1,6 +1,12 @@
-import type { ChannelConfig } from './channel.schema.ts'
+import type { ChannelConfig, ChannelType } from './channel.schema.ts'
+import { parseHeaders, templateProblem } from './webhook.rules.ts'
 
 const MIN_SIGNING_SECRET = 16
+
+export const DEFAULT_URLS: Partial<Record<ChannelType, string>> = {
+  pagerduty: 'https://events.pagerduty.com/v2/enqueue',
+  telegram: 'https://api.telegram.org',
+}
 
 type Issue = { path: string; message: string }
 
@@ -19,30 +25,69 @@ export const serverOf = ({ email, url }: Pick<ChannelConfig, 'email' | 'url'>): 
 function emailIssue({ email, url, secret }: ChannelConfig): Issue | undefined {
   if (email === null) return { path: 'email', message: 'Specify the SMTP server, the sender and the recipients.' }
   if (url !== null) return { path: 'url', message: 'An email channel has no URL.' }
-  if (!email.user) return secret === '' ? undefined : { path: 'email.user', message: 'Enter the user name.' }
+  if (!email.user && !email.oauth)
+    return secret === '' ? undefined : { path: 'email.user', message: 'Enter the user name.' }
   if (email.security === 'none')
     return { path: 'email.security', message: 'A password is only sent encrypted. Choose STARTTLS or TLS.' }
-  return secret === '' ? { path: 'secret', message: 'Enter the password.' } : undefined
+  return secret === ''
+    ? { path: 'secret', message: `Enter the ${email.oauth ? 'client secret' : 'password'}.` }
+    : undefined
 }
 
-/** What a channel of its type lacks, or must not have. */
-export function channelIssue(config: ChannelConfig): Issue | undefined {
-  const { type, url, email } = config
-  if (type === 'email') return emailIssue(config)
-  const secret = config.secret.trim()
-  if (url === null) return { path: 'url', message: 'Enter the URL.' }
-  if (email !== null) return { path: 'email', message: 'Only an email channel has these settings.' }
-  if (/[^\x20-\x7e]/.test(secret)) return { path: 'secret', message: 'Use only ASCII characters, on one line.' }
-  if (type === 'webhook' && secret.length < MIN_SIGNING_SECRET)
-    return { path: 'secret', message: `Enter a signing secret of at least ${MIN_SIGNING_SECRET} characters.` }
+function webhookIssue({ template, headers }: ChannelConfig, secret: string): Issue | undefined {
+  const parsed = parseHeaders(headers)
+  if ('problem' in parsed) return { path: 'headers', message: parsed.problem }
+  const problem = template && templateProblem(template)
+  if (problem) return { path: 'template.body', message: problem }
+  // A receiver that dictates the request has its own way to authenticate it.
+  const isUnsigned = secret === '' && (template || headers)
+  if (isUnsigned || secret.length >= MIN_SIGNING_SECRET) return undefined
+  return { path: 'secret', message: `Enter a signing secret of at least ${MIN_SIGNING_SECRET} characters.` }
+}
+
+function providerIssue({ type, chat }: ChannelConfig, url: string, secret: string): Issue | undefined {
   if (type === 'pagerduty' && secret === '') return { path: 'secret', message: 'Enter the integration key.' }
+  if (type === 'gotify' && secret === '') return { path: 'secret', message: 'Enter the application token.' }
+  if (type === 'telegram' && !/^\d+:[\w-]+$/.test(secret))
+    return { path: 'secret', message: 'Enter the bot token from BotFather, such as 123456:ABC-DEF.' }
+  if (type === 'telegram' && !chat) return { path: 'chat', message: 'Enter the chat ID.' }
   if (type === 'ntfy' && ntfyTopic(url) === undefined)
     return { path: 'url', message: 'Enter the URL with its topic, such as https://ntfy.example.org/alerts.' }
   return undefined
 }
 
-/** Whether a stored secret would reach another server, from which whoever made the change could read it. */
-export function divertsSecret(before: ChannelConfig, next: Pick<ChannelConfig, 'email' | 'url'>): boolean {
-  const recipient = ({ url, email }: typeof next) => (url === null ? email?.server : new URL(url).origin)
-  return before.secret !== '' && recipient(before) !== recipient(next)
+const FIELDS_OF_ONE_TYPE = [
+  ['email', 'email'],
+  ['template', 'webhook'],
+  ['headers', 'webhook'],
+  ['chat', 'telegram'],
+] as const
+
+/** What a channel of its type lacks, or must not have. */
+export function channelIssue(config: ChannelConfig): Issue | undefined {
+  const { type, url } = config
+  const [path, owner] = FIELDS_OF_ONE_TYPE.find(([field, owner]) => config[field] && type !== owner) ?? []
+  if (path !== undefined) return { path, message: `Only a channel of the type ${owner} has this setting.` }
+  if (type === 'email') return emailIssue(config)
+  const secret = config.secret.trim()
+  if (url === null) return { path: 'url', message: 'Enter the URL.' }
+  if (/[^\x20-\x7e]/.test(secret)) return { path: 'secret', message: 'Use only ASCII characters, on one line.' }
+  return type === 'webhook' ? webhookIssue(config, secret) : providerIssue(config, url, secret)
 }
+
+/** Names the setting that requires feature level 3, if there is one. */
+export function settingOfLevel3({ type, email, template, headers }: ChannelConfig): string | undefined {
+  if (['discord', 'telegram', 'gotify', 'mattermost'].includes(type)) return 'This type of channel'
+  if (email?.oauth || email?.heloName) return 'OAuth or an EHLO name'
+  return template === undefined && headers === undefined ? undefined : 'A webhook with headers or a template'
+}
+
+type Destination = Pick<ChannelConfig, 'email' | 'url'>
+
+function serversOf({ url, email }: Destination): string {
+  if (url !== null) return new URL(url).origin
+  return email?.oauth ? `${email.server} ${email.oauth.authority} ${email.oauth.scope}` : `${email?.server}`
+}
+
+/** Whether stored secrets would reach another server, from which whoever made the change could read them. */
+export const divertsSecrets = (before: Destination, next: Destination): boolean => serversOf(before) !== serversOf(next)

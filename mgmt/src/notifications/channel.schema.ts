@@ -5,7 +5,19 @@ import { Id, Timestamp } from '../core/api/common.schema.ts'
 import { parseEndpoint } from '../core/lib/endpoint.ts'
 import { TagsInput } from '../vms/vm.schema.ts'
 
-export const ChannelType = z.enum(['email', 'webhook', 'slack', 'teams', 'pagerduty', 'ntfy', 'heartbeat'])
+export const ChannelType = z.enum([
+  'email',
+  'webhook',
+  'slack',
+  'teams',
+  'pagerduty',
+  'ntfy',
+  'heartbeat',
+  'discord',
+  'telegram',
+  'gotify',
+  'mattermost',
+])
 export type ChannelType = z.infer<typeof ChannelType>
 
 const webUrl = () =>
@@ -15,6 +27,9 @@ const webUrl = () =>
     .max(2000)
     .refine(text => /^https?:\/\/\S+$/i.test(text) && URL.canParse(text), 'enter an https:// or http:// URL')
 
+const asciiDomain = (domain: string) =>
+  /\P{ASCII}/u.test(domain) ? (URL.parse(`http://${domain}`)?.hostname ?? domain) : domain
+
 /** Also `root@localhost`, which a local relay accepts. */
 const mailAddress = () =>
   z
@@ -22,7 +37,37 @@ const mailAddress = () =>
     .trim()
     .max(254)
     .overwrite(text => /^[^<>\r\n]*<([^<>]+)>$/.exec(text)?.[1] ?? text)
+    .overwrite(text => text.replace(/(?<=@)[\p{L}\p{M}\d.-]+$/u, asciiDomain))
     .regex(/^[\w.!#$%&'*+/=?^`{|}~-]+@[A-Za-z0-9.-]+$/, 'enter an email address such as ops@example.org')
+
+export const MICROSOFT_365 = {
+  authority: 'https://login.microsoftonline.com',
+  scope: 'https://outlook.office365.com/.default',
+}
+
+const dnsName = (advice: string) =>
+  z
+    .string()
+    .trim()
+    .max(253)
+    .regex(/^[A-Za-z0-9][A-Za-z0-9.-]*$/, advice)
+
+export const EmailOAuth = z.strictObject({
+  tenantId: dnsName('enter the directory (tenant) ID'),
+  clientId: z.string().trim().min(1, 'enter the application (client) ID').max(200),
+  authority: webUrl()
+    .refine(text => /^https:/i.test(text), 'enter an https:// URL')
+    .optional()
+    .meta({ description: `the login server of a national cloud; ${MICROSOFT_365.authority} by default` }),
+  scope: z
+    .string()
+    .trim()
+    .min(1)
+    .max(300)
+    .optional()
+    .meta({ description: `${MICROSOFT_365.scope} by default` }),
+})
+export type EmailOAuth = z.infer<typeof EmailOAuth>
 
 export const EmailSettings = z.strictObject({
   server: z
@@ -35,8 +80,21 @@ export const EmailSettings = z.strictObject({
   user: z.string().trim().max(254).optional(),
   from: mailAddress(),
   to: z.array(mailAddress()).min(1, 'enter at least one recipient').max(20),
+  // These require level 3.
+  heloName: dnsName('enter a host name such as lqx.example.org')
+    .optional()
+    .meta({ description: 'the name in the EHLO greeting; by default the full name or the address of the host' }),
+  oauth: EmailOAuth.optional().meta({ description: 'logs in to Microsoft 365; `secret` is the client secret' }),
 })
 export type EmailSettings = z.infer<typeof EmailSettings>
+
+export const WebhookTemplate = z.strictObject({
+  format: z.enum(['json', 'form', 'xml', 'text']).meta({ description: 'decides the content type and the escaping' }),
+  body: z.string().trim().min(1, 'enter the body').max(10_000).meta({
+    description: 'with placeholders in double braces: subject, text, severity, url, source, sender and id',
+  }),
+})
+export type WebhookTemplate = z.infer<typeof WebhookTemplate>
 
 const fields = {
   enabled: z.boolean(),
@@ -48,12 +106,26 @@ const fields = {
   useProxy: z.boolean().meta({ description: 'connect through the HTTP proxy, if one is configured' }),
   ca: z.string().max(65_536).nullable().meta({ description: 'CA certificates (PEM); null for the public CAs' }),
   uiUrl: webUrl().nullable().meta({ description: 'base of links in messages; null for the sending host' }),
+  // These require level 3.
+  template: WebhookTemplate.nullable().optional().meta({ description: 'replaces the standard body of a webhook' }),
+  chat: z
+    .string()
+    .trim()
+    .regex(/^(-?\d{1,20}|@\w{1,64})$/, 'enter a chat ID such as -1001234567890, or a channel such as @alerts')
+    .optional()
+    .meta({ description: 'the ID of a Telegram chat' }),
 }
 /** Most providers put their credential into the URL. */
 const secrets = {
-  url: webUrl().nullable().meta({ writeOnly: true, description: 'required for all types except `email`' }),
+  url: webUrl()
+    .nullable()
+    .meta({ writeOnly: true, description: 'required for all types except `email`, `pagerduty` and `telegram`' }),
   secret: z.string().max(1000).meta({
-    description: 'SMTP password, signing secret of a webhook, PagerDuty integration key or ntfy access token',
+    description: 'SMTP password or client secret, signing secret of a webhook, or the key or token of the provider',
+  }),
+  headers: z.string().max(8_000).optional().meta({
+    writeOnly: true,
+    description: 'additional headers of a webhook, one "Name: value" on each line; requires level 3',
   }),
 }
 
@@ -72,6 +144,9 @@ export const NotificationChannelCreate = z.strictObject({
   useProxy: fields.useProxy.default(true),
   ca: fields.ca.default(null),
   uiUrl: fields.uiUrl.default(null),
+  template: fields.template,
+  chat: fields.chat,
+  headers: secrets.headers,
   url: secrets.url.default(null),
   secret: secrets.secret.default(''),
 })
@@ -81,7 +156,7 @@ export const DeliveryFailure = z.strictObject({
   message: z.string(),
   since: Timestamp,
   attempts: z.number().int(),
-  retryAt: Timestamp,
+  retryAt: Timestamp.meta({ description: 'equal to `since` when a recipient was refused permanently' }),
 })
 export type DeliveryFailure = z.infer<typeof DeliveryFailure>
 
@@ -93,6 +168,7 @@ export const NotificationChannel = z.strictObject({
     status: z.enum(['disabled', 'unused', 'healthy', 'failing']),
     server: z.string().meta({ description: 'host and port that messages go to' }),
     hasSecret: z.boolean(),
+    hasHeaders: z.boolean(),
     senderHostId: Id.meta({ description: 'the host that sends the next message' }),
     lastSentAt: Timestamp.nullable().meta({ description: 'tests and heartbeats are not recorded' }),
     failure: DeliveryFailure.nullable(),

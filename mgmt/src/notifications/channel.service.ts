@@ -2,35 +2,41 @@ import type { Cluster } from '../cluster/cluster.schema.ts'
 import { invalidField } from '../core/api/invalid-field.ts'
 import { createResourceService, type ResourceCore } from '../core/kinds/resource.service.ts'
 import { checkCaCertificates } from '../core/lib/certificates.ts'
-import { channelIssue, divertsSecret, serverOf } from './channel.rules.ts'
-import type { NotificationChannel } from './channel.schema.ts'
+import { channelIssue, DEFAULT_URLS, divertsSecrets, serverOf, settingOfLevel3 } from './channel.rules.ts'
+import type { DeliveryFailure, NotificationChannel } from './channel.schema.ts'
 import { senderOf } from './delivery.rules.ts'
 import type { Ledger } from './ledger.schema.ts'
 import type { LedgerStore } from './ledger.store.ts'
 import { type Channel, channelKind } from './notification.kind.ts'
 
-function statusOf({ config }: Channel, { failure, lastSentAt, senderId }: Ledger) {
+function failureOf({ failure, undelivered }: Ledger): DeliveryFailure | null {
+  if (failure === null) return undelivered?.[0]?.failure ?? null
+  const { configuredAt: _, ...shown } = failure
+  return shown
+}
+
+function statusOf({ config }: Channel, ledger: Ledger) {
   if (!config.enabled) return 'disabled'
-  if (failure !== null) return 'failing'
-  return (config.type === 'heartbeat' ? senderId : lastSentAt) === null ? 'unused' : 'healthy'
+  if (failureOf(ledger) !== null) return 'failing'
+  return (config.type === 'heartbeat' ? ledger.senderId : ledger.lastSentAt) === null ? 'unused' : 'healthy'
 }
 
 function viewOf(channel: Channel, ledger: Ledger, cluster: Cluster): NotificationChannel {
   const { id, name, createdAt, updatedAt } = channel
-  const { url: _, secret, ...config } = channel.config
-  const shown = ({ configuredAt: _, ...failure }: NonNullable<Ledger['failure']>) => failure
+  const { url: _, secret, headers, ...config } = channel.config
   const state: NotificationChannel['state'] = {
     status: statusOf(channel, ledger),
     server: serverOf(channel.config),
     hasSecret: secret !== '',
+    hasHeaders: Boolean(headers),
     senderHostId: senderOf(cluster, ledger),
     lastSentAt: ledger.lastSentAt,
-    failure: config.enabled && ledger.failure !== null ? shown(ledger.failure) : null,
+    failure: config.enabled ? failureOf(ledger) : null,
   }
   return { id, name, config, state, createdAt, updatedAt }
 }
 
-async function check({ config }: Channel): Promise<undefined> {
+async function check({ config }: Channel, { level }: ResourceCore): Promise<undefined> {
   const issue = channelIssue(config)
   if (issue !== undefined) throw invalidField(issue.path, issue.message)
   try {
@@ -38,22 +44,29 @@ async function check({ config }: Channel): Promise<undefined> {
   } catch (error) {
     throw invalidField('ca', `The CA certificate cannot be used: ${error instanceof Error ? error.message : error}.`)
   }
+  const gated = settingOfLevel3(config)
+  if (gated !== undefined) level.require(3, gated)
 }
 
 export function createChannelService(core: ResourceCore, ledgers: LedgerStore, cluster: () => Promise<Cluster>) {
   const plain = createResourceService(core, channelKind, {
     limit: { max: 32, advice: 'Delete one first.' },
-    check,
+    check: channel => check(channel, core),
     async view(channels) {
       const hosts = await cluster()
       return await Promise.all(channels.map(async each => viewOf(each, await ledgers.get(each.id), hosts)))
     },
   })
+  const create: typeof plain.create = body =>
+    plain.create({ ...body, url: body.url ?? DEFAULT_URLS[body.type] ?? null })
   const update: typeof plain.update = async (before, body) => {
-    const { email = before.config.email, url = before.config.url, secret } = body
-    if (secret === undefined && divertsSecret(before.config, { email, url }))
+    const { email = before.config.email, url = before.config.url, secret, headers } = body
+    const isDiverted = divertsSecrets(before.config, { email, url })
+    if (isDiverted && before.config.headers && headers === undefined)
+      throw invalidField('headers', 'Enter the headers again, because the server has changed.')
+    if (isDiverted && before.config.secret && secret === undefined)
       throw invalidField('secret', 'Enter the password or key again, because the server has changed.')
     return await plain.update(before, body)
   }
-  return { ...plain, update }
+  return { ...plain, create, update }
 }

@@ -33,6 +33,9 @@ function covers({ alertIds, hostIds, vmIds, tags }: SilenceConfig, alert: Tagged
   return ids.includes(alert.id) || ids.includes(alert.resource.id) || hasAny(tags, alert)
 }
 
+export const isSilenced = (alert: TaggedAlert, silences: readonly SilenceConfig[], now: number): boolean =>
+  silences.some(silence => silenceStatus(silence, now) === 'active' && covers(silence, alert))
+
 export interface DeliverySituation {
   channel: { id: string; config: Pick<ChannelConfig, 'type' | 'minSeverity' | 'tags' | 'sendResolved'> }
   notified: Ledger['alerts']
@@ -46,13 +49,12 @@ export interface DeliverySituation {
 /** The alerts that a channel is owed, the most urgent first, and the entries of its ledger that need no message. */
 export function owedTo({ channel, notified, alerts, silences, now, scale }: DeliverySituation) {
   const { type, minSeverity, tags, sendResolved } = channel.config
-  const inEffect = silences.filter(silence => silenceStatus(silence, now) === 'active')
   const isRouted = (alert: TaggedAlert) =>
     alert.resource.id !== channel.id &&
     alert.acknowledged === null &&
     rankOf(alert.severity) >= rankOf(minSeverity) &&
     (tags.length === 0 || hasAny(tags, alert)) &&
-    !inEffect.some(silence => covers(silence, alert))
+    !isSilenced(alert, silences, now)
   // The end of an event means nothing to a reader, but it closes an incident.
   const wantsEnd = ({ kind }: Alert) =>
     sendResolved && (!TIMING[kind].isEvent || type === 'pagerduty' || type === 'webhook')

@@ -14,7 +14,17 @@ import {
   type TaggedAlert,
 } from './delivery.rules.ts'
 import { knownAlerts } from './known-alerts.ts'
-import { type Message, ntfyBody, slackBody, subjectOf, teamsBody } from './message.rules.ts'
+import {
+  discordBody,
+  type Message,
+  mattermostBody,
+  ntfyBody,
+  slackBody,
+  subjectOf,
+  teamsBody,
+  telegramBody,
+} from './message.rules.ts'
+import { renderTemplate } from './webhook.rules.ts'
 
 const minute = (count: number) => new Date(count * 60_000).toISOString()
 const ALERT: TaggedAlert = {
@@ -132,6 +142,15 @@ describe('a message', () => {
     expect(slackBody(message).text).toContain('&lt;!channel&gt;')
     expect(slackBody(message).blocks[0]).toMatchObject({ text: { type: 'plain_text', text } })
     expect(teamsBody(message).attachments[0]?.content.body[0]?.inlines).toMatchObject([{ type: 'TextRun', text }])
+    expect(mattermostBody(message).text).toContain('\\<\u200b!channel\\> \\[a\\](b)')
+  })
+
+  it('stays text in the template of a webhook', () => {
+    const text = '"},\n<a>&b=$& {{id}} \\'
+    const render = (format: 'json' | 'form' | 'xml', body: string) => renderTemplate({ format, body }, () => text)
+    expect(JSON.parse(render('json', '{"a":{"b":"{{ text }}"}}'))).toEqual({ a: { b: text } })
+    expect([...new URLSearchParams(render('form', 'a={{text}}'))]).toEqual([['a', text]])
+    expect(render('xml', '{{text}}')).not.toMatch(/[<>"]|&[^#]/)
   })
 
   it('with hundreds of long alerts stays within the limits of each provider', () => {
@@ -142,5 +161,7 @@ describe('a message', () => {
     expect(slackBody(message).blocks.length).toBeLessThan(50)
     expect(Buffer.byteLength(JSON.stringify(teamsBody(message)))).toBeLessThan(28_000)
     expect(Buffer.byteLength(ntfyBody(message, `${uiUrl}/topic`).message)).toBeLessThan(4096)
+    expect(telegramBody(message, '1').text.length).toBeLessThan(4096)
+    expect(discordBody(message).content.length).toBeLessThanOrEqual(2000)
   })
 })

@@ -14,6 +14,13 @@ const LedgerEntry = z.strictObject({
 })
 export type LedgerEntry = z.infer<typeof LedgerEntry>
 
+const Mail = z.strictObject({ id: z.string(), to: z.array(z.string()), subject: z.string(), text: z.string() })
+export type Mail = z.infer<typeof Mail>
+
+/** `to` has the recipients that are tried again. Without any, the entry only reports its failure. */
+const Undelivered = Mail.extend({ failure: DeliveryFailure })
+export type Undelivered = z.infer<typeof Undelivered>
+
 /** What a channel has been sent, so that any host can continue where another has stopped. */
 export const Ledger = z.strictObject({
   format: z.literal(1),
@@ -23,10 +30,12 @@ export const Ledger = z.strictObject({
   failure: DeliveryFailure.extend({ configuredAt: Timestamp }).nullable(),
   /** By alert id, until the resolution has been delivered. */
   alerts: z.record(z.string(), LedgerEntry),
+  /** Emails that have reached only some recipients, oldest first. Since feature level 3. */
+  undelivered: z.array(Undelivered).optional(),
 })
 export type Ledger = z.infer<typeof Ledger>
 
 /** A null entry is removed. */
-export type LedgerChange = Partial<Pick<Ledger, 'senderId' | 'lastSentAt' | 'failure'>> & {
+export type LedgerChange = Partial<Pick<Ledger, 'senderId' | 'lastSentAt' | 'failure' | 'undelivered'>> & {
   alerts?: Record<string, LedgerEntry | null>
 }

@@ -1,7 +1,9 @@
 import { ntfyTopic } from './channel.rules.ts'
 import type { ChannelType } from './channel.schema.ts'
 import type { TaggedAlert } from './delivery.rules.ts'
+import type { Mail } from './ledger.schema.ts'
 import type { Report } from './report.port.ts'
+import type { Placeholder } from './webhook.rules.ts'
 
 /** A message in the format of each provider. Text goes only into fields that are not interpreted as markup. Pure. */
 
@@ -29,10 +31,10 @@ const SHOWN_IN_CHAT = 10
 const NTFY_CHARACTERS = 1000
 const LABELS = { info: 'Information', warning: 'Warning', critical: 'Critical', resolved: 'Resolved' }
 
-function truncated(text: string, length: number): string {
+export function truncated(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length - 1).toWellFormed()}…`
 }
-const oneLine = (text: string, length: number) => truncated(text.replace(/[\p{Cc}\s]+/gu, ' ').trim(), length)
+export const oneLine = (text: string, length: number) => truncated(text.replace(/[\p{Cc}\s]+/gu, ' ').trim(), length)
 const levelOf = (alert: TaggedAlert | undefined) => (alert?.endedAt === null ? alert.severity : 'resolved')
 const headline = (alert: TaggedAlert) => oneLine(`${LABELS[levelOf(alert)]}: ${alert.title}`, 200)
 const utc = (time: string) => `${time.slice(0, 19).replace('T', ' ')} UTC`
@@ -60,7 +62,9 @@ function paragraphs({ alerts, report }: Message): string[] {
   return all.length > shown.length ? [...shown, `And ${all.length - shown.length} more.`] : shown
 }
 
-export function emailText({ alerts, report, uiUrl, sender }: Message): string {
+const chatText = (message: Message) => paragraphs(message).join('\n\n')
+
+function emailText({ alerts, report, uiUrl, sender }: Message): string {
   const parts = alerts.map(alert => {
     const since = alert.endedAt === null ? [`Active since ${utc(alert.raisedAt)}.`] : []
     return [headline(alert), detail(alert), ...since, `${uiUrl}${alert.page}`].join('\n')
@@ -68,6 +72,13 @@ export function emailText({ alerts, report, uiUrl, sender }: Message): string {
   if (report !== undefined) parts.push(oneLine(report.title, 200), linesOf(report).join('\n'), `${uiUrl}${report.page}`)
   return `${parts.join('\n\n')}\n\n-- \nSent by LimiQuantix on ${sender}\n`
 }
+
+export const mailOf = (message: Message, to: string[]): Mail => ({
+  id: message.id,
+  to,
+  subject: subjectOf(message),
+  text: emailText(message),
+})
 
 function typeOf({ isTest, report }: Message) {
   if (report !== undefined) return 'report'
@@ -87,6 +98,16 @@ export const webhookBody = (message: Message) => ({
   ...(message.report && {
     report: { succeeded: message.report.succeeded, lines: message.report.lines, url: linkOf(message) },
   }),
+})
+
+export const templateValues = (message: Message): Record<Placeholder, string> => ({
+  subject: subjectOf(message),
+  text: chatText(message),
+  severity: urgencyOf(message),
+  url: linkOf(message),
+  source: message.source,
+  sender: message.sender,
+  id: message.id,
 })
 
 const slackEscaped = (text: string) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
@@ -151,7 +172,40 @@ const NTFY_PRIORITIES = { resolved: 2, info: 3, warning: 4, critical: 5 }
 export const ntfyBody = (message: Message, url: string) => ({
   topic: ntfyTopic(url)?.topic,
   title: subjectOf(message),
-  message: truncated(paragraphs(message).join('\n\n'), NTFY_CHARACTERS),
+  message: truncated(chatText(message), NTFY_CHARACTERS),
   priority: NTFY_PRIORITIES[urgencyOf(message)],
   click: linkOf(message),
 })
+
+const GOTIFY_PRIORITIES = { resolved: 2, info: 4, warning: 6, critical: 9 }
+
+export const gotifyBody = (message: Message) => ({
+  title: subjectOf(message),
+  message: `${chatText(message)}\n\n${linkOf(message)}`,
+  priority: GOTIFY_PRIORITIES[urgencyOf(message)],
+  extras: { 'client::notification': { click: { url: linkOf(message) } } },
+})
+
+/** Telegram takes 4,096 characters, and has no markup without `parse_mode`. */
+export const telegramBody = (message: Message, chat: string | undefined) => ({
+  chat_id: chat,
+  text: `${subjectOf(message)}\n\n${truncated(chatText(message), 3_000)}\n\n${linkOf(message)}`,
+  link_preview_options: { is_disabled: true },
+})
+
+/** Mattermost finds mentions even behind a backslash, but not across a zero-width space. */
+const markdownEscaped = (text: string) =>
+  text.replace(/[\\`*_~|#[\]<>&$]|^[-+]/gm, '\\$&').replace(/@|<(?=!)/g, '$&\u200b')
+
+function markdown(message: Message, length: number): string {
+  const link = `\n<${linkOf(message)}>`
+  const text = `**${markdownEscaped(subjectOf(message))}**\n${markdownEscaped(chatText(message))}`
+  return `${truncated(text, length - link.length)}${link}`
+}
+
+export const discordBody = (message: Message) => ({
+  content: markdown(message, 2_000),
+  allowed_mentions: { parse: [] },
+})
+
+export const mattermostBody = (message: Message) => ({ text: markdown(message, 4_000) })

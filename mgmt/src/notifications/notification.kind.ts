@@ -11,7 +11,11 @@ export const channelKind = defineKind({
   nameSchema: RuleName,
   restore: 'on-request',
   config: ChannelConfig,
-  secrets: { 'config.url': 'notification-url', 'config.secret': 'notification-secret' },
+  secrets: {
+    'config.url': 'notification-url',
+    'config.secret': 'notification-secret',
+    'config.headers': 'notification-headers',
+  },
   permissions: { read: 'settings:read', write: 'settings:write' },
 })
 export type Channel = Resource<ChannelConfig>

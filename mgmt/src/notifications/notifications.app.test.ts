@@ -2,7 +2,15 @@ import { createHmac } from 'node:crypto'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type ApiClient, apiClient } from '../testing/api-client.ts'
 import { type TestApp, testApp } from '../testing/app.ts'
-import { mailReceiver, receiverCertificate, SIGNING_SECRET, SMTP_LOGIN, webReceiver } from '../testing/receivers.ts'
+import {
+  mailReceiver,
+  OAUTH_CLIENT,
+  receiverCertificate,
+  SIGNING_SECRET,
+  SMTP_LOGIN,
+  tokenServer,
+  webReceiver,
+} from '../testing/receivers.ts'
 import { tinyproxy } from '../testing/tinyproxy.ts'
 
 const PATH = '/notification-channels'
@@ -78,12 +86,50 @@ describe('a test message', () => {
   it('says what is wrong', async () => {
     await using mail = await mailReceiver(tls)
     await using secure = await webReceiver(tls)
-    expect(await errorOf({ ...email(mail.settings), secret: 'wrong' })).toContain('rejects the user name or password')
+    expect(await errorOf({ ...email(mail.settings), secret: 'wrong' })).toContain(
+      'refused the login: "535 Invalid login"',
+    )
     expect(await errorOf({ ...email(mail.settings), ca: null })).toContain('Check the CA certificate')
     const to = ['ops@example.test', 'unknown@example.test']
     expect(await errorOf(email({ ...mail.settings, to }))).toContain('does not accept email for unknown@example.test')
     expect(await errorOf({ type: 'slack', url: secure.url })).toContain('not issued by a CA that is trusted')
     expect(await errorOf({ type: 'slack', url: secure.url, ca: tls.ca })).toBeNull()
+  })
+
+  it('by email logs in with OAuth, and quotes a refusal of the token', async () => {
+    await using mail = await mailReceiver({ ...tls, authMethods: ['XOAUTH2'] })
+    await using login = await tokenServer(tls)
+    const { secret, ...client } = OAUTH_CLIENT
+    const channel = email({ ...mail.settings, to: ['ops@müller.test'], oauth: { ...client, authority: login.url } })
+    expect(await errorOf({ ...channel, secret })).toBeNull()
+    expect(mail.mails[0]?.content).toContain('To: ops@xn--mller-kva.test')
+    expect(await errorOf(channel)).toContain('"AADSTS7000215: Bad secret"')
+  })
+
+  it.each(['Must issue STARTTLS first; see the manual', 'No client certificate'])(
+    'quotes the reply "%s"',
+    async reply => {
+      await using mail = await mailReceiver({
+        ...tls,
+        onMailFrom: (_address, { hostNameAppearsAs }, done) => done(new Error(`${reply}, ${hostNameAppearsAs}`)),
+      })
+      expect(await errorOf(email({ ...mail.settings, heloName: 'lqx.test' }))).toContain(`"550 ${reply}, lqx.test"`)
+    },
+  )
+
+  it('quotes the reply of a web server, without the credentials that it repeats', async () => {
+    await using echo = await webReceiver()
+    echo.accepts = () => false
+    echo.reply = ({ path, headers }) => `Unknown: ${path}, ${headers.authorization}`
+    const channel = {
+      type: 'webhook',
+      url: `${echo.url}/hooks/token-in-path`,
+      headers: 'Authorization: Bearer token-in-header\r\n',
+    }
+    expect(await errorOf(channel)).toContain('"Unknown: /hooks/[hidden], Bearer [hidden]"')
+    const path = await create(PATH, { ...channel, enabled: false })
+    expect(JSON.stringify(await api.get(path))).not.toContain('token-in')
+    expect((await api.send('PATCH', path, { url: web.url })).json().message).toContain('Enter the headers again')
   })
 
   it('goes through the proxy, unless the channel opts out', async () => {
@@ -118,7 +164,11 @@ it('invalid input is refused with its field', async () => {
   const settings = { server: `127.0.0.1:${web.port}`, security: 'tls', user: 'a', from: 'a@b.test', to: ['a@b.test'] }
   const rule = { target: 'vms', metric: 'cpuPercent', threshold: 90 }
   for (const [path, body, field] of [
-    [PATH, { type: 'pagerduty', secret: 'key' }, 'url'],
+    [PATH, { type: 'gotify', secret: 'key' }, 'url'],
+    [PATH, { type: 'telegram', url: web.url, secret: '1:a' }, 'chat'],
+    [PATH, { ...webhook('/'), headers: 'Content-Length: 1' }, 'headers'],
+    [PATH, { ...webhook('/'), template: { format: 'json', body: '{"a": {{text}} }' } }, 'template.body'],
+    [PATH, { ...webhook('/'), template: { format: 'text', body: '{{title}}' } }, 'template.body'],
     [PATH, { type: 'slack', url: 'not a URL' }, 'url'],
     [PATH, { type: 'ntfy', url: web.url }, 'url'],
     [PATH, { ...webhook('/'), secret: 'short' }, 'secret'],
@@ -169,4 +219,30 @@ it('alerts are routed by tag, grouped, retried and resolved, and a failing chann
     ['active: Memory on db-1', 'active: Memory on db-2'],
     ['resolved: Memory on db-1', 'resolved: Memory on db-2'],
   ])
+}, 180_000)
+
+it('a deferred recipient is retried alone, and a refused one fails the channel until it is removed', async () => {
+  const codes = new Map([
+    ['slow@example.test', 450],
+    ['gone@example.test', 550],
+  ])
+  await using mail = await mailReceiver({
+    ...tls,
+    onRcptTo: ({ address }, _session, done) =>
+      done(codes.has(address) ? Object.assign(new Error('No'), { responseCode: codes.get(address) }) : null),
+  })
+  await api.createVm({ name: 'mailed', tags: ['mail'], memoryMiB: 256, start: true })
+  const channel = await create(PATH, {
+    ...email({ ...mail.settings, to: ['ops@example.test', ...codes.keys()] }),
+    tags: ['mail'],
+  })
+  await create('/alert-rules', { target: 'vms', metric: 'memoryPercent', threshold: 0, minutes: 0 })
+  const failure = async () => (await api.get(channel)).state.failure?.message
+  await expect.poll(failure, soon).toContain('slow@example.test: "450 No"')
+
+  codes.delete('slow@example.test')
+  await expect.poll(() => mail.mails.map(({ to }) => to), soon).toEqual([['ops@example.test'], ['slow@example.test']])
+  await expect.poll(failure, soon).toBe('127.0.0.1 does not accept email for gone@example.test: "550 No".')
+  await api.send('PATCH', channel, { email: mail.settings })
+  await expect.poll(failure, soon).toBeUndefined()
 }, 180_000)

@@ -22,7 +22,7 @@ it('a host that has just started sends nothing until the quorum confirms that it
     resource: { kind: 'hosts', id: 'a', name: 'a' },
   } as const
   const catchUp = vi.fn(ledgers.catchUp).mockRejectedValue(new ApiError('unavailable', 'There is no quorum.'))
-  const transport = vi.fn(async () => null)
+  const transport = vi.fn(async () => ({ error: null, isSent: true }))
   const parts = { ledgers: { ...ledgers, catchUp }, transport, cluster, alerts: async () => [alert] }
   const sender = createSender(core, { ...parts, uiPort: 443, scale: 1 })
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })

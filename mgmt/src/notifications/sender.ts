@@ -12,12 +12,13 @@ import {
   senderOf,
   type TaggedAlert,
 } from './delivery.rules.ts'
-import type { Ledger } from './ledger.schema.ts'
+import type { Ledger, Mail } from './ledger.schema.ts'
 import type { LedgerStore } from './ledger.store.ts'
-import { alertsPerMessage } from './message.rules.ts'
+import { alertsPerMessage, type Message, mailOf } from './message.rules.ts'
 import { type Channel, channelKind, silenceKind } from './notification.kind.ts'
 import type { Report } from './report.port.ts'
 import type { Transport } from './transport.ts'
+import { afterAttempt, type Outcome, stillRelevant, withNewest } from './undelivered.rules.ts'
 
 /** An alert waits for the round after the one that found it, so that those with the same cause share a message. */
 const ROUND_MS = 2_000
@@ -43,7 +44,7 @@ export interface Sender extends Service {
 }
 
 /** Sends each channel the difference between the alerts and its ledger (adr/0067). Idle without channels. */
-export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, parts: SenderParts): Sender {
+export function createSender(core: Pick<Core, 'store' | 'workers' | 'log' | 'level'>, parts: SenderParts): Sender {
   const { ledgers, transport, uiPort, scale } = parts
   const { store, log } = core
   const channels = readKind(store, channelKind)
@@ -52,6 +53,8 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
   const { signal } = workers
   const gathering = new Set<string>()
   const beatAt = new Map<string, number>()
+  /** By channel, the last report with the recipients that were deferred. */
+  const deferredReports = new Map<string, Mail>()
   let quietUntil = performance.now() + CATCH_UP_MS * scale
   let isCaughtUp = false
 
@@ -80,21 +83,42 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
     const isRetry = ledger.failure !== null && !isBackingOff(channel, ledger)
     if (!isRetry && elapsed < config.intervalSeconds * 1000 * scale - ROUND_MS) return
     beatAt.set(id, performance.now())
-    const error = await transport(config, compose(channel, [], cluster, uiPort), signal)
+    const { error } = await transport(config, compose(channel, [], cluster, uiPort), signal)
     if (error !== null) await noteFailure(channel, cluster, error, [])
     else if (ledger.failure !== null || ledger.senderId !== cluster.hostId)
       await ledgers.change(id, { senderId: cluster.hostId, failure: null })
+  }
+
+  /** The change to the ledger after a message that at least one recipient has received. */
+  const undeliveredAfter = async ({ id, name, config }: Channel, message: Message, outcome: Outcome) => {
+    if (outcome.error !== null) log.warn({ channel: name, reason: outcome.error }, 'a recipient was refused')
+    if (config.email === null || core.level.current() < 3) return {}
+    const newest = afterAttempt(mailOf(message, config.email.to), outcome, Date.now(), scale)
+    return { undelivered: withNewest((await ledgers.get(id)).undelivered ?? [], newest) }
+  }
+
+  /** Tries one email in each round, so that old ones do not hold up new alerts. */
+  const retryDeferred = async ({ id, config, updatedAt }: Channel, { undelivered: before = [] }: Ledger) => {
+    const undelivered = stillRelevant(before, config.email?.to ?? [], updatedAt)
+    const due = undelivered.find(({ to, failure }) => to.length > 0 && Date.parse(failure.retryAt) <= Date.now())
+    if (due !== undefined) {
+      const remaining = afterAttempt(due, await transport(config, due, signal), Date.now(), scale)
+      undelivered.splice(undelivered.indexOf(due), 1, ...remaining)
+    }
+    if (due !== undefined || undelivered.length < before.length) await ledgers.change(id, { undelivered })
   }
 
   const deliver = async (channel: Channel, cluster: Cluster, due: TaggedAlert[]) => {
     const size = alertsPerMessage(channel.config.type)
     for (let from = 0; from < due.length; from += size) {
       const alerts = due.slice(from, from + size)
-      const error = await transport(channel.config, compose(channel, alerts, cluster, uiPort), signal)
-      if (error !== null) return await noteFailure(channel, cluster, error, due.slice(from))
+      const message = compose(channel, alerts, cluster, uiPort)
+      const outcome = await transport(channel.config, message, signal)
+      if (!outcome.isSent) return await noteFailure(channel, cluster, outcome.error ?? '', due.slice(from))
       log.info({ channel: channel.name, alerts: alerts.length }, 'sent a notification')
       const sent = { lastSentAt: new Date().toISOString(), alerts: deliveredEntries(alerts) }
-      await ledgers.change(channel.id, { ...sent, senderId: cluster.hostId, failure: null })
+      const undelivered = await undeliveredAfter(channel, message, outcome)
+      await ledgers.change(channel.id, { ...sent, ...undelivered, senderId: cluster.hostId, failure: null })
     }
   }
 
@@ -107,6 +131,7 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
     if (!config.enabled || senderOf(cluster, ledger) !== cluster.hostId) return
     if (config.type === 'heartbeat') return await beat(channel, cluster, ledger)
     if (performance.now() < quietUntil) return
+    await retryDeferred(channel, ledger)
     const notified = ledger.alerts
     const alerts = await parts.alerts(cluster, notified)
     const silenced = (await silences.list()).map(each => each.config)
@@ -158,11 +183,18 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, part
   return {
     async test(channel) {
       const message = compose(channel, [testAlert(channel)], await parts.cluster(), uiPort)
-      return await transport(channel.config, { ...message, isTest: true }, signal)
+      return (await transport(channel.config, { ...message, isTest: true }, signal)).error
     },
-    async sendReport(channel, content) {
-      const message = compose(channel, [], await parts.cluster(), uiPort)
-      return await transport(channel.config, { ...message, id: content.id, report: content }, signal)
+    async sendReport(channel, report) {
+      const message = { ...compose(channel, [], await parts.cluster(), uiPort), id: report.id, report }
+      const earlier = deferredReports.get(channel.id)
+      const {
+        error,
+        isSent,
+        deferred = [],
+      } = await transport(channel.config, earlier?.id === report.id ? earlier : message, signal)
+      if (deferred.length > 0) deferredReports.set(channel.id, mailOf(message, deferred))
+      return isSent && deferred.length === 0 ? null : error
     },
     async start() {
       await channels.follow(rounds.wake, { signal, log })

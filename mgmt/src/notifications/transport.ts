@@ -1,14 +1,16 @@
 import { NO_PROXY, type ProxyPort } from '../core/web/proxy.port.ts'
 import { serverOf } from './channel.rules.ts'
 import type { ChannelConfig } from './channel.schema.ts'
-import type { Message } from './message.rules.ts'
+import type { Mail } from './ledger.schema.ts'
+import { type Message, mailOf } from './message.rules.ts'
 import { sendOverHttp } from './transport.http.ts'
 import { sendOverSmtp } from './transport.smtp.ts'
+import type { Outcome } from './undelivered.rules.ts'
 
 const DEADLINE_MS = 20_000
 
-/** Resolves with null when the server has accepted the message, otherwise with the reason, for users. */
-export type Transport = (config: ChannelConfig, message: Message, signal: AbortSignal) => Promise<string | null>
+/** Never rejects. An email channel also takes a `Mail`, for some of its recipients. */
+export type Transport = (config: ChannelConfig, message: Message | Mail, signal: AbortSignal) => Promise<Outcome>
 
 export const createTransport =
   (proxies: ProxyPort): Transport =>
@@ -18,11 +20,13 @@ export const createTransport =
     setTimeout(() => late.abort(), DEADLINE_MS).unref()
     const options = { proxies: useProxy ? proxies : NO_PROXY, signal: AbortSignal.any([closing, late.signal]) }
     try {
-      if (email !== null) await sendOverSmtp({ ...config, email }, message, options)
-      else if (url !== null) await sendOverHttp({ ...config, url }, message, options)
-      return null
+      if (email !== null)
+        return await sendOverSmtp({ ...config, email }, 'to' in message ? message : mailOf(message, email.to), options)
+      if (url === null || 'to' in message) throw new Error('This channel cannot send email.')
+      await sendOverHttp({ ...config, url }, message, options)
+      return { error: null, isSent: true }
     } catch (error) {
-      if (late.signal.aborted) return `${serverOf(config)} is not responding.`
-      return error instanceof Error ? error.message : String(error)
+      const reason = error instanceof Error ? error.message : String(error)
+      return { error: late.signal.aborted ? `${serverOf(config)} is not responding.` : reason, isSent: false }
     }
   }

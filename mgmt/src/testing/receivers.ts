@@ -38,7 +38,7 @@ export async function webReceiver(tls?: { cert: string; key: string }) {
     const entry = { at: Date.now(), method, path, headers, body: await text(request).catch(() => '') }
     const isAccepted = receiver.accepts(entry)
     if (isAccepted) received.push(entry)
-    response.writeHead(isAccepted ? 200 : 503).end()
+    response.writeHead(isAccepted ? 200 : 503).end(receiver.reply(entry))
   }
   const server = tls ? createSecureServer(tls, listener) : createServer(listener)
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -48,6 +48,7 @@ export async function webReceiver(tls?: { cert: string; key: string }) {
     port,
     url: `${tls ? 'https' : 'http'}://127.0.0.1:${port}`,
     accepts: (_request: Received): boolean => true,
+    reply: (_request: Received): string => '',
     /** The accepted ones. */
     requests,
     webhooks: (path: string) =>
@@ -60,15 +61,33 @@ export async function webReceiver(tls?: { cert: string; key: string }) {
   return receiver
 }
 
+export const OAUTH_CLIENT = { tenantId: 'example.test', clientId: 'alerts', secret: 'client~secret+7' }
+export const ACCESS_TOKEN = 'access-token-of-a-test'
+
+/** Stands in for Microsoft Entra ID, and issues `ACCESS_TOKEN` to `OAUTH_CLIENT`. */
+export async function tokenServer(tls: { cert: string; key: string }) {
+  const server = await webReceiver(tls)
+  const { tenantId, clientId, secret } = OAUTH_CLIENT
+  const expected = { grant_type: 'client_credentials', client_id: clientId, client_secret: secret }
+  server.accepts = ({ path, body }) =>
+    path === `/${tenantId}/oauth2/v2.0/token` &&
+    Object.entries(expected).every(([name, value]) => new URLSearchParams(body).get(name) === value)
+  server.reply = request =>
+    JSON.stringify(
+      server.accepts(request) ? { access_token: ACCESS_TOKEN } : { error_description: 'AADSTS7000215: Bad secret' },
+    )
+  return server
+}
+
 /** By default it requires STARTTLS and `SMTP_LOGIN`. It has no mailbox `unknown`. */
 export async function mailReceiver(options: SMTPServerOptions) {
   const mails: { at: number; to: string[]; isEncrypted: boolean; content: string }[] = []
   const server = new SMTPServer({
-    ...options,
     disableReverseLookup: true,
     closeTimeout: 100,
-    onAuth({ username: user, password }, _session, done) {
-      if (user === SMTP_LOGIN.user && password === SMTP_LOGIN.password) done(null, { user })
+    onAuth({ username: user, password, accessToken }, _session, done) {
+      if (user === SMTP_LOGIN.user && (password === SMTP_LOGIN.password || accessToken === ACCESS_TOKEN))
+        done(null, { user })
       else done(new Error('Invalid login'))
     },
     onRcptTo: ({ address }, _session, done) => done(address.startsWith('unknown@') ? new Error('No such user') : null),
@@ -79,6 +98,7 @@ export async function mailReceiver(options: SMTPServerOptions) {
       mails.push({ at: Date.now(), to: envelope.rcptTo.map(({ address }) => address), isEncrypted: secure, content })
       done()
     },
+    ...options,
   })
   // A client that distrusts the certificate drops the connection.
   server.on('error', () => {})

@@ -46,6 +46,7 @@ const SuppliedSecrets = z.strictObject({
   item: Id,
   url: ChannelConfig.shape.url.unwrap().optional().meta({ writeOnly: true }),
   secret: z.string().max(1000).optional().meta({ writeOnly: true }),
+  headers: ChannelConfig.shape.headers,
   mutualSecret: z.string().max(1000).optional().meta({ writeOnly: true }),
 })
 

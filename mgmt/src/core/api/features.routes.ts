@@ -72,6 +72,8 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'update-feed': 3,
   'vmware-sources': 3,
   'vm-device-identity': 3,
+  'notification-providers': 3,
+  'plain-syslog': 3,
   'project-limits': 3,
   'vpn-endpoint-names': 3,
   'vpn-preshared-keys': 3,

@@ -1,6 +1,9 @@
 import { z } from 'zod'
 
-export const RestoreSecret = z.strictObject({ field: z.enum(['url', 'secret', 'mutualSecret']), label: z.string() })
+export const RestoreSecret = z.strictObject({
+  field: z.enum(['url', 'secret', 'mutualSecret', 'headers']),
+  label: z.string(),
+})
 export type RestoreSecret = z.infer<typeof RestoreSecret>
 
 /** A question about hardware that may differ from that of the report. */

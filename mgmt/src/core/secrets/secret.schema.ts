@@ -14,6 +14,7 @@ export const SecretType = z.enum([
   'gossip-key',
   'ldap-password',
   'mutual-chap-password',
+  'notification-headers',
   'notification-secret',
   'notification-url',
   'oidc-client-secret',

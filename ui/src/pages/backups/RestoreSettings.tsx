@@ -9,7 +9,7 @@ import { QueryError } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
-import { Input } from '../../ui/Input.tsx'
+import { Input, TextArea } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatDateTime } from '../../util/time.ts'
@@ -131,12 +131,11 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
                 setting.secrets.map(({ field, label }) => (
                   <div key={field} className="ml-6">
                     <Field label={label}>
-                      <Input
-                        type={field === 'url' ? 'url' : 'password'}
-                        autoComplete={field === 'url' ? 'off' : 'new-password'}
+                      <SecretInput
+                        field={field}
                         value={typed[setting.id]?.[field] ?? ''}
-                        onChange={event =>
-                          setTyped({ ...typed, [setting.id]: { ...typed[setting.id], [field]: event.target.value } })
+                        onChange={value =>
+                          setTyped({ ...typed, [setting.id]: { ...typed[setting.id], [field]: value } })
                         }
                       />
                     </Field>
@@ -152,4 +151,13 @@ export function RestoreSettings({ target: { id, name }, onClose }: { target: Bac
       </p>
     </FormDialog>
   )
+}
+
+type SecretProps = { field: RestoreSecret['field']; value: string; onChange: (value: string) => void }
+
+function SecretInput({ field, value, onChange }: SecretProps) {
+  if (field === 'headers') return <TextArea mono value={value} onChange={event => onChange(event.target.value)} />
+  const kind =
+    field === 'url' ? { type: 'url', autoComplete: 'off' } : { type: 'password', autoComplete: 'new-password' }
+  return <Input {...kind} value={value} onChange={event => onChange(event.target.value)} />
 }

@@ -23,16 +23,17 @@ export function ChannelDialog({ channel, onClose }: { channel?: NotificationChan
   const [draft, setDraft] = useState(draftOf(channel))
   const change = (part: Partial<Draft>) => setDraft(before => ({ ...before, ...part }))
   const edit = useGuardedEdit('notification-channels', channel)
+  const body = bodyOf(draft, channel)
   const save = useAction({
     title: 'Save the channel',
     quiet: true,
     run: () =>
       channel === undefined
-        ? api('POST', '/notification-channels', { body: { ...bodyOf(draft), type: draft.type } })
-        : edit(bodyOf(draft), ifMatch =>
+        ? api('POST', '/notification-channels', { body: { ...body, type: draft.type } })
+        : edit(body, ifMatch =>
             api('PATCH', '/notification-channels/{id}', {
               params: { id: channel.id },
-              body: bodyOf(draft),
+              body,
               ifMatch,
             }),
           ),
@@ -99,6 +100,15 @@ export function ChannelDialog({ channel, onClose }: { channel?: NotificationChan
           <Field label="CA certificate" hint="In PEM format, for a server with a private CA." error={errors.ca}>
             <TextArea mono value={draft.ca} onChange={event => change({ ca: event.target.value })} />
           </Field>
+          {draft.type === 'email' && (
+            <Field
+              label="EHLO name"
+              hint="Only if the mail server requires a certain name in the greeting."
+              error={errors['email.heloName']}
+            >
+              <Input value={draft.heloName} onChange={event => change({ heloName: event.target.value })} />
+            </Field>
+          )}
           {draft.type !== 'heartbeat' && (
             <Field
               label="Web UI address"

@@ -33,7 +33,7 @@ function Status({ status, failure, lastSentAt }: NotificationChannel['state']) {
       <StateBadge {...STATUSES[status]} />
       {failure && (
         <p className="text-ink-2">
-          {failure.message} Next attempt: {formatDateTime(failure.retryAt)}.
+          {failure.message} {failure.retryAt !== failure.since && `Next attempt: ${formatDateTime(failure.retryAt)}.`}
         </p>
       )}
       {lastSentAt && (

@@ -1,15 +1,9 @@
-import type { NotificationChannel } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
-import { CHANNEL_TYPES, type Draft, UNCHANGED } from './channel-form.ts'
-
-type Props = {
-  draft: Draft
-  channel: NotificationChannel | undefined
-  errors: Record<string, string>
-  change: (part: Partial<Draft>) => void
-}
+import { Switch } from '../../../ui/Switch.tsx'
+import { CHANNEL_TYPES, type FieldsProps, UNCHANGED } from './channel-form.ts'
+import { WebhookFields } from './WebhookFields.tsx'
 
 const ENCRYPTIONS = [
   { value: 'starttls', label: 'STARTTLS (port 587)' },
@@ -18,9 +12,12 @@ const ENCRYPTIONS = [
 ] as const
 
 /** Where a channel of the selected type sends to. */
-export function DestinationFields({ draft, channel, errors, change }: Props) {
-  const { url, secret = draft.type === 'email' && { label: 'Password', hint: '' } } = CHANNEL_TYPES[draft.type]
-  const input = (field: 'url' | 'server' | 'user' | 'from' | 'to') => (
+export function DestinationFields({ draft, channel, errors, change }: FieldsProps) {
+  const {
+    url,
+    secret = draft.type === 'email' && { label: draft.usesOAuth ? 'Client secret' : 'Password', hint: '' },
+  } = CHANNEL_TYPES[draft.type]
+  const input = (field: 'url' | 'server' | 'user' | 'from' | 'to' | 'chat' | 'tenantId' | 'clientId') => (
     <Input value={draft[field]} onChange={event => change({ [field]: event.target.value })} />
   )
   const secretField = secret && (
@@ -44,6 +41,12 @@ export function DestinationFields({ draft, channel, errors, change }: Props) {
           {input('url')}
         </Field>
         {secretField}
+        {draft.type === 'telegram' && (
+          <Field label="Chat ID" hint="Add the bot to the chat first." error={errors.chat}>
+            {input('chat')}
+          </Field>
+        )}
+        {draft.type === 'webhook' && <WebhookFields draft={draft} channel={channel} errors={errors} change={change} />}
       </>
     )
   const recipientError = Object.entries(errors).find(([path]) => path.startsWith('email.to'))?.[1]
@@ -55,7 +58,28 @@ export function DestinationFields({ draft, channel, errors, change }: Props) {
       <Field label="Encryption" error={errors['email.security']}>
         <Select value={draft.security} options={ENCRYPTIONS} onChange={security => change({ security })} />
       </Field>
-      <Field label="User name" hint="Only if the server requires a login." error={errors['email.user']}>
+      <div className="sm:col-span-2">
+        <Switch
+          label="Log in to Microsoft 365 with OAuth"
+          checked={draft.usesOAuth}
+          onChange={usesOAuth => change({ usesOAuth, server: draft.server || (usesOAuth ? 'smtp.office365.com' : '') })}
+        />
+      </div>
+      {draft.usesOAuth && (
+        <>
+          <Field label="Directory (tenant) ID" error={errors['email.oauth.tenantId']}>
+            {input('tenantId')}
+          </Field>
+          <Field label="Application (client) ID" error={errors['email.oauth.clientId']}>
+            {input('clientId')}
+          </Field>
+        </>
+      )}
+      <Field
+        label="User name"
+        hint={draft.usesOAuth ? 'The mailbox, if it differs from the sender.' : 'Only if the server requires a login.'}
+        error={errors['email.user']}
+      >
         {input('user')}
       </Field>
       {secretField}

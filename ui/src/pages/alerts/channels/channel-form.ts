@@ -10,9 +10,24 @@ export const CHANNEL_TYPES: Record<Config['type'], { label: string; url?: Labell
     label: 'Microsoft Teams',
     url: { label: 'Webhook URL', hint: 'The URL of a Teams workflow that posts webhook requests to a channel.' },
   },
+  discord: { label: 'Discord', url: { label: 'Webhook URL', hint: 'From the integrations of a Discord channel.' } },
+  mattermost: { label: 'Mattermost', url: { label: 'Webhook URL', hint: 'The URL of an incoming webhook.' } },
+  telegram: {
+    label: 'Telegram',
+    url: { label: 'Bot API server', hint: 'Optional. Only if you run your own.' },
+    secret: { label: 'Bot token', hint: 'From BotFather.' },
+  },
+  gotify: {
+    label: 'Gotify',
+    url: { label: 'Server URL', hint: 'For example https://gotify.example.org' },
+    secret: { label: 'Application token', hint: 'From the Apps page of Gotify.' },
+  },
   pagerduty: {
     label: 'PagerDuty',
-    url: { label: 'Integration URL', hint: 'Shown with the key, for example https://events.pagerduty.com/v2/enqueue' },
+    url: {
+      label: 'Integration URL',
+      hint: 'Optional. For the EU region, enter https://events.eu.pagerduty.com/v2/enqueue',
+    },
     secret: { label: 'Integration key', hint: 'From an Events API v2 integration of your service.' },
   },
   ntfy: {
@@ -22,8 +37,11 @@ export const CHANNEL_TYPES: Record<Config['type'], { label: string; url?: Labell
   },
   webhook: {
     label: 'Webhook',
-    url: { label: 'Webhook URL', hint: 'Receives a POST request with JSON.' },
-    secret: { label: 'Signing secret', hint: 'At least 16 characters. The receiver uses it to verify requests.' },
+    url: { label: 'Webhook URL', hint: 'Receives a POST request.' },
+    secret: {
+      label: 'Signing secret',
+      hint: 'At least 16 characters, to verify requests. Optional with a custom body or headers.',
+    },
   },
   heartbeat: {
     label: 'Heartbeat',
@@ -48,7 +66,7 @@ const NEW: Config = {
 }
 
 export function draftOf(channel: NotificationChannel | undefined) {
-  const { email, ca, uiUrl, intervalSeconds, ...config } = channel?.config ?? NEW
+  const { email, ca, uiUrl, intervalSeconds, template, chat = '', ...config } = channel?.config ?? NEW
   return {
     ...config,
     name: channel?.name ?? '',
@@ -62,9 +80,25 @@ export function draftOf(channel: NotificationChannel | undefined) {
     user: email?.user ?? '',
     from: email?.from ?? '',
     to: email?.to.join(', ') ?? '',
+    heloName: email?.heloName ?? '',
+    usesOAuth: email?.oauth !== undefined,
+    tenantId: email?.oauth?.tenantId ?? '',
+    clientId: email?.oauth?.clientId ?? '',
+    chat,
+    format: template?.format ?? ('standard' as const),
+    body: template?.body ?? '',
+    hasHeaders: channel?.state.hasHeaders ?? false,
+    headers: '',
   }
 }
 export type Draft = ReturnType<typeof draftOf>
+
+export interface FieldsProps {
+  draft: Draft
+  channel: NotificationChannel | undefined
+  errors: Record<string, string>
+  change: (part: Partial<Draft>) => void
+}
 
 /** Addresses may be separated by commas, semicolons or spaces, and pasted with their display names. */
 function recipients(text: string): string[] {
@@ -72,15 +106,47 @@ function recipients(text: string): string[] {
   return parts.flatMap(part => (part.includes('<') ? [part] : part.split(/\s+/))).filter(part => part !== '')
 }
 
-/** Without the type, which cannot change, and without the secrets that are to be kept. */
-export function bodyOf({ type, url, secret, server, security, user, from, to, ...draft }: Draft) {
+function emailOf(draft: Draft, before: Config['email'] | undefined) {
+  const { server, security, user, from, heloName, tenantId, clientId } = draft
   return {
-    ...draft,
+    server,
+    security,
+    user,
+    from,
+    to: recipients(draft.to),
+    ...(heloName.trim() !== '' && { heloName }),
+    ...(draft.usesOAuth && { oauth: { ...before?.oauth, tenantId, clientId } }),
+  }
+}
+
+/** Leaves out what was never set, because these fields require feature level 3. */
+function webhookOf({ format, body, hasHeaders, headers }: Draft, channel: NotificationChannel | undefined) {
+  const template = format === 'standard' ? null : { format, body }
+  const changesHeaders = hasHeaders ? headers.trim() !== '' : channel?.state.hasHeaders
+  return {
+    ...((template ?? channel?.config.template) && { template }),
+    ...(changesHeaders && { headers: hasHeaders ? headers : '' }),
+  }
+}
+
+/** Without the type, which cannot change, and without the secrets that are to be kept. */
+export function bodyOf(draft: Draft, channel: NotificationChannel | undefined) {
+  const { type, url, secret, chat, name, enabled, minSeverity, tags, sendResolved, useProxy } = draft
+  const isAnonymous = type === 'email' && !draft.usesOAuth && draft.user.trim() === ''
+  return {
+    name,
+    enabled,
+    minSeverity,
+    tags,
+    sendResolved,
+    useProxy,
     ca: draft.ca.trim() || null,
     uiUrl: draft.uiUrl.trim() || null,
     intervalSeconds: Number(draft.intervalSeconds),
-    email: type === 'email' ? { server, security, user, from, to: recipients(to) } : null,
+    email: type === 'email' ? emailOf(draft, channel?.config.email) : null,
+    ...(type === 'webhook' && webhookOf(draft, channel)),
+    ...(type === 'telegram' && { chat }),
     ...(url.trim() !== '' && { url }),
-    ...((secret !== '' || (type === 'email' && user.trim() === '')) && { secret }),
+    ...((secret !== '' || isAnonymous) && { secret }),
   }
 }

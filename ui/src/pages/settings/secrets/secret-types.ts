@@ -54,6 +54,7 @@ export const SECRET_TYPES: Record<SecretInfo['type'], Description> = {
   'gossip-key': { label: 'Gossip key', user: 'Cluster', action: 'Replaced by key rotation' },
   'ldap-password': { label: 'Bind password', user: 'LDAP', ...setting('ldap') },
   'mutual-chap-password': { label: 'Mutual CHAP password', ...iscsi },
+  'notification-headers': { label: 'Webhook headers', ...channel },
   'notification-secret': { label: 'Password or token', ...channel },
   'notification-url': { label: 'URL', ...channel },
   'oidc-client-secret': { label: 'Client secret', user: 'Single sign-on', ...setting('single-sign-on') },
