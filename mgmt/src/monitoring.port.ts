@@ -3,6 +3,7 @@ import type { AlertRule } from './alerts/custom/alert-rule.schema.ts'
 import type { Problem } from './alerts/problems.rules.ts'
 import type { Certificate } from './auth/auth.schema.ts'
 import type { SamlStatus } from './auth/saml/saml.schema.ts'
+import type { Inventory } from './backups/jobs/job.rules.ts'
 import type { Cluster } from './cluster/cluster.schema.ts'
 import type { Bmc } from './cluster/failover/bmc/bmc.schema.ts'
 import type { PoolFencing } from './cluster/failover/storage/storage-fencing.schema.ts'
@@ -100,6 +101,7 @@ export interface MonitoringPort {
   keys(): Promise<{ isRotationInterrupted: boolean; hasUnreadableSecrets: boolean }>
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>
+  backupInventory(): Promise<Inventory>
   alertRules(): Promise<AlertRule[]>
   channels(): Promise<NotificationChannel[]>
   /** Newest first. */

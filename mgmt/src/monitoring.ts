@@ -65,6 +65,7 @@ export const monitoringPort = (
     ...(await features().backups.service.problems()),
     ...(await features().standbys.service.problems()),
   ],
+  backupInventory: () => features().backups.service.inventory(),
   alertRules: async () => await readKind(store, alertRuleKind).list(),
   channels: async () => await features().notifications.service.list(),
   failedTasks: () =>

@@ -45,6 +45,7 @@ import { createRotation } from './usb/rotation.ts'
 export interface Backups extends RepositoryPort, CatalogPort {
   /** The problems of the whole installation, from the store alone. */
   problems(): Promise<Problem[]>
+  inventory: BackupStore['inventory']
   /** Starts the tasks that are due. */
   tick(): Promise<void>
   findBackup: BackupService['require']
@@ -118,6 +119,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
         return { targetName: target.name, backups: await (reread ? catalog.reread : catalog.of)(target) }
       },
       problems: () => problemsIn(store),
+      inventory: store.inventory,
       tick: scheduler.tick,
       findBackup: backups.require,
       fileRestores: files,

@@ -1,6 +1,7 @@
-import type { Alert } from '../alerts/alert.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import type { HostCounters, VmCounters } from '../monitoring.port.ts'
+import { isSilenced, silenceStatus, type TaggedAlert } from '../notifications/delivery.rules.ts'
+import type { SilenceConfig } from '../notifications/silence.schema.ts'
 import type { Pool } from '../storage/storage.schema.ts'
 import { PowerState, type Vm } from '../vms/vm.schema.ts'
 import type { Family, Sample } from './exposition.rules.ts'
@@ -121,30 +122,42 @@ export const poolFamilies = (pools: readonly (Pool & { growthBytesPerDay: number
     ],
   )
 
-/** Active alerts of the whole cluster. There is always a value, so that rules can compare it. */
-export const alertFamilies = (alerts: readonly Alert[]): Family[] => [
-  {
-    name: `${PREFIX}_alerts`,
-    type: 'gauge',
-    help: 'Active alerts of the cluster that are not acknowledged.',
-    samples: (['info', 'warning', 'critical'] as const).map(severity => ({
-      labels: { severity },
-      value: alerts.filter(each => each.severity === severity && each.endedAt === null && each.acknowledged === null)
-        .length,
-    })),
-  },
-  {
-    name: `${PREFIX}_alert_info`,
-    type: 'gauge',
-    help: 'Each active alert of the cluster: 1, or 0 once it is acknowledged.',
-    samples: alerts
-      .filter(({ endedAt }) => endedAt === null)
-      .map(({ id, kind, severity, title, resource, acknowledged }) => ({
-        labels: { id, kind, severity, title, resource_kind: resource.kind, resource: resource.name },
-        value: Number(acknowledged === null),
+/** Active alerts of the whole cluster. There is always a count, so that rules can compare it. */
+export function alertFamilies(
+  alerts: readonly TaggedAlert[],
+  silences: readonly SilenceConfig[],
+  now: number,
+): Family[] {
+  const needsAttention = (alert: TaggedAlert) => alert.acknowledged === null && !isSilenced(alert, silences, now)
+  const all = alerts.map(of => {
+    const { id, kind, severity, title, resource } = of
+    return { labels: { id, kind, severity, title, resource_kind: resource.kind, resource: resource.name }, of }
+  })
+  return [
+    {
+      name: `${PREFIX}_alerts`,
+      type: 'gauge',
+      help: 'Active alerts of the cluster that are neither acknowledged nor silenced.',
+      samples: (['info', 'warning', 'critical'] as const).map(severity => ({
+        labels: { severity },
+        value: alerts.filter(each => each.severity === severity && needsAttention(each)).length,
       })),
-  },
-]
+    },
+    ...families('alert', all, [
+      ['info', 'Each active alert: 1, or 0 while it is acknowledged or silenced.', of => Number(needsAttention(of))],
+      ['silenced', 'Whether a silence covers the alert.', of => Number(isSilenced(of, silences, now))],
+    ]),
+    {
+      name: `${PREFIX}_silences`,
+      type: 'gauge',
+      help: 'Silences that are in effect or scheduled.',
+      samples: ['active', 'scheduled'].map(status => ({
+        labels: { status },
+        value: silences.filter(silence => silenceStatus(silence, now) === status).length,
+      })),
+    },
+  ]
+}
 
 export const buildFamily = (version: string): Family => ({
   name: `${PREFIX}_build_info`,

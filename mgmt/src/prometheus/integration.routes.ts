@@ -4,11 +4,12 @@ import type { Routes } from '../core/api/http.ts'
 import { alertingRules } from './alerting.rules.ts'
 import { dashboard } from './dashboards.rules.ts'
 import { DashboardParams, PrometheusTargets, TargetQuery } from './prometheus.schema.ts'
+import { zabbixTemplate } from './zabbix.rules.ts'
 
 const tags = ['alerts']
 const config = { permission: 'hosts:read', servedBy: 'any' } as const
 
-/** Service discovery, and the files that set up Prometheus and Grafana. */
+/** Service discovery, and the files that set up Prometheus, Grafana and Zabbix. */
 export const integrationRoutes =
   (targets: (domain: string | undefined) => Promise<PrometheusTargets>): Routes =>
   api => {
@@ -39,6 +40,21 @@ export const integrationRoutes =
         },
       },
       async (_request, reply) => reply.type('application/yaml').send(stringify(alertingRules(), { lineWidth: 0 })),
+    )
+    api.get(
+      '/metrics/zabbix-template',
+      {
+        config,
+        schema: {
+          operationId: 'getZabbixTemplate',
+          tags,
+          summary: 'Download a template for Zabbix',
+          produces: ['application/yaml'],
+          response: { 200: z.string() },
+        },
+      },
+      async (_request, reply) =>
+        reply.type('application/yaml').send(stringify(zabbixTemplate(), { lineWidth: 0, version: '1.1' })),
     )
     api.get(
       '/metrics/dashboards/:dashboard',

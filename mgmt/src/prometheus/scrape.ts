@@ -1,11 +1,18 @@
 import { projectKind } from '../access/projects/project.kind.ts'
+import { jobKind } from '../backups/backup.kind.ts'
 import type { Core } from '../core/api/ports.ts'
 import { projectIdOf } from '../core/api/project-id.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
+import { openRecords } from '../core/kinds/record-store.ts'
+import { usedByEach } from '../core/quotas/allocations.ts'
+import { quotaRecordOf } from '../core/quotas/quota.kind.ts'
+import { QuotaLimits } from '../core/quotas/quota.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import { pressureOf } from '../insights/pressure.rules.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
+import { silenceKind } from '../notifications/notification.kind.ts'
 import { volumeKind } from '../storage/storage.kind.ts'
+import { vmKind } from '../vms/vm.kind.ts'
 import type { Vm } from '../vms/vm.schema.ts'
 import { cephFamilies, clusterFamilies } from './cluster-families.rules.ts'
 import { exposition } from './exposition.rules.ts'
@@ -13,6 +20,33 @@ import { alertFamilies, buildFamily, hostFamilies, poolFamilies, vmFamilies } fr
 import type { MachineDriver } from './machine.driver.ts'
 import { healthFamilies, machineFamilies } from './machine-families.rules.ts'
 import { slowReadings } from './slow-readings.ts'
+import { backupFamilies, projectFamilies } from './workload-families.rules.ts'
+
+async function quotasIn(store: Core['store']) {
+  const usedBy = await usedByEach(store)
+  const withQuota = async ({ id, name }: { id: string; name: string }) => {
+    const limits = await openRecords(store, quotaRecordOf(id)).get(id)
+    return { id, name, config: limits?.value ?? QuotaLimits.parse({}), state: usedBy(id) }
+  }
+  return await Promise.all((await readKind(store, projectKind).list()).map(withQuota))
+}
+
+async function alertsIn(store: Core['store'], port: MonitoringPort) {
+  const vms = readKind(store, vmKind)
+  const active = port.alerts().filter(({ endedAt }) => endedAt === null)
+  const tagged = active.map(async alert => {
+    const vm = alert.resource.kind === 'vms' ? await vms.get(alert.resource.id) : undefined
+    return { ...alert, tags: vm?.config.tags ?? [] }
+  })
+  const silences = (await readKind(store, silenceKind).list()).map(({ config }) => config)
+  return alertFamilies(await Promise.all(tagged), silences, Date.now())
+}
+
+async function backupsIn(store: Core['store'], port: MonitoringPort) {
+  const jobs = await readKind(store, jobKind).list()
+  const hostIds = port.hosts().map(({ id }) => id)
+  return jobs.length === 0 ? [] : backupFamilies(jobs, await port.backupInventory(), hostIds, Date.now())
+}
 
 /** The text of `/metrics`. */
 export function createScrape(
@@ -70,7 +104,9 @@ export function createScrape(
       ...poolFamilies(pools.map(pool => ({ ...pool, ...port.poolTrend(pool.id) }))),
       ...cephFamilies(await Promise.all(onCeph.map(async pool => ({ pool, ceph: await slow.ceph(pool.id) })))),
       ...clusterFamilies(await port.cluster()),
-      ...alertFamilies(port.alerts()),
+      ...(await alertsIn(core.store, port)),
+      ...(await backupsIn(core.store, port)),
+      ...projectFamilies(await quotasIn(core.store)),
     ])
   }
 }

@@ -1215,7 +1215,7 @@ export type ChannelTestResult = {
   error: string | null
 }
 
-export type ChannelType = 'email' | 'webhook' | 'slack' | 'teams' | 'pagerduty' | 'ntfy' | 'heartbeat'
+export type ChannelType = 'email' | 'webhook' | 'slack' | 'teams' | 'pagerduty' | 'ntfy' | 'heartbeat' | 'discord' | 'telegram' | 'gotify' | 'mattermost'
 
 export type CloudImage = {
   /** suggested for the image */
@@ -1417,6 +1417,7 @@ export type DeliveryFailure = {
   message: string
   since: string
   attempts: number
+  /** equal to `since` when a recipient was refused permanently */
   retryAt: string
 }
 
@@ -1513,6 +1514,15 @@ export type EffectiveAccessList = {
   nextPage?: string | undefined
 }
 
+export type EmailOAuth = {
+  tenantId: string
+  clientId: string
+  /** the login server of a national cloud; https://login.microsoftonline.com by default */
+  authority?: string | undefined
+  /** https://outlook.office365.com/.default by default */
+  scope?: string | undefined
+}
+
 export type EmailSettings = {
   /** the default port is 587 for `starttls`, 465 for `tls` and 25 for `none` */
   server: string
@@ -1520,6 +1530,10 @@ export type EmailSettings = {
   user?: string | undefined
   from: string
   to: string[]
+  /** the name in the EHLO greeting; by default the full name or the address of the host */
+  heloName?: string | undefined
+  /** logs in to Microsoft 365; `secret` is the client secret */
+  oauth?: EmailOAuth | undefined
 }
 
 export type EncryptedPool = {
@@ -1759,7 +1773,10 @@ export type ForwardConfig = {
   enabled: boolean
   /** A name or an address; a port given with it takes precedence */
   server: string
+  /** 6514 is reserved for TLS: with `tcp` and `udp`, it becomes 514 */
   port: number
+  /** `tls` when absent; the others require level 3 */
+  protocol?: SyslogProtocol | undefined
   /** Entries of this severity and above are sent */
   priority: number
   /** CA certificates (PEM) that must have issued the certificate of the server; null: public CAs */
@@ -1770,7 +1787,10 @@ export type ForwardConfigInput = {
   enabled: boolean
   /** A name or an address; a port given with it takes precedence */
   server: string
+  /** 6514 is reserved for TLS: with `tcp` and `udp`, it becomes 514 */
   port?: number | undefined
+  /** `tls` when absent; the others require level 3 */
+  protocol?: SyslogProtocol | undefined
   /** Entries of this severity and above are sent */
   priority?: number | undefined
   /** CA certificates (PEM) that must have issued the certificate of the server; null: public CAs */
@@ -3735,12 +3755,17 @@ export type NotificationChannel = {
     ca: string | null
     /** base of links in messages; null for the sending host */
     uiUrl: string | null
+    /** replaces the standard body of a webhook */
+    template?: WebhookTemplate | null | undefined
+    /** the ID of a Telegram chat */
+    chat?: string | undefined
   }
   state: {
     status: 'disabled' | 'unused' | 'healthy' | 'failing'
     /** host and port that messages go to */
     server: string
     hasSecret: boolean
+    hasHeaders: boolean
     /** the host that sends the next message */
     senderHostId: string
     /** tests and heartbeats are not recorded */
@@ -3768,9 +3793,15 @@ export type NotificationChannelCreate = {
   ca?: string | null | undefined
   /** base of links in messages; null for the sending host */
   uiUrl?: string | null | undefined
-  /** required for all types except `email` */
+  /** replaces the standard body of a webhook */
+  template?: WebhookTemplate | null | undefined
+  /** the ID of a Telegram chat */
+  chat?: string | undefined
+  /** additional headers of a webhook, one "Name: value" on each line; requires level 3 */
+  headers?: string | undefined
+  /** required for all types except `email`, `pagerduty` and `telegram` */
   url?: string | null | undefined
-  /** SMTP password, signing secret of a webhook, PagerDuty integration key or ntfy access token */
+  /** SMTP password or client secret, signing secret of a webhook, or the key or token of the provider */
   secret?: string | undefined
 }
 
@@ -3796,10 +3827,16 @@ export type NotificationChannelUpdate = {
   ca?: string | null | undefined
   /** base of links in messages; null for the sending host */
   uiUrl?: string | null | undefined
-  /** required for all types except `email` */
+  /** replaces the standard body of a webhook */
+  template?: WebhookTemplate | null | undefined
+  /** the ID of a Telegram chat */
+  chat?: string | undefined
+  /** required for all types except `email`, `pagerduty` and `telegram` */
   url?: string | null | undefined
-  /** SMTP password, signing secret of a webhook, PagerDuty integration key or ntfy access token */
+  /** SMTP password or client secret, signing secret of a webhook, or the key or token of the provider */
   secret?: string | undefined
+  /** additional headers of a webhook, one "Name: value" on each line; requires level 3 */
+  headers?: string | undefined
 }
 
 export type NvmeDiscovery = {
@@ -4690,7 +4727,7 @@ export type RestoreChoice = {
 }
 
 export type RestoreSecret = {
-  field: 'url' | 'secret' | 'mutualSecret'
+  field: 'url' | 'secret' | 'mutualSecret' | 'headers'
   label: string
 }
 
@@ -5069,7 +5106,7 @@ export type SecretInfoList = {
   nextPage?: string | undefined
 }
 
-export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vpn-preshared-keys' | 'vpn-private-key'
+export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vpn-preshared-keys' | 'vpn-private-key'
 
 export type SecurityGroup = {
   /** Resource identifier (UUID) */
@@ -5304,6 +5341,8 @@ export type SettingsRestore = {
     item: string
     url?: string | undefined
     secret?: string | undefined
+    /** additional headers of a webhook, one "Name: value" on each line; requires level 3 */
+    headers?: string | undefined
     mutualSecret?: string | undefined
   }> | undefined
   /** for the choices of the items that have no default, or another option */
@@ -5820,6 +5859,8 @@ export type SupportBundle = {
 export type SupportBundles = {
   items: SupportBundle[]
 }
+
+export type SyslogProtocol = 'tls' | 'tcp' | 'udp'
 
 export type SystemIdentity = {
   uuid: string
@@ -7226,6 +7267,13 @@ export type VpnUpdate = {
 
 export type Watchdog = 'reset' | 'poweroff' | 'pause' | 'none'
 
+export type WebhookTemplate = {
+  /** decides the content type and the escaping */
+  format: 'json' | 'form' | 'xml' | 'text'
+  /** with placeholders in double braces: subject, text, severity, url, source, sender and id */
+  body: string
+}
+
 export type Weekday = 'sunday' | 'monday' | 'tuesday' | 'wednesday' | 'thursday' | 'friday' | 'saturday'
 
 export type WipeDisk = {
@@ -8162,6 +8210,10 @@ export interface Operations {
         targets: string[]
         labels: Record<string, string>
       }>
+    }
+    '/metrics/zabbix-template': {
+      request: unknown
+      response: Blob
     }
     '/monitoring/heat-maps/hosts': {
       request: {

@@ -53,8 +53,14 @@ async function storageClaims(store: Store): Promise<Allocation[]> {
     .map(({ projectId, bytes }) => ({ projectId, amounts: { storageGiB: bytes / 2 ** 30 } }))
 }
 
+/** Reads all resources once, for the totals of any number of projects. */
+export async function usedByEach(store: Store, items: readonly QuotaItem[] = QUOTA_ITEMS) {
+  const all = [...(await allocations(store, items)), ...(await storageClaims(store))]
+  return (projectId: string) => totalOf(all, projectId)
+}
+
 export const usedBy = async (store: Store, projectId: string, items: readonly QuotaItem[] = QUOTA_ITEMS) =>
-  totalOf([...(await allocations(store, items)), ...(await storageClaims(store))], projectId)
+  (await usedByEach(store, items))(projectId)
 
 /** What follows a resource to another project, such as the snapshots of a VM. */
 async function dependantsOf(store: Store, collection: string, id: string): Promise<Amounts> {

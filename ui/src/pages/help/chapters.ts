@@ -118,6 +118,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'metrics',
       'slow-vms',
       'prometheus',
+      'zabbix',
       'logs',
       'hardware-health',
       'troubleshooting',

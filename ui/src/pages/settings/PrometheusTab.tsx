@@ -9,6 +9,7 @@ const FILES = [
   { label: 'Grafana dashboard: cluster', path: 'dashboards/cluster', name: 'limiquantix-cluster.json' },
   { label: 'Grafana dashboard: hosts', path: 'dashboards/hosts', name: 'limiquantix-hosts.json' },
   { label: 'Grafana dashboard: virtual machines', path: 'dashboards/vms', name: 'limiquantix-vms.json' },
+  { label: 'Zabbix template', path: 'zabbix-template', name: 'limiquantix-zabbix.yaml' },
 ]
 
 const configuration = (origin: string) => `rule_files: [limiquantix-rules.yml]

@@ -13,7 +13,7 @@ export const SETTINGS_TABS = [
   { id: 'certificate', label: 'Certificate', group: 'Security', words: 'tls ssl https acme' },
   { id: 'secrets', label: 'Secrets', group: 'Security', words: 'key rotation' },
   { id: 'downloads', label: 'Downloads', group: 'Connections', words: 'http proxy update feed' },
-  { id: 'prometheus', label: 'Prometheus', group: 'Connections', words: 'metrics grafana' },
+  { id: 'prometheus', label: 'Prometheus', group: 'Connections', words: 'metrics grafana zabbix' },
 ] as const
 export type SettingsTab = (typeof SETTINGS_TABS)[number]['id']
 
