@@ -11,6 +11,7 @@ import type { FailoverCapacity } from './cluster/placement/failover-capacity.sch
 import type { Metrics } from './core/api/common.schema.ts'
 import type { VM_SERIES } from './core/metrics/series.rules.ts'
 import type { Task } from './core/tasks/task.schema.ts'
+import type { ComponentHealth } from './host/hardware/component-health.schema.ts'
 import type { InventoryDisk } from './host/hardware/inventory.schema.ts'
 import type { HostMirror } from './host/mirror/mirror.schema.ts'
 import type { HostNvme } from './host/nvme/nvme.schema.ts'
@@ -81,6 +82,7 @@ export interface MonitoringPort {
   /** The cluster of disks behind a pool. */
   disksOfPool(poolId: string): Promise<CephCluster>
   diskHealth(hostId: string): Promise<InventoryDisk[]>
+  componentHealth(hostId: string): Promise<ComponentHealth>
   mirror(hostId: string): Promise<HostMirror>
   nvme(hostId: string): Promise<HostNvme>
   time(hostId: string): Promise<TimeState>

@@ -41,6 +41,7 @@ export const monitoringPort = (
   poolTrend: poolId => features().insights.service.trend(poolId),
   disksOfPool: async poolId => await features().storage.service.poolClusters.get(poolId),
   diskHealth: async hostId => (await features().hardware.service.get(hostId)).disks,
+  componentHealth: hostId => features().hardware.service.components(hostId),
   mirror: async hostId => await features().mirror.service.get(hostId),
   nvme: hostId => features().nvme.service.get(hostId),
   time: async hostId => (await features().time.service.get(hostId)).settings.state,

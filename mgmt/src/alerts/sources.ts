@@ -5,6 +5,7 @@ import type { Host } from '../host/overview/host.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
 import type { AlertKind } from './alert.schema.ts'
 import { commitProblems, pathProblems } from './cluster-health.rules.ts'
+import { componentProblems } from './components.rules.ts'
 import { EVENT_SECONDS } from './conditions.rules.ts'
 import { hostRules, poolRules, vmRules } from './custom/rule-sources.ts'
 import {
@@ -59,6 +60,11 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
       kinds: ['disk'],
       every: 60 * MINUTE,
       check: async () => problems.diskProblems(host, await port.diskHealth(id)),
+    },
+    'hardware health': {
+      kinds: ['service', 'disk'],
+      every: 5 * MINUTE,
+      check: async () => componentProblems(host, await port.componentHealth(id)),
     },
     time: {
       kinds: ['time'],

@@ -17,7 +17,11 @@ import {
 } from '../../system/machine/sys.ts'
 import { listUsbDevices } from '../../system/machine/usb.ts'
 import { nicFirmware } from '../../system/network/ethtool.ts'
-import type { InventoryDriver } from './inventory.driver.ts'
+import type { SmartReport } from '../../system/disks/smartctl.parse.ts'
+import { readRaidMembers } from '../../system/disks/smartctl.raid.ts'
+import { readBmcSensors } from '../../system/machine/bmc-sensors.ts'
+import { readMemoryErrors } from '../../system/machine/edac.ts'
+import type { ComponentDriver, InventoryDriver } from './inventory.driver.ts'
 import type { Inventory, InventoryDisk } from './inventory.schema.ts'
 
 /** Reading SMART data wakes some disks and takes seconds on others, so reports are reused for a while. */
@@ -34,6 +38,10 @@ async function withHealth(disk: BlockDisk): Promise<InventoryDisk> {
     const health = { ...NO_REPORT, checkedAt: null, problem: 'The disk could not be queried' }
     return { ...disk, firmware, health }
   }
+  return withReport(disk, report, firmware)
+}
+
+function withReport(disk: BlockDisk, report: SmartReport, firmware = ''): InventoryDisk {
   const { firmware: diskFirmware, at, ...health } = report
   const checkedAt = at === null ? null : new Date(at * 1000).toISOString()
   return { ...disk, firmware: firmware || (diskFirmware ?? ''), health: { ...health, checkedAt } }
@@ -88,4 +96,16 @@ export function createLinuxInventoryDriver(): InventoryDriver {
       }
     },
   }
+}
+
+export const linuxComponents: ComponentDriver = {
+  bmcSensors: readBmcSensors,
+  memoryErrors: () => readMemoryErrors(),
+  async raidDisks() {
+    const members = await readRaidMembers()
+    if (members.length === 0) return []
+    // The inventory already has the disks that a controller passes through.
+    const listed = new Set((await listDisks()).flatMap(({ serial }) => serial || []))
+    return members.filter(({ disk }) => !listed.has(disk.serial)).map(({ disk, report }) => withReport(disk, report))
+  },
 }

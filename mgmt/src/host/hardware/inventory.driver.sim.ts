@@ -1,6 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { FunctionsDriver } from './functions.driver.ts'
-import type { InventoryDriver } from './inventory.driver.ts'
+import type { ComponentDriver, InventoryDriver } from './inventory.driver.ts'
 import { simulatedInventory } from './sim-machine.ts'
 
 export interface SimInventoryOptions {
@@ -28,4 +28,15 @@ export function createSimInventoryDriver(options: SimInventoryOptions): Inventor
       return inventory
     },
   }
+}
+
+export const simComponents: ComponentDriver = {
+  bmcSensors: async () => [
+    { name: 'PS1 Status', kind: 'power', status: 'ok', reading: 'Presence detected' },
+    { name: 'PS2 Status', kind: 'power', status: 'ok', reading: 'Presence detected' },
+    { name: 'FAN1', kind: 'fan', status: 'ok', reading: '5400 RPM' },
+    { name: 'FAN2', kind: 'fan', status: 'ok', reading: '5520 RPM' },
+  ],
+  memoryErrors: async () => [0, 1, 2, 3].map(channel => ({ label: `mc#0csrow#0channel#${channel}`, corrected: 0, uncorrected: 0 })),
+  raidDisks: async () => [],
 }

@@ -1,3 +1,4 @@
+import type { BmcSensor, MemoryErrors } from './component-health.schema.ts'
 import type { InventoryDisk, TemperatureSensor } from './inventory.schema.ts'
 
 type Judgement = { tone: 'ok' | 'warn' | 'bad' | 'neutral'; label: string }
@@ -21,4 +22,23 @@ export function judgeSensor({ celsius, highCelsius, criticalCelsius }: Temperatu
   if (criticalCelsius !== null && celsius >= criticalCelsius) return { tone: 'bad', label: 'Critical' }
   if (highCelsius !== null && highCelsius > 0 && celsius >= highCelsius) return { tone: 'warn', label: 'Too hot' }
   return { tone: 'ok', label: 'Normal' }
+}
+
+export const SENSOR_KINDS: Record<BmcSensor['kind'], string> = {
+  power: 'Power supply',
+  fan: 'Fan',
+  temperature: 'Temperature',
+  voltage: 'Voltage',
+  memory: 'Memory',
+  disk: 'Disk',
+  other: 'Hardware',
+}
+
+/** A healthy module has a corrected error now and then. */
+const MANY_CORRECTED = 25
+
+export function judgeMemory({ corrected, uncorrected }: MemoryErrors): Judgement {
+  const errors = (count: number, kind: string) => `${count} ${kind} ${count === 1 ? 'error' : 'errors'}`
+  if (uncorrected > 0) return { tone: 'bad', label: errors(uncorrected, 'uncorrected') }
+  return { tone: corrected >= MANY_CORRECTED ? 'warn' : 'ok', label: errors(corrected, 'corrected') }
 }

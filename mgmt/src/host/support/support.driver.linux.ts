@@ -10,10 +10,16 @@ const JOURNAL = ['--no-pager', '--quiet', '--output=short-iso-precise', '--lines
 const VIRSH = ['--quiet', '--connect', 'qemu:///system']
 const COLUMNS = 'NAME,TYPE,SIZE,MODEL,SERIAL,TRAN,ROTA,FSTYPE,LABEL,PARTLABEL,UUID,MOUNTPOINTS'
 
+/** The last lines of each file that find(1) selects, below its name. */
+const tails = (lines: number, ...selection: string[]) =>
+  ['find', ...selection, '-type', 'f', '-exec', 'tail', '--verbose', `--lines=${lines}`, '{}', '+'] as const
+
 /** One command per source. libvirt only includes secrets in a definition on request. */
 const COMMANDS: Record<Exclude<Source, 'domain-definitions'>, readonly [string, ...string[]]> = {
   'journal-of-this-boot': ['journalctl', '--boot=0', ...JOURNAL],
   'journal-of-the-boot-before': ['journalctl', '--boot=-1', ...JOURNAL],
+  // systemd-pstore moves the records there at the next boot, and creates its directory only then.
+  'kernel-crashes': tails(2_000, '/var/lib/systemd', '-path', '*/pstore/*'),
   release: ['cat', '/usr/lib/os-release', '/proc/version'],
   units: ['systemctl', 'list-units', '--all', '--plain', '--no-pager'],
   disks: ['lsblk', '--json', '--bytes', '--output', COLUMNS],
@@ -27,6 +33,8 @@ const COMMANDS: Record<Exclude<Source, 'domain-definitions'>, readonly [string, 
   switches: ['ovs-vsctl', '--timeout=10', 'show'],
   firewall: ['nft', 'list', 'ruleset'],
   domains: ['virsh', ...VIRSH, 'list', '--all'],
+  // libvirt encrypts the secrets on QEMU's command line with a key that it does not log.
+  'qemu-logs': tails(300, '/var/log/libvirt/qemu', '-name', '*.log'),
 }
 
 /** Definitions of all domains, concatenated. */

@@ -4,6 +4,7 @@ import type { SupportData } from '../../core/api/ports.ts'
 export const SOURCES = [
   'journal-of-this-boot',
   'journal-of-the-boot-before',
+  'kernel-crashes',
   'release',
   'units',
   'disks',
@@ -18,6 +19,7 @@ export const SOURCES = [
   'firewall',
   'domains',
   'domain-definitions',
+  'qemu-logs',
 ] as const
 export type Source = (typeof SOURCES)[number]
 
@@ -26,6 +28,7 @@ export type BundleItem = { file: string } & ({ source: Source } | { name: string
 const MACHINE: Record<Source, string> = {
   'journal-of-this-boot': 'journal/this-boot.log',
   'journal-of-the-boot-before': 'journal/boot-before.log',
+  'kernel-crashes': 'journal/pstore.log',
   release: 'system/os-release.txt',
   units: 'system/units.txt',
   disks: 'system/disks.json',
@@ -40,6 +43,7 @@ const MACHINE: Record<Source, string> = {
   firewall: 'network/nftables.txt',
   domains: 'libvirt/domains.txt',
   'domain-definitions': 'libvirt/definitions.xml',
+  'qemu-logs': 'libvirt/qemu.log',
 }
 
 /**
