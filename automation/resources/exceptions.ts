@@ -16,6 +16,8 @@ export const NO_RESOURCES: Record<string, string> = {
   '/account/tokens/{id}': 'belong to the user who is logged in, so a token cannot manage them',
   '/account/ssh-keys': 'a preference of the user who is logged in, which a token cannot use',
   '/backup-targets/{id}/drives/{drive}': 'formats a drive that was just plugged in',
+  '/hosts/{id}/interface-tuning': 'a workaround that an administrator tries on one machine, in maintenance mode',
+  '/hosts/{id}/kernel': 'takes a reboot, and a confirmation after it',
   '/hosts/{id}/support-bundles/{bundleId}': 'a download',
   '/uploads/{id}': 'the `file` of an image',
   '/vms/{id}/disks/{diskId}': 'the `disks` of a VM',

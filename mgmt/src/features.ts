@@ -33,6 +33,7 @@ import { storageAdaptersFeature } from './host/storage-adapters/index.ts'
 import { supportFeature } from './host/support/index.ts'
 import { timeFeature } from './host/time/index.ts'
 import { updatesFeature } from './host/updates/index.ts'
+import { kernelFeature, tuningFeature } from './host/workarounds/index.ts'
 import { insightsFeature } from './insights/index.ts'
 import { monitoringPort } from './monitoring.ts'
 import { hostNetworksFeature } from './network/host-networks/index.ts'
@@ -109,6 +110,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     'host-name': () => hosts.executor,
     'management-network': () => features.management.executor,
     'host-networks': () => features.hostNetworks.executor,
+    'interface-tuning': () => features.tuning.executor,
+    kernel: () => features.kernel.executor,
     firewall: () => features.firewall.executor,
     certificate: () => features.certificate.executor,
   })
@@ -132,6 +135,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     // Before VMs start with their host.
     maintenance,
     rollingRestart: rollingRestartFeature(context, ports),
+    // It can interrupt links, so it comes before fencing and storage depend on them.
+    tuning: tuningFeature(context, ports),
     // No VM starts before it is known whether another host has taken it over.
     failover,
     firewall: firewallFeature(context, ports),
@@ -165,6 +170,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     disks,
     guestShutdown: guestShutdownFeature(context, ports),
     installation: installationFeature(context, ports),
+    kernel: kernelFeature(context, ports),
     keyboard: keyboardFeature(context, ports),
     management: managementFeature(context, ports),
     security: securityFeature(context, ports),

@@ -83,6 +83,8 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     put('/settings/customer-port', { enabled: false }),
     put('/settings/security', { trustedProxies: ['192.0.2.1'] }),
     ...[
+      put('/hosts/alpha/kernel', { config: { arguments: ['nomodeset'] } }),
+      put('/hosts/alpha/interface-tuning', { config: { interfaces: [] } }),
       put('/settings/ldap', { enabled: false, type: 'ldap', servers: [], baseDn: '', userFilter: '(uid=*)' }),
       put('/settings/saml', { enabled: false, name: 'SAML', metadataUrl: 'https://idp.example/metadata' }),
     ].map((request): Request => ({ ...request, onlyRefused: true })),

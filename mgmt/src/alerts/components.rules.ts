@@ -20,13 +20,16 @@ const UNREADABLE_SECONDS = 15 * 60
 function sensorFindings(host: string, { name, kind, status, reading }: BmcSensor): Finding[] {
   if (status === 'ok') return []
   const title = `${SENSOR_KINDS[kind]} problem on ${host}: ${name}`
-  return [{ subject: `sensor ${name}`, severity: status, title, message: `The BMC reports: ${reading}. ${ADVICE[kind]}` }]
+  return [
+    { subject: `sensor ${name}`, severity: status, title, message: `The BMC reports: ${reading}. ${ADVICE[kind]}` },
+  ]
 }
 
 function memoryFindings(host: string, errors: MemoryErrors): Finding[] {
   const { tone, label } = judgeMemory(errors)
   if (tone === 'ok') return []
-  const advice = tone === 'bad' ? 'Migrate the VMs to other hosts, and replace the module.' : 'Plan to replace the module.'
+  const advice =
+    tone === 'bad' ? 'Migrate the VMs to other hosts, and replace the module.' : 'Plan to replace the module.'
   return [
     {
       subject: `memory ${errors.label}`,

@@ -67,6 +67,8 @@ const PHRASES: Readonly<Record<string, string>> = {
   'host.poweroff': 'power off {}',
   'host.rescan-iscsi': 'rescan the iSCSI targets of {}',
   'host.shutdown': 'power off {}',
+  'host.change-kernel': 'change the kernel settings of {}',
+  'host.tune-interfaces': 'tune the network interfaces of {}',
   'host.virtual-functions': 'change the virtual functions of {}',
   'image.fetch': 'download the image {}',
   'installation.plan': 'preview an installation',

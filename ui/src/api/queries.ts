@@ -161,6 +161,9 @@ export const queries = {
     }),
   managementNetwork: (id: string) =>
     readTagged(['hosts', 'one', id, 'management-network'], '/hosts/{id}/management-network', { params: { id } }),
+  kernel: (id: string) => readTagged(['hosts', 'one', id, 'kernel'], '/hosts/{id}/kernel', { params: { id } }),
+  interfaceTuning: (id: string) =>
+    readTagged(['hosts', 'one', id, 'interface-tuning'], '/hosts/{id}/interface-tuning', { params: { id } }),
   firewall: (id: string) => readTagged(['hosts', 'one', id, 'firewall'], '/hosts/{id}/firewall', { params: { id } }),
   /** Pending changes. Meanwhile the host may be unreachable and send no event, so this polls. */
   changes: () =>
@@ -192,6 +195,12 @@ export const queries = {
       ...read(['hardware', id], '/hosts/{id}/hardware', { params: { id } }),
       staleTime: 60_000,
       refetchOnWindowFocus: false,
+    }),
+  hardwareHealth: (id: string) =>
+    queryOptions({
+      ...read(['hardware', id, 'health'], '/hosts/{id}/hardware/health', { params: { id } }),
+      staleTime: 60_000,
+      refetchInterval: 60_000,
     }),
   /** Reads the disks of the machine; during an installation, its progress. */
   installation: () =>

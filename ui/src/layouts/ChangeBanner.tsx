@@ -49,6 +49,7 @@ function OpenChange({ change, readAt }: { change: Change; readAt: number }) {
             , the new address of the host.
           </>
         )}
+        {waiting && change.kind === 'kernel' && ' Reverting shuts down its VMs and reboots the host.'}
         {waiting && change.kind === 'certificate' && (
           <>
             {' '}
@@ -63,7 +64,7 @@ function OpenChange({ change, readAt }: { change: Change; readAt: number }) {
             Confirm change
           </Button>
           <Button size="sm" disabledReason={denied} busy={revert.isPending} onClick={() => revert.mutate()}>
-            Revert now
+            {change.kind === 'kernel' ? 'Revert and reboot' : 'Revert now'}
           </Button>
         </>
       )}

@@ -81,6 +81,8 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'saml-metadata-url': 3,
   'security-settings': 3,
   'customer-port': 3,
+  'hardware-health': 1,
+  'host-workarounds': 3,
 }
 
 const ApiInfo = z

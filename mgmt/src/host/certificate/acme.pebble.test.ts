@@ -51,6 +51,8 @@ async function setUp(pebbleOptions: Partial<PebbleOptions> = {}) {
     'management-network': executor,
     firewall: executor,
     'host-networks': executor,
+    'interface-tuning': executor,
+    kernel: executor,
   }
   const changes = createChangeService(core, { bootId: 'boot', hostIds: () => [core.hostId], executors, graceMs: 0 })
   await changes.start()

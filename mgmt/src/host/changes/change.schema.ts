@@ -2,7 +2,15 @@ import { z } from 'zod'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 
 /** Settings that can lock the administrator out. */
-export const ChangeKind = z.enum(['management-network', 'certificate', 'host-name', 'firewall', 'host-networks'])
+export const ChangeKind = z.enum([
+  'management-network',
+  'certificate',
+  'host-name',
+  'firewall',
+  'host-networks',
+  'interface-tuning',
+  'kernel',
+])
 export type ChangeKind = z.infer<typeof ChangeKind>
 
 /**

@@ -65,6 +65,8 @@ async function service(
     'host-name': executor,
     firewall: executor,
     'host-networks': executor,
+    'interface-tuning': executor,
+    kernel: executor,
   }
   const changes = createChangeService(core, { bootId, hostIds: () => [HOST], executors, graceMs: 1, retryMs, now })
   open.push(changes)

@@ -37,6 +37,7 @@ export const simComponents: ComponentDriver = {
     { name: 'FAN1', kind: 'fan', status: 'ok', reading: '5400 RPM' },
     { name: 'FAN2', kind: 'fan', status: 'ok', reading: '5520 RPM' },
   ],
-  memoryErrors: async () => [0, 1, 2, 3].map(channel => ({ label: `mc#0csrow#0channel#${channel}`, corrected: 0, uncorrected: 0 })),
+  memoryErrors: async () =>
+    [0, 1, 2, 3].map(channel => ({ label: `mc#0csrow#0channel#${channel}`, corrected: 0, uncorrected: 0 })),
   raidDisks: async () => [],
 }

@@ -62,3 +62,21 @@ test('the relevant number of a counter with several', () => {
 test('other JSON throws', () => {
   for (const text of ['', '{}', 'smartctl: not found']) expect(() => parseSmart(text)).toThrow()
 })
+
+// The first four have values from the test data of prometheus-community/smartctl_exporter (Apache-2.0).
+test.each([
+  ['Intel S3500', { Media_Wearout_Indicator: 15 }, 85],
+  ['Samsung SM843T', { Wear_Leveling_Count: 91, Exception_Mode_Status: 100 }, 9],
+  ['Micron 5300', { Percent_Lifetime_Remain: 99 }, 1],
+  ['Kingston A400', { SSD_Life_Left: 98, Flash_Writes_GiB: 100 }, 2],
+  ['an SSD with two indicators', { Wear_Leveling_Count: 100, Remaining_Lifetime_Perc: 7 }, 93],
+  ['an SSD that does not normalise its counter', { Media_Wearout_Indicator: 0 }, null],
+])('the wear of %s', (_, values, wear) => {
+  const table = Object.entries(values).map(([name, value]) => ({ id: 200, name, value, raw: { value: 0 } }))
+  expect(parseSmart(JSON.stringify({ ...JSON.parse(SATA), ata_smart_attributes: { table } })).wearPercent).toBe(wear)
+})
+
+test('the wear of a SAS SSD', () => {
+  const report = { smartctl: { exit_status: 0 }, scsi_percentage_used_endurance_indicator: 92 }
+  expect(parseSmart(JSON.stringify(report)).wearPercent).toBe(92)
+})

@@ -3,7 +3,12 @@ import { z } from 'zod'
 /** Some disks pack several numbers into the 48 bits of `value`; `string` contains them separately: `0 (16 0)`. */
 const RawValue = z.object({ value: z.number(), string: z.string().optional() })
 
-const Attribute = z.object({ id: z.number(), name: z.string().default(''), value: z.number().optional(), raw: RawValue })
+const Attribute = z.object({
+  id: z.number(),
+  name: z.string().default(''),
+  value: z.number().optional(),
+  raw: RawValue,
+})
 
 const Output = z.object({
   smartctl: z.object({
@@ -79,7 +84,10 @@ export function parseSmart(json: string): SmartReport {
     passed,
     temperatureCelsius: output.temperature?.current ?? null,
     powerOnHours: output.power_on_time?.hours ?? null,
-    wearPercent: nvme?.percentage_used ?? output.scsi_percentage_used_endurance_indicator ?? (output.rotation_rate ? null : ataWear(ata?.table)),
+    wearPercent:
+      nvme?.percentage_used ??
+      output.scsi_percentage_used_endurance_indicator ??
+      (output.rotation_rate ? null : ataWear(ata?.table)),
     badSectors:
       sectors && sectors.length > 0
         ? sectors.reduce((sum, one) => sum + one, 0)

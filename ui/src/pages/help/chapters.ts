@@ -121,6 +121,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'zabbix',
       'logs',
       'hardware-health',
+      'workarounds',
       'troubleshooting',
     ],
   },

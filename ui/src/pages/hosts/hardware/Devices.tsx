@@ -26,11 +26,11 @@ function remarks({ health }: Disk): string {
 }
 
 /** Disks with their SMART health. */
-export function Disks({ disks }: { disks: readonly Disk[] }) {
+export function Disks({ disks, title = 'Disks' }: { disks: readonly Disk[]; title?: string }) {
   return (
-    <Card title="Disks" padded={false}>
+    <Card title={title} padded={false}>
       <SimpleTable
-        label="Disks"
+        label={title}
         head={['Name', 'Health', 'Temperature', 'Details', 'Model', 'Size', 'Type', 'Firmware', 'Serial number']}
         rows={disks.map(disk => ({
           key: disk.name,

@@ -5,6 +5,8 @@ import type { Host, Inventory } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Button } from '../../../ui/Button.tsx'
+import { Workarounds } from '../workarounds/Workarounds.tsx'
+import { Components } from './Components.tsx'
 import { Disks, Nics, PciDevices, UsbDevices } from './Devices.tsx'
 import { Machine, Memory, Processors, Sensors } from './Machine.tsx'
 import { VirtualFunctionsCard } from './VirtualFunctions.tsx'
@@ -14,6 +16,7 @@ function Parts({ host, inventory }: { host: Host; inventory: Inventory }) {
     <div className="flex flex-col gap-4">
       <Machine inventory={inventory} />
       <Disks disks={inventory.disks} />
+      <Components host={host} />
       <div className="grid gap-4 xl:grid-cols-2">
         <Processors inventory={inventory} />
         <Sensors sensors={inventory.sensors} />
@@ -23,6 +26,7 @@ function Parts({ host, inventory }: { host: Host; inventory: Inventory }) {
       <UsbDevices devices={inventory.usb} />
       <PciDevices devices={inventory.pci} />
       <VirtualFunctionsCard host={host} devices={inventory.pci} />
+      <Workarounds host={host} />
     </div>
   )
 }

@@ -1,0 +1,76 @@
+import { useState } from 'react'
+import { CONFIRM_MINUTES } from '../../../../../mgmt/src/host/workarounds/kernel.rules.ts'
+import { KERNEL_ARGUMENTS } from '../../../../../mgmt/src/host/workarounds/kernel-arguments.rules.ts'
+import { api, type Tagged } from '../../../api/client.ts'
+import { fieldErrors } from '../../../api/errors.ts'
+import type { Host, KernelSettings } from '../../../api/types.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
+import { useAction } from '../../../components/useAction.ts'
+import { Checkbox } from '../../../ui/Checkbox.tsx'
+import { Field } from '../../../ui/Field.tsx'
+import { TextArea } from '../../../ui/Input.tsx'
+import { errorOf } from '../network/management-form.ts'
+import { parseBlockedModules, parseModuleOptions } from './kernel-form.ts'
+
+type Props = { host: Host; kernel: Tagged<KernelSettings>; onClose(): void }
+
+export function KernelDialog({ host, kernel, onClose }: Props) {
+  const initial = kernel.state.nextBoot ?? kernel.config
+  const [ifMatch] = useState(kernel.etag)
+  const [chosen, setChosen] = useState(initial.arguments)
+  const [options, setOptions] = useState(initial.moduleOptions.join('\n'))
+  const [blocked, setBlocked] = useState(initial.blockedModules.join('\n'))
+  const config = {
+    arguments: chosen,
+    moduleOptions: parseModuleOptions(options),
+    blockedModules: parseBlockedModules(blocked),
+  }
+  const save = useAction({
+    title: 'Change the kernel settings',
+    run: () => api('PUT', '/hosts/{id}/kernel', { params: { id: host.id }, body: { config }, ifMatch }),
+    refresh: [['hosts']],
+    onSuccess: onClose,
+    quiet: true,
+  })
+  const errors = fieldErrors(save.error)
+  const toggle = (argument: string) =>
+    setChosen(chosen.includes(argument) ? chosen.filter(each => each !== argument) : [...chosen, argument])
+  return (
+    <FormDialog
+      title={`Edit the kernel settings of ${host.name}`}
+      action="Try at next boot"
+      size="lg"
+      submit={save}
+      onClose={onClose}
+    >
+      <p className="text-ink-2">
+        The next boot uses these settings once. Unless you confirm them within {CONFIRM_MINUTES} minutes after it, the
+        host reboots without them.
+      </p>
+      <div className="grid gap-4 sm:grid-cols-2">
+        <Field
+          label="Module options"
+          hint="One per line, such as kvm.ignore_msrs=1."
+          error={errorOf(errors, 'moduleOptions')}
+        >
+          <TextArea mono rows={3} value={options} onChange={event => setOptions(event.target.value)} />
+        </Field>
+        <Field label="Blocked modules" hint="One per line, such as mei_me." error={errorOf(errors, 'blockedModules')}>
+          <TextArea mono rows={3} value={blocked} onChange={event => setBlocked(event.target.value)} />
+        </Field>
+      </div>
+      <fieldset className="grid gap-x-4 gap-y-2 sm:grid-cols-2">
+        <legend className="mb-2 font-medium">Kernel arguments</legend>
+        {Object.entries(KERNEL_ARGUMENTS).map(([argument, symptom]) => (
+          <Checkbox
+            key={argument}
+            label={<span className="font-mono text-xs break-all">{argument}</span>}
+            hint={symptom}
+            checked={chosen.includes(argument)}
+            onChange={() => toggle(argument)}
+          />
+        ))}
+      </fieldset>
+    </FormDialog>
+  )
+}

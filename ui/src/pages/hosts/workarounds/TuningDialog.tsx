@@ -1,0 +1,84 @@
+import { useState } from 'react'
+import {
+  showValue,
+  TUNING_KEYS,
+  TUNING_LABELS,
+  type TuningKey,
+} from '../../../../../mgmt/src/host/workarounds/tuning.rules.ts'
+import { api, type Tagged } from '../../../api/client.ts'
+import type { Host, InterfaceTuning, TunableInterface } from '../../../api/types.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
+import { useAction } from '../../../components/useAction.ts'
+import { Field } from '../../../ui/Field.tsx'
+import { Input } from '../../../ui/Input.tsx'
+import { Select } from '../../../ui/Select.tsx'
+import { ConfirmWithin } from '../network/ConfirmWithin.tsx'
+
+const CHOICES = [
+  { value: '', label: 'Default' },
+  { value: 'on', label: 'On' },
+  { value: 'off', label: 'Off' },
+]
+const isRing = (key: TuningKey) => key === 'rxRing' || key === 'txRing'
+
+type Props = { host: Host; tuning: Tagged<InterfaceTuning>; nic: TunableInterface; onClose(): void }
+
+export function TuningDialog({ host, tuning, nic, onClose }: Props) {
+  const { name } = nic
+  const saved = tuning.config.interfaces.find(each => each.name === name)
+  const [edited, setEdited] = useState<Partial<Record<TuningKey, string>>>({})
+  const [seconds, setSeconds] = useState('120')
+  const textOf = (key: TuningKey) => edited[key] ?? (saved?.[key] === undefined ? '' : showValue(saved[key]))
+  const edit = (key: TuningKey, text: string) => setEdited({ ...edited, [key]: text.trim() })
+
+  const offered = TUNING_KEYS.filter(key => nic.current[key] !== undefined)
+  const given = offered.filter(key => textOf(key) !== '')
+  const values = Object.fromEntries(given.map(key => [key, isRing(key) ? Number(textOf(key)) : textOf(key) === 'on']))
+  const otherNames = tuning.state.interfaces.map(each => each.name).filter(other => other !== name)
+  const others = tuning.config.interfaces.filter(each => otherNames.includes(each.name))
+  const interfaces = given.length === 0 ? others : [...others, { name, ...values }]
+  const save = useAction({
+    title: `Tune ${name}`,
+    run: () =>
+      api('PUT', '/hosts/{id}/interface-tuning', {
+        params: { id: host.id },
+        body: { config: { interfaces }, confirmWithinSeconds: Number(seconds) },
+        ifMatch: tuning.etag,
+      }),
+    refresh: [['hosts']],
+    onSuccess: onClose,
+    quiet: true,
+  })
+  const isValid = given.filter(isRing).every(key => /^[1-9]\d*$/.test(textOf(key)))
+  return (
+    <FormDialog
+      title={`Edit ${name}`}
+      action="Apply"
+      reason={isValid ? null : 'Enter ring sizes as whole numbers'}
+      submit={save}
+      onClose={onClose}
+    >
+      <p className="text-ink-2">
+        A change can take the link down for several seconds. With high availability, enter maintenance mode first.
+      </p>
+      <div className="grid grid-cols-2 gap-4">
+        {offered.map(key => (
+          <Field key={key} label={TUNING_LABELS[key]}>
+            {isRing(key) ? (
+              <Input
+                inputMode="numeric"
+                placeholder="Default"
+                suffix={`of ${key === 'rxRing' ? nic.maxRxRing : nic.maxTxRing}`}
+                value={textOf(key)}
+                onChange={event => edit(key, event.target.value)}
+              />
+            ) : (
+              <Select options={CHOICES} value={textOf(key)} onChange={text => edit(key, text)} />
+            )}
+          </Field>
+        ))}
+      </div>
+      <ConfirmWithin value={seconds} onChange={setSeconds} />
+    </FormDialog>
+  )
+}
