@@ -51,6 +51,7 @@ import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
 import { standbysFeature } from './vms/standby/index.ts'
+import { vmwareFeature } from './vmware/index.ts'
 
 type Executors = Record<ChangeKind, ChangeExecutor>
 export type Features = Awaited<ReturnType<typeof createFeatures>>
@@ -160,6 +161,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     resourcePools: resourcePoolsFeature(context, ports),
     backups: backupsFeature(context, ports),
     standbys: standbysFeature(vms.service.backups.context, ports),
+    vmware: vmwareFeature(context, ports),
     logs: logsFeature(context, ports),
     support: supportFeature(context, ports),
     updates: await updatesFeature(context, ports),

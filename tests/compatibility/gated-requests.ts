@@ -85,6 +85,13 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     ...[
       put('/hosts/alpha/kernel', { config: { arguments: ['nomodeset'] } }),
       put('/hosts/alpha/interface-tuning', { config: { interfaces: [] } }),
+      post('/vmware-sources', {
+        name: 'vc',
+        address: 'vc.invalid',
+        fingerprint: '0'.repeat(64),
+        user: 'a',
+        password: 'b',
+      }),
       put('/settings/ldap', { enabled: false, type: 'ldap', servers: [], baseDn: '', userFilter: '(uid=*)' }),
       put('/settings/saml', { enabled: false, name: 'SAML', metadataUrl: 'https://idp.example/metadata' }),
     ].map((request): Request => ({ ...request, onlyRefused: true })),

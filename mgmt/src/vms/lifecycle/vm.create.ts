@@ -100,7 +100,7 @@ export async function previewVm(context: Context, wanted: VmCreate): Promise<VmP
   const { hostId, config } = await newConfig(forPreview(context), wanted)
   context.checks.name(wanted)
   const { generationId: _, ...shown } = shownConfig(config, { observed: undefined, volumeOf: () => undefined })
-  const disks = wanted.disks.map(async ({ id: _id, imageId, sourceImageId, ...disk }) => {
+  const disks = wanted.disks.map(async ({ id: _id, serial: _serial, imageId, sourceImageId, ...disk }) => {
     if (disk.volumeId === undefined)
       return {
         provisioning: 'thin' as const,

@@ -15,7 +15,7 @@ export interface SimSourceVm {
   disks: Disks
   snapshots: (SourceSnapshot & { disks: Disks; isTracked: boolean })[]
   leases: Set<symbol>
-  /** Counts its starts and the changes to its configuration. */
+  /** Counts its starts and its snapshots. */
   version: number
 }
 
@@ -187,7 +187,6 @@ function connect(config: SourceConfig): SourceConnection {
         ).startsConnected = startConnected
       facts.notes = notes ?? facts.notes
       facts.tracksChanges = changeTracking ?? facts.tracksChanges
-      vm.version += 1
     },
     snapshots: async (vmId, signal) =>
       (await vmFor('snapshots', vmId, signal)).snapshots.map(({ id, name }) => ({ id, name })),

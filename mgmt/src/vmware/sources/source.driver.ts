@@ -47,7 +47,7 @@ export interface VmChanges {
 export interface SourceStatus {
   power: InventoryVm['power']
   hasTools: boolean
-  /** A VM that is off and has the same stamp has the same disks. Reconfiguring it and snapshots change the stamp too. */
+  /** A VM that is off and has the same stamp has the same disks. Snapshots may change the stamp too. */
   stamp: string
 }
 

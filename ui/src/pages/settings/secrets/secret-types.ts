@@ -72,6 +72,7 @@ export const SECRET_TYPES: Record<SecretInfo['type'], Description> = {
     page: () => paths.settings('users'),
   },
   'tpm-state': { label: 'TPM state for failover', user: 'VM', action: 'Managed by the guest' },
+  'vmware-password': { label: 'Password', user: 'VMware source', action: 'Edit the source' },
   'vpn-preshared-keys': { label: 'Preshared keys', user: 'VPN', action: 'Edit the sites', page: paths.routers },
   'vpn-private-key': { label: 'Private key', user: 'VPN', action: 'Create the VPN again', page: paths.routers },
 }
