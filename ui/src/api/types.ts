@@ -2682,7 +2682,7 @@ export type ImportPreviewRequest = {
   networks?: Record<string, string> | undefined
   /** keep the MAC addresses; refused when another VM has one of them */
   keepMacAddresses?: boolean | undefined
-  /** keep the BIOS UUID and the serial number */
+  /** keep the BIOS UUID, and the serial numbers of the VM and its disks */
   keepBiosUuid?: boolean | undefined
   /** content of the .ovf file */
   ovf?: string | undefined
@@ -3669,6 +3669,8 @@ export type NewDisk = {
   /** how the new volume takes space; thin when absent */
   provisioning?: Provisioning | undefined
   bus?: DiskBus | undefined
+  /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
+  serial?: string | undefined
   limits?: DiskLimits | undefined
 }
 
@@ -3687,6 +3689,8 @@ export type NewNic = {
   addresses?: string[] | undefined
   /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
   fixedAddress?: string | undefined
+  /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
+  pciSlot?: number | undefined
 }
 
 export type NfsBackupLocation = {
@@ -5106,7 +5110,7 @@ export type SecretInfoList = {
   nextPage?: string | undefined
 }
 
-export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vpn-preshared-keys' | 'vpn-private-key'
+export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key'
 
 export type SecurityGroup = {
   /** Resource identifier (UUID) */
@@ -6543,6 +6547,8 @@ export type VmDiskEntry = {
   bus?: DiskBus | undefined
   /** replaces the current ones; an empty object removes all */
   limits?: DiskLimits | undefined
+  /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
+  serial?: string | undefined
   /** added to prepare the switch to VirtIO, which deletes it */
   temporary?: boolean | undefined
   /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
@@ -6581,7 +6587,7 @@ export type VmImportRequest = {
   networks?: Record<string, string> | undefined
   /** keep the MAC addresses; refused when another VM has one of them */
   keepMacAddresses?: boolean | undefined
-  /** keep the BIOS UUID and the serial number */
+  /** keep the BIOS UUID, and the serial numbers of the VM and its disks */
   keepBiosUuid?: boolean | undefined
   /** by default the caller's only project, or the default project */
   projectId?: string | undefined
@@ -6722,6 +6728,8 @@ export type VmNicEntry = {
   /** IP addresses and subnets by which security groups recognise it. In a group, it can use no others; in an overlay network, they are allowed beside the assigned one */
   addresses?: string[] | undefined
   fixedAddress?: string | null | undefined
+  /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
+  pciSlot?: number | undefined
 }
 
 export type VmNicUpdate = {
@@ -6802,6 +6810,8 @@ export type VmPreview = {
       volumeId?: string | undefined
       bus: DiskBus
       limits?: DiskLimits | undefined
+      /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
+      serial?: string | undefined
       /** added to prepare the switch to VirtIO, which deletes it */
       temporary?: boolean | undefined
       /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
@@ -6829,6 +6839,8 @@ export type VmPreview = {
       addresses?: string[] | undefined
       /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
       fixedAddress?: string | undefined
+      /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
+      pciSlot?: number | undefined
     }>
     tags: string[]
     /** cannot be started, only cloned */
@@ -6925,6 +6937,8 @@ export type VmShownDisk = {
   volumeId: string
   bus: DiskBus
   limits?: DiskLimits | undefined
+  /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
+  serial?: string | undefined
   /** added to prepare the switch to VirtIO, which deletes it */
   temporary?: boolean | undefined
   /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
@@ -6953,6 +6967,8 @@ export type VmShownNic = {
   addresses?: string[] | undefined
   /** the IPv4 address that DHCP assigns to it in an overlay network; the first free one when absent */
   fixedAddress?: string | undefined
+  /** the slot after which Linux names the interface, such as 192 for ens192; only an import sets it */
+  pciSlot?: number | undefined
 }
 
 export type VmState = {
@@ -7066,6 +7082,108 @@ export type VmUpdate = {
   cloudInit?: CloudInitInput | null | undefined
   /** null connects a clone to its networks with the identity of its original */
   customisation?: Customisation | null | undefined
+}
+
+export type VmwareCertificate = {
+  address: string
+  subject: string
+  issuer: string
+  validTo: string
+  /** SHA-256 */
+  fingerprint: string
+  /** for comparison with versions of vSphere that only show this one */
+  sha1Fingerprint: string
+}
+
+export type VmwareFinding = {
+  topic: 'connection' | 'licence' | 'privileges' | 'tags' | 'host' | 'export' | 'files'
+  /** what was tried, such as the name of a host */
+  subject: string
+  status: 'passed' | 'warning' | 'failed'
+  /** what was found, and what to change */
+  message: string
+}
+
+export type VmwareProduct = {
+  type: 'vcenter' | 'esxi'
+  /** with its version and build */
+  name: string
+  version: string
+}
+
+export type VmwareSource = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: {
+    /** A name or an IP address, with the port unless it is 443 */
+    address: string
+    /** SHA-256 of the only certificate to which the password is sent */
+    fingerprint: string
+    user: string
+    /** for ESXi hosts that cannot be reached by their names in vCenter */
+    hostAddresses: Array<{
+      /** name of the ESXi host in vCenter */
+      host: string
+      /** A name or an IP address, with the port unless it is 443 */
+      address: string
+    }>
+  }
+  state: {
+    lastCheck: VmwareSourceCheck | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type VmwareSourceCheck = {
+  checkedAt: string
+  /** the host from which the source was checked */
+  hostName: string
+  /** that of the worst finding */
+  status: 'passed' | 'warning' | 'failed'
+  product: VmwareProduct | null
+  findings: VmwareFinding[]
+}
+
+export type VmwareSourceCreate = {
+  /** A name or an IP address, with the port unless it is 443 */
+  address: string
+  /** SHA-256 of the only certificate to which the password is sent */
+  fingerprint: string
+  user: string
+  password: string
+  /** for ESXi hosts that cannot be reached by their names in vCenter */
+  hostAddresses?: Array<{
+    /** name of the ESXi host in vCenter */
+    host: string
+    /** A name or an IP address, with the port unless it is 443 */
+    address: string
+  }> | undefined
+  name: string
+}
+
+export type VmwareSourceList = {
+  items: VmwareSource[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type VmwareSourceUpdate = {
+  /** A name or an IP address, with the port unless it is 443 */
+  address?: string | undefined
+  /** SHA-256 of the only certificate to which the password is sent */
+  fingerprint?: string | undefined
+  user?: string | undefined
+  password?: string | undefined
+  /** for ESXi hosts that cannot be reached by their names in vCenter */
+  hostAddresses?: Array<{
+    /** name of the ESXi host in vCenter */
+    host: string
+    /** A name or an IP address, with the port unless it is 443 */
+    address: string
+  }> | undefined
+  name?: string | undefined
 }
 
 export type Volume = {
@@ -8957,6 +9075,33 @@ export interface Operations {
       }
       response: SnapshotList
     }
+    '/vmware-certificate': {
+      request: {
+        query: {
+          address: string
+        }
+      }
+      response: VmwareCertificate
+    }
+    '/vmware-sources': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: VmwareSourceList
+    }
+    '/vmware-sources/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmwareSource
+      etag: true
+    }
     '/volumes': {
       request: {
         query?: {
@@ -10497,6 +10642,23 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/vmware-sources': {
+      request: {
+        body: VmwareSourceCreate
+        idempotencyKey?: string
+      }
+      response: VmwareSource
+      etag: true
+    }
+    '/vmware-sources/{id}/actions/check': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/volumes': {
       request: {
         body: VolumeCreate
@@ -11168,6 +11330,17 @@ export interface Operations {
       }
       response: Snapshot
     }
+    '/vmware-sources/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmwareSourceUpdate
+        ifMatch: string
+      }
+      response: VmwareSource
+      etag: true
+    }
     '/volumes/{id}': {
       request: {
         params: {
@@ -11551,6 +11724,15 @@ export interface Operations {
         }
       }
       response: TaskAccepted
+    }
+    '/vmware-sources/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
     }
     '/volumes/{id}': {
       request: {

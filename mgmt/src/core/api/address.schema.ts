@@ -38,7 +38,7 @@ export const NameServer4 = hostOn(DNS_PORT).pipe(z.ipv4('enter an IPv4 address')
 const withoutPath = (text: string) => text.trim().replace(/^(https?:\/\/[^/?#]+).*$/i, '$1')
 
 /** A host with an optional port. */
-export const WebAddress = z
+export const HostAndPort = z
   .string()
   .max(2048)
   .overwrite(text => {

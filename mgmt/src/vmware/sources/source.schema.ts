@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { Fingerprint, WebAddress } from '../../core/api/address.schema.ts'
+import { Fingerprint, HostAndPort } from '../../core/api/address.schema.ts'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 
-const Address = WebAddress.meta({ description: 'A name or an IP address, with the port unless it is 443' })
+const Address = HostAndPort.meta({ description: 'A name or an IP address, with the port unless it is 443' })
 
 const credential = (text: z.ZodString) =>
   text

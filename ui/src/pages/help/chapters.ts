@@ -8,6 +8,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'navigation',
       'three-host-cluster',
       'coming-from-vmware',
+      'vmware-sources',
       'hardware',
       'tested',
       'licences',

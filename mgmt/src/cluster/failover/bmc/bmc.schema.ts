@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Fingerprint, WebAddress } from '../../../core/api/address.schema.ts'
+import { Fingerprint, HostAndPort } from '../../../core/api/address.schema.ts'
 import { Id } from '../../../core/api/common.schema.ts'
 
 export const BmcProtocol = z.enum(['redfish', 'ipmi'])
@@ -9,7 +9,7 @@ export type BmcProtocol = z.infer<typeof BmcProtocol>
 export const SystemIdentity = z.strictObject({ uuid: z.string(), serial: z.string() })
 export type SystemIdentity = z.infer<typeof SystemIdentity>
 
-const Address = WebAddress.meta({
+const Address = HostAndPort.meta({
   description: 'A name or an IP address, with the port unless it is 443 for Redfish, or 623 for IPMI',
 })
 
