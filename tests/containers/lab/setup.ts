@@ -8,7 +8,8 @@ import { fetchAutomationTools } from '../../lib/automation/workspace.ts'
 import { fetchIdentityServers } from '../../lib/identity/chroot.ts'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { fetchS3Server } from '../../lib/s3-server.ts'
-import { needsAutomationTools, needsS3Server, selectedFiles } from '../../lib/suite/needs.ts'
+import { needsAutomationTools, needsS3Server, needsVsphereSimulator, selectedFiles } from '../../lib/suite/needs.ts'
+import { buildVsphereSimulator } from '../../lib/vsphere/simulator.ts'
 import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
 import { fetchStrace } from './strace.ts'
@@ -35,6 +36,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   const files = project ? selectedFiles(project) : []
   if (files.some(needsS3Server)) await fetchS3Server()
   if (files.some(needsAutomationTools)) await fetchAutomationTools()
+  if (files.some(needsVsphereSimulator)) await buildVsphereSimulator()
   fetchStrace()
   await fetchIdentityServers()
   await unpacked('prometheus.sh')

@@ -31,6 +31,7 @@ export function uses(file: string, pattern: RegExp): boolean {
 }
 
 export const needsS3Server = (file: string) => uses(file, /await startS3Server\(/)
+export const needsVsphereSimulator = (file: string) => uses(file, /await startVspherePeer\(/)
 export const needsAutomationTools = (file: string) => uses(file, /await fetchAutomationTools\(/)
 
 /** Debian has neither an S3 server with Object Lock nor OpenTofu, so these come from conda-forge. */

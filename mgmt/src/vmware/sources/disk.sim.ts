@@ -10,6 +10,11 @@ export class SimDisk {
   version = 0
   /** By offset. Blocks are replaced, never changed, so snapshots can share them. */
   #blocks = new Map<number, { data: Buffer; version: number }>()
+  readonly #sizeBytes: number
+
+  constructor(sizeBytes = Infinity) {
+    this.#sizeBytes = sizeBytes
+  }
 
   write(offset: number, data: Buffer): void {
     this.version += 1
@@ -28,7 +33,7 @@ export class SimDisk {
   }
 
   snapshot(): SimDisk {
-    const copy = new SimDisk()
+    const copy = new SimDisk(this.#sizeBytes)
     copy.version = this.version
     copy.#blocks = new Map(this.#blocks)
     return copy
@@ -36,7 +41,9 @@ export class SimDisk {
 
   changedSince(version: number): DiskArea[] {
     return [...this.#blocks]
-      .flatMap(([offset, block]) => (block.version > version ? { offset, length: BLOCK_BYTES } : []))
+      .flatMap(([offset, block]) =>
+        block.version > version ? { offset, length: Math.min(BLOCK_BYTES, this.#sizeBytes - offset) } : [],
+      )
       .sort((a, b) => a.offset - b.offset)
   }
 

@@ -27,7 +27,7 @@ export interface SimEstate {
 }
 
 function simVm(facts: InventoryVm): SimSourceVm {
-  const disks: Disks = new Map(facts.disks.map(({ key }) => [key, new SimDisk()]))
+  const disks: Disks = new Map(facts.disks.map(({ key, sizeBytes }) => [key, new SimDisk(sizeBytes)]))
   for (const [key, disk] of disks)
     for (const offset of [0, 2 ** 20]) disk.write(offset, Buffer.from(`${facts.name}, disk ${key}, at ${offset}`))
   const snapshots = Array.from({ length: facts.snapshots }, (_, index) => ({
