@@ -1,6 +1,5 @@
 import { join } from 'node:path'
 import { z } from 'zod'
-import { ExecError } from '../exec.ts'
 import { listNames, readText } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 import type { BlockDisk } from './lsblk.ts'
@@ -17,17 +16,14 @@ const MAX_CCISS_DISKS = 128
 /** smartctl cannot list the disks of a Smart Array, and their numbers have gaps. This many end the search. */
 const MAX_CCISS_GAP = 16
 
-/** The exit code of smartctl also tells of the disk, so any run with output counts. */
 const runSmartctl: Smartctl = async args => {
-  const chunks: Buffer[] = []
-  await runOutside('smartctl', ['--json=c', ...args], {
+  const { stdout } = await runOutside('smartctl', ['--json=c', ...args], {
     // smartctl creates the device node of MegaRAID's driver.
     capabilities: ['CAP_SYS_RAWIO', 'CAP_SYS_ADMIN', 'CAP_MKNOD'],
-    onStdout: chunk => chunks.push(chunk),
-  }).catch(error => {
-    if (!(error instanceof ExecError) || chunks.length === 0) throw error
+    // Each bit of its exit code is a finding, which the output has too.
+    successCodes: Array.from({ length: 255 }, (_, index) => index + 1),
   })
-  return Buffer.concat(chunks).toString()
+  return stdout
 }
 
 async function readMember(smartctl: Smartctl, host: string, device: string, type: string): Promise<RaidMember> {

@@ -5,18 +5,13 @@ import { runOutside } from '../systemd/run-outside.ts'
 
 const SCRIPTS = '/usr/lib/limiquantix'
 
-/** Whether a script has declined its work. Its error output then has the reason. */
+/** Whether `placeAddons` has declined its work. Its error output then has the reason. */
 export const isRefusal = (error: unknown): error is ExecError => error instanceof ExecError && error.exitCode === 3
 
 /** Undefined when the image has no such module, or has it built in. */
 export async function moduleParameters(module: string): Promise<string[] | undefined> {
-  try {
-    const { stdout } = await runOutside(`${SCRIPTS}/kernel-modules`, ['parameters', module])
-    return stdout.match(/^[\w-]+(?=:)/gm) ?? []
-  } catch (error) {
-    if (isRefusal(error)) return undefined
-    throw error
-  }
+  const { stdout } = await runOutside(`${SCRIPTS}/kernel-modules`, ['describe', module], { successCodes: [1] })
+  return /^filename: +\//m.test(stdout) ? (stdout.match(/(?<=^parm: +)[\w-]+/gm) ?? []) : undefined
 }
 
 /** Puts the add-ons `confirmed` on the ESP. With `trial`, the next boot gets those instead. */

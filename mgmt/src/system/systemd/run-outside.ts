@@ -11,6 +11,8 @@ export interface OutsideOptions extends ExecOptions {
   capabilities?: readonly string[]
   /** The tool has no network access unless requested. */
   network?: boolean
+  /** Exit codes beside 0 that are no failure, for the caller and in the journal. */
+  successCodes?: readonly number[]
 }
 
 const PREFIX = 'limiquantix-run-'
@@ -26,11 +28,12 @@ export const CLIENT_ENV = { SYSTEMD_BUS_TIMEOUT: '120s' }
 /** Seconds after which systemd itself stops a unit, when this service could not. */
 const limitOf = (timeoutMs: number) => Math.ceil(timeoutMs / 1000) + 10
 
-const outsideProperties = ({ capabilities = [], network = false }: OutsideOptions = {}): string[] => [
+const outsideProperties = ({ capabilities = [], network = false, successCodes }: OutsideOptions = {}): string[] => [
   `CapabilityBoundingSet=${capabilities.join(' ')}`,
   'NoNewPrivileges=yes',
   'ProtectHome=yes',
   ...(network ? [] : ['PrivateNetwork=yes']),
+  ...(successCodes ? [`SuccessExitStatus=${successCodes.join(' ')}`] : []),
   'KillMode=mixed',
   // Pools are checked every few seconds: the journal is for errors.
   'LogLevelMax=notice',
