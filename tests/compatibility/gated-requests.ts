@@ -72,6 +72,8 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch('/notification-channels/old-hook', { headers: 'X-Site: north' }),
     put('/hosts/alpha/log-forwarding', { enabled: false, server: '', protocol: 'udp' }),
     post('/projects', { name: 'limited', diskLimits: { iops: 500 } }),
+    post('/vms', { name: 'raw', cloudInit: { userData: 'any text', rawUserData: true } }),
+    post('/vms', { name: 'ignited', cloudInit: { userData: '{"ignition": {"version": "3.4.0"}}' } }),
     post('/projects', { name: 'trusted', membersRaiseLimits: true }),
     patch('/backup-jobs/old-nightly', { retries: 1 }),
     { method: 'PUT', path: '/settings/update-feed', body: { enabled: false } },

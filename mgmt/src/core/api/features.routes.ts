@@ -74,6 +74,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'vm-device-identity': 3,
   'notification-providers': 3,
   'plain-syslog': 3,
+  'raw-user-data': 3,
   'project-limits': 3,
   'vpn-endpoint-names': 3,
   'vpn-preshared-keys': 3,

@@ -21,7 +21,10 @@ const CLOUD_IMAGE =
   /cloud|generic|openstack|^(debian|ubuntu|fedora|rocky|alma(linux)?|centos|opensuse|arch(linux)?|alpine|al2023)([^a-z]|$)/i
 /** Debian's image without cloud-init. */
 const WITHOUT = /-nocloud-/i
-export const isCloudImage = (imageName: string): boolean => CLOUD_IMAGE.test(imageName) && !WITHOUT.test(imageName)
+/** These have no cloud-init, but need user data too. */
+const CONTAINER_OS = /talos|flatcar|coreos|fcos|rhcos/i
+export const isCloudImage = (imageName: string): boolean =>
+  CONTAINER_OS.test(imageName) || (CLOUD_IMAGE.test(imageName) && !WITHOUT.test(imageName))
 
 /** The host name suggested for a VM: names of VMs may contain "_", host names may not. */
 export function hostNameFrom(vmName: string): string {

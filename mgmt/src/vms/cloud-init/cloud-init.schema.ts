@@ -4,6 +4,7 @@ import { Timestamp } from '../../core/api/common.schema.ts'
 import { open, readOnly } from '../../core/api/field-marks.ts'
 import { withPrefixLength } from '../../core/lib/ipv4.ts'
 import { GUEST_USER, HOST_NAME, CLOUD_INIT_LIMITS as LIMITS, PACKAGE } from './cloud-init.rules.ts'
+import { RAW_FORMATS } from './raw-user-data.rules.ts'
 import { MAX_KEY_LENGTH, readSshKeys } from './ssh-key.rules.ts'
 
 export const GuestUser = z.string().regex(GUEST_USER, 'use lower-case letters, digits, "-" and "_", 32 at most')
@@ -68,6 +69,10 @@ const Form = z.strictObject({
     .meta({ description: 'of the second adapter and those after it, in their order; DHCP for null and the rest' }),
   packages: z.array(z.string().max(128).regex(PACKAGE, 'use names of packages')).max(LIMITS.packages),
   guestAgent: z.boolean().meta({ description: 'install and start the QEMU guest agent' }),
+  rawUserData: z.boolean().optional().meta({
+    description:
+      'pass the user data to the guest unchanged, without the user, keys and packages; Talos and Ignition configs always are',
+  }),
 })
 
 const IGNORED = { description: 'ignored, so that settings that were read can be sent back', readOnly: true }
@@ -88,8 +93,11 @@ export const CloudInitInput = z.strictObject({
   packages: open(Form.shape.packages.default([])),
   guestAgent: open(Form.shape.guestAgent.default(true)),
   userData: open(z.string().max(LIMITS.userData, { error: 'use 64 KiB or less', abort: true }).optional()).meta({
-    description: 'cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays',
+    description:
+      'cloud-config, a script, a Jinja template, MIME multipart, or a Talos or Ignition config; when absent the current one stays',
   }),
+  rawUserData: open(Form.shape.rawUserData),
+  userDataFormat: readOnly(z.string().optional()).meta(IGNORED),
   hasPassword: readOnly(z.boolean().optional()).meta(IGNORED),
   hasUserData: readOnly(z.boolean().optional()).meta(IGNORED),
   changedAt: readOnly(Timestamp).optional().meta(IGNORED),
@@ -120,6 +128,10 @@ export type StoredCloudInit = z.infer<typeof StoredCloudInit>
 export const CloudInit = Form.extend({
   hasPassword: z.boolean(),
   hasUserData: z.boolean(),
+  userDataFormat: z
+    .enum(RAW_FORMATS)
+    .optional()
+    .meta({ description: 'present if the guest gets the user data unchanged' }),
   changedAt: Timestamp.meta({ description: 'the guest applies a change when it is next started after this time' }),
 })
 export type CloudInit = z.infer<typeof CloudInit>

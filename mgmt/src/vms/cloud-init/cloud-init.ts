@@ -6,21 +6,27 @@ import type { VmDriver } from '../vm.driver.ts'
 import { hostNameFrom } from './cloud-init.rules.ts'
 import type { CloudInit, CloudInitInput, GuestAccess, StoredCloudInit } from './cloud-init.schema.ts'
 import { withNetworks } from './networks.rules.ts'
+import { ignitionProblem, ineffectiveSetting, type RawFormat, rawFormatOf } from './raw-user-data.rules.ts'
 import { sshKeysOf, storedSshKeys } from './ssh-key.rules.ts'
 import { userDataParser } from './user-data.parser.ts'
 
-/** Refuses user data like any other invalid field. Its schema cannot, because only the sandbox parses YAML. */
-async function checkUserData(
+/** Refuses a value like the validation of a schema would. */
+function refuse(path: string, message: string): never {
+  throw new ApiError('invalid_request', `The body is not valid: ${path}: ${message}`, {
+    details: { issues: [{ in: 'body', path, message }] },
+  })
+}
+
+/** The schema cannot check user data, because only the sandbox parses YAML. */
+async function userDataProblem(
   { parsers }: Pick<Core, 'parsers'>,
   text: string,
+  format: RawFormat | undefined,
   { projectId }: InProject,
-): Promise<void> {
-  const message = await parsers.run(userDataParser, text, { caller: `project ${projectId}` })
-  if (message === undefined) return
-  const issue = { in: 'body', path: 'cloudInit.userData', message }
-  throw new ApiError('invalid_request', `The body is not valid: ${issue.path}: ${message}`, {
-    details: { issues: [issue] },
-  })
+): Promise<string | undefined> {
+  if (format === 'ignition') return ignitionProblem(text)
+  if (format !== undefined || text === '') return undefined
+  return await parsers.run(userDataParser, text, { caller: `project ${projectId}` })
 }
 
 /**
@@ -33,14 +39,30 @@ export async function storedCloudInit(
   vm: InProject & { name: string; isNew: boolean },
   current?: StoredCloudInit,
 ): Promise<StoredCloudInit> {
-  if (wanted.userData) await checkUserData(core, wanted.userData, vm)
   const { password, userData = current?.userData ?? '', hostName = hostNameFrom(vm.name) } = wanted
   const { user, sshKeys, network, otherNetworks, packages, guestAgent } = wanted
-  const kept = current?.passwordHash ?? null
+  const networks = [network, ...(otherNetworks ?? current?.otherNetworks ?? [])]
+  const keepsUserData = wanted.userData === undefined
+  const rawUserData = wanted.rawUserData ?? (keepsUserData && current?.rawUserData)
+  const format = rawFormatOf({ userData, rawUserData })
+  const isChecked = keepsUserData && format === rawFormatOf(current)
+  const problem = isChecked ? undefined : await userDataProblem(core, userData, format, vm)
+  if (problem !== undefined) refuse('cloudInit.userData', problem)
+  const ineffective = format && ineffectiveSetting(format, { ...wanted, networks })
+  if (ineffective) refuse(`cloudInit.${ineffective.key}`, ineffective.message)
+  const kept = format ? null : (current?.passwordHash ?? null)
   const passwordHash =
     typeof password === 'string' ? await driver.hashPassword(password) : password === null ? null : kept
-  const networks = [network, ...(otherNetworks ?? current?.otherNetworks ?? [])]
-  const form = { user, hostName, network, packages, guestAgent, userData, passwordHash }
+  const form = {
+    user,
+    hostName,
+    network,
+    packages,
+    guestAgent,
+    userData,
+    passwordHash,
+    ...(rawUserData && { rawUserData }),
+  }
   const stored = withNetworks({ ...form, ...storedSshKeys(sshKeys) }, networks)
   const changed = { ...stored, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
   if (current === undefined) return changed
@@ -55,6 +77,9 @@ export async function withAccess(
   current: StoredCloudInit,
   { user = current.user, sshKeys = sshKeysOf(current), password }: GuestAccess,
 ): Promise<StoredCloudInit> {
+  const format = rawFormatOf(current)
+  const ineffective = format && ineffectiveSetting(format, { password, sshKeys })
+  if (ineffective) refuse(`access.${ineffective.key}`, ineffective.message)
   const kept = password === undefined ? current.passwordHash : null
   const passwordHash = typeof password === 'string' ? await driver.hashPassword(password) : kept
   const { sshKeysWithOptions: _, ...others } = current
@@ -64,5 +89,12 @@ export async function withAccess(
 /** The part that may be shown. */
 export function shownCloudInit(stored: StoredCloudInit): CloudInit {
   const { passwordHash, userData, keepHostKeys: _, sshKeysWithOptions: __, ...form } = stored
-  return { ...form, sshKeys: sshKeysOf(stored), hasPassword: passwordHash !== null, hasUserData: userData !== '' }
+  const userDataFormat = rawFormatOf(stored)
+  return {
+    ...form,
+    sshKeys: sshKeysOf(stored),
+    hasPassword: passwordHash !== null,
+    hasUserData: userData !== '',
+    ...(userDataFormat && { userDataFormat }),
+  }
 }

@@ -3,6 +3,7 @@ import { RENEW_MACHINE_ID } from '../guest/machine-id.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredCloudInit } from './cloud-init.schema.ts'
 import { type AdapterNetwork, networksOf } from './networks.rules.ts'
+import { rawFormatOf } from './raw-user-data.rules.ts'
 import { sshKeysOf } from './ssh-key.rules.ts'
 import { type FormConfig, mergePlan } from './user-data/merge.rules.ts'
 import { CLOUD_CONFIG, type Part } from './user-data/parts.parse.ts'
@@ -141,9 +142,12 @@ export function seedFiles(
 ): Record<string, string> {
   // cloud-init applies everything again when the instance id is new.
   const instance = `${vmId}-${Date.parse(wanted.changedAt)}`
+  const format = rawFormatOf(wanted)
+  // Some versions of Talos read only this key.
+  const forTalos = format === 'talos' && { hostname: wanted.hostName }
   return {
-    'meta-data': yaml({ 'instance-id': instance, 'local-hostname': wanted.hostName }),
-    'user-data': userData(vmId, wanted),
+    'meta-data': yaml({ 'instance-id': instance, 'local-hostname': wanted.hostName, ...forTalos }),
+    'user-data': format ? wanted.userData : userData(vmId, wanted),
     ...(config.nics.length > 0 && { 'network-config': yaml(networkConfig(networksOf(wanted), config.nics)) }),
   }
 }

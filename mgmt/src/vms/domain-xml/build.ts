@@ -13,6 +13,7 @@ import {
 } from './devices.ts'
 import { type El, el, elements, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
+import { setIgnition } from './ignition.ts'
 import { ioThreadsElement, onIoThreads, setIoThreads } from './io-threads.ts'
 import { applyLayout, targetNamer } from './layout.ts'
 import {
@@ -77,6 +78,7 @@ export function buildDomain(spec: VmSpec): string {
   addPorts(devices, hardware)
   plugIntoPorts(devices)
   setIdentity(root, spec.config)
+  setIgnition(root, spec)
   setPartition(root, spec.partition)
   recordMaxMemory(root, hardware)
   setAddressBits(root)

@@ -17,6 +17,7 @@ import { limitsElement } from './disk-limits.ts'
 import { isQcow2OnDevice, spaceIn } from './disk-space.ts'
 import { attribute, type El, el, elements, find, parseXml, put, remove, writeXml } from './el.ts'
 import { setIdentity } from './identity.ts'
+import { setIgnition } from './ignition.ts'
 import { onIoThreads } from './io-threads.ts'
 import {
   clockElement,
@@ -57,6 +58,7 @@ export function patchDomain(xml: string, spec: VmSpec): string {
   addPorts(devices, hardware)
   plugIntoPorts(devices)
   setIdentity(root, spec.config)
+  setIgnition(root, spec)
   setPartition(root, spec.partition)
   return writeXml(root)
 }

@@ -96,6 +96,7 @@ export const files = {
   serialLog: (vmId: string) => `/var/lib/limiquantix/serial/${vmId}.log`,
   /** CD for cloud-init. It is generated from the record together with each definition. */
   seed: (vmId: string) => `/var/lib/limiquantix/seeds/${vmId}.iso`,
+  ignition: (vmId: string) => `/var/lib/limiquantix/seeds/${vmId}.ign`,
   tpmState: (vmId: string) => `/var/lib/libvirt/swtpm/${vmId}/tpm2/tpm2-00.permall`,
   /** For live migration. QEMU may open sockets there (share/limiquantix/apparmor/guest). */
   moveSockets: (vmId: string) => `/run/limiquantix/migrate/libvirt-${vmId}`,

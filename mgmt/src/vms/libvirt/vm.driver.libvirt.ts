@@ -7,7 +7,6 @@ import {
   isMarked,
   mark,
   removeLog,
-  removeSeed,
   removeVariables,
   startedAt,
 } from '../../system/libvirt/libvirt-files.ts'
@@ -19,7 +18,7 @@ import { virshEvents } from '../../system/libvirt/virsh-events.ts'
 import type { DomainStats } from '../../system/libvirt/virsh-output.ts'
 import { cryptPassword } from '../../system/openssl.ts'
 import { libvirtBackups } from '../backup/driver/backup.driver.libvirt.ts'
-import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
+import { removeSeedOf, writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { openLibvirtConsole } from '../console/libvirt-console.ts'
 import { buildDomain } from '../domain-xml/build.ts'
 import { diskElement, takeTarget } from '../domain-xml/devices.ts'
@@ -168,7 +167,7 @@ class LibvirtDriver implements VmDriver {
       if (name !== before) this.#ids.delete(name)
       throw asApiError(error)
     }
-    if (spec.removeSeed) await removeSeed(files.seed(spec.id))
+    if (spec.removeSeed) await removeSeedOf(spec.id)
     return existing === undefined
   }
 
@@ -204,7 +203,7 @@ class LibvirtDriver implements VmDriver {
     // libvirt leaves them behind after a live migration.
     await removeVariables(files.uefiVariables(id))
     await removeLog(files.serialLog(id))
-    await removeSeed(files.seed(id))
+    await removeSeedOf(id)
     await removeUnfinishedRules(id)
   }
 

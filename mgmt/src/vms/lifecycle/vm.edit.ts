@@ -3,6 +3,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
+import { usesIgnition } from '../cloud-init/raw-user-data.rules.ts'
 import { DRIVES, type Drive, isImageHere, mediaHere } from '../context/vm.media.ts'
 import { changedDevices, checkChangedDevices, refuseChanged } from '../devices/device-config.ts'
 import { busOf } from '../devices/devices.rules.ts'
@@ -114,7 +115,9 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
   const changes = await changesOf(context, record, update)
   const { config, changed } = changes
   for (const verb of verbsFor(changed)) context.assertCan(verb, record)
-  if (removesCloudInit(changes)) context.assertCan('removeCloudInit', record)
+  // A running VM needs the file of its Ignition config again when it is migrated.
+  const removesIgnition = usesIgnition(record.config) && !usesIgnition(config)
+  if (removesCloudInit(changes) || removesIgnition) context.assertCan('removeCloudInit', record)
   if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
     context.checks.platform(config, record.hostId)
   const options = Object.entries(HardwareOptions.strip().parse(config)).filter(([key]) => changed.has(key))

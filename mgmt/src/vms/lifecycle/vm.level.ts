@@ -1,4 +1,5 @@
 import type { Level } from '../../core/level/level.ts'
+import { RAW_FORMAT_NAMES, rawFormatOf } from '../cloud-init/raw-user-data.rules.ts'
 import { storedSshKeys } from '../cloud-init/ssh-key.rules.ts'
 import { BUSES, NIC_MODELS, storedBus, storedModel } from '../devices/devices.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
@@ -14,7 +15,9 @@ export interface VmSettings extends Identity, HardwareOptions {
     addresses?: readonly string[] | undefined
     fixedAddress?: string | undefined
   }[]
-  cloudInit?: { sshKeys?: readonly string[] | undefined; userData?: string | undefined } | undefined
+  cloudInit?:
+    | { sshKeys?: readonly string[] | undefined; userData?: string | undefined; rawUserData?: boolean | undefined }
+    | undefined
 }
 
 /** Versions of level 1 take all user data but scripts for plain cloud-config, and rewrite it as such. */
@@ -52,6 +55,8 @@ function ofLevel2(settings: VmSettings): string | undefined {
 export function requireLevelFor(level: Level, settings: VmSettings): void {
   if (settings.nics?.some(({ addresses }) => addresses?.some(each => each.includes('/'))))
     level.require(3, 'Declaring a subnet for a network adapter')
+  const format = rawFormatOf(settings.cloudInit)
+  if (format !== undefined) level.require(3, RAW_FORMAT_NAMES[format])
   const what = ofLevel2(settings)
   if (what !== undefined) level.require(2, what)
 }

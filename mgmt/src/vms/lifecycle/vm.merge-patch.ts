@@ -16,7 +16,7 @@ function merged(target: unknown, patch: unknown): unknown {
 }
 
 /** These stay when a change omits them, so their removal has to be explicit. */
-const REMOVED: Json = { password: null, userData: '', otherNetworks: [] }
+const REMOVED: Json = { password: null, userData: '', rawUserData: false, otherNetworks: [] }
 
 /**
  * Turns a JSON merge patch into an ordinary change, in which `cloudInit` and `startOrder` are complete. The result is

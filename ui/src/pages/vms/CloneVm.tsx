@@ -55,7 +55,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
   })
   const byAgent = cloudInit === undefined && vm.config.guestType === 'linux'
   const [customise, setCustomise] = useState(vm.state.guestAgent ?? vm.config.customisation !== undefined)
-  const hasAccess = cloudInit !== undefined || (byAgent && customise)
+  const hasAccess = (cloudInit !== undefined && !cloudInit.userDataFormat) || (byAgent && customise)
   const accessErrors = hasAccess ? accessIssues(cloudInit, access) : {}
   const number = wholeNumber(count)
   const isCount = number !== undefined && number >= 1 && number <= LIMITS.clones

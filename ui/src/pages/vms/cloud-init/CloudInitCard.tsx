@@ -1,10 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { Pencil } from 'lucide-react'
 import { useState } from 'react'
+import { RAW_FORMAT_NAMES } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Vm } from '../../../api/types.ts'
+import type { CloudInit, Vm } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
@@ -13,6 +14,25 @@ import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { plural } from '../../../util/units.ts'
 import { EditCloudInit } from './EditCloudInit.tsx'
 import { networkText } from './network-draft.ts'
+
+/** The settings that reach the guest. */
+function settingsOf(cloudInit: CloudInit) {
+  const { userDataFormat: format, sshKeys } = cloudInit
+  const network = [
+    { label: 'Host name', value: cloudInit.hostName },
+    { label: 'Network', value: networkText(cloudInit) },
+  ]
+  if (format)
+    return [{ label: 'User data', value: RAW_FORMAT_NAMES[format] }, ...(format === 'ignition' ? [] : network)]
+  return [
+    { label: 'User', value: cloudInit.user },
+    { label: 'Password', value: cloudInit.hasPassword ? 'Set' : 'None' },
+    { label: 'SSH keys', value: sshKeys.length === 0 ? 'None' : plural(sshKeys.length, 'key') },
+    ...network,
+    { label: 'Packages', value: cloudInit.packages.join(', ') },
+    { label: 'Custom cloud-config', value: cloudInit.hasUserData ? 'Yes' : 'None' },
+  ]
+}
 
 /** The cloud-init settings of the guest, and changing them. */
 export function CloudInitCard({ vm }: { vm: Tagged<Vm> }) {
@@ -46,19 +66,7 @@ export function CloudInitCard({ vm }: { vm: Tagged<Vm> }) {
       ) : (
         <PropertiesTable
           columns={2}
-          items={[
-            { label: 'User', value: cloudInit.user },
-            { label: 'Password', value: cloudInit.hasPassword ? 'Set' : 'None' },
-            {
-              label: 'SSH keys',
-              value: cloudInit.sshKeys.length === 0 ? 'None' : plural(cloudInit.sshKeys.length, 'key'),
-            },
-            { label: 'Host name', value: cloudInit.hostName },
-            { label: 'Network', value: networkText(cloudInit) },
-            { label: 'Packages', value: cloudInit.packages.join(', ') },
-            { label: 'Custom cloud-config', value: cloudInit.hasUserData ? 'Yes' : 'None' },
-            { label: 'Changed', value: <Ago at={cloudInit.changedAt} /> },
-          ]}
+          items={[...settingsOf(cloudInit), { label: 'Changed', value: <Ago at={cloudInit.changedAt} /> }]}
         />
       )}
       {editing && own.data !== undefined && (

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { hostNameFrom } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { rawFormatOf } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import type { Vm } from '../../../api/types.ts'
@@ -11,6 +12,11 @@ import { CloudInitFields } from './CloudInitFields.tsx'
 import { cloudInitDraftOf, cloudInitIssues, cloudInitRefusals, cloudInitRequest, EMPTY_CLOUD_INIT } from './draft.ts'
 
 type Props = { vm: Tagged<Vm>; userData: string; onClose: () => void }
+
+const REAPPLIED =
+  'The guest reapplies everything on its next start: users, keys and packages are added, and the password, host name and network are set. Nothing is removed.'
+const FIRST_BOOT_ONLY =
+  'The guest gets the change on its next start, but Talos and Ignition only read it on their first boot.'
 
 /** Changes the cloud-init settings. */
 export function EditCloudInit({ vm, userData, onClose }: Props) {
@@ -40,10 +46,7 @@ export function EditCloudInit({ vm, userData, onClose }: Props) {
       noValidate
       submit={save}
     >
-      <Notice tone="info">
-        The guest reapplies everything on its next start: users, keys and packages are added, and the password, host
-        name and network are set. Nothing is removed.
-      </Notice>
+      <Notice tone="info">{rawFormatOf(draft) ? FIRST_BOOT_ONLY : REAPPLIED}</Notice>
       <CloudInitFields
         draft={draft}
         onChange={values => setDraft(current => ({ ...current, ...values }))}

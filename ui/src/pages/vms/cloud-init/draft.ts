@@ -4,6 +4,7 @@ import {
   HOST_NAME,
   PACKAGE,
 } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
+import { ignitionProblem, rawFormatOf } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
 import { readSshKeys } from '../../../../../mgmt/src/vms/cloud-init/ssh-key.rules.ts'
 import type { CloudInit, CloudInitInput } from '../../../api/types.ts'
 import { type NetworkDraft, networkDraftOf, networkRequest, words } from './network-draft.ts'
@@ -22,6 +23,7 @@ export type CloudInitDraft = {
   packages: string
   guestAgent: boolean
   userData: string
+  rawUserData: boolean
 }
 /** Errors by field; those of adapters are numbered. */
 export type CloudInitIssues = Partial<
@@ -37,6 +39,7 @@ export const EMPTY_CLOUD_INIT: CloudInitDraft = {
   packages: '',
   guestAgent: true,
   userData: '',
+  rawUserData: false,
 }
 
 /** The form for the existing settings of a VM. */
@@ -51,10 +54,20 @@ export function cloudInitDraftOf(current: CloudInit, userData: string): CloudIni
     packages: packages.join(' '),
     guestAgent,
     userData,
+    rawUserData: current.rawUserData ?? false,
   }
 }
 
-export function cloudInitRequest(draft: CloudInitDraft): CloudInitInput {
+/** Without what the form hides for user data that reaches the guest unchanged. */
+function visiblePart(draft: CloudInitDraft): CloudInitDraft {
+  const format = rawFormatOf(draft)
+  if (format === undefined) return draft
+  const { userData, rawUserData, hostName, networks } = draft
+  return { ...EMPTY_CLOUD_INIT, userData, rawUserData, ...(format !== 'ignition' && { hostName, networks }) }
+}
+
+export function cloudInitRequest(typed: CloudInitDraft): CloudInitInput {
+  const draft = visiblePart(typed)
   const { user, password, hostName, guestAgent, userData } = draft
   const [network = null, ...otherNetworks] = draft.networks.map(networkRequest)
   return {
@@ -67,11 +80,13 @@ export function cloudInitRequest(draft: CloudInitDraft): CloudInitInput {
     packages: words(draft.packages),
     guestAgent,
     userData,
+    ...(draft.rawUserData && { rawUserData: true }),
   }
 }
 
 /** Errors that prevent sending the form, by field. `hasPassword` when an existing one is kept. */
-export function cloudInitIssues(draft: CloudInitDraft, hasPassword = false): CloudInitIssues {
+export function cloudInitIssues(typed: CloudInitDraft, hasPassword = false): CloudInitIssues {
+  const draft = visiblePart(typed)
   const issues: CloudInitIssues = {}
   const { keys, problem } = readSshKeys(draft.sshKeys)
   if (!GUEST_USER.test(draft.user.trim()))
@@ -80,6 +95,7 @@ export function cloudInitIssues(draft: CloudInitDraft, hasPassword = false): Clo
   if (
     draft.password === '' &&
     !hasPassword &&
+    !draft.rawUserData &&
     keys.length === 0 &&
     problem === undefined &&
     draft.userData.trim() === ''
@@ -91,6 +107,8 @@ export function cloudInitIssues(draft: CloudInitDraft, hasPassword = false): Clo
     if (fixed && words(addresses).length === 0) issues[`addresses.${index}`] = 'Enter an address such as 192.0.2.10/24.'
   const wrongPackage = words(draft.packages).find(name => !PACKAGE.test(name))
   if (wrongPackage !== undefined) issues.packages = `"${wrongPackage}" is not a valid package name.`
+  const unreadable = rawFormatOf(draft) === 'ignition' && ignitionProblem(draft.userData)
+  if (unreadable) issues.userData = unreadable
   if (draft.userData.length > CLOUD_INIT_LIMITS.userData) issues.userData = 'Use 64 KiB or less.'
   return issues
 }
