@@ -1,8 +1,12 @@
 import { stringify } from 'yaml'
 import { type Field, hasSecret, type Resource, type Setting, setting, type Values } from '../resources/model.ts'
 import { PLAIN_USER_DATA } from '../resources/vm.ts'
+import { exampleTasks } from './examples.ts'
 
 const TYPES = { string: 'str', integer: 'int', number: 'float', boolean: 'bool', object: 'dict', json: 'raw' }
+
+/** In this version, `off` without quotes is a boolean. */
+const YAML_OF_ANSIBLE = { version: '1.1' } as const
 
 const choice = (key: string, description: string, choices: string[], more: Partial<Setting> = {}) =>
   setting(key, 'string', description, { limits: { choices }, ...more })
@@ -99,12 +103,14 @@ function moduleOf(resource: Resource, isInfo: boolean): [name: string, source: s
     ? { resources: { description, type: 'list', elements: 'dict', returned: 'always' } }
     : { [name]: { description, type: 'dict', returned: 'if it exists' } }
   const model = { resource, isInfo, options: optionsOf(fields, 'validation', required) }
+  const examples = exampleTasks(resource, isInfo).map(task => stringify([task], YAML_OF_ANSIBLE))
   // A JSON string is a Python string too.
   const source = [
     '#!/usr/bin/python',
     '# Generated from the OpenAPI document.',
     'from ..module_utils.runner import run_resource',
-    `DOCUMENTATION = ${JSON.stringify(stringify(documentation))}`,
+    `DOCUMENTATION = ${JSON.stringify(stringify(documentation, YAML_OF_ANSIBLE))}`,
+    `EXAMPLES = ${JSON.stringify(examples.join('\n'))}`,
     `RETURN = ${JSON.stringify(stringify(returned))}`,
     'if __name__ == "__main__":',
     `    run_resource(${JSON.stringify(JSON.stringify(model))})\n`,

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { Writable } from 'node:stream'
 import { UsageError } from '../commands/values.ts'
@@ -74,17 +73,22 @@ export async function confirm(question: string, hint: string): Promise<void> {
 }
 
 /** Windows PowerShell writes UTF-16, and other Windows programs begin UTF-8 with a byte order mark. */
-const decode = (bytes: Buffer) =>
-  new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes)
+function decode(bytes: Buffer, source: string): string {
+  try {
+    return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8', { fatal: true }).decode(bytes)
+  } catch {
+    throw new UsageError(`${source} is not text in UTF-8 or UTF-16.`)
+  }
+}
 
 /** `-` is standard input. The shells of Windows leave `~` to the program. */
 export async function readText(file: string): Promise<string> {
-  if (file === '-') return decode(Buffer.concat(await process.stdin.toArray()))
-  try {
-    return decode(readFileSync(file.replace(/^~(?=[/\\])/, homedir)))
-  } catch (error) {
-    throw new UsageError(`Cannot read ${file} (${(error as NodeJS.ErrnoException).code}).`)
-  }
+  if (file === '-') return decode(Buffer.concat(await process.stdin.toArray()), 'Standard input')
+  const { readFile } = await import('node:fs/promises')
+  const bytes = await readFile(file.replace(/^~(?=[/\\])/, homedir)).catch((error: NodeJS.ErrnoException) => {
+    throw new UsageError(`Cannot read ${file} (${error.code}).`)
+  })
+  return decode(bytes, file)
 }
 
 /** A single line loses its line break. On a terminal, `-` prompts without echo. */

@@ -51,6 +51,13 @@ export async function refresh(api: Api, instance: Instance): Promise<Outcome> {
   return refreshed(attributesOf(resource), seen.expected, seen.actual, seen.memory)
 }
 
+/** A provider cannot keep an attribute out of the configuration that `-generate-config-out` writes. */
+const PINNED_BY_IMPORT: Problem = {
+  isWarning: true,
+  summary: 'Remove host_id from a generated configuration',
+  detail: 'With host_id, each apply migrates the VM back to that host, which undoes load balancing and failover.',
+}
+
 /** `id` is a name or an id, after that of the parent and a slash if there is one. */
 export async function importResource(api: Api, resource: Resource, id: string): Promise<Outcome> {
   const parts = id.split('/')
@@ -70,6 +77,7 @@ export async function importResource(api: Api, resource: Resource, id: string): 
   return {
     state: { ...Object.fromEntries(blanks), ...inferred, ...actual },
     memory: resource.name === 'vm' ? { ...memory, managed, configured: DEVICES } : memory,
+    problems: resource.name === 'vm' ? [PINNED_BY_IMPORT] : [],
   }
 }
 

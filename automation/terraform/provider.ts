@@ -124,9 +124,8 @@ export function providerHandlers(resources: Resource[]): Handlers {
     },
     async ImportResourceState(call) {
       const resource = ofType(resources, call)
-      return {
-        imported: [{ type: call.type, ...resultOf(resource, await importResource(api(), resource, call.id ?? '')) }],
-      }
+      const { diagnostics, ...result } = resultOf(resource, await importResource(api(), resource, call.id ?? ''))
+      return { imported: [{ type: call.type, ...result }], diagnostics }
     },
     async OpenEphemeralResource(call) {
       const resource = ofType(ephemerals, call)

@@ -70,7 +70,7 @@ const newVm = (body: Values): Values => ({
   }),
 })
 
-function configuration(resource: Resource, values: Values, isChange: boolean): string {
+export function configuration(resource: Resource, values: Values, isChange: boolean): string {
   const label = String(values.name ?? resource.name)
     .replace(/\W/g, '_')
     .replace(/^(?=\d|$)/, '_')

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { resourcesOf } from '../../automation/resources/derive.ts'
+import { examples } from '../../automation/resources/examples.ts'
 import { EXCEPTIONS, NO_RESOURCES } from '../../automation/resources/exceptions.ts'
 import type { ApiDocument, Schema } from '../../automation/resources/fields.ts'
 import type { Field } from '../../automation/resources/model.ts'
-import { examples } from '../lib/automation/examples.ts'
 import { textOf } from './files.ts'
 
 const document: ApiDocument = JSON.parse(textOf('mgmt/openapi.json'))
@@ -65,7 +65,7 @@ it('every writable field of the API is an argument in Terraform and Ansible, or 
   expect([...new Set(missing)].sort()).toEqual(Object.keys(LEFT_OUT).sort())
 })
 
-it('every resource has an example in tests/lib/automation/examples.ts, and is named in terraform.md', () => {
+it('every resource has an example in automation/resources/examples.ts, and is named in terraform.md', () => {
   const names = resources.map(({ name }) => name)
   expect(Object.keys(examples()).sort()).toEqual(names)
   expect(names.filter(name => !textOf('docs/terraform.md').includes(`\`${name}\``))).toEqual([])

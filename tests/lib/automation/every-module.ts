@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { resourcesOf } from '../../../automation/resources/derive.ts'
+import { examples, SECRET } from '../../../automation/resources/examples.ts'
 import { snakeCase } from '../../../automation/resources/model.ts'
 import document from '../../../mgmt/openapi.json' with { type: 'json' }
 import { Ansible } from './ansible.ts'
-import { examples, SECRET } from './examples.ts'
 import type { Site } from './site.ts'
 
 /** Takes the example of each kind through its life with Ansible. */

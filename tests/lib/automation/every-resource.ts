@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { resourcesOf } from '../../../automation/resources/derive.ts'
+import { SECRET } from '../../../automation/resources/examples.ts'
 import { type Field, isValues, itemsOf, snakeCase, type Values } from '../../../automation/resources/model.ts'
 import { attributeName } from '../../../automation/terraform/attributes.ts'
 import document from '../../../mgmt/openapi.json' with { type: 'json' }
-import { SECRET } from './examples.ts'
 import type { Site } from './site.ts'
 import { Tofu } from './tofu.ts'
 

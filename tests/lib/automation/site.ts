@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { examples, NAS } from '../../../automation/resources/examples.ts'
 import { localCertificate } from '../../../automation/terraform/plugin/certificate.ts'
 import { isoWith } from '../../../mgmt/src/testing/files.ts'
 import type { ApiClient } from '../api.ts'
 import type { SimService } from '../service.ts'
 import { taskDone } from '../tasks.ts'
 import { until } from '../wait.ts'
-import { examples, NAS } from './examples.ts'
 import { accessTo } from './workspace.ts'
 
 export const SITE_HOSTS = ['alpha', 'bravo', 'charlie'].map((host, index) => ({

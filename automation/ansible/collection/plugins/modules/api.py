@@ -22,6 +22,13 @@ options:
   body: {description: "The body, with the field names of the API.", type: dict}
 """
 
+EXAMPLES = """
+- name: Run a backup job, and wait for it
+  limiquantix.core.api:
+    method: POST
+    path: /backup-jobs/nightly/actions/run
+"""
+
 RETURN = """
 response: {description: The body of the response., type: raw, returned: when the request was sent}
 """

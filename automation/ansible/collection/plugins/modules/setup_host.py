@@ -19,6 +19,16 @@ options:
   host_name: {description: The name of the host., type: str, required: true}
 """
 
+EXAMPLES = """
+- name: Set up the first host
+  limiquantix.core.setup_host:
+    api_url: https://192.0.2.10
+    api_fingerprint: "{{ fingerprint_on_the_console }}"
+    api_password: "{{ vault_admin_password }}"
+    setup_code: "{{ code_on_the_console }}"
+    host_name: alpha
+"""
+
 
 def set_up(module: AnsibleModule, api: Api) -> Values:
     options = module.params

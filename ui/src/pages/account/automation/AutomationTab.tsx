@@ -1,4 +1,4 @@
-import { Download } from 'lucide-react'
+import { BookOpen, Download } from 'lucide-react'
 import { quote } from '../../../../../automation/commands/snippets.ts'
 import { TextLink } from '../../../components/Link.tsx'
 import { buttonClass } from '../../../ui/Button.tsx'
@@ -18,6 +18,7 @@ const toolsAt = ({ origin, host }: Location) => [
   {
     title: 'Terraform and OpenTofu',
     page: 'terraform',
+    reference: '/terraform/reference.html',
     text: 'This host serves the provider. Add its mirror to ~/.terraformrc or ~/.tofurc, and trust its certificate.',
     code: `provider_installation {
   network_mirror {
@@ -39,12 +40,17 @@ const toolsAt = ({ origin, host }: Location) => [
 export function AutomationTab() {
   return (
     <div className="flex max-w-4xl flex-col gap-4 p-5">
-      {toolsAt(location).map(({ title, page, file, text, code }) => (
+      {toolsAt(location).map(({ title, page, file, reference, text, code }) => (
         <Card
           key={page}
           title={title}
           actions={
-            file && (
+            reference ? (
+              <a href={reference} target="_blank" rel="noreferrer" className={buttonClass('default', 'sm')}>
+                <BookOpen aria-hidden />
+                Provider reference
+              </a>
+            ) : (
               <a href={`/downloads/${file}`} download className={buttonClass('default', 'sm')}>
                 <Download aria-hidden />
                 Download {file}

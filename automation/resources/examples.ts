@@ -1,4 +1,4 @@
-import type { Values } from '../../../automation/resources/model.ts'
+import type { Values } from './model.ts'
 
 /** A resource as both tools spell it, but for the `_wo` of Terraform's secrets. */
 export interface Example {
@@ -17,14 +17,17 @@ export type Facts = Record<
 /** Also what the simulated iSCSI target asks for. */
 export const SECRET = 'correct-password'
 /** Nothing listens there. */
-const CLOSED = '127.0.0.1:1'
+export const CLOSED = '127.0.0.1:1'
 const alpha = { host_id: 'alpha' }
 
 const onNas = (path: string) => ({ type: 'nfs', server: 'nas.example', path })
 /** The exports of a simulated site. */
 export const NAS = { pool: onNas('/srv/vms'), vault: onNas('/vault'), earlier: onNas('/earlier') }
 
-/** One of each kind. Some values are deliberately not in the form in which the host stores them. */
+/**
+ * One of each kind. The tests apply them, and the provider's reference and `ansible-doc` show them. Some values are
+ * deliberately not in the form in which the host stores them.
+ */
 export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, Example> => ({
   cluster_member: { values: { address: facts.address, code: facts.code } },
   cluster: { values: { name: 'site' }, change: { name: 'north' } },
