@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
@@ -34,3 +35,20 @@ export async function bundleLqx(root: string, modules = join(root, 'node_modules
 }
 
 export const SHEBANG = '#!/usr/bin/env node\n'
+
+/** What npm installs, by name: the executable, and the program that it launches. */
+export async function installedFiles(root: string, modules?: string): Promise<Record<string, string>> {
+  const file = 'lqx-program.js'
+  const program = `(function (require) {${await bundleLqx(root, modules)}\n})`
+  const checksum = createHash('sha256').update(program).digest('hex')
+  const { outputFiles } = await build({
+    entryPoints: [join(root, 'automation/cli/launcher.ts')],
+    define: { LQX_PROGRAM: JSON.stringify({ file, checksum }) },
+    platform: 'node',
+    target: 'node20',
+    format: 'cjs',
+    minify: true,
+    write: false,
+  })
+  return { 'lqx.cjs': SHEBANG + outputFiles[0]?.text, [file]: program }
+}

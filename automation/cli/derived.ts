@@ -3,9 +3,7 @@ import type { Cluster } from '../../ui/src/api/types.ts'
 import { hasCode } from '../client/errors.ts'
 import { type CommandSpec, nameFieldOf } from '../commands/derive.ts'
 import { isValues, keepCurrent, UsageError, type Values, valueAt } from '../commands/values.ts'
-import { printEvents } from './events.ts'
 import { report } from './exit.ts'
-import { download, fileBody } from './files.ts'
 import { table } from './format.ts'
 import { COLUMNS, DEFAULT_LIMITS, DOCUMENTS } from './listings.ts'
 import {
@@ -85,7 +83,7 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
   }
   const etag = (await merge(session, call)) ?? '*'
   if (body) await requireFields(spec.fields, body)
-  const content = spec.sends === 'file' ? await fileBody(String(options.file)) : { body }
+  const content = spec.sends === 'file' ? await (await import('./files.ts')).fileBody(String(options.file)) : { body }
   const request = { query, once: spec.once, ...(spec.needsEtag && { etag }), ...content }
   const { status, body: result } = await client.request<Values | undefined>(spec.method, path, request)
   if (status === 202 && typeof result?.taskId === 'string') {
@@ -110,10 +108,13 @@ async function change(session: Session, call: Call, subject: string): Promise<vo
 async function perform(session: Session, call: Call, subject: string): Promise<void> {
   const { spec, path, query, body } = call
   const columns = COLUMNS[spec.id]
-  if (spec.returns === 'events')
+  if (spec.returns === 'events') {
+    const { printEvents } = await import('./events.ts')
     return printEvents(session, path, query, item => table([item], columns?.split(',') ?? [], false))
+  }
   if (spec.returns === 'file') {
     const response = await session.client.stream(spec.method, path, { query, body, once: spec.once })
+    const { download } = await import('./files.ts')
     return download(response, session.options.output as string | undefined)
   }
   const document = session.options.json ? undefined : DOCUMENTS[spec.id]

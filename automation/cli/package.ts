@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { TAR_END_BYTES, tarHeader, tarPadding } from '../../mgmt/src/storage/content/tar.write.rules.ts'
 import product from '../../package.json' with { type: 'json' }
-import { bundleLqx, SHEBANG } from './bundle.ts'
+import { installedFiles } from './bundle.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 
@@ -20,7 +20,7 @@ export async function writeLqxPackage(directory: string): Promise<string> {
   }
   const files = {
     'package.json': JSON.stringify(manifest, undefined, 2),
-    'lqx.cjs': SHEBANG + (await bundleLqx(ROOT)),
+    ...(await installedFiles(ROOT)),
     LICENSE: await readFile(join(ROOT, 'LICENSE'), 'utf8'),
   }
   const blocks = Object.entries(files).flatMap(([path, text]) => {

@@ -9,7 +9,7 @@ import { basename, join } from 'node:path'
 
 const root = realpathSync('.')
 const tools = join(root, 'build/lqx-tools')
-const { name, bin, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))
+const { name, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))
 
 function installTools() {
   const dependencies = Object.fromEntries(['commander', 'esbuild', 'ws'].map(each => [each, devDependencies[each]]))
@@ -37,8 +37,8 @@ async function build() {
     platform: 'node',
     packages: 'external',
   })
-  const { bundleLqx, SHEBANG } = load(outfile)
-  writeFileSync(bin.lqx, SHEBANG + (await bundleLqx(root, join(tools, 'node_modules'))), { mode: 0o755 })
+  const files = await load(outfile).installedFiles(root, join(tools, 'node_modules'))
+  for (const file of Object.keys(files)) writeFileSync(join('build', file), files[file], { mode: 0o755 })
 }
 
 /**

@@ -7,7 +7,7 @@ import { quantile } from './load.ts'
 import { sized } from './scale.ts'
 
 const VMS = sized(100, 2)
-const RUNS = sized(21, 1)
+const RUNS = sized(41, 1)
 
 /** The least that any client needs: Node.js starts, and fetches the same list. It loads no CAs, and prints nothing. */
 const BARE_REQUEST = `const headers = { authorization: 'Bearer ' + process.env.LQX_TOKEN }
@@ -46,6 +46,8 @@ export async function benchCommandLine(): Promise<Figure[]> {
   const service = await SimService.start({ seed: VMS, hosts: ['alpha'], validateResponses: false })
   try {
     Object.assign(user.env, await lqxVariables(await service.setUp()))
+    // As for a user, another command fills the compile cache.
+    await user.run('lqx login $LQX_URL --fingerprint $LQX_FINGERPRINT <<<$LQX_TOKEN')
     user.write('bare.cjs', BARE_REQUEST)
     const what = `\`lqx vm list\` with ${await user.run('lqx vm list | wc -l')} VMs, against starting Node.js and making that TLS request`
     const [list, bare] = await timed(user, 'lqx vm list', 'node bare.cjs')

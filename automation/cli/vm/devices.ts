@@ -23,7 +23,7 @@ export function listDisksCommand(command: Command): void {
       const { config } = await session.client.get<Vm>(`/vms/${segment(vm)}`)
       const pools = await namesById(session, '/pools')
       const disks = config.disks.map(disk => ({ name: null, ...disk, poolName: pools.get(disk.poolId) }))
-      session.show(disks, 'name,sizeGiB,bus,poolName,id')
+      session.show(disks, 'name,sizeGiB,bus,poolName,serial,id')
     })
 }
 
