@@ -108,7 +108,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     title: 'Teams and customers',
     pages: ['permissions', 'projects', 'quotas', 'shared-limits', 'resource-pools', 'usage', 'hosting'],
   },
-  { title: 'Automation', pages: ['command-line', 'automation', 'api', 'terraform', 'ansible'] },
+  { title: 'Automation', pages: ['command-line', 'automation', 'api', 'terraform', 'ansible', 'packer', 'kubernetes'] },
   {
     title: 'Monitoring',
     pages: [
@@ -119,6 +119,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'metrics',
       'slow-vms',
       'prometheus',
+      'nagios',
       'zabbix',
       'logs',
       'hardware-health',
