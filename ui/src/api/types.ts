@@ -959,6 +959,14 @@ export type BmcList = {
 
 export type BmcProtocol = 'redfish' | 'ipmi'
 
+export type BmcSensor = {
+  name: string
+  kind: 'power' | 'fan' | 'temperature' | 'voltage' | 'memory' | 'disk' | 'other'
+  status: 'ok' | 'warning' | 'critical'
+  /** A value with its unit, or the states that the sensor asserts */
+  reading: string
+}
+
 export type BmcSettings = {
   protocol: BmcProtocol
   /** A name or an IP address, with the port unless it is 443 for Redfish, or 623 for IPMI */
@@ -1193,7 +1201,7 @@ export type Change = {
   endedAt: string | null
 }
 
-export type ChangeKind = 'management-network' | 'certificate' | 'host-name' | 'firewall' | 'host-networks'
+export type ChangeKind = 'management-network' | 'certificate' | 'host-name' | 'firewall' | 'host-networks' | 'interface-tuning' | 'kernel'
 
 export type ChangeList = {
   items: Change[]
@@ -1236,8 +1244,12 @@ export type CloudInit = {
   packages: string[]
   /** install and start the QEMU guest agent */
   guestAgent: boolean
+  /** pass the user data to the guest unchanged, without the user, keys and packages; Talos and Ignition configs always are */
+  rawUserData?: boolean | undefined
   hasPassword: boolean
   hasUserData: boolean
+  /** present if the guest gets the user data unchanged */
+  userDataFormat?: 'talos' | 'ignition' | 'raw' | undefined
   /** the guest applies a change when it is next started after this time */
   changedAt: string
 }
@@ -1257,8 +1269,12 @@ export type CloudInitInput = {
   packages?: string[] | undefined
   /** install and start the QEMU guest agent */
   guestAgent?: boolean | undefined
-  /** cloud-config, a script, a Jinja template or MIME multipart; when absent the current one stays */
+  /** cloud-config, a script, a Jinja template, MIME multipart, or a Talos or Ignition config; when absent the current one stays */
   userData?: string | undefined
+  /** pass the user data to the guest unchanged, without the user, keys and packages; Talos and Ignition configs always are */
+  rawUserData?: boolean | undefined
+  /** ignored, so that settings that were read can be sent back */
+  userDataFormat?: string | undefined
   /** ignored, so that settings that were read can be sent back */
   hasPassword?: boolean | undefined
   /** ignored, so that settings that were read can be sent back */
@@ -1361,6 +1377,19 @@ export type ClusterMemberUpdate = {
 
 export type ClusterUpdate = {
   name: string
+}
+
+export type ComponentHealth = {
+  bmcSensors: BmcSensor[]
+  /** ECC errors of each module since the boot */
+  memoryErrors: MemoryErrors[]
+  /** Physical disks behind RAID controllers */
+  raidDisks: InventoryDisk[]
+  /** Sources that have failed; their last readings are kept */
+  unreadable: Array<{
+    source: string
+    reason: string
+  }>
 }
 
 export type ConfirmName = {
@@ -2857,6 +2886,14 @@ export type InstallationStatus = {
   recoveryKey: boolean
 }
 
+export type InterfaceTuning = {
+  config: TuningConfig
+  state: {
+    /** `current` has only the values that the driver can change */
+    interfaces: TunableInterface[]
+  }
+}
+
 export type Inventory = {
   collectedAt: string
   system: {
@@ -3062,6 +3099,42 @@ export type JoinedHost = {
   /** Resource identifier (UUID) */
   hostId: string
   name: string
+}
+
+export type KernelConfig = {
+  /** Kernel arguments, out of: nomodeset, pcie_aspm=off, pcie_port_pm=off, pci=noaer, pci=nommconf, pci=realloc=on, pci=realloc=off, intel_iommu=off, amd_iommu=off, initcall_blacklist=sysfb_init, intel_idle.max_cstate=1, processor.max_cstate=1, split_lock_detect=off, nvme_core.default_ps_max_latency_us=0, libata.force=noncq, mpt3sas.max_queue_depth=10000, usbcore.autosuspend=-1, reboot=pci */
+  arguments: string[]
+  /** Each as module.parameter=value */
+  moduleOptions: string[]
+  /** Modules that are not loaded automatically */
+  blockedModules: string[]
+}
+
+export type KernelConfigInput = {
+  /** Kernel arguments, out of: nomodeset, pcie_aspm=off, pcie_port_pm=off, pci=noaer, pci=nommconf, pci=realloc=on, pci=realloc=off, intel_iommu=off, amd_iommu=off, initcall_blacklist=sysfb_init, intel_idle.max_cstate=1, processor.max_cstate=1, split_lock_detect=off, nvme_core.default_ps_max_latency_us=0, libata.force=noncq, mpt3sas.max_queue_depth=10000, usbcore.autosuspend=-1, reboot=pci */
+  arguments?: string[] | undefined
+  /** Each as module.parameter=value */
+  moduleOptions?: string[] | undefined
+  /** Modules that are not loaded automatically */
+  blockedModules?: string[] | undefined
+}
+
+export type KernelSettings = {
+  config: KernelConfig
+  state: {
+    /** What the next boot tries, once */
+    nextBoot: KernelConfig | null
+    /** What this boot tries; it waits for its confirmation */
+    pending: KernelConfig | null
+    /** The command line of the running kernel */
+    commandLine: string
+    /** Settings that are not in effect */
+    problems: string[]
+  }
+}
+
+export type KernelUpdate = {
+  config: KernelConfigInput
 }
 
 export type KeyStep = {
@@ -3419,6 +3492,12 @@ export type MemberKeyStatus = {
 }
 
 export type MemberStatus = 'joining' | 'online' | 'unreachable' | 'leaving'
+
+export type MemoryErrors = {
+  label: string
+  corrected: number
+  uncorrected: number
+}
 
 export type MemoryModule = {
   /** Empty when not reported */
@@ -6045,6 +6124,61 @@ export type TotpEnrolment = {
 /** as seen from the VM */
 export type TrafficDirection = 'inbound' | 'outbound'
 
+export type TunableInterface = {
+  name: string
+  current: TuningValues
+  maxRxRing: number | null
+  maxTxRing: number | null
+}
+
+export type TuningConfig = {
+  /** Values that are left out have the driver's default */
+  interfaces: Array<{
+    /** TCP segmentation offload */
+    tso?: boolean | undefined
+    /** Generic segmentation offload */
+    gso?: boolean | undefined
+    /** Generic receive offload */
+    gro?: boolean | undefined
+    /** Checksum offload for received packets */
+    rxChecksum?: boolean | undefined
+    /** Checksum offload for transmitted packets */
+    txChecksum?: boolean | undefined
+    /** Energy-Efficient Ethernet */
+    eee?: boolean | undefined
+    /** Entries of the receive ring */
+    rxRing?: number | undefined
+    /** Entries of the transmit ring */
+    txRing?: number | undefined
+    name: string
+  }>
+}
+
+export type TuningUpdate = {
+  config: TuningConfig
+  /** seconds after which the change is reverted unless it was confirmed */
+  confirmWithinSeconds?: number | undefined
+}
+
+export type TuningValues = {
+  /** TCP segmentation offload */
+  tso?: boolean | undefined
+  /** Generic segmentation offload */
+  gso?: boolean | undefined
+  /** Generic receive offload */
+  gro?: boolean | undefined
+  /** Checksum offload for received packets */
+  rxChecksum?: boolean | undefined
+  /** Checksum offload for transmitted packets */
+  txChecksum?: boolean | undefined
+  /** Energy-Efficient Ethernet */
+  eee?: boolean | undefined
+  /** Entries of the receive ring */
+  rxRing?: number | undefined
+  /** Entries of the transmit ring */
+  txRing?: number | undefined
+}
+
 export type TwoFactorSettings = {
   /** Applies to local and LDAP users; not to API tokens or single sign-on */
   requiredFor: 'none' | 'administrators' | 'everyone'
@@ -8005,6 +8139,14 @@ export interface Operations {
       }
       response: Inventory
     }
+    '/hosts/{id}/hardware/health': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: ComponentHealth
+    }
     '/hosts/{id}/health': {
       request: {
         params: {
@@ -8029,6 +8171,15 @@ export interface Operations {
       }
       response: SystemIdentity
     }
+    '/hosts/{id}/interface-tuning': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: InterfaceTuning
+      etag: true
+    }
     '/hosts/{id}/iscsi': {
       request: {
         params: {
@@ -8045,6 +8196,15 @@ export interface Operations {
         }
       }
       response: DisconnectCheck
+    }
+    '/hosts/{id}/kernel': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: KernelSettings
+      etag: true
     }
     '/hosts/{id}/keyboard': {
       request: {
@@ -10785,6 +10945,26 @@ export interface Operations {
         body: VirtualFunctions
       }
       response: VirtualFunctions
+    }
+    '/hosts/{id}/interface-tuning': {
+      request: {
+        params: {
+          id: string
+        }
+        body: TuningUpdate
+        ifMatch: string
+      }
+      response: Change
+    }
+    '/hosts/{id}/kernel': {
+      request: {
+        params: {
+          id: string
+        }
+        body: KernelUpdate
+        ifMatch: string
+      }
+      response: KernelSettings
     }
     '/hosts/{id}/keyboard': {
       request: {
