@@ -1,0 +1,80 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { ApiClient } from '../../tests/lib/api.ts'
+import { inRepo } from '../../tests/lib/paths.ts'
+import { SimService } from '../../tests/lib/service.ts'
+import { lqxVariables, Workstation } from '../../tests/lib/workstation.ts'
+import type { Vm } from '../../ui/src/api/types.ts'
+import { installedFiles } from './bundle.ts'
+
+const user = new Workstation()
+let service: SimService
+let api: ApiClient
+const vm = (name: string) => api.get<Vm>(`/api/v1/vms/${name}`)
+
+beforeAll(async () => {
+  service = await SimService.start({ seed: 1, hosts: ['alpha'] })
+  api = await service.setUp()
+  Object.assign(user.env, await lqxVariables(api))
+  mkdirSync(join(user.home, 'bin'))
+  for (const [name, text] of Object.entries(await installedFiles(inRepo('.'))))
+    writeFileSync(join(user.home, 'bin', name.replace('.cjs', '')), text, { mode: 0o755 })
+  await user.run('lqx vm create shop --disk 2G,name=root --network nat --tags old --start; lqx vm create sim-host')
+})
+
+afterAll(async () => {
+  user[Symbol.dispose]()
+  await service?.stop()
+})
+
+it('keeps the tags that are added at the same time', async () => {
+  await user.run('for tag in a b c,OLD; do lqx vm tag add shop $tag & done; wait; lqx vm tag rm shop B')
+  expect((await vm('shop')).config.tags.sort()).toEqual(['a', 'c', 'old'])
+})
+
+it('expands and renames a disk, and prints devices and addresses', async () => {
+  await user.run('lqx vm disk edit shop root --size +1G --name system')
+  const disks = await user.run('lqx vm disk list shop --json --columns name,sizeGiB,poolName')
+  expect(JSON.parse(disks)).toEqual([{ name: 'system', sizeGiB: 3, poolName: 'local' }])
+  expect(await user.run('lqx vm nic list shop -c networkName')).toBe('nat')
+  expect(await user.run('lqx vm ip shop --wait')).toBe((await vm('shop')).state.addresses[0])
+})
+
+it('returns a Talos configuration as it was written, also from a file of PowerShell', async () => {
+  const config = 'version: v1alpha1\r\nmachine:\r\n  type: worker # Zürich\r\n'
+  user.write('node.yaml', Buffer.from(`\ufeff${config}`, 'utf16le'))
+  await user.run('lqx vm create node --user-data "~/node.yaml"')
+  expect((await vm('node')).config.cloudInit?.userDataFormat).toBe('talos')
+  expect((await user.attempt('lqx vm cloud-init user-data show node')).stdout).toBe(config)
+})
+
+it.each([
+  ['vm migrate shop brav', 3, /^lqx: There is no host or VM named "brav".\n$/],
+  ['vm migrate shop sim-host', 2, /both a host and a VM/],
+  ['vm disk edit shop data --size 9G', 3, /has no disk "data"/],
+  ['vm ip node --wait', 5, /is off/],
+  ['vm console node --listen 0', 5, /is off|not running/],
+  ['vm console shop --viewer false', 1, /ended before it connected/],
+  ['vm create --help-all', 0, /--huge-pages/],
+  ['effective-acces list', 0, /admin/],
+  ['check vms shop', 0, /^OK - 1 of 1 VMs running \| running=1/],
+  ['check vms shop node', 2, /^CRITICAL - node: off/],
+  ['check alerts --checkmk', 0, /^[012] "LimiQuantix alerts" critical=/],
+  ['check pools --warning lots', 3, /^UNKNOWN/],
+])('lqx %s exits with %i', async (args, expected, text) => {
+  const { code, stdout, stderr } = await user.attempt(`lqx ${args}`)
+  expect([code, stdout + stderr]).toEqual([expected, expect.stringMatching(text)])
+})
+
+it('stops a VM in order to delete it, unless it is protected', async () => {
+  expect((await user.attempt('lqx vm edit shop --protected; lqx vm delete shop -fy')).code).toBe(5)
+  expect((await vm('shop')).state.power).toBe('running')
+  await user.run('lqx vm edit shop --no-protected; lqx vm delete shop -fy')
+  expect((await api.call('GET', '/api/v1/vms/shop')).status).toBe(404)
+})
+
+it('replaces a damaged compile cache, and runs without one', async () => {
+  await user.run('cd .cache/lqx; truncate -s -999 compiled; cp compiled damaged; lqx info; ! cmp compiled damaged')
+  expect(await user.run('XDG_CACHE_HOME=$PWD/node.yaml lqx vm show node -c name')).toBe('node')
+})
