@@ -329,6 +329,52 @@ export type ApiTokenList = {
   nextPage?: string | undefined
 }
 
+export type AssessedVm = {
+  ref: string
+  name: string
+  power: 'on' | 'off' | 'suspended'
+  isTemplate: boolean
+  cpus: number
+  memoryMiB: number
+  /** `review` has warnings; `skipped` belongs to vSphere itself; `imported` has a copy here */
+  status: 'ready' | 'review' | 'blocked' | 'skipped' | 'imported'
+  newName: string
+  /** its copy here */
+  vmId: string | null
+  folder: string
+  guestName: string
+  guestType: GuestType
+  sizeBytes: number
+  usedBytes: number
+  disks: Array<{
+    ref: string
+    label: string
+    sizeBytes: number
+    usedBytes: number
+    /** null for the local pool; absent until it is mapped */
+    poolId?: string | null | undefined
+  }>
+  findings: Array<{
+    /** such as `raw-device`; later versions add codes */
+    code: string
+    title: string
+    isBlocker: boolean
+    message: string
+  }>
+  /** what is unchanged */
+  kept: string[]
+  /** what changes, or is not imported */
+  changed: string[]
+  /** what to do in the guest */
+  actions: string[]
+}
+
+export type AssessedVmList = {
+  items: AssessedVm[]
+  total: number
+  nextPage?: string | undefined
+}
+
 export type AssignedMachines = {
   items: Machine[]
 }
@@ -7218,6 +7264,62 @@ export type VmUpdate = {
   customisation?: Customisation | null | undefined
 }
 
+export type VmwareAssessment = {
+  product: string
+  readAt: string | null
+  verdict: string
+  vms: {
+    ready: number
+    review: number
+    blocked: number
+    skipped: number
+    imported: number
+  }
+  issues: Array<{
+    /** such as `raw-device`; later versions add codes */
+    code: string
+    title: string
+    isBlocker: boolean
+    vms: number
+  }>
+  /** the hosts that `fit` refers to */
+  hardware: string
+  fit: VmwareFit[]
+  copy: {
+    bytes: number
+    /** assumed, not measured */
+    mibPerSecond: number
+    seconds: number
+    largest: {
+      name: string
+      seconds: number
+    } | null
+  }
+  /** what the inventory does not show */
+  notChecked: string[]
+}
+
+export type VmwareCapacity = {
+  hosts: Array<{
+    id: string
+    name: string
+    /** why it accepts no VMs now */
+    problem: string | null
+    threads: number
+    memoryMiB: number
+    givenCpus: number
+    givenMemoryMiB: number
+  }>
+  pools: Array<{
+    id: string
+    name: string
+    isShared: boolean
+    isSystemDisk: boolean
+    isThick: boolean
+    freeBytes: number
+  }>
+}
+
 export type VmwareCertificate = {
   address: string
   subject: string
@@ -7236,6 +7338,95 @@ export type VmwareFinding = {
   status: 'passed' | 'warning' | 'failed'
   /** what was found, and what to change */
   message: string
+}
+
+export type VmwareFit = {
+  title: string
+  status: 'passed' | 'warning' | 'failed'
+  unit: 'bytes' | 'cpus'
+  needed: number
+  available: number
+  message: string
+}
+
+export type VmwareMapping = {
+  appliedAt: string | null
+  /** uplink of the networks to create; null for the management uplink */
+  uplink: string | null
+  /** put VMs into folders of the same names */
+  keepFolders: boolean
+  /** give VMs their tags, as `category:tag` */
+  keepTags: boolean
+  /** put VMs into resource pools with the same settings */
+  keepResourcePools: boolean
+  /** turn DRS rules into affinity rules as their VMs arrive */
+  keepRules: boolean
+  portGroups: Array<{
+    ref: string
+    name: string
+    detail: string
+    vms: number
+    status: 'mapped' | 'proposed' | 'undecided' | 'unsupported'
+    /** the current or proposed value for `apply` */
+    choice: string | null
+    /** its name here */
+    target: string | null
+    note: string | null
+    canCreate: boolean
+  }>
+  datastores: VmwareMappingItem[]
+  /** disks that do not follow their datastore */
+  disks: VmwareMappingItem[]
+  folders: VmwareMappingItem[]
+  tags: VmwareMappingItem[]
+  resourcePools: VmwareMappingItem[]
+  rules: Array<{
+    ref: string
+    name: string
+    detail: string
+    vms: number
+    status: 'mapped' | 'proposed' | 'undecided' | 'unsupported'
+    /** the current or proposed value for `apply` */
+    choice: string | null
+    /** its name here */
+    target: string | null
+    note: string | null
+    needsHosts: boolean
+  }>
+}
+
+export type VmwareMappingChoices = {
+  /** uplink of the networks to create; null for the management uplink */
+  uplink?: string | null | undefined
+  /** put VMs into folders of the same names */
+  keepFolders?: boolean | undefined
+  /** give VMs their tags, as `category:tag` */
+  keepTags?: boolean | undefined
+  /** put VMs into resource pools with the same settings */
+  keepResourcePools?: boolean | undefined
+  /** turn DRS rules into affinity rules as their VMs arrive */
+  keepRules?: boolean | undefined
+  /** maps the name or reference of a port group to a network, `create`, or `none` to omit adapters */
+  portGroups?: Record<string, string> | undefined
+  /** maps the name or reference of a datastore to a pool, or `local` for that of the importing host */
+  datastores?: Record<string, string> | undefined
+  /** maps a disk, such as `vm-42/2001`, to a pool, `local`, or `datastore` to end the exception */
+  disks?: Record<string, string> | undefined
+  /** maps the name or reference of a VM-host rule to hosts, separated by commas, or `none` */
+  ruleHosts?: Record<string, string> | undefined
+}
+
+export type VmwareMappingItem = {
+  ref: string
+  name: string
+  detail: string
+  vms: number
+  status: 'mapped' | 'proposed' | 'undecided' | 'unsupported'
+  /** the current or proposed value for `apply` */
+  choice: string | null
+  /** its name here */
+  target: string | null
+  note: string | null
 }
 
 export type VmwareProduct = {
@@ -9235,6 +9426,10 @@ export interface Operations {
       }
       response: SnapshotList
     }
+    '/vmware-capacity': {
+      request: unknown
+      response: VmwareCapacity
+    }
     '/vmware-certificate': {
       request: {
         query: {
@@ -9261,6 +9456,47 @@ export interface Operations {
       }
       response: VmwareSource
       etag: true
+    }
+    '/vmware-sources/{id}/assessment': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          hosts?: number | undefined
+          hostThreads?: number | undefined
+          hostMemoryGiB?: number | undefined
+          storageGiB?: number | undefined
+          mibPerSecond?: number | undefined
+          refresh?: boolean | undefined
+        }
+      }
+      response: VmwareAssessment
+    }
+    '/vmware-sources/{id}/mapping': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmwareMapping
+    }
+    '/vmware-sources/{id}/vms': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: AssessedVmList
+    }
+    '/vmware-windows-script': {
+      request: unknown
+      response: Blob
     }
     '/volumes': {
       request: {
@@ -10815,6 +11051,16 @@ export interface Operations {
         params: {
           id: string
         }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vmware-sources/{id}/mapping/actions/apply': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmwareMappingChoices
         idempotencyKey?: string
       }
       response: TaskAccepted

@@ -44,7 +44,7 @@ export function summarise(estate: Estate, current: VmwareCapacity, assumptions: 
   for (const { status } of vms) counts[status]++
 
   const left = vms.filter(({ status }) => status !== 'skipped' && status !== 'imported')
-  // A copy takes its space at once, but its memory only at the cutover.
+  // A VM that has a copy here, but still runs in VMware, has yet to bring its load.
   const running = vms.filter(({ status, power }) => status !== 'skipped' && power === 'on')
   const compute = computeFit(running, hosts)
   const disks = left.flatMap(vm => vm.disks)

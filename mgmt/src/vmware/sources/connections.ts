@@ -1,20 +1,39 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { SourceConnection, SourceDriver } from './source.driver.ts'
+import { cached } from '../../core/lib/cached.ts'
+import type { SourceDriver } from './source.driver.ts'
 import type { Source } from './source.kind.ts'
+import type { SourcePort } from './source.port.ts'
 import type { SourceConfig } from './source.schema.ts'
 
-/** This host's connection to each source. */
+const INVENTORY_AGE_MS = 10 * 60_000
+const INVENTORY_READ_MS = 15 * 60_000
+
+/** This host's connection to each source, and the inventory that it has read last. */
 export function createConnections(driver: SourceDriver, sources: { require(id: string): Promise<Source> }) {
-  const open = new Map<string, { config: SourceConfig; connection: SourceConnection }>()
+  const closing = new AbortController()
+
+  function connect(config: SourceConfig) {
+    const connection = driver.connect(config)
+    let expiry: NodeJS.Timeout | undefined
+    const inventory = cached(async () => {
+      clearTimeout(expiry)
+      const readAt = new Date().toISOString()
+      const read = await connection.inventory(AbortSignal.any([closing.signal, AbortSignal.timeout(INVENTORY_READ_MS)]))
+      // A large inventory would otherwise stay in memory for as long as the source exists.
+      expiry = setTimeout(() => void inventory.forget(), INVENTORY_AGE_MS).unref()
+      return { inventory: read, readAt }
+    }, INVENTORY_AGE_MS)
+    return { config, connection, inventory }
+  }
+  const open = new Map<string, ReturnType<typeof connect>>()
 
   /** The connection from before an edit is not closed, because copies may still use it. Its session expires. */
-  async function connection(id: string): Promise<SourceConnection> {
+  async function current(id: string) {
     const { config } = await sources.require(id)
     const known = open.get(id)
-    const entry =
-      known && isDeepStrictEqual(known.config, config) ? known : { config, connection: driver.connect(config) }
+    const entry = known && isDeepStrictEqual(known.config, config) ? known : connect(config)
     open.set(id, entry)
-    return entry.connection
+    return entry
   }
 
   async function forget(id: string): Promise<void> {
@@ -23,5 +42,16 @@ export function createConnections(driver: SourceDriver, sources: { require(id: s
     await known?.connection.close()
   }
 
-  return { connection, forget, close: async () => void (await Promise.all([...open.keys()].map(forget))) }
+  const port: SourcePort = {
+    connection: async id => (await current(id)).connection,
+    inventory: async (id, { refresh = false } = {}) => await (await current(id)).inventory(refresh ? 0 : undefined),
+  }
+  return {
+    ...port,
+    forget,
+    async close() {
+      closing.abort()
+      await Promise.all([...open.keys()].map(forget))
+    },
+  }
 }
