@@ -144,4 +144,5 @@ export const SUBGROUPS: Record<string, string> = {
   'vm snapshot': 'Take, list and revert to snapshots',
   'vm snapshot-schedule': 'Take snapshots automatically',
   'vm tag': 'Add and remove tags',
+  'vmware-source mapping': 'What port groups, datastores and rules become here',
 }

@@ -1,6 +1,7 @@
 /** The default columns of a list, by operation. Those of other lists are guessed. */
 export const COLUMNS: Record<string, string> = {
   listVms: 'name,power,cpus,memoryMiB,hostName,addresses,tags',
+  listVmwareVms: 'name,ref,status,power,cpus,memoryMiB,usedBytes,folder',
   listHosts: 'name,status,version,cpu.threads,memoryBytes,vms.running,addresses',
   listPools: 'name,type,status,capacityBytes,usedBytes,availableBytes,shared',
   listVolumes: 'name,sizeBytes,allocatedBytes,format,attachedTo',
