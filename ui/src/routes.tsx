@@ -180,6 +180,18 @@ const pages = [
     lazyRouteComponent(() => import('./pages/resource-pools/ResourcePoolsPage.tsx'), 'ResourcePoolsPage'),
   ),
   page(
+    '/vmware',
+    lazyRouteComponent(() => import('./pages/vmware/VmwarePage.tsx'), 'VmwarePage'),
+  ),
+  page(
+    '/vmware/rvtools',
+    lazyRouteComponent(() => import('./pages/vmware/RvtoolsPage.tsx'), 'RvtoolsPage'),
+  ),
+  page(
+    '/vmware/$id',
+    lazyRouteComponent(() => import('./pages/vmware/SourcePage.tsx'), 'SourcePage'),
+  ),
+  page(
     '/host-networks',
     lazyRouteComponent(() => import('./pages/host-networks/HostNetworksPage.tsx'), 'HostNetworksPage'),
   ),

@@ -11,6 +11,7 @@ import {
   Disc3,
   HardDrive,
   History,
+  Import,
   LayoutDashboard,
   ListChecks,
   type LucideIcon,
@@ -63,6 +64,13 @@ const VMS: readonly NavPage[] = [
     permission: 'hosts:read',
     icon: ChartPie,
     words: 'shares limits reservations',
+  },
+  {
+    label: 'Import from VMware',
+    href: paths.vmware(),
+    permission: 'settings:read',
+    icon: Import,
+    words: 'vsphere rvtools assessment waves',
   },
 ]
 

@@ -27,6 +27,9 @@ export const paths = {
   routers: () => '/routers',
   router: (id: string) => `/routers/${encodeURIComponent(id)}`,
   resourcePools: () => '/resource-pools',
+  vmware: () => '/vmware',
+  rvtools: () => '/vmware/rvtools',
+  vmwareSource: (id: string, tab?: string) => `/vmware/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   securityGroups: () => '/security-groups',
   securityGroup: (id: string) => `/security-groups/${encodeURIComponent(id)}`,
   networkTrace: (adapterId?: string) => `/network-trace${adapterId ? `?from=${encodeURIComponent(adapterId)}` : ''}`,
@@ -70,6 +73,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.network(ref.id)
     case 'routers':
       return paths.router(ref.id)
+    case 'vmware-sources':
+      return paths.vmwareSource(ref.id)
     case 'security-groups':
       return paths.securityGroup(ref.id)
     case 'images':

@@ -5,17 +5,17 @@ import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { MANAGEMENT_UPLINK } from './host-network-view.ts'
 
-type Props = { value: string; error: string | undefined; onChange: (uplink: string) => void }
+type Props = { label?: string; value: string; error: string | undefined; onChange: (uplink: string) => void }
 
 /** The choice of an uplink, if there is one to make. Empty stands for the management uplink. */
-export function UplinkField({ value, error, onChange }: Props) {
+export function UplinkField({ label = 'Uplink', value, error, onChange }: Props) {
   const uplinks = useQuery(hostNetworks()).data?.config.uplinks ?? []
   const current = named(uplinks, value)?.name ?? value
   const names = [...new Set([...uplinks.map(({ name }) => name), current])].filter(name => name !== '')
   if (names.length === 0) return null
   const options = [{ value: '', label: MANAGEMENT_UPLINK }, ...names.map(name => ({ value: name, label: name }))]
   return (
-    <Field label="Uplink" error={error}>
+    <Field label={label} error={error}>
       <Select options={options} value={current} onChange={onChange} />
     </Field>
   )

@@ -1,0 +1,64 @@
+import { ListChecks, Pencil, RotateCw, Trash2 } from 'lucide-react'
+import { useState } from 'react'
+import { useDenied } from '../../../api/can.ts'
+import { api, type Tagged } from '../../../api/client.ts'
+import type { VmwareSource } from '../../../api/types.ts'
+import { useNavigateTo } from '../../../components/Link.tsx'
+import { useAction } from '../../../components/useAction.ts'
+import { confirm } from '../../../stores/confirm.ts'
+import { Button } from '../../../ui/Button.tsx'
+import { paths } from '../../../util/paths.ts'
+import { sourceKey } from '../vmware-queries.ts'
+import { SourceDialog } from './SourceDialog.tsx'
+
+export function SourceActions({
+  source,
+  onCheck,
+}: {
+  source: Tagged<VmwareSource>
+  onCheck: (taskId: string) => void
+}) {
+  const { id, name } = source
+  const params = { id }
+  const [edited, setEdited] = useState<Tagged<VmwareSource>>()
+  const denied = useDenied('settings:write')
+  const go = useNavigateTo()
+  const refresh = useAction({
+    title: `Read the inventory of ${name}`,
+    run: () => api('GET', '/vmware-sources/{id}/assessment', { params, query: { refresh: 'true' } }),
+    refresh: [sourceKey(id)],
+  })
+  const check = useAction({
+    title: `Check ${name}`,
+    run: () => api('POST', '/vmware-sources/{id}/actions/check', { params }),
+    onSuccess: ({ taskId }) => onCheck(taskId),
+  })
+  const remove = useAction({
+    title: `Delete ${name}`,
+    run: () => api('DELETE', '/vmware-sources/{id}', { params, ifMatch: '*' }),
+    done: `${name} deleted`,
+    refresh: [['vmware-sources', 'list']],
+    onSuccess: () => go(paths.vmware()),
+  })
+  const ask = async () => {
+    const message = 'Its password and its mapping are deleted. Imported VMs stay, and nothing changes in VMware.'
+    if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
+  }
+  return (
+    <>
+      <Button icon={<RotateCw />} busy={refresh.isPending} onClick={() => refresh.mutate()}>
+        Refresh
+      </Button>
+      <Button icon={<ListChecks />} busy={check.isPending} disabledReason={denied} onClick={() => check.mutate()}>
+        Check source
+      </Button>
+      <Button icon={<Pencil />} disabledReason={denied} onClick={() => setEdited(source)}>
+        Edit
+      </Button>
+      <Button variant="danger-ghost" icon={<Trash2 />} disabledReason={denied} onClick={() => void ask()}>
+        Delete
+      </Button>
+      {edited && <SourceDialog existing={edited} onClose={() => setEdited(undefined)} />}
+    </>
+  )
+}
