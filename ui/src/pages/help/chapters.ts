@@ -9,6 +9,8 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'three-host-cluster',
       'coming-from-vmware',
       'vmware-sources',
+      'vmware-assessment',
+      'vmware-mapping',
       'hardware',
       'tested',
       'licences',
