@@ -110,7 +110,7 @@ export class ApiClient {
     })
   }
 
-  private async ok<T>(method: string, path: string, options: CallOptions): Promise<ApiResponse<T>> {
+  async ok<T>(method: string, path: string, options: CallOptions): Promise<ApiResponse<T>> {
     const response = await this.call<T>(method, path, options)
     if (response.status < 200 || response.status > 299) throw new CallError(method, path, response)
     return response

@@ -8,10 +8,11 @@ import { fetchAutomationTools } from '../../lib/automation/workspace.ts'
 import { fetchIdentityServers } from '../../lib/identity/chroot.ts'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { fetchS3Server } from '../../lib/s3-server.ts'
-import { needsAutomationTools, needsS3Server, needsVsphereSimulator, selectedFiles } from '../../lib/suite/needs.ts'
+import { needsAutomationTools, needsAutomationTools, needsS3Server, needsS3Server, needsVsphereSimulator, selectedFiles, selectedFiles, uses } from '../../lib/suite/needs.ts'
 import { buildVsphereSimulator } from '../../lib/vsphere/simulator.ts'
 import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
+import { fetchMonitoringServers } from '../monitoring/servers.ts'
 import { fetchStrace } from './strace.ts'
 
 /** A lab cannot remove the control group that it is in. */
@@ -37,6 +38,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   if (files.some(needsS3Server)) await fetchS3Server()
   if (files.some(needsAutomationTools)) await fetchAutomationTools()
   if (files.some(needsVsphereSimulator)) await buildVsphereSimulator()
+  if (files.some(file => uses(file, /await fetchMonitoringServers\(/))) await fetchMonitoringServers()
   fetchStrace()
   await fetchIdentityServers()
   await unpacked('prometheus.sh')

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
@@ -22,9 +22,15 @@ export async function totpCode(secret: string, steps = 0): Promise<string> {
 }
 
 /** The files and the process of one server among the unpacked packages. Needs root. */
-export async function openChroot(environment: (dir: string) => Record<string, string> = () => ({})) {
-  const root = await fetchIdentityServers()
+export async function openChroot(
+  environment: (dir: string) => Record<string, string> = () => ({}),
+  options: { root?: string; user?: string | undefined } = {},
+) {
+  const root = options.root ?? (await fetchIdentityServers())
+  const enter = options.user ? [`--userspec=${options.user}`, root] : [root]
   const outside = await mkdtemp(join(root, 'tmp/server-'))
+  // These servers do not stay root.
+  if (options.root) await chmod(outside, 0o1777)
   /** As the server sees it. */
   const dir = outside.slice(root.length)
   const env = { PATH, LANG: 'C.UTF-8', ...environment(dir) }
@@ -48,10 +54,10 @@ export async function openChroot(environment: (dir: string) => Record<string, st
       await mkdir(dirname(join(outside, name)), { recursive: true })
       await writeFile(join(outside, name), text)
     },
-    run: (...command: string[]) => run('chroot', [root, ...command], { env }),
+    run: (...command: string[]) => run('chroot', [...enter, ...command], { env }),
     async serve(port: number, ...command: string[]) {
       let said = ''
-      server = spawn('chroot', [root, ...command], { env })
+      server = spawn('chroot', [...enter, ...command], { env })
       for (const stream of [server.stdout, server.stderr]) {
         stream?.on('data', chunk => {
           said = `${said}${chunk}`.slice(-4000)

@@ -76,7 +76,7 @@ export function ChannelsTab() {
         title="Notification channels"
         query={useQuery(notificationChannels())}
         create={{ label: 'Create channel', denied, onClick: () => setDialog({}) }}
-        empty="No channels. Create one to receive alerts by email, Slack, Microsoft Teams, PagerDuty, ntfy or webhook."
+        empty="No channels. Create one to receive alerts by email, in a chat, in PagerDuty or through a webhook."
         head={['Type', 'Destination', 'Sends', 'Status']}
         cells={({ config, state }) => [
           CHANNEL_TYPES[config.type].label,

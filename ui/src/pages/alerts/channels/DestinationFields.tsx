@@ -61,6 +61,7 @@ export function DestinationFields({ draft, channel, errors, change }: FieldsProp
       <div className="sm:col-span-2">
         <Switch
           label="Log in to Microsoft 365 with OAuth"
+          hint="This is a preview."
           checked={draft.usesOAuth}
           onChange={usesOAuth => change({ usesOAuth, server: draft.server || (usesOAuth ? 'smtp.office365.com' : '') })}
         />
