@@ -4,7 +4,7 @@ import type { Routes } from '../core/api/http.ts'
 import { alertingRules } from './alerting.rules.ts'
 import { dashboard } from './dashboards.rules.ts'
 import { DashboardParams, PrometheusTargets, TargetQuery } from './prometheus.schema.ts'
-import { zabbixTemplate } from './zabbix.rules.ts'
+import { zabbixTemplate } from './zabbix-template.ts'
 
 const tags = ['alerts']
 const config = { permission: 'hosts:read', servedBy: 'any' } as const
