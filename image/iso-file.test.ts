@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { ROOT } from './paths.ts'
 
+const CONSOLES = join(ROOT, 'rootfs-overlay/usr/lib/limiquantix/consoles')
 const SCRIPT = join(ROOT, 'rootfs-overlay/usr/lib/dracut/modules.d/90limiquantix/iso-file.sh')
 /** Position of the volume name in ISO 9660. */
 const LABEL_AT = 32_808
@@ -42,8 +43,8 @@ beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'iso-file-'))
   for (const [name, text] of Object.entries(FAKES)) await put(`bin/${name}`, text, 0o755)
   await put('cmdline', `quiet limiquantix.live systemd.verity_root_data=${dir}/root systemd.verity_root_hash=/dev/x\n`)
-  await put('sys/class/tty/console/active', 'tty0 ttyS0\n')
-  for (const console of ['tty0', 'ttyS0']) await put(`dev/${console}`, '')
+  await put('sys/class/tty/ttyS0/type', '4\n')
+  for (const console of ['tty1', 'ttyS0']) await put(`dev/${console}`, '')
 })
 afterEach(async () => await rm(dir, { recursive: true }))
 
@@ -59,7 +60,7 @@ async function putIso(path: string, label: string) {
 
 function environment(): NodeJS.ProcessEnv {
   const places = { SYS_DIR: `${dir}/sys`, DEV_DIR: `${dir}/dev`, RUN_DIR: `${dir}/run`, CMDLINE: `${dir}/cmdline` }
-  return { PATH: `${dir}/bin:${process.env.PATH}`, STATE: dir, KILL: 'true', ...places }
+  return { PATH: `${dir}/bin:${process.env.PATH}`, STATE: dir, KILL: 'true', CONSOLES, ...places }
 }
 const search = (): number | null => spawnSync('sh', [SCRIPT], { env: environment() }).status
 const told = async (console: string) => await readFile(join(dir, 'dev', console), 'utf8')
@@ -85,7 +86,7 @@ it('finds the ISO that was booted among the files of a drive, and writes to none
   ])
   expect(await lines('loops')).toContain('--find right.iso')
   expect((await lines('loops')).join()).not.toContain('debian')
-  expect(await told('tty0')).toBe('')
+  expect(await told('tty1')).toBe('')
 })
 
 it('keeps an ISO attached until udev has probed it, however slow its drive is', async () => {
@@ -106,7 +107,7 @@ it('prints on all consoles what to do when there is none', async () => {
   await mkdir(join(dir, 'dev/sda1'))
   expect(search()).toBe(0)
   expect(await lines('mounts')).toHaveLength(1)
-  for (const console of ['tty0', 'ttyS0']) await expect.poll(() => told(console)).toMatch(/Rufus.*DD Image.*dd if=/s)
+  for (const console of ['tty1', 'ttyS0']) await expect.poll(() => told(console)).toMatch(/Rufus.*DD Image.*dd if=/s)
 })
 
 describe('when a slow medium appears while drives are searched', () => {

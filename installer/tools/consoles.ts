@@ -1,7 +1,5 @@
-import { type FileHandle, open, readFile } from 'node:fs/promises'
-
-/** Consoles of a machine: the screen and the first serial port. */
-const NAMES = ['tty1', 'ttyS0'] as const
+import { type FileHandle, open } from 'node:fs/promises'
+import { listConsoles } from '../../mgmt/src/system/machine/consoles.ts'
 
 export interface Consoles extends AsyncDisposable {
   readonly names: readonly string[]
@@ -9,23 +7,13 @@ export interface Consoles extends AsyncDisposable {
   write(text: string): void
 }
 
-/** A serial port without hardware has type 0. */
-async function exists(name: string): Promise<boolean> {
-  if (name.startsWith('ttyS')) {
-    const type = await readFile(`/sys/class/tty/${name}/type`, 'utf8').catch(() => '0')
-    if (type.trim() === '0') return false
-  }
-  return await readFile(`/sys/class/tty/${name}/dev`).then(
-    () => true,
-    () => false,
-  )
-}
-
 /** Opens the consoles that this machine has. */
 export async function consoles(): Promise<Consoles> {
   const opened: { name: string; file: FileHandle }[] = []
-  for (const name of NAMES) {
-    if (await exists(name)) opened.push({ name, file: await open(`/dev/${name}`, 'w') })
+  for (const name of await listConsoles()) {
+    // A broken serial port must not keep the installer off the other consoles.
+    const file = await open(`/dev/${name}`, 'w').catch(() => undefined)
+    if (file !== undefined) opened.push({ name, file })
   }
   let last: Promise<unknown> = Promise.resolve()
   return {

@@ -1,5 +1,6 @@
 import { constants } from 'node:fs'
-import { open, readFile } from 'node:fs/promises'
+import { open } from 'node:fs/promises'
+import { exec } from '../exec.ts'
 
 /** It must not become the controlling terminal of this process, nor block when nothing reads the serial port. */
 const FLAGS = constants.O_WRONLY | constants.O_NOCTTY | constants.O_NONBLOCK
@@ -9,9 +10,14 @@ async function writeTo(path: string, text: string): Promise<void> {
   await terminal.write(text)
 }
 
-/** Writes a line to every console of the kernel, such as the screen and the serial port. Best effort. */
+/** The device names of the screen and the serial ports. */
+export async function listConsoles(): Promise<string[]> {
+  const { stdout } = await exec('/usr/lib/limiquantix/consoles', ['list'])
+  return stdout.trim().split('\n')
+}
+
+/** Writes a line to every console. Best effort. */
 export async function writeToConsoles(line: string): Promise<void> {
-  const active = await readFile('/sys/class/tty/console/active', 'utf8').catch(() => '')
-  const names = active.split(/\s+/).filter(name => /^tty\w+$/.test(name))
+  const names = await listConsoles().catch(() => [])
   await Promise.all(names.map(name => writeTo(`/dev/${name}`, `\r${line}\r\n`).catch(() => {})))
 }

@@ -7,8 +7,7 @@
 # When nothing is found, all consoles say how to write the ISO to a drive. A drive that is attached later is looked at too.
 set -eu
 
-sys=${SYS_DIR:-/sys}
-dev=${DEV_DIR:-/dev}
+consoles=${CONSOLES:-/usr/lib/limiquantix/consoles}
 # The installer never offers the disk that is mounted here (installer/disks.ts).
 mount=${RUN_DIR:-/run}/limiquantix/medium
 
@@ -90,12 +89,10 @@ Or copy the ISO file itself onto the drive, and start from it again.
 TEXT
 }
 
-# A serial port without hardware, or one that nobody reads, holds up nobody.
 tell() {
   # SIGRTMIN+21: systemd would continue to tell below it what it waits for.
   ${KILL:-kill} -55 1 || :
-  read -r consoles <"$sys/class/tty/console/active"
-  for console in $consoles; do explain >"$dev/$console" & done
+  explain | "$consoles" write
 }
 
 mkdir -p "${mount%/*}"

@@ -57,10 +57,18 @@ install() {
   inst_simple "$moddir/limiquantix-iso-file.service" "$systemdsystemunitdir/limiquantix-iso-file.service"
   inst_script "$moddir/netboot.sh" /usr/lib/limiquantix/netboot
   inst_simple "$moddir/limiquantix-netboot.service" "$systemdsystemunitdir/limiquantix-netboot.service"
+  # Prompts, and the reason for a failed boot, on every console.
+  inst_multiple od sleep stty timeout
+  inst_script /usr/lib/limiquantix/consoles
+  inst_script /usr/lib/limiquantix/boot-report
+  inst_simple "$moddir/emergency.conf" "$systemdsystemunitdir/emergency.service.d/10-limiquantix.conf"
+  inst_simple "$moddir/ask-password.conf" \
+    "$systemdsystemunitdir/systemd-ask-password-console.service.d/10-limiquantix.conf"
   # Where the boot loader adds what it fetched.
   mkdir -p "$initdir/limiquantix"
   local unit
-  for unit in limiquantix-own-disk.service limiquantix-disk.service sysroot-var.mount limiquantix-persist.service; do
+  for unit in limiquantix-own-disk.service limiquantix-disk.service sysroot-var.mount limiquantix-persist.service \
+    limiquantix-serial-ports.service limiquantix-boot-report.service; do
     inst_simple "$moddir/$unit" "$systemdsystemunitdir/$unit"
     systemctl -q --root "$initdir" add-wants initrd-fs.target "$unit"
   done
