@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help run stop power-off power-on image extensions iso pxe keys update-bundle release feed audit test test-more test-due test-full tested check powercut dev screenshots bench clean
-export PORT MEMORY CPUS DISK_SIZE FRESH RUN_IN EMULATED_KVM PXE_URL FEED_URL UPDATE_KEY UPDATE_SIGNER SECURE_BOOT_KEY
+export PORT MEMORY CPUS DISK_SIZE FRESH RUN_IN EMULATED_KVM PXE_URL FEED_URL SHIM UPDATE_KEY UPDATE_SIGNER SECURE_BOOT_KEY
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -25,7 +25,7 @@ image: ## Build the disk image under build/image
 extensions: ## Build build/limiquantix-ceph-VERSION.lqxextension, the programs of Ceph for this image
 	@scripts/node.sh image/extensions.ts
 
-iso: ## Build build/limiquantix-VERSION.iso, which boots as CD and as USB drive
+iso: ## Build build/limiquantix-VERSION.iso, which boots as CD and as USB drive (SHIM=no for own Secure Boot keys)
 	@scripts/node.sh image/iso.ts
 
 pxe: ## Build build/pxe, from which machines start over the network (PXE_URL= where it will be served)

@@ -5,17 +5,19 @@
  */
 import { createHash } from 'node:crypto'
 import { mkdir, mkdtemp, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { writeAddon } from './addon.ts'
 import { buildLock } from './build-lock.ts'
 import { appendTo, type Partition, partitionsOf, SECTOR, sha256, TYPES, wholeFile } from './disk-image.ts'
 import { ensureExtension } from './extensions.ts'
-import { IMAGE, IMAGE_UKI, ROOT } from './paths.ts'
+import { IMAGE, IMAGE_MOK, IMAGE_MOK_MANAGER, IMAGE_SHIM, IMAGE_UKI, ROOT } from './paths.ts'
 import { program } from './qemu/program.ts'
 
 /** Volume id by which the initrd recognises the CD (65-limiquantix-medium.rules). */
 const VOLUME = 'LIMIQUANTIX'
+/** shim's key manager lists the boot partition by this name. */
+const ESP_LABEL = 'LQX-BOOT'
 const MIB = 1024 ** 2
 /** SourceDateEpoch of the image, from which xorriso and mtools take their dates. */
 const DATE = '1767225600'
@@ -43,8 +45,14 @@ export function liveCommandLine(uuids: { root: string; verity: string }): string
 }
 
 const KERNEL = '/EFI/limiquantix/limiquantix.efi'
+/**
+ * The same file by its short FAT name. The kernel takes add-ons from a folder that is named after the path that started it,
+ * so this entry gets its own signed arguments without a second copy of the kernel (adr/0131).
+ */
+const SAFE_KERNEL = '/EFI/limiquantix/LIMIQU~1.EFI'
+const SAFE_ARGUMENTS = 'nomodeset intel_iommu=off amd_iommu=off pcie_aspm=off loglevel=7 systemd.show_status=yes'
 /** Not in /EFI/Linux, where systemd-boot would list the kernel again. Entries have no options, see KERNEL. */
-const entry = (title: string, order: number) => `title ${title}\nsort-key ${order}\nefi ${KERNEL}\n`
+const entry = (title: string, order: number, kernel = KERNEL) => `title ${title}\nsort-key ${order}\nefi ${kernel}\n`
 
 /** Text files of the boot partition. limiquantix-live reads the selected entry from its file name. */
 export const MENU: Readonly<Record<string, string>> = {
@@ -52,6 +60,7 @@ export const MENU: Readonly<Record<string, string>> = {
   '/loader/entries/install.conf': entry('Install', 1),
   '/loader/entries/live.conf': entry('Try without installing', 2),
   '/loader/entries/rescue.conf': entry('Rescue: a root shell on this console', 3),
+  '/loader/entries/safe.conf': entry('Install with safe settings', 4, SAFE_KERNEL),
 }
 
 /** Size of a FAT32 file system for files of these sizes, in whole MiB. */
@@ -101,16 +110,37 @@ export function xorrisoArguments(parts: IsoParts): string[] {
   ]
 }
 
-/** Writes the boot partition: the image's boot loader and kernel, the menu, and the add-on. */
+/** `make iso SHIM=no` is for firmware that trusts only our key, and so refuses shim (adr/0130). */
+function hasShim(): boolean {
+  const value = process.env.SHIM || 'yes'
+  if (value !== 'yes' && value !== 'no') throw new Error(`SHIM must be yes or no, not "${value}"`)
+  return value === 'yes'
+}
+
+/** shim looks for the boot loader and its key manager under these names. */
+const behindShim = (loader: string) => ({
+  '/EFI/BOOT/BOOTX64.EFI': IMAGE_SHIM,
+  '/EFI/BOOT/grubx64.efi': loader,
+  '/EFI/BOOT/mmx64.efi': IMAGE_MOK_MANAGER,
+  '/LimiQuantix.cer': IMAGE_MOK,
+})
+
+/** The folders that contain a path, outermost first. */
+const foldersOf = (path: string): string[] => (dirname(path) === '/' ? [] : [...foldersOf(dirname(path)), dirname(path)])
+
+/** Writes the boot partition: the image's boot loader and kernel, the menu, and the add-ons. */
 async function writeEsp(path: string, dir: string, espStart: number, commandLine: string): Promise<void> {
   const loader = join(dir, 'BOOTX64.EFI')
   const addon = join(dir, 'live.addon.efi')
   await program('mcopy', ['-i', `${IMAGE}@@${espStart * SECTOR}`, '::/EFI/BOOT/BOOTX64.EFI', loader])
   await writeAddon(addon, commandLine)
+  const safeAddon = join(dir, 'safe.addon.efi')
+  await writeAddon(safeAddon, SAFE_ARGUMENTS)
   const files: Record<string, string> = {
-    '/EFI/BOOT/BOOTX64.EFI': loader,
+    ...(hasShim() ? behindShim(loader) : { '/EFI/BOOT/BOOTX64.EFI': loader }),
     [KERNEL]: IMAGE_UKI,
     '/loader/addons/live.addon.efi': addon,
+    [`${SAFE_KERNEL}.extra.d/safe.addon.efi`]: safeAddon,
   }
   for (const [target, text] of Object.entries(MENU)) {
     files[target] = join(dir, target.replaceAll('/', '_'))
@@ -118,16 +148,21 @@ async function writeEsp(path: string, dir: string, espStart: number, commandLine
   }
   const sizes = await Promise.all(Object.values(files).map(async file => (await stat(file)).size))
   const sectors = String(espBytes(sizes) / SECTOR)
-  await program('mformat', ['-i', path, '-C', '-F', '-T', sectors, '-h', '255', '-s', '63', '-N', '4c515801', '::'])
-  const folders = ['/EFI', '/EFI/BOOT', '/EFI/limiquantix', '/loader', '/loader/addons', '/loader/entries']
+  await program('mformat', ['-i', path, '-C', '-F', '-T', sectors, '-h', '255', '-s', '63', '-N', '4c515801', '-v', ESP_LABEL, '::'])
+  const folders = [...new Set(Object.keys(files).flatMap(foldersOf))]
   await program('mmd', ['-i', path, ...folders.map(folder => `::${folder}`)])
   for (const [target, file] of Object.entries(files)) await program('mcopy', ['-i', path, file, `::${target}`])
+  // Fails if mtools has chosen another short name.
+  await program('mdir', ['-i', path, `::${SAFE_KERNEL}`])
 }
 
 const README = `LimiQuantix
 
 This medium boots in UEFI mode, as a CD or USB drive. "Install" shows a plan
 before it writes to a disk; the other entries run in memory and write to none.
+
+With Secure Boot, the first boot shows "Verification failed". Choose OK, press a key,
+and choose "Enroll key from disk", ${ESP_LABEL}, LimiQuantix.cer, Continue, Yes, Reboot.
 
 LimiQuantix is free software under the Apache License 2.0, and includes programs
 under the GNU GPL and other licences. Their notices, and the offer of their source
@@ -142,7 +177,7 @@ export async function projectVersion(): Promise<string> {
 
 /** Path of the ISO for the current version. */
 export async function isoPath(): Promise<string> {
-  return join(ROOT, `build/limiquantix-${await projectVersion()}.iso`)
+  return join(ROOT, `build/limiquantix-${await projectVersion()}${hasShim() ? '' : '-no-shim'}.iso`)
 }
 
 async function writeIso(output: string, extension: string): Promise<void> {

@@ -10,6 +10,10 @@ export const IMAGE_KERNEL = join(ROOT, 'build/image/limiquantix.vmlinuz')
 export const IMAGE_UKI = join(ROOT, 'build/image/limiquantix.efi')
 /** The stub for add-ons that contain kernel parameters. */
 export const IMAGE_ADDON_STUB = join(ROOT, 'build/image/limiquantix.addon.stub')
+/** Debian's shim, its key manager, and the certificate to enrol there. */
+export const IMAGE_SHIM = join(ROOT, 'build/image/limiquantix.shim')
+export const IMAGE_MOK_MANAGER = join(ROOT, 'build/image/limiquantix.mok-manager')
+export const IMAGE_MOK = join(ROOT, 'build/image/limiquantix.cer')
 export const IMAGE_STAMP = join(ROOT, 'build/image/stamp')
 /** What `make release` writes, and `make clean` keeps. */
 export const DIST = join(ROOT, 'dist')

@@ -82,12 +82,17 @@ const bootLoader = (systemd: string, signer: string) => `#### LoaderInfo: system
 /** The boot loader counts this boot. */
 const count = () => write('efivars/LoaderBootCountPath-systemd', '')
 
-/** Runs the script as its unit does, below a directory of its own. */
+/** A script of the image, with its paths below the test's directory. */
+function script(name: string): string {
+  const text = readFileSync(join(ROOT, 'rootfs-overlay/usr/lib/limiquantix', name), 'utf8')
+  return text.replace(/(?<=[\s'=<>])\/(?=(usr|run|efi|proc|var)\/)/g, `${dir}/`)
+}
+
+/** Runs the script as its unit does. */
 function update(verb: string) {
-  const script = readFileSync(join(ROOT, 'rootfs-overlay/usr/lib/limiquantix/update'), 'utf8')
-  const moved = script.replace(/(?<=[\s'=<>])\/(?=(usr|run|efi|proc|var)\/)/g, `${dir}/`)
+  write('usr/lib/limiquantix/loaders', script('loaders'))
   const env = { DIR: dir, PATH: `${join(dir, 'bin')}:${process.env.PATH}` }
-  return spawnSync('sh', ['-c', moved, 'update', verb], { env, encoding: 'utf8' })
+  return spawnSync('sh', ['-c', script('update'), 'update', verb], { env, encoding: 'utf8' })
 }
 
 beforeEach(async () => {
@@ -351,5 +356,40 @@ describe('before the firmware only trusts our keys', () => {
     write(`efi/${PLACES[0]}`, bootLoader('257.13-1', 'them'))
     expect(update('loader').status).toBe(0)
     expect(read(`efi/${PLACES[0]}`)).toContain('them')
+  })
+})
+
+describe('a disk that boots through shim', () => {
+  const onEsp = (...paths: string[]) => paths.map(path => read(`efi/EFI/${path}`))
+  const firstStages = () => onEsp('limiquantix/boot.efi', 'BOOT/BOOTX64.EFI')
+  const secondStages = () => onEsp('limiquantix/grubx64.efi', 'BOOT/grubx64.efi')
+
+  beforeEach(() => {
+    for (const file of ['shim/shimx64.efi.signed', 'shim/mmx64.efi.signed', 'limiquantix/secure-boot.cer'])
+      write(`usr/lib/${file}`, 'as installed')
+    expect(spawnSync('sh', ['-c', script('shim'), 'shim', 'install', join(dir, 'efi')]).status).toBe(0)
+    write('usr/lib/shim/shimx64.efi.signed', 'newer')
+    write(SIGNED, bootLoader('262-1', 'us'))
+    count()
+    kernel(`${RUNNING}+2-1`)
+  })
+
+  it.each([
+    ['an update', 'as installed'],
+    ['a version without shim has overwritten the default path', bootLoader('257.13-1', 'us')],
+  ])('has its own shim and the new boot loader after %s', (_, atDefaultPath) => {
+    write('efi/EFI/BOOT/BOOTX64.EFI', atDefaultPath)
+    expect(update('bless')).toMatchObject({ status: 0, stderr: '' })
+    expect(firstStages()).toEqual(['as installed', 'as installed'])
+    expect(secondStages()).toEqual([read(SIGNED), read(SIGNED)])
+  })
+
+  it('boots directly once the firmware trusts only our keys, also after the next update', () => {
+    for (const verb of ['loader', 'bless']) {
+      write(SIGNED, bootLoader('262-1', verb))
+      expect(update(verb)).toMatchObject({ status: 0, stderr: '' })
+      expect(firstStages()).toEqual([read(SIGNED), read(SIGNED)])
+      expect(secondStages()).toEqual([undefined, undefined])
+    }
   })
 })

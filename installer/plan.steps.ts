@@ -75,10 +75,10 @@ export type Step =
   | { kind: 'formatEsp'; partition: PartitionRef }
   /** `mount`, then copies the files from the ESP of the medium. */
   | { kind: 'copyEsp'; to: PartitionRef; bytes: number }
-  /** `bootctl install --no-variables`: the boot loader, also under the firmware's default name. */
+  /** `bootctl install --no-variables`: the boot loader, and shim if it is needed, also under the firmware's default name. */
   | { kind: 'installBootLoader'; disk: string }
   /**
-   * `bootctl install`: a boot entry in the firmware. A failure is only a warning, because the default name boots
+   * A boot entry in the firmware. A failure is only a warning, because the default name boots
    * without entries.
    */
   | { kind: 'registerBootEntry'; disk: string; title: string }

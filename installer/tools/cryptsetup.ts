@@ -55,5 +55,12 @@ export async function storeLayout(device: string, layout: string): Promise<void>
 
 /** Whether this key unlocks it: tested before anything is written. */
 export async function checkOpens(device: string, keys: Keys): Promise<void> {
-  await opened(device, keys, async () => {})
+  try {
+    await opened(device, keys, async () => {})
+  } catch (error) {
+    if (keys.opens !== 'tpm') throw error
+    const reason = error instanceof Error ? error.message : String(error)
+    const remedy = 'If the TPM refuses, choose the passphrase instead, and enter the recovery key.'
+    throw new Error(`${reason}\n${remedy}`, { cause: error })
+  }
 }

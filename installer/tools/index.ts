@@ -1,7 +1,7 @@
 import { access, readFile } from 'node:fs/promises'
 import type { Tools } from '../execute/tools.ts'
 import type { Facts, MachineFacts } from '../facts.ts'
-import { installBootLoader, registerBootEntry } from './bootctl.ts'
+import { bootLoaderTools } from './boot-loader.ts'
 import { copyBlocks } from './copy-blocks.ts'
 import { dropThrowawayKey, enrolRecoveryKey, enrolTpm } from './cryptenroll.ts'
 import { checkOpens } from './cryptsetup.ts'
@@ -10,7 +10,6 @@ import type { Keys } from './keys.ts'
 import { findPartition, inspectDisks, readDisks } from './lsblk.ts'
 import { createArray } from './mdadm.ts'
 import type { Medium } from './medium.ts'
-import { formatEsp } from './mkfs.ts'
 import { release } from './release.ts'
 import { partition } from './repart.ts'
 import { seed } from './seed.ts'
@@ -38,7 +37,7 @@ export async function readFacts(medium: Medium): Promise<Facts> {
 /** The real tools, which copy from this medium. */
 export function toolsFor(medium: Medium): Tools {
   const keys: Keys = { opens: undefined }
-  return { ...plainTools(medium), ...encryptionTools(keys) }
+  return { ...plainTools(medium), ...encryptionTools(keys), ...bootLoaderTools() }
 }
 
 /** The keys that create and unlock volumes. */
@@ -65,8 +64,5 @@ const plainTools = (medium: Medium) =>
     copyBlocks: async (step, context) =>
       copyBlocks(medium[step.source], (await findPartition(step.to)).path, step.bytes, context),
     verify: (step, { signal }) => verify(step, signal),
-    formatEsp,
     copyEsp: (step, context) => copyEsp(step, medium, context),
-    installBootLoader,
-    registerBootEntry,
   }) satisfies Partial<Tools>

@@ -2562,6 +2562,8 @@ export type HostSecurity = {
       sha256: string
     }>
   } | null
+  /** UEFI paths of the devices whose option ROMs ran at this boot; null: unknown, without a TPM event log */
+  optionRoms?: string[] | null | undefined
   volumes: SystemVolume[]
   /** broken: the TPM did not unlock it at this boot; enroll the TPM again */
   tpmBinding: 'none' | 'working' | 'broken'
@@ -5526,7 +5528,7 @@ export type SharedDiskSource = {
 }
 
 export type SignedSystem = {
-  /** verified: the firmware boots signed systems only, and trusts the key of this one; other-key: it trusts other keys only; unchecked: it verifies nothing */
+  /** verified: the firmware boots signed systems only, and it or shim trusts the key of this one; other-key: it trusts other keys only; unchecked: it verifies nothing */
   state: 'verified' | 'other-key' | 'unchecked'
   /** The certificate that boot loader and kernel image are signed with */
   signedBy: {
@@ -5535,6 +5537,8 @@ export type SignedSystem = {
   } | null
   /** Whether that certificate is in the firmware; takes effect at the next boot */
   enrolled: boolean
+  /** Whether that certificate is enrolled in shim; unused: the host booted without shim; not-validating: shim accepts any signature */
+  shim?: 'unused' | 'enrolled' | 'not-enrolled' | 'not-validating' | undefined
   /** Whether the kernel image was measured into the TPM at boot */
   measured: boolean
 }

@@ -6,9 +6,11 @@ import {
   firmwareTrusts,
   kernelWasMeasured,
   secureBoot,
+  shimState,
   tpmRegister,
   tpmVersion,
 } from '../../system/machine/firmware-trust.ts'
+import { readOptionRoms } from '../../system/machine/option-roms.ts'
 import { runUnit } from '../../system/systemd/systemctl.ts'
 import { KeyError, type SecurityDriver, type SecurityFacts } from './security.driver.ts'
 import type { HostSecurity } from './security.schema.ts'
@@ -44,7 +46,8 @@ async function readSystem(file: string): Promise<SecurityFacts['system']> {
   const [certificate, measured] = await Promise.all([builderCertificate(file), kernelWasMeasured()])
   if (certificate === undefined) return { signedBy: null, enrolled: false, measured }
   const { subject, fingerprint256 } = certificate
-  return { signedBy: { subject, fingerprint256 }, enrolled: await firmwareTrusts(certificate), measured }
+  const [enrolled, shim] = await Promise.all([firmwareTrusts(certificate), shimState(certificate)])
+  return { signedBy: { subject, fingerprint256 }, enrolled, shim, measured }
 }
 
 /** This machine. A separate unit changes the keys, because the service has no write access to disks. */
@@ -88,14 +91,15 @@ export function createLinuxSecurityDriver(options: LinuxSecurityOptions): Securi
 
   return {
     async read() {
-      const [boot, system, tpm, state, local] = await Promise.all([
+      const [boot, system, tpm, optionRoms, state, local] = await Promise.all([
         secureBoot(),
         readSystem(certificate),
         readTpm(),
+        readOptionRoms(),
         volume('state'),
         volume('local'),
       ])
-      return { secureBoot: boot, system, tpm, volumes: [state, local] }
+      return { secureBoot: boot, system, tpm, optionRoms, volumes: [state, local] }
     },
     async bindTpm(_hostId, secret) {
       await change('bind-tpm', secret)

@@ -41,6 +41,7 @@ function begin(index: number): SecurityFacts {
     secureBoot: (['on', 'off', 'setup'] as const)[index] ?? 'off',
     system: { signedBy: SIGNED_BY, enrolled: index === 0, measured: index !== 2 },
     tpm: index === 2 ? null : { version: '2', registers: registers(index) },
+    optionRoms: index === 2 ? null : [],
     volumes,
   }
 }

@@ -1,12 +1,12 @@
 import type { HostSecurity } from './security.schema.ts'
 
 type Facts = Pick<HostSecurity, 'tpm' | 'volumes'>
-type Firmware = Pick<HostSecurity, 'secureBoot'> & { system: Pick<HostSecurity['system'], 'signedBy' | 'enrolled'> }
+type Firmware = Pick<HostSecurity, 'secureBoot' | 'optionRoms'> & { system: Pick<HostSecurity['system'], 'signedBy' | 'enrolled' | 'shim'> }
 
 /** Whether the booted system was verified, and with which key. */
 export function systemStateOf({ secureBoot, system }: Firmware): HostSecurity['system']['state'] {
-  if (secureBoot !== 'on') return 'unchecked'
-  return system.enrolled ? 'verified' : 'other-key'
+  if (secureBoot !== 'on' || system.shim === 'not-validating') return 'unchecked'
+  return system.enrolled || system.shim === 'enrolled' ? 'verified' : 'other-key'
 }
 
 /** True when the keys are enrolled but not yet in use. */
@@ -15,6 +15,10 @@ export const isRestartDue = ({ secureBoot, system }: Firmware): boolean => secur
 /** Why the Secure Boot keys cannot be enrolled; null when they can. */
 export function whyNotEnrol(facts: Firmware): string | null {
   if (facts.system.signedBy === null) return 'This system is not signed.'
+  const isComplete = facts.system.enrolled && facts.secureBoot !== 'setup'
+  if (!isComplete && facts.optionRoms?.length) {
+    return `These devices have option ROMs, which would no longer run, so the host could lose its boot disk or screen: ${facts.optionRoms.join(', ')}. Use the factory keys, or disable these option ROMs in the firmware setup.`
+  }
   // Some keys may already be enrolled: setup mode ends with the last one.
   if (facts.secureBoot === 'setup') return null
   if (facts.system.enrolled) {

@@ -19,7 +19,7 @@ const Sha256 = z.string().regex(/^[0-9a-f]{64}$/)
 export const SignedSystem = z.strictObject({
   state: z.enum(['verified', 'other-key', 'unchecked']).meta({
     description:
-      'verified: the firmware boots signed systems only, and trusts the key of this one; other-key: it trusts other keys only; unchecked: it verifies nothing',
+      'verified: the firmware boots signed systems only, and it or shim trusts the key of this one; other-key: it trusts other keys only; unchecked: it verifies nothing',
   }),
   signedBy: z
     .strictObject({ subject: z.string(), fingerprint256: z.string() })
@@ -28,6 +28,10 @@ export const SignedSystem = z.strictObject({
   enrolled: z
     .boolean()
     .meta({ description: 'Whether that certificate is in the firmware; takes effect at the next boot' }),
+  shim: z.enum(['unused', 'enrolled', 'not-enrolled', 'not-validating']).optional().meta({
+    description:
+      'Whether that certificate is enrolled in shim; unused: the host booted without shim; not-validating: shim accepts any signature',
+  }),
   measured: z.boolean().meta({ description: 'Whether the kernel image was measured into the TPM at boot' }),
 })
 
@@ -43,6 +47,9 @@ export const HostSecurity = z.strictObject({
         .meta({ description: '4: boot loader; 7: Secure Boot and its keys; 11: parts of the kernel image' }),
     })
     .nullable(),
+  optionRoms: z.array(z.string()).nullable().optional().meta({
+    description: 'UEFI paths of the devices whose option ROMs ran at this boot; null: unknown, without a TPM event log',
+  }),
   volumes: z.array(SystemVolume),
   tpmBinding: z
     .enum(['none', 'working', 'broken'])

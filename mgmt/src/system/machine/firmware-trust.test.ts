@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -8,6 +8,7 @@ import {
   firmwareTrusts,
   kernelWasMeasured,
   secureBoot,
+  shimState,
   tpmRegister,
   tpmVersion,
 } from './firmware-trust.ts'
@@ -37,7 +38,7 @@ it('reads the version of the TPM, where there is one', async () => {
   expect(await tpmVersion(dir)).toBe('2')
 })
 
-it('reports whether the firmware trusts a certificate', async () => {
+it('reports whether the firmware or shim trusts a certificate', async () => {
   const file = join(dir, 'certificate')
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc', '-keyout', '/dev/null']
   execFileSync('openssl', ['req', '-x509', ...key, '-subj', '/CN=test/', '-out', file], { stdio: 'pipe' })
@@ -52,6 +53,15 @@ it('reports whether the firmware trusts a certificate', async () => {
   await writeFile(db, Buffer.concat([Buffer.from([39, 0, 0, 0]), head, Buffer.alloc(16), certificate.raw]))
   expect(await firmwareTrusts(certificate, dir)).toBe(true)
   expect(await builderCertificate(join(dir, 'nothing'))).toBeUndefined()
+
+  const ofShim = (name: string) => join(dir, `${name}-605dab50-e046-4300-abb6-3dd810dd8b23`)
+  expect(await shimState(certificate, dir)).toBe('unused')
+  await writeFile(ofShim('SbatLevelRT'), '\x06\0\0\0sbat,1')
+  expect(await shimState(certificate, dir)).toBe('not-enrolled')
+  await copyFile(db, ofShim('MokListRT'))
+  expect(await shimState(certificate, dir)).toBe('enrolled')
+  await writeFile(ofShim('MokSBStateRT'), Buffer.from([6, 0, 0, 0, 1]))
+  expect(await shimState(certificate, dir)).toBe('not-validating')
 })
 
 it('reports whether the kernel was measured, and the value of a register', async () => {

@@ -7,11 +7,12 @@ const EFIVARS = '/sys/firmware/efi/efivars'
 const TPM = '/sys/class/tpm/tpm0'
 /**
  * Vendor ids of EFI variables: global ones (UEFI specification, 3.3), signature databases (32.6.1), and those of the
- * boot loader (systemd-stub(7)).
+ * boot loader (systemd-stub(7)) and of shim.
  */
 const GLOBAL = '8be4df61-93ca-11d2-aa0d-00e098032b8c'
 const SECURITY = 'd719b2cb-3d3a-4596-a3bc-dad00e67656f'
 const LOADER = '4a67b082-0a4c-41cf-b6c7-440b29bb8c4f'
+const SHIM = '605dab50-e046-4300-abb6-3dd810dd8b23'
 /** efivarfs puts the attributes before the value. */
 const ATTRIBUTES_BYTES = 4
 
@@ -34,10 +35,27 @@ export async function secureBoot(dir = EFIVARS): Promise<'on' | 'off' | 'setup' 
   return setup === 1 ? 'setup' : 'off'
 }
 
+const includes = (database: Buffer | undefined, { raw }: X509Certificate): boolean =>
+  database !== undefined && certificatesOf(database).some(each => each.equals(raw))
+
 /** True when this certificate (PEM or DER) is in the firmware's signature database `db`. */
 export async function firmwareTrusts(certificate: X509Certificate, dir = EFIVARS): Promise<boolean> {
-  const db = await variable(dir, `db-${SECURITY}`)
-  return db !== undefined && certificatesOf(db).some(each => each.equals(certificate.raw))
+  return includes(await variable(dir, `db-${SECURITY}`), certificate)
+}
+
+/** shim leaves a copy of its revocation list, which lasts until the next boot. */
+export async function bootedThroughShim(dir = EFIVARS): Promise<boolean> {
+  return (await variable(dir, `SbatLevelRT-${SHIM}`)) !== undefined
+}
+
+/** Whether shim has this certificate as a machine owner key (MOK), and verifies signatures at all. */
+export async function shimState(
+  certificate: X509Certificate,
+  dir = EFIVARS,
+): Promise<'unused' | 'enrolled' | 'not-enrolled' | 'not-validating'> {
+  if (!(await bootedThroughShim(dir))) return 'unused'
+  if ((await variable(dir, `MokSBStateRT-${SHIM}`))?.[0] === 1) return 'not-validating'
+  return includes(await variable(dir, `MokListRT-${SHIM}`), certificate) ? 'enrolled' : 'not-enrolled'
 }
 
 /** True when systemd-stub measured the booted kernel image into the TPM (systemd-stub(7)). */

@@ -8,6 +8,8 @@ import { Button } from '../../../ui/Button.tsx'
 
 const WARNING =
   'From the next boot on, the firmware boots only software signed with this system’s keys: no other operating systems, and no option ROMs signed only by the card’s manufacturer. Volumes that the TPM unlocks ask for the recovery key once. To undo this, clear the keys in the firmware setup.'
+const UNCHECKED =
+  'This host has no TPM event log, so its option ROMs could not be checked. If the controller of its boot disk needs one, it will not boot.'
 
 /** Enrols Secure Boot keys while the firmware is in setup mode. */
 export function EnrolKeys({ host, security }: { host: Host; security: HostSecurity }) {
@@ -24,7 +26,8 @@ export function EnrolKeys({ host, security }: { host: Host; security: HostSecuri
   })
   const askToConfirm = async () => {
     const title = `Enroll the keys on ${host.name}?`
-    if (await confirm({ title, message: WARNING, action: 'Enroll', typeName: host.name })) enrol.mutate()
+    const message = security.optionRoms ? WARNING : `${WARNING} ${UNCHECKED}`
+    if (await confirm({ title, message, action: 'Enroll', typeName: host.name })) enrol.mutate()
   }
   return (
     <div>

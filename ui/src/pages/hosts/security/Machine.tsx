@@ -6,7 +6,7 @@ import { Notice } from '../../../ui/Notice.tsx'
 import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { EnrolKeys } from './EnrolKeys.tsx'
-import { commonName, REGISTERS, SECURE_BOOT, SYSTEM } from './security-labels.ts'
+import { commonName, REGISTERS, SECURE_BOOT, SHIM, SYSTEM } from './security-labels.ts'
 
 const BINDING = {
   none: { tone: 'neutral', label: 'Not bound' },
@@ -42,7 +42,7 @@ function Registers({ tpm }: Pick<HostSecurity, 'tpm'>) {
 
 /** Secure Boot, verification of the running system, and TPM. */
 export function Machine({ host, security }: { host: Host; security: HostSecurity }) {
-  const { secureBoot, system, tpm, tpmBinding } = security
+  const { secureBoot, system, tpm, tpmBinding, optionRoms } = security
   return (
     <Card title="Platform">
       <div className="flex flex-col gap-3">
@@ -57,7 +57,9 @@ export function Machine({ host, security }: { host: Host; security: HostSecurity
             { label: 'Secure Boot', value: <StateBadge {...SECURE_BOOT[secureBoot]} /> },
             { label: 'Running system', value: <StateBadge {...SYSTEM[system.state]} /> },
             { label: 'Signed by', value: <SignedBy signedBy={system.signedBy} /> },
+            { label: 'Key enrolled in shim', value: SHIM[system.shim ?? 'unused'] },
             { label: 'Key enrolled in firmware', value: system.enrolled ? 'Yes' : 'No' },
+            { label: 'Option ROMs', value: optionRoms ? optionRoms.join(', ') || 'None' : 'Not reported' },
             { label: 'TPM', value: tpm === null ? 'None found' : `Version ${tpm.version}` },
             { label: 'Measured boot', value: system.measured ? 'The kernel image was measured' : 'No' },
             ...(tpm && tpm.registers.length > 0 ? [{ label: 'Measured', value: <Registers tpm={tpm} /> }] : []),

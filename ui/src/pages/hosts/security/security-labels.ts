@@ -16,6 +16,13 @@ export const SYSTEM: Record<HostSecurity['system']['state'], { tone: Tone; label
   unchecked: { tone: 'neutral', label: 'Not verified' },
 }
 
+export const SHIM: Record<NonNullable<HostSecurity['system']['shim']>, string> = {
+  unused: 'Booted without shim',
+  enrolled: 'Yes',
+  'not-enrolled': 'No',
+  'not-validating': 'Validation is disabled in shim',
+}
+
 /** Extracts "Some Name" from "CN=Some Name". */
 export const commonName = (subject: string): string => /^CN=(.+)$/m.exec(subject)?.[1] ?? subject
 
