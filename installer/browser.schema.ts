@@ -48,6 +48,6 @@ export const BrowserFacts = z.strictObject({
     verityBytes: z.number(),
     sectorBytes: z.array(z.number()),
   }),
-  machine: z.strictObject({ uefi: z.boolean(), tpm2: z.boolean() }),
+  machine: z.strictObject({ uefi: z.boolean(), tpm2: z.boolean(), warnings: z.array(z.string()).optional() }),
 })
 export type BrowserFacts = z.infer<typeof BrowserFacts>

@@ -17,6 +17,8 @@ export interface ImageFacts {
 export interface MachineFacts {
   uefi: boolean
   tpm2: boolean
+  /** Problems that do not prevent an installation. */
+  warnings?: string[] | undefined
 }
 
 export interface Facts {

@@ -39,7 +39,7 @@ export function unsuitableReasons(disk: Disk, needs: Needs): Refusal[] {
   if (!needs.sectorBytes.includes(disk.sectorBytes))
     report(
       ...(['sector_size', disk, `${nameOf(disk)} has sectors of ${disk.sectorBytes} bytes.`] as const),
-      `This image boots from disks with sectors of ${needs.sectorBytes.join(' or ')} bytes. Many disks can be reformatted (nvme format, sg_format); otherwise choose another one.`,
+      `This image boots from disks with sectors of ${needs.sectorBytes.join(' or ')} bytes. Install on another disk, such as a Dell BOSS or HPE NS204i boot device, and use this one as a storage pool. Many single disks can also be reformatted (nvme format, sg_format).`,
     )
   return found
 }

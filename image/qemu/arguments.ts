@@ -42,8 +42,10 @@ export const sharedSegment = (id: string, port: number, macs: readonly string[])
 /** Models of disk controller and network adapter, as in real machines and VMware's; virtio by default. */
 export interface Hardware {
   /** OVMF cannot boot from `sas`: it has no driver. */
-  disk?: 'nvme' | 'sata' | 'sas'
+  disk?: 'nvme' | 'sata' | 'sas' | 'pvscsi'
   networkAdapter?: 'e1000e' | 'igb' | 'vmxnet3'
+  /** In place of COM1. The debug shell is on a virtio console then. */
+  serialPort?: 'com2' | 'none'
 }
 
 export interface MachineOptions {
@@ -95,8 +97,14 @@ export interface MachineFiles {
 /** SMBIOS strings that systemd-stub and systemd read at boot (systemd-stub(7), systemd.system-credentials(7)). */
 function smbios(options: MachineOptions): string[] {
   const words = [...(options.kernelArguments ?? [])]
-  if (options.debugShell === true) words.push('systemd.debug_shell=ttyS1')
-  const strings = Object.entries(options.credentials ?? {}).map(([name, value]) => {
+  const credentials = { ...options.credentials }
+  if (options.debugShell === true) {
+    const isVirtio = options.hardware?.serialPort !== undefined
+    words.push(`systemd.debug_shell=${isVirtio ? 'hvc0' : 'ttyS1'}`)
+    // The driver of a virtio console is loaded late.
+    if (isVirtio) credentials['systemd.unit-dropin.debug-shell.service'] = '[Unit]\nWants=dev-hvc0.device\nAfter=dev-hvc0.device\n'
+  }
+  const strings = Object.entries(credentials).map(([name, value]) => {
     const encoded = Buffer.from(value).toString('base64')
     return `io.systemd.credential.binary:${name}=${encoded}`
   })
@@ -130,6 +138,7 @@ const SAS_ADDRESS = '0x5000000000000001'
 const DISK_DEVICES: Record<NonNullable<Hardware['disk']>, string[]> = {
   nvme: ['-device', 'nvme,drive=disk,serial=NVME-1,bootindex=1'],
   sata: ['-device', 'ide-hd,drive=disk,serial=SATA-1,bootindex=1'],
+  pvscsi: ['-device', 'pvscsi,id=pvscsi', '-device', 'scsi-hd,bus=pvscsi.0,drive=disk,bootindex=1'],
   // Linux ignores a disk without an address.
   sas: ['-device', 'mptsas1068,id=sas', '-device', `scsi-hd,bus=sas.0,drive=disk,wwn=${SAS_ADDRESS},bootindex=1`],
 }
@@ -184,6 +193,19 @@ function networkArguments({ segment, network, hardware }: MachineOptions, own: s
   return ['-netdev', `user,id=uplink${own}`, '-device', `${networkAdapter}${boots}`, ...second]
 }
 
+/** The serial console, and the debug shell. */
+function consoleArguments({ hardware, debugShell }: MachineOptions, files: MachineFiles): string[] {
+  const socket = (id: string, path: string) => `socket,id=${id},path=${quoted(path)},server=on,wait=off`
+  const port = hardware?.serialPort ?? 'com1'
+  const device = { com1: ['-serial', 'chardev:serial'], com2: ['-device', 'isa-serial,index=1,chardev=serial'], none: [] }
+  const shell = port === 'com1' ? ['-serial', 'chardev:shell'] : ['-device', 'virtio-serial-pci', '-device', 'virtconsole,chardev=shell']
+  return [
+    ...['-chardev', `${socket('serial', files.serial)},logfile=${quoted(files.serialLog)},logappend=on`],
+    ...device[port],
+    ...(debugShell === true ? ['-chardev', socket('shell', files.shell), ...shell] : []),
+  ]
+}
+
 /**
  * The emulated processor has all features except two that only cost time: a fifth level of page tables, and byte-wise
  * copying, which Linux and its programs prefer where it is reported to be fast.
@@ -195,10 +217,6 @@ export function machineArguments(options: MachineOptions, files: MachineFiles, f
   const http = options.httpPort === undefined ? '' : forward(options.httpPort, 80)
   const more = (options.forwards ?? []).map(({ port, to, address }) => forward(port, to, address)).join('')
   const boot = options.network === undefined ? '' : bootFile(options.network)
-  const shell =
-    options.debugShell === true
-      ? ['-chardev', `socket,id=shell,path=${quoted(files.shell)},server=on,wait=off`, '-serial', 'chardev:shell']
-      : []
   return [
     ...['-name', 'limiquantix', '-nodefaults', '-display', 'none', '-vga', 'std'],
     ...['-machine', 'q35,smm=off', '-m', String(options.memoryMiB), '-smp', String(options.cpus)],
@@ -219,9 +237,7 @@ export function machineArguments(options: MachineOptions, files: MachineFiles, f
     ...networkArguments(options, `${forward(options.httpsPort, 443)}${http}${more}${boot}`),
     ...['-device', 'virtio-rng-pci'],
     ...['-qmp', `unix:${quoted(files.qmp)},server=on,wait=off`],
-    '-chardev',
-    `socket,id=serial,path=${quoted(files.serial)},server=on,wait=off,logfile=${quoted(files.serialLog)},logappend=on`,
-    ...['-serial', 'chardev:serial', ...shell],
+    ...consoleArguments(options, files),
     ...smbios(options),
     ...(options.extraArgs ?? []),
     ...(options.state === undefined ? [] : ['-incoming', `exec:cat ${shellWord(options.state)}`]),

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { noDriverText } from '../controllers.text.ts'
 import type { Disk } from '../disks.ts'
 import type { Step } from '../plan.steps.ts'
 import { blank, factsOf } from '../test-machine.ts'
@@ -18,6 +19,7 @@ async function run(
     noMedium = false,
     late = {} as Record<string, number>,
     unread = [] as string[],
+    warnings = [] as string[],
   } = {},
 ) {
   const said: string[] = []
@@ -31,7 +33,7 @@ async function run(
         facts: async () =>
           factsOf(
             disks.filter(({ path }) => (late[path] ?? 0) <= clock),
-            { unread },
+            { unread, machine: { uefi: true, tpm2: true, warnings } },
           ),
         tools,
       }
@@ -52,6 +54,13 @@ async function run(
 }
 
 describe('an installation without questions', () => {
+  it('names the controller without a driver when it finds no disk', async () => {
+    const warnings = [noDriverText({ purpose: 'storage', description: 'Example RAID' })]
+    const { outcome, said } = await run('version: 1', [], {}, { warnings })
+    expect(outcome.ok).toBe(false)
+    expect(said).toContain('The storage controller Example RAID has no driver. Its disks are not listed')
+  })
+
   it('shows the plan, notifies the webhook, installs, and continues as the answer file says', async () => {
     const { outcome, said, reports, taken } = await run(
       `version: 1\nhostName: rack-7\nadministrator: {password: "a secret that nobody sees"}\nafter: power-off\n${HOOK}`,

@@ -61,6 +61,7 @@ async function attempt(answers: Answers, about: About, tell: Tell, ports: Unatte
   const source = await ports.source()
   const { facts, result } = await planWithAllDisks(answers, source.facts, ports)
   about.version = facts.image.version
+  for (const warning of facts.machine.warnings ?? []) say(`Warning: ${warning}`)
   if (!result.ok) throw new Error(refusalText(result.refusals))
   const { plan } = result
   about.serial = plan.system.serial

@@ -33,7 +33,7 @@ async function chainOn(esp: string): Promise<BootChain | undefined> {
 /** The steps that make a disk bootable. */
 export function bootLoaderTools(): Pick<Tools, 'formatEsp' | 'installBootLoader' | 'registerBootEntry'> {
   /** By the UUID of the ESP, which a repair keeps and a new installation does not. */
-  const previousChains = new Map<string | null, BootChain>()
+  const previousChains = new Map<string, BootChain>()
   return {
     async formatEsp(step) {
       const { path, uuid } = await findPartition(step.partition)

@@ -1,4 +1,6 @@
 import { access, readFile } from 'node:fs/promises'
+import { listDriverlessControllers } from '../../mgmt/src/system/disks/udevadm.ts'
+import { noDriverText } from '../controllers.text.ts'
 import type { Tools } from '../execute/tools.ts'
 import type { Facts, MachineFacts } from '../facts.ts'
 import { bootLoaderTools } from './boot-loader.ts'
@@ -26,7 +28,11 @@ const exists = (path: string): Promise<boolean> =>
 
 async function readMachine(): Promise<MachineFacts> {
   const tpm = await readFile('/sys/class/tpm/tpm0/tpm_version_major', 'utf8').catch(() => '')
-  return { uefi: await exists('/sys/firmware/efi'), tpm2: tpm.trim() === '2' }
+  const warnings = await listDriverlessControllers().then(
+    controllers => controllers.map(noDriverText),
+    error => [`The controllers could not be checked for drivers: ${String(error)}`],
+  )
+  return { uefi: await exists('/sys/firmware/efi'), tpm2: tpm.trim() === '2', warnings }
 }
 
 /** All facts about this machine that the planner needs. */

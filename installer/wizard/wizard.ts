@@ -47,6 +47,7 @@ export async function wizard(terminal: Terminal, ports: WizardPorts): Promise<An
   const layout = await chooseLayout(terminal, ports.loadLayout)
   for (;;) {
     const facts = await ports.facts()
+    for (const warning of facts.machine.warnings ?? []) terminal.write(`\nWarning: ${warning}\n`)
     if (!facts.disks.some(disk => !isMedium(disk))) {
       terminal.write('\nThis machine has no disk to install on.\n')
       await terminal.line('Connect one and press Enter. ')

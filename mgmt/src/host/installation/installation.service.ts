@@ -133,6 +133,7 @@ export function createInstallationService(
         version: facts?.image.version ?? null,
         uefi: facts?.machine.uefi ?? false,
         tpm2: facts?.machine.tpm2 ?? false,
+        warnings: facts?.machine.warnings,
         disks: facts?.disks.map(disk => diskView(disk, facts)) ?? [],
         status: now,
       }

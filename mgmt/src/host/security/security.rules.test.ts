@@ -55,3 +55,18 @@ it.each<[HostSecurity['secureBoot'], boolean, HostSecurity['system']['state'], b
 it('enrolls no keys of an unsigned system', () => {
   expect(whyNotEnrol({ secureBoot: 'setup', system: { signedBy: null, enrolled: false } })).toMatch(/not signed/)
 })
+
+it.each([
+  ['enrolled', 'verified'],
+  ['not-enrolled', 'other-key'],
+  ['not-validating', 'unchecked'],
+] as const)('with factory keys and shim %s, the system is %s', (shim, state) => {
+  expect(systemStateOf({ secureBoot: 'on', system: { signedBy: null, enrolled: false, shim } })).toBe(state)
+})
+
+it.each(['setup', 'on'] as const)('refuses own keys because of an option ROM while Secure Boot is %s', secureBoot => {
+  const system = { signedBy: { subject: 'CN=test', fingerprint256: 'AB' }, enrolled: false }
+  const device = 'PciRoot(0x0)/Pci(0x3,0x0)'
+  expect(whyNotEnrol({ secureBoot, system, optionRoms: [device] })).toContain(device)
+  expect(whyNotEnrol({ secureBoot, system, optionRoms: [] })).toBe(whyNotEnrol({ secureBoot, system }))
+})
