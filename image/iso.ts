@@ -126,7 +126,8 @@ const behindShim = (loader: string) => ({
 })
 
 /** The folders that contain a path, outermost first. */
-const foldersOf = (path: string): string[] => (dirname(path) === '/' ? [] : [...foldersOf(dirname(path)), dirname(path)])
+const foldersOf = (path: string): string[] =>
+  dirname(path) === '/' ? [] : [...foldersOf(dirname(path)), dirname(path)]
 
 /** Writes the boot partition: the image's boot loader and kernel, the menu, and the add-ons. */
 async function writeEsp(path: string, dir: string, espStart: number, commandLine: string): Promise<void> {
@@ -148,7 +149,23 @@ async function writeEsp(path: string, dir: string, espStart: number, commandLine
   }
   const sizes = await Promise.all(Object.values(files).map(async file => (await stat(file)).size))
   const sectors = String(espBytes(sizes) / SECTOR)
-  await program('mformat', ['-i', path, '-C', '-F', '-T', sectors, '-h', '255', '-s', '63', '-N', '4c515801', '-v', ESP_LABEL, '::'])
+  await program('mformat', [
+    '-i',
+    path,
+    '-C',
+    '-F',
+    '-T',
+    sectors,
+    '-h',
+    '255',
+    '-s',
+    '63',
+    '-N',
+    '4c515801',
+    '-v',
+    ESP_LABEL,
+    '::',
+  ])
   const folders = [...new Set(Object.keys(files).flatMap(foldersOf))]
   await program('mmd', ['-i', path, ...folders.map(folder => `::${folder}`)])
   for (const [target, file] of Object.entries(files)) await program('mcopy', ['-i', path, file, `::${target}`])

@@ -42,7 +42,7 @@ export const sharedSegment = (id: string, port: number, macs: readonly string[])
 /** Models of disk controller and network adapter, as in real machines and VMware's; virtio by default. */
 export interface Hardware {
   /** OVMF cannot boot from `sas`: it has no driver. */
-  disk?: 'nvme' | 'sata' | 'sas' | 'pvscsi'
+  disk?: 'nvme' | 'sata' | 'sas'
   networkAdapter?: 'e1000e' | 'igb' | 'vmxnet3'
   /** In place of COM1. The debug shell is on a virtio console then. */
   serialPort?: 'com2' | 'none'
@@ -102,7 +102,8 @@ function smbios(options: MachineOptions): string[] {
     const isVirtio = options.hardware?.serialPort !== undefined
     words.push(`systemd.debug_shell=${isVirtio ? 'hvc0' : 'ttyS1'}`)
     // The driver of a virtio console is loaded late.
-    if (isVirtio) credentials['systemd.unit-dropin.debug-shell.service'] = '[Unit]\nWants=dev-hvc0.device\nAfter=dev-hvc0.device\n'
+    if (isVirtio)
+      credentials['systemd.unit-dropin.debug-shell.service'] = '[Unit]\nWants=dev-hvc0.device\nAfter=dev-hvc0.device\n'
   }
   const strings = Object.entries(credentials).map(([name, value]) => {
     const encoded = Buffer.from(value).toString('base64')
@@ -138,7 +139,6 @@ const SAS_ADDRESS = '0x5000000000000001'
 const DISK_DEVICES: Record<NonNullable<Hardware['disk']>, string[]> = {
   nvme: ['-device', 'nvme,drive=disk,serial=NVME-1,bootindex=1'],
   sata: ['-device', 'ide-hd,drive=disk,serial=SATA-1,bootindex=1'],
-  pvscsi: ['-device', 'pvscsi,id=pvscsi', '-device', 'scsi-hd,bus=pvscsi.0,drive=disk,bootindex=1'],
   // Linux ignores a disk without an address.
   sas: ['-device', 'mptsas1068,id=sas', '-device', `scsi-hd,bus=sas.0,drive=disk,wwn=${SAS_ADDRESS},bootindex=1`],
 }
@@ -197,8 +197,15 @@ function networkArguments({ segment, network, hardware }: MachineOptions, own: s
 function consoleArguments({ hardware, debugShell }: MachineOptions, files: MachineFiles): string[] {
   const socket = (id: string, path: string) => `socket,id=${id},path=${quoted(path)},server=on,wait=off`
   const port = hardware?.serialPort ?? 'com1'
-  const device = { com1: ['-serial', 'chardev:serial'], com2: ['-device', 'isa-serial,index=1,chardev=serial'], none: [] }
-  const shell = port === 'com1' ? ['-serial', 'chardev:shell'] : ['-device', 'virtio-serial-pci', '-device', 'virtconsole,chardev=shell']
+  const device = {
+    com1: ['-serial', 'chardev:serial'],
+    com2: ['-device', 'isa-serial,index=1,chardev=serial'],
+    none: [],
+  }
+  const shell =
+    port === 'com1'
+      ? ['-serial', 'chardev:shell']
+      : ['-device', 'virtio-serial-pci', '-device', 'virtconsole,chardev=shell']
   return [
     ...['-chardev', `${socket('serial', files.serial)},logfile=${quoted(files.serialLog)},logappend=on`],
     ...device[port],

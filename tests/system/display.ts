@@ -31,7 +31,8 @@ function hasText(picture: Picture, text: string): boolean {
   const firstUses = [...text].map(letter => text.indexOf(letter))
   for (let y = 0; y + HEIGHT <= picture.height; y++) {
     const glyphs = columns.map(column => column.slice(y, y + HEIGHT))
-    const startsAt = (x: number) => firstUses.every((first, at) => glyphs.indexOf(glyphs[x + at] ?? '', x) === x + first)
+    const startsAt = (x: number) =>
+      firstUses.every((first, at) => glyphs.indexOf(glyphs[x + at] ?? '', x) === x + first)
     if (glyphs.some((_, x) => startsAt(x))) return true
   }
   return false

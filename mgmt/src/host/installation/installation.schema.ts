@@ -51,7 +51,10 @@ export const Installation = z.strictObject({
   version: z.string().nullable(),
   uefi: z.boolean(),
   tpm2: z.boolean(),
-  warnings: z.array(z.string()).optional().meta({ description: 'Problems that do not prevent an installation, such as controllers without a driver' }),
+  warnings: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'Problems that do not prevent an installation, such as controllers without a driver' }),
   disks: z.array(InstallationDisk),
   status: InstallationStatus,
 })

@@ -1,7 +1,9 @@
 import type { HostSecurity } from './security.schema.ts'
 
 type Facts = Pick<HostSecurity, 'tpm' | 'volumes'>
-type Firmware = Pick<HostSecurity, 'secureBoot' | 'optionRoms'> & { system: Pick<HostSecurity['system'], 'signedBy' | 'enrolled' | 'shim'> }
+type Firmware = Pick<HostSecurity, 'secureBoot' | 'optionRoms'> & {
+  system: Pick<HostSecurity['system'], 'signedBy' | 'enrolled' | 'shim'>
+}
 
 /** Whether the booted system was verified, and with which key. */
 export function systemStateOf({ secureBoot, system }: Firmware): HostSecurity['system']['state'] {

@@ -7,8 +7,8 @@ import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
-import { Notice } from '../../ui/Notice.tsx'
 import { Card } from '../../ui/Card.tsx'
+import { Notice } from '../../ui/Notice.tsx'
 import { AdministratorStep } from './AdministratorStep.tsx'
 import { DiskStep } from './DiskStep.tsx'
 import { EncryptionStep } from './EncryptionStep.tsx'
@@ -93,7 +93,12 @@ export function InstallForm({
       <div ref={top} tabIndex={-1} className="outline-none">
         <Card title={STEPS.find(({ id }) => id === step)?.label}>
           <div className="flex flex-col gap-4">
-            {step === 'disk' && installation.warnings?.map(warning => <Notice key={warning} tone="warn" title="Hardware warning">{warning}</Notice>)}
+            {step === 'disk' &&
+              installation.warnings?.map(warning => (
+                <Notice key={warning} tone="warn" title="Hardware warning">
+                  {warning}
+                </Notice>
+              ))}
             {step === 'disk' && <DiskStep installation={installation} {...change} />}
             {step === 'encryption' && <EncryptionStep disk={disk} tpm2={installation.tpm2} {...change} />}
             {step === 'network' && <NetworkStep host={host} errors={errors} {...change} />}
