@@ -11,6 +11,7 @@ import { inRepo } from '../lib/paths.ts'
 import { raisePriority } from '../lib/priority.ts'
 import { until } from '../lib/wait.ts'
 import { freePorts, type Machine, machineDirectory, type ShellAnswer } from './machine.ts'
+import { screenTerminal, serialTerminal, type Terminal } from './terminal.ts'
 
 const IMAGE = inRepo('build/image/limiquantix.raw')
 /** Two to four minutes under emulation, and much longer when the computer has other work. */
@@ -209,7 +210,8 @@ export class EmulatedMachine implements Machine {
       }
       await until('the login page answers', () => pageAnswers(appliance.url), { deadlineMs: BOOT_MS, everyMs: 500 })
       const bootMs = performance.now() - poweredOn
-      const shown = await until('the console shows fingerprint and setup code', () => shownOn(appliance), {
+      const terminal = (hardware?.serialPort === 'none' ? screenTerminal : serialTerminal)(appliance)
+      const shown = await until('the console shows fingerprint and setup code', () => shownOn(terminal), {
         deadlineMs: 60_000,
       })
       return new EmulatedMachine(name, appliance, { accelerator: accel === 'tcg' ? 'TCG' : 'KVM', bootMs, ...shown })
@@ -294,8 +296,8 @@ async function pageAnswers(url: string): Promise<boolean> {
   return answer.status === 200 && answer.bytes.includes('<html')
 }
 
-async function shownOn(appliance: Appliance): Promise<Shown | undefined> {
-  const console = await appliance.console()
+async function shownOn(terminal: Terminal): Promise<Shown | undefined> {
+  const console = await terminal.shown()
   const { fingerprint, setupCode = /log in as admin/.test(console) ? '' : undefined } = consoleFacts(console)
   return fingerprint === undefined || setupCode === undefined ? undefined : { fingerprint, setupCode }
 }

@@ -26,7 +26,12 @@ after: power-off
 `
 
 /** A medium as an administrator creates it: FAT, with its label and one file. */
-export async function answerMedium(dir: string, text: string, name = 'answers.yaml'): Promise<string[]> {
+export async function answerMedium(
+  dir: string,
+  text: string,
+  name = 'answers.yaml',
+  device = 'virtio-blk-pci',
+): Promise<string[]> {
   const image = join(dir, 'answers.img')
   const file = join(dir, 'answers.yaml')
   await writeFile(file, text)
@@ -34,12 +39,7 @@ export async function answerMedium(dir: string, text: string, name = 'answers.ya
   run('rm', '-f', image)
   run('mformat', '-C', '-i', image, '-T', '8192', '-v', 'LQX-ANSWERS', '::')
   run('mcopy', '-i', image, file, `::${name}`)
-  return [
-    '-drive',
-    `if=none,id=answers,format=raw,readonly=on,file=${image}`,
-    '-device',
-    'virtio-blk-pci,drive=answers',
-  ]
+  return ['-drive', `if=none,id=answers,format=raw,readonly=on,file=${image}`, '-device', `${device},drive=answers`]
 }
 
 /** The same as a disc in a USB drive, as management controllers present one. */
