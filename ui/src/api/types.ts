@@ -2798,6 +2798,8 @@ export type Installation = {
   version: string | null
   uefi: boolean
   tpm2: boolean
+  /** Problems that do not prevent an installation, such as controllers without a driver */
+  warnings?: string[] | undefined
   disks: InstallationDisk[]
   status: InstallationStatus
 }
