@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { argumentsIn } from '../../../mgmt/src/host/workarounds/kernel-arguments.rules.ts'
 import type { StageContext } from '../context.ts'
 import { workaroundRequests } from '../workarounds.ts'
 
 export const WORKAROUNDS = {
-  arguments: ['pcie_aspm=off'],
+  arguments: ['pci=noaer'],
   moduleOptions: ['e1000e.copybreak=128'],
   blockedModules: ['i2c_i801'],
 }
@@ -29,7 +30,7 @@ export function workaroundsStage(context: StageContext): void {
       expect((await setKernel(WORKAROUNDS)).body).toMatchObject({ state: { nextBoot: WORKAROUNDS } })
       await reboot()
       await decide('confirm')
-      expect(await context.run('cat /proc/cmdline')).toContain('pcie_aspm=off')
+      expect(argumentsIn(await context.run('cat /proc/cmdline'))).toEqual(WORKAROUNDS.arguments)
       expect(await context.run('cat /sys/module/e1000e/parameters/copybreak')).toBe('128')
       expect(await context.run('ls /sys/module')).not.toContain('i2c_i801')
       expect(await kernel()).toMatchObject({ config: WORKAROUNDS, state: { pending: null, problems: [] } })

@@ -60,7 +60,7 @@ export function KernelDialog({ host, kernel, onClose }: Props) {
         </Field>
       </div>
       <fieldset className="grid gap-x-4 gap-y-2 sm:grid-cols-2">
-        <legend className="mb-2 font-medium">Kernel arguments</legend>
+        <legend className="mb-2 font-medium">Kernel arguments, and the problems that they work around</legend>
         {Object.entries(KERNEL_ARGUMENTS).map(([argument, symptom]) => (
           <Checkbox
             key={argument}
