@@ -71,6 +71,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     hostNetworks: () => features.hostNetworks.service,
     usage: () => features.vms.service,
     imports: () => features.vms.service,
+    incomingVms: () => vms.incoming,
     guests: () => features.vms.service,
     failover: () => features.vms.service.failover,
     protection: () => failover.service,

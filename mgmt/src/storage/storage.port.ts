@@ -107,6 +107,11 @@ export interface PoolDirectoryPort {
   directoryOf(poolId: string): Promise<string>
 }
 
+export interface PoolSpacePort {
+  /** The free space of a pool above the reserve for running VMs. */
+  spareBytesIn(poolId: string): Promise<number>
+}
+
 /** The storage interface that VMs use. */
 export interface StoragePort extends VolumePort, ImagePort, PoolPort {
   readonly archives: ArchivePort

@@ -26,7 +26,8 @@ import { createStorageClaims } from './quota/storage-claims.ts'
 import { recoverStorage } from './recovery/storage.recovery.ts'
 import type { StorageContext } from './storage.context.ts'
 import { hasFiles } from './storage.driver.ts'
-import type { CopiesPort, NeededPort, PoolDirectoryPort, StoragePort } from './storage.port.ts'
+import type { CopiesPort, NeededPort, PoolDirectoryPort, PoolSpacePort, StoragePort } from './storage.port.ts'
+import { usableBytesIn } from './storage.rules.ts'
 import { type StoredPool, storageRecords } from './storage.store.ts'
 import { storageOfUnreachableHost } from './storage.unreachable-host.ts'
 import { storageWorkers } from './storage.workers.ts'
@@ -38,7 +39,14 @@ import { createVolumeImports, type VolumeImports } from './volumes/volume.import
 import { refuseIncomplete } from './volumes/volume.incomplete.ts'
 import { createVolumeService, type VolumeService } from './volumes/volume.service.ts'
 
-export interface StorageService extends Service, StoragePort, NeededPort, CopiesPort, PoolDirectoryPort, PoolFencePort {
+export interface StorageService
+  extends Service,
+    StoragePort,
+    NeededPort,
+    CopiesPort,
+    PoolDirectoryPort,
+    PoolSpacePort,
+    PoolFencePort {
   readonly pools: PoolService
   readonly poolChanges: PoolChanges
   readonly poolClusters: PoolClusters
@@ -132,6 +140,7 @@ export function createStorageService(
       pools.driverOf(poolId)
       if (provisioning === 'thick') pools.refuseThinOnly(poolId)
     },
+    spareBytesIn: async poolId => usableBytesIn(await pools.driverOf(poolId).space()),
     async directoryOf(poolId) {
       const driver = pools.driverOf(poolId)
       if (!hasFiles(driver))

@@ -6,6 +6,10 @@ import { createViewers } from './console/viewer/viewers.ts'
 import { vmRecoveryRoutes } from './failover/recovery.routes.ts'
 import { folderRestorer } from './folders/folder.restore.ts'
 import { importRoutes } from './import/import.routes.ts'
+import { linuxIncomingDriver } from './incoming/incoming.driver.linux.ts'
+import { createSimIncomingDriver } from './incoming/incoming.driver.sim.ts'
+import type { IncomingVmPort } from './incoming/incoming.port.ts'
+import { createIncomingVms } from './incoming/incoming.ts'
 import { createLibvirtDriver } from './libvirt/vm.driver.libvirt.ts'
 import { metricsMoveRoutes } from './metrics/moves.routes.ts'
 import { diskMoveRoutes } from './migration/disks/disk-moves.routes.ts'
@@ -21,7 +25,10 @@ import { createVmService, type VmService } from './vm.service.ts'
 export { createSimVmDriver } from './sim/vm.driver.sim.ts'
 export { seedSimVms } from './sim/vm.sim-seed.ts'
 
-export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature<VmService> {
+export function vmsFeature(
+  { core, sim }: FeatureContext,
+  ports: Ports,
+): Feature<VmService> & { incoming: IncomingVmPort } {
   const driver = sim?.vms ?? createLibvirtDriver()
   const service = createVmService(core, driver, ports, {
     prepare: sim && (() => sim.seedVms(core, ports)),
@@ -34,6 +41,11 @@ export function vmsFeature({ core, sim }: FeatureContext, ports: Ports): Feature
   const limits = migrationSettings(core)
   return {
     service,
+    incoming: createIncomingVms(
+      service.backups.context,
+      sim ? createSimIncomingDriver() : linuxIncomingDriver,
+      service,
+    ),
     routes: [
       importRoutes(service),
       vmRoutes(service),

@@ -18,9 +18,11 @@ import type { StoragePort } from '../storage/storage.port.ts'
 import type { Checks } from './context/vm.checks.ts'
 import {
   AWAITING_REPAIR,
+  NOT_IMPORTED,
   NOT_REPAIRED,
   NOT_RESTORED,
   RESTORING,
+  STREAMING,
   SWITCHING_FILES,
   type VmLocks,
   vmLocks,
@@ -207,6 +209,7 @@ export function createContext(
 
   const whyHeld = (id: string) => {
     if (core.tasks.hasHold(id, RESTORING)) return NOT_RESTORED
+    if (core.tasks.hasHold(id, STREAMING)) return NOT_IMPORTED
     return core.tasks.hasHold(id, AWAITING_REPAIR) ? NOT_REPAIRED : undefined
   }
 

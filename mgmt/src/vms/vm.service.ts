@@ -31,6 +31,7 @@ import { createSeenAgents } from './guest/seen-agents.ts'
 import { type ImportPreview, type ImportPreviewRequest, VmImport } from './import/import.schema.ts'
 import { previewImport } from './import/preview.ts'
 import { importVm } from './import/vm.import.ts'
+import type { ImportClaim } from './incoming/incoming.port.ts'
 import { createLayouts } from './layout/layouts.ts'
 import { createVm, deleteVm, previewVm } from './lifecycle/vm.create.ts'
 import { previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
@@ -70,6 +71,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
   readonly failover: VmFailover
   readonly backups: VmBackups
+  readonly importClaims: Map<string, ImportClaim>
   list(): Vm[]
   /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
   records(): StoredVm[]
@@ -153,7 +155,10 @@ export function createVmService(
   const { storage, networks, hosts, maintenance, placement, protection, peers } = ports
   const folders = createFolderService(core)
   const standbys = standbyStates(core)
-  const checks = createChecks(records, storage, networks, hosts, folders, maintenance, standbys)
+  const importClaims = new Map<string, ImportClaim>()
+  const holderOf = (volumeId: string) =>
+    standbys.holderOf(volumeId) ?? importClaims.values().find(claim => claim.volumeIds.includes(volumeId))?.holder
+  const checks = createChecks(records, storage, networks, hosts, folders, maintenance, { holderOf })
   const seenAgents = createSeenAgents(core)
   const agentOf = createAgents(driver, seenAgents.note, id => records.find(id) ?? {})
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
@@ -178,7 +183,7 @@ export function createVmService(
   const autostart = createAutostart(context)
   const snapshots = createSnapshotService(context, snapshotStore, storage)
   const schedules = createScheduleService(context, snapshots)
-  const usage = usageOf(records, snapshotStore, context.powerOf, standbys)
+  const usage = usageOf(records, snapshotStore, context.powerOf, { holderOf })
   const diskMoves = createDiskMoves(core, storage.moves, volumeUsers(context, usage))
   const migration = createMigrationService(context, {
     disks: diskMoves,
@@ -215,6 +220,7 @@ export function createVmService(
     diskMoves,
     failover,
     backups,
+    importClaims,
     async start() {
       await options.prepare?.()
       await standbys.load(signal)

@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import type { Screenshots } from '../../system/files/screenshots.ts'
 import type { BackupRef, BootTestResult } from '../../vms/backup/backup.port.ts'
 import type { BackupContext } from '../backup.context.ts'
-import type { Screenshots } from './screenshots.ts'
 
 export type BootTestService = ReturnType<typeof createBootTestService>
 

@@ -26,6 +26,15 @@ export const RESTORING: VmHold = {
   refusal: () => new ApiError('illegal_state', NOT_RESTORED),
 }
 
+export const NOT_IMPORTED = 'Its disks are still being copied from VMware. The page of its wave shows the progress.'
+
+/** The VM was started at once, and reads from its source what has not been copied yet. */
+export const STREAMING: VmHold = {
+  operation: 'its disks are being imported',
+  allows: ['shutdown', 'stop', 'reboot', 'reset', 'pause', 'resume', 'background'],
+  refusal: () => new ApiError('illegal_state', NOT_IMPORTED),
+}
+
 export const NOT_REPAIRED =
   'An interrupted snapshot or restore has not been repaired yet. The repair is retried automatically.'
 

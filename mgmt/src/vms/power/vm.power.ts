@@ -4,7 +4,7 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { assertOwn } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
-import { NOT_RESTORED, RESTORING } from '../context/vm.locks.ts'
+import { NOT_IMPORTED, NOT_RESTORED, RESTORING, STREAMING } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
@@ -82,6 +82,7 @@ export async function refuseElsewhere(context: Pick<VmContext, 'whyNotHere'>, id
 export async function startVm(context: PowerContext, id: string): Promise<void> {
   const { driver, observer, tools } = context
   if (context.core.tasks.hasHold(id, RESTORING)) throw new ApiError('illegal_state', NOT_RESTORED)
+  if (context.core.tasks.hasHold(id, STREAMING)) throw new ApiError('illegal_state', NOT_IMPORTED)
   await refuseElsewhere(context, id)
   await context.finishArrival(id)
   await tools.finishRemovals(id)

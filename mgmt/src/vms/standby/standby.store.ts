@@ -69,5 +69,10 @@ export function standbyStates(core: Core) {
 
 export function refuseHeld(holder: ResourceRef | undefined): void {
   if (holder === undefined) return
+  if (holder.kind !== 'standby-vms')
+    throw new ApiError(
+      'in_use',
+      `This volume belongs to the wave ${holder.name} until the cutover of its VM is complete.`,
+    )
   throw new ApiError('in_use', `This volume belongs to the standby VM ${holder.name}, and only its updates may use it.`)
 }

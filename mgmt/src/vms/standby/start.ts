@@ -1,15 +1,14 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { repeatEvery } from '../../core/lib/repeat.ts'
-import { withFreeName } from '../../core/store/own.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { withResult } from '../../core/tasks/with-result.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { type Contents, parseContents } from '../backup/contents.ts'
 import { hasHalted, planBootTest, watchBoot, withExclusions } from '../backup/restore/boot-test.ts'
 import { createInTask, defineNewVm, type NewVm, planNewVm } from '../backup/restore/new-vm.ts'
+import { createOverlay } from '../backup/restore/volumes.ts'
 import { VmRestore } from '../backup/restore.schema.ts'
-import { volumeName } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { Caller } from '../restrictions/restrictions.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -37,18 +36,10 @@ const withVolumes = (plan: NewVm, volumeIdOf: (diskId: string) => string): NewVm
   disks: plan.disks.map(each => ({ ...each, disk: { ...each.disk, volumeId: volumeIdOf(each.disk.id) } })),
 })
 
-/** Overlays that belong to the VM, and are deleted with it. */
-async function linkDisks({ tools }: BackupContext, vm: StoredVm, held: Held, task: TaskContext): Promise<Held> {
-  const owner = { kind: 'vms', id: vm.id, name: vm.name }
+async function linkDisks(context: BackupContext, vm: StoredVm, held: Held, task: TaskContext): Promise<Held> {
   const disks: Held['disks'] = []
-  for (const [at, disk] of held.disks.entries()) {
-    const { path, format } = await tools.storage.volumeForVm(disk.volumeId)
-    const source = { volumeId: disk.volumeId, file: { path, format } }
-    const { id } = await withFreeName(volumeName(vm.name, at + 1), vm.id, name =>
-      tools.storage.layers.clone(source, { name, owner, linked: true }, task),
-    )
-    disks.push({ ...disk, volumeId: id })
-  }
+  for (const [at, disk] of held.disks.entries())
+    disks.push({ ...disk, volumeId: await createOverlay(context, vm, disk.volumeId, at + 1, task) })
   return { ...held, disks }
 }
 

@@ -53,7 +53,7 @@ export function linkedDisks(virsh: Virsh): Pick<BackupDriver, 'link' | 'startLin
       const first = await find()
       if (isDone(first)) return
       if ((await jobOf(virsh, vmId, first.target)) === undefined) await startPull(virsh, vmId, first.target)
-      const failure = 'The backup cannot be read, or the pool is full.'
+      const failure = 'The source of a disk cannot be read, or the pool is full.'
       // The job continues while the service restarts, and needs no pivot.
       const nothing = async () => {}
       await followJob(virsh, vmId, { first, find, isDone, failure, abort: nothing, onMoved: nothing }, task)

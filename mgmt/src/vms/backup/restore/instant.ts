@@ -23,6 +23,7 @@ import { createVolumes, forEachDisk } from './volumes.ts'
 /** Instant start: a VM runs on overlays of a backup, while that is copied into them. */
 
 const RETRY_MS = 10_000
+const STARTING = 'Starting the VM from the backup'
 
 /** The backup that a VM still depends on. */
 const linkRecord = defineRecord({
@@ -44,9 +45,8 @@ export async function createLinkedVm(
   return vm
 }
 
-async function start(context: BackupContext, vm: StoredVm, socket: string, task: TaskContext): Promise<void> {
+export async function startLinked(context: BackupContext, vm: StoredVm, socket: string): Promise<void> {
   const { checks, driver, tools } = context
-  task.log('Starting the VM from the backup')
   checks.host(vm.hostId)
   await refuseElsewhere(context, vm.id)
   await tools.prepareCpu(vm)
@@ -56,21 +56,26 @@ async function start(context: BackupContext, vm: StoredVm, socket: string, task:
   await context.observer.refresh(vm.id)
 }
 
-/** The guest has written to the disks, so this does not give up. Only a user ends it. */
-async function pullAll(context: BackupContext, vm: StoredVm, backup: BackupRef, task: TaskContext): Promise<void> {
+/** Copies their exports into the disks of a VM. A repeated call continues. */
+export async function pullDisks(context: BackupContext, vm: StoredVm, task: TaskContext): Promise<void> {
   const { driver, observer, tools } = context
   const sizes = vm.config.disks.map(({ volumeId }) => tools.storage.describeVolume(volumeId)?.sizeBytes ?? 0)
+  // A read from an export has failed, and nothing else resumes a VM that a task has locked.
+  if ((await observer.refresh(vm.id))?.pausedFor && (await context.whyNotHere(vm.id)) === undefined)
+    await driver.act(vm.id, 'resume')
+  const disks = (await disksOf(context, vm)).map((disk, at) => ({ ...disk, sizeBytes: sizes[at] ?? 0 }))
+  await forEachDisk(disks, task, (disk, part) => driver.backups.pull(vm.id, disk, part))
+}
+
+/** The guest has written to the disks, so this does not give up. Only a user ends it. */
+async function pullAll(context: BackupContext, vm: StoredVm, backup: BackupRef, task: TaskContext): Promise<void> {
   task.log('Copying the disks')
   for (let reason = ''; ; ) {
     // The VM may have failed over.
     assertOwn(context.core, context.require(vm.id))
     try {
       await startExport(context, vm.id, backup, task)
-      // A read from the backup has failed, and nothing else resumes a VM that a task has locked.
-      if ((await observer.refresh(vm.id))?.pausedFor && (await context.whyNotHere(vm.id)) === undefined)
-        await driver.act(vm.id, 'resume')
-      const disks = (await disksOf(context, vm)).map((disk, at) => ({ ...disk, sizeBytes: sizes[at] ?? 0 }))
-      await forEachDisk(disks, task, (disk, part) => driver.backups.pull(vm.id, disk, part))
+      await pullDisks(context, vm, task)
       await linksOf(context).delete(vm.id)
       context.core.tasks.setHold(vm.id, RESTORING, false)
       return
@@ -130,7 +135,8 @@ export async function restoreInstantly(
       context.core.tasks.setHold(id, RESTORING, true)
       // Before the guest writes: an interrupted creation is undone.
       const vm = await context.records.update(id, { phase: 'ready' })
-      await start(context, vm, socket, task)
+      task.log(STARTING)
+      await startLinked(context, vm, socket)
       await pullAll(context, vm, backup, task)
     }),
   )
@@ -150,7 +156,8 @@ export async function continueRestore(
       if (starts) {
         await context.finishArrival(vm.id)
         await context.driver.define(await context.tools.specOf(vm))
-        await start(context, vm, await startExport(context, vm.id, backup, task), task)
+        task.log(STARTING)
+        await startLinked(context, vm, await startExport(context, vm.id, backup, task))
       }
       await pullAll(context, vm, backup, task)
     }),

@@ -92,6 +92,22 @@ export async function createVolumes(
   })
 }
 
+/** An overlay of a volume that belongs to a temporary VM, and is deleted with it. Returns its id. */
+export async function createOverlay(
+  { tools }: BackupContext,
+  vm: StoredVm,
+  volumeId: string,
+  number: number,
+  task: TaskContext,
+): Promise<string> {
+  const owner = { kind: 'vms', id: vm.id, name: vm.name }
+  const { path, format } = await tools.storage.volumeForVm(volumeId)
+  const { id } = await withFreeName(volumeName(vm.name, number), vm.id, name =>
+    tools.storage.layers.clone({ volumeId, file: { path, format } }, { name, owner, linked: true }, task),
+  )
+  return id
+}
+
 function describeHoles(number: number, holes: readonly ByteRange[]): string {
   const ranges = holes.slice(0, MAX_LOGGED_RANGES).map(({ offset, length }) => `${offset}-${offset + length - 1}`)
   if (holes.length > ranges.length) ranges.push(`and ${holes.length - ranges.length} more`)

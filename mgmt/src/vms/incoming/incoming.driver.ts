@@ -1,0 +1,13 @@
+import type { ReadOnlyDisk } from '../../system/nbd/server.ts'
+
+/** The parts of the host that only incoming VMs use. */
+export interface IncomingDriver {
+  /** A switch without an uplink, through which guests do not reach the host either. Idempotent. */
+  addTestBridge(name: string): Promise<void>
+  testBridges(): Promise<string[]>
+  removeTestBridge(name: string): Promise<void>
+  /** The NBD socket that only the QEMU of this VM may open. */
+  socketOf(vmId: string): string
+  /** Serves disks by their names on that socket. */
+  serve(vmId: string, disks: Map<string, ReadOnlyDisk>): Promise<AsyncDisposable>
+}

@@ -1,0 +1,109 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { withResult } from '../../core/tasks/with-result.ts'
+import type { BackupContext } from '../backup/backup.context.ts'
+import { disksOf } from '../context/vm.disks.ts'
+import { STREAMING } from '../context/vm.locks.ts'
+import type { DeviceService } from '../devices/device.service.ts'
+import { buildVm } from '../lifecycle/vm.create.ts'
+import { planDelete } from '../lifecycle/vm.plan.ts'
+import { amountsOfVm } from '../lifecycle/vm.quota.ts'
+import { runSteps } from '../lifecycle/vm.steps.ts'
+import { isOff, SHUTDOWN_MS, shutDown, startVm } from '../power/vm.power.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { disksOn, settingsOf } from './config.ts'
+import type { IncomingDriver } from './incoming.driver.ts'
+import type { ImportClaim, IncomingVmPort } from './incoming.port.ts'
+import { createStreams } from './stream.ts'
+import { createTestNetworks } from './test-networks.ts'
+import { createTestStarts } from './test-start.ts'
+
+interface Parts extends Pick<DeviceService, 'updateNic'> {
+  /** Shared with the checks that keep other users away from claimed volumes. */
+  importClaims: Map<string, ImportClaim>
+}
+
+export function createIncomingVms(context: BackupContext, host: IncomingDriver, parts: Parts): IncomingVmPort {
+  const { core, checks, records, driver, observer, tools } = context
+  const networks = createTestNetworks(host, context.networks)
+
+  const requireOwn = (vmId: string): StoredVm => {
+    const vm = context.require(vmId)
+    if (core.owns(vm)) return vm
+    throw new ApiError('illegal_state', `"${vm.name}" is on another host now. Migrate it back to this one first.`)
+  }
+  const whenFree = (vmId: string, operation: string, { signal }: TaskContext, run: (vm: StoredVm) => Promise<void>) =>
+    core.tasks
+      .whenFree(vmId, signal, () => context.edit(requireOwn(vmId).id, operation, () => run(context.require(vmId))))
+      .finally(() => observer.refresh(vmId).catch(() => {}))
+
+  return {
+    whenRecovered: context.whenRecovered,
+    exists: vmId => records.find(vmId)?.phase === 'ready',
+    test: createTestStarts(context, networks),
+    removeUnusedTestNetworks: networks.removeUnused,
+    stream: createStreams(context, host),
+
+    claim(key, claim) {
+      const [before, next] = [parts.importClaims.get(key)?.streamingVmId, claim?.streamingVmId]
+      if (claim === undefined) parts.importClaims.delete(key)
+      else parts.importClaims.set(key, claim)
+      if (next !== undefined) core.tasks.setHold(next, STREAMING, true)
+      if (before === undefined || before === next) return
+      core.tasks.setHold(before, STREAMING, false)
+      if (context.own(before)) core.events.resource('vms', before, 'updated')
+    },
+
+    async check(vm) {
+      checks.name({ name: vm.plan.name })
+      await checkQuota(core.store, {}, amountsOfVm(await settingsOf(context, vm), []))
+    },
+
+    async create(id, copy, { isStreamed, requestor }) {
+      const { name } = copy.plan
+      // No other host can read the source's disks for it.
+      const config = { ...(await settingsOf(context, copy)), ...(isStreamed && { restartElsewhere: false }) }
+      for (const volumeId of copy.volumeIds) await tools.storage.refuseIncomplete(volumeId, undefined)
+      // The volumes were not created for the VM, so undoing its creation leaves them.
+      const complete = async (task: TaskContext) => {
+        const vm = await records.update(id, { config: { ...config, disks: disksOn(copy) } })
+        await runSteps(tools, id, [{ kind: 'define' }], task)
+        if (isStreamed) await driver.backups.link(await disksOf(context, vm), host.socketOf(id))
+        await runSteps(tools, id, [{ kind: 'setReady' }], task)
+      }
+      const record = { id, name, config, hostId: core.hostId }
+      const spec = { kind: 'vm.import', title: `Import virtual machine ${name}`, by: { name: requestor } }
+      const { result } = await withResult(
+        core.tasks,
+        async keep => (await buildVm(context, record, spec, (_, task) => keep(complete(task)))).task,
+      )
+      await result
+    },
+
+    start: (vmId, task) =>
+      whenFree(vmId, 'it is being started', task, async vm => {
+        if (!isOff(await observer.refresh(vmId))) return
+        const release = await tools.gate.admit(vm)
+        await startVm(context, vmId).finally(release)
+      }),
+
+    async retire(vmId, { force }, task) {
+      const { config } = requireOwn(vmId)
+      if (!isOff(await observer.refresh(vmId))) {
+        if (force) await whenFree(vmId, 'it is being stopped', task, () => driver.act(vmId, 'stop'))
+        else await shutDown(context, vmId, task, SHUTDOWN_MS)
+      }
+      // It cannot be started or changed anyway.
+      if (core.tasks.hasHold(vmId, STREAMING)) return
+      for (const { id } of config.nics)
+        await core.tasks.whenFree(vmId, task.signal, () => parts.updateNic(vmId, id, { connected: false }))
+    },
+
+    discard: (vmId, task) =>
+      whenFree(vmId, 'it is being deleted', task, async ({ config }) => {
+        await runSteps(tools, vmId, planDelete(config, true), task)
+        context.forget(vmId)
+      }),
+  }
+}
