@@ -8,6 +8,7 @@ export const COLUMNS: Record<string, string> = {
   listImages: 'name,kind,format,sizeBytes,virtualSizeBytes',
   listCloudImages: 'name,title',
   listBackups: 'id,vmName,time,backupTargetId,consistency,sizeBytes,verification',
+  listImportWaves: 'name,status,method,config.vms',
   listTasks: 'id,status,createdAt,requestor,title',
   listAlerts: 'id,severity,raisedAt,resource,title',
   listNotificationChannels: 'name,type,enabled,minSeverity,status,server,lastSentAt',

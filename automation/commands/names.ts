@@ -20,6 +20,7 @@ const NAMES: Record<string, string> = {
   setUpHost: 'setup run',
   uploadCertificate: 'certificate upload',
   getVmScreenshot: 'vm screenshot',
+  getImportWaveScreenshot: 'import-wave screenshot',
   getVmwareCertificate: 'vmware-source certificate',
   getVmDiagnosis: 'vm diagnose',
   createVmViewerFile: 'vm viewer-file',

@@ -20,6 +20,7 @@ export const NO_RESOURCES: Record<string, string> = {
   '/hosts/{id}/kernel': 'takes a reboot, and a confirmation after it',
   '/hosts/{id}/support-bundles/{bundleId}': 'a download',
   '/uploads/{id}': 'the `file` of an image',
+  '/import-waves/{id}': 'only exists while VMs are imported',
   '/vmware-sources/{id}': 'only exists while VMs are imported',
   '/vms/{id}/disks/{diskId}': 'the `disks` of a VM',
   '/vms/{id}/nics/{nicId}': 'the `nics` of a VM',

@@ -188,6 +188,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/vmware/RvtoolsPage.tsx'), 'RvtoolsPage'),
   ),
   page(
+    '/vmware/waves/$id',
+    lazyRouteComponent(() => import('./pages/vmware/waves/WavePage.tsx'), 'WavePage'),
+  ),
+  page(
     '/vmware/$id',
     lazyRouteComponent(() => import('./pages/vmware/SourcePage.tsx'), 'SourcePage'),
   ),

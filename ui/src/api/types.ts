@@ -2790,6 +2790,99 @@ export type ImportReport = {
   problems: string[]
 }
 
+export type ImportWave = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: ImportWaveConfig
+  state: {
+    /** the host that copies, and on which the VMs start */
+    hostId: string
+    status: 'idle' | 'running' | 'failed' | 'complete'
+    vms: WaveVm[]
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type ImportWaveConfig = {
+  /** Resource identifier (UUID) */
+  vmwareSourceId: string
+  /** names or IDs in VMware (vm-42), in the order in which they are copied and started */
+  vms: string[]
+  /** other names for single VMs */
+  renames: Array<{
+    vm: string
+    name: string
+  }>
+  /** what a cutover does without a current copy. cold: copies everything; instant: starts the VM at once; warm (preview): copies the changed blocks */
+  method: 'cold' | 'instant' | 'warm'
+  /** the time of day for copies, such as 22:00 to 06:00; cutovers do not wait for it */
+  window: {
+    from: string
+    to: string
+    timeZone: string
+  } | null
+  /** for all its VMs together */
+  bandwidthMiBps: number | null
+  /** VMs at a time; at most two for each ESXi host */
+  concurrency: number
+}
+
+export type ImportWaveCreate = {
+  name: string
+  /** id or name */
+  vmwareSourceId: string
+  /** names or IDs in VMware (vm-42), in the order in which they are copied and started */
+  vms: string[]
+  /** other names for single VMs */
+  renames?: Array<{
+    vm: string
+    name: string
+  }> | undefined
+  /** what a cutover does without a current copy. cold: copies everything; instant: starts the VM at once; warm (preview): copies the changed blocks */
+  method?: 'cold' | 'instant' | 'warm' | undefined
+  /** the time of day for copies, such as 22:00 to 06:00; cutovers do not wait for it */
+  window?: {
+    from: string
+    to: string
+    timeZone?: string | undefined
+  } | null | undefined
+  /** for all its VMs together */
+  bandwidthMiBps?: number | null | undefined
+  /** VMs at a time; at most two for each ESXi host */
+  concurrency?: number | undefined
+}
+
+export type ImportWaveList = {
+  items: ImportWave[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type ImportWaveUpdate = {
+  /** names or IDs in VMware (vm-42), in the order in which they are copied and started */
+  vms?: string[] | undefined
+  /** other names for single VMs */
+  renames?: Array<{
+    vm: string
+    name: string
+  }> | undefined
+  /** what a cutover does without a current copy. cold: copies everything; instant: starts the VM at once; warm (preview): copies the changed blocks */
+  method?: 'cold' | 'instant' | 'warm' | undefined
+  /** the time of day for copies, such as 22:00 to 06:00; cutovers do not wait for it */
+  window?: {
+    from: string
+    to: string
+    timeZone?: string | undefined
+  } | null | undefined
+  /** for all its VMs together */
+  bandwidthMiBps?: number | null | undefined
+  /** VMs at a time; at most two for each ESXi host */
+  concurrency?: number | undefined
+  name?: string | undefined
+}
+
 export type Installation = {
   /** This system runs from a medium or the network, and can be installed */
   live: boolean
@@ -7716,6 +7809,87 @@ export type VpnUpdate = {
 
 export type Watchdog = 'reset' | 'poweroff' | 'pause' | 'none'
 
+export type WaveAction = 'copy' | 'test' | 'cut-over' | 'return'
+
+export type WaveCancel = {
+  /** names or IDs in VMware; by default all for which it is possible */
+  vms?: string[] | undefined
+  /** for a source that is gone: leaves it as it is, and deletes a VM that still reads its disks from there */
+  abandon?: boolean | undefined
+}
+
+export type WaveCutover = {
+  /** names or IDs in VMware; by default all for which it is possible */
+  vms?: string[] | undefined
+  /** for each guest */
+  shutdownSeconds?: number | undefined
+  /** powers off a guest that has no VMware Tools, or is too slow */
+  force?: boolean | undefined
+  start?: boolean | undefined
+}
+
+export type WaveReturn = {
+  /** names or IDs in VMware; by default all for which it is possible */
+  vms?: string[] | undefined
+  /** stops the VM here without asking its guest; deletes one whose disks are still being copied */
+  force?: boolean | undefined
+  /** powers on the VM in VMware */
+  start?: boolean | undefined
+}
+
+export type WaveSelection = {
+  /** names or IDs in VMware; by default all for which it is possible */
+  vms?: string[] | undefined
+}
+
+export type WaveTestResult = {
+  /** as for the boot test of a backup */
+  status: 'passed' | 'unconfirmed' | 'failed'
+  message: string
+  hasScreenshot: boolean
+  at: string
+}
+
+export type WaveTestStart = {
+  /** names or IDs in VMware; by default all for which it is possible */
+  vms?: string[] | undefined
+  /** until the screenshot is taken */
+  bootSeconds?: number | undefined
+  /** the test ends after this time */
+  minutes?: number | undefined
+}
+
+export type WaveVm = {
+  /** its ID in VMware */
+  ref: string
+  /** in VMware */
+  name: string
+  sizeBytes: number
+  /** cutting-over: the source may be off; streaming: it runs here, and still reads from its source */
+  status: 'planned' | 'copied' | 'tested' | 'cutting-over' | 'streaming' | 'cut-over' | 'returned'
+  /** what is running or waiting */
+  action: WaveAction | null
+  step: string | null
+  progress: {
+    doneBytes: number
+    totalBytes: number
+    bytesPerSecond: number
+    secondsLeft: number | null
+  } | null
+  /** with an action it is retried; without, the last one has failed */
+  problem: string | null
+  /** what a cutover is expected to copy while the VM is down */
+  atCutover: 'nothing' | 'changes' | 'stream' | 'everything'
+  copiedAt: string | null
+  lastTest: WaveTestResult | null
+  /** that the guest had in VMware before its cutover */
+  addresses: string[]
+  notes: string[]
+  taskId: string | null
+  testVmId: string | null
+  vmId: string | null
+}
+
 export type WebhookTemplate = {
   /** decides the content type and the escaping */
   format: 'json' | 'form' | 'xml' | 'text'
@@ -8647,6 +8821,37 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+      }
+      response: Blob
+    }
+    '/import-waves': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: ImportWaveList
+    }
+    '/import-waves/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: ImportWave
+      etag: true
+    }
+    '/import-waves/{id}/screenshot': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          vm: string
+          at?: string | undefined
         }
       }
       response: Blob
@@ -10384,6 +10589,77 @@ export interface Operations {
       }
       response: undefined
     }
+    '/import-waves': {
+      request: {
+        query?: {
+          hostId?: string | undefined
+        }
+        body: ImportWaveCreate
+        idempotencyKey?: string
+      }
+      response: ImportWave
+      etag: true
+    }
+    '/import-waves/{id}/actions/cancel': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveCancel
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/import-waves/{id}/actions/copy': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveSelection
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/import-waves/{id}/actions/cut-over': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveCutover
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/import-waves/{id}/actions/end-test': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveSelection
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/import-waves/{id}/actions/return': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveReturn
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/import-waves/{id}/actions/test': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveTestStart
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/installation': {
       request: {
         query?: {
@@ -11565,6 +11841,17 @@ export interface Operations {
       response: Image
       etag: true
     }
+    '/import-waves/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ImportWaveUpdate
+        ifMatch: string
+      }
+      response: ImportWave
+      etag: true
+    }
     '/networks/{id}': {
       request: {
         params: {
@@ -11957,6 +12244,15 @@ export interface Operations {
       response: undefined
     }
     '/images/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/import-waves/{id}': {
       request: {
         params: {
           id: string

@@ -7,6 +7,7 @@ type Collection =
   | 'backup-jobs'
   | 'backup-targets'
   | 'cluster/placement-rules'
+  | 'import-waves'
   | 'notification-channels'
   | 'nvme-subsystems'
   | 'silences'

@@ -28,6 +28,7 @@ export const paths = {
   router: (id: string) => `/routers/${encodeURIComponent(id)}`,
   resourcePools: () => '/resource-pools',
   vmware: () => '/vmware',
+  wave: (id: string) => `/vmware/waves/${encodeURIComponent(id)}`,
   rvtools: () => '/vmware/rvtools',
   vmwareSource: (id: string, tab?: string) => `/vmware/${encodeURIComponent(id)}${tab ? `?tab=${tab}` : ''}`,
   securityGroups: () => '/security-groups',
@@ -73,6 +74,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.network(ref.id)
     case 'routers':
       return paths.router(ref.id)
+    case 'import-waves':
+      return paths.wave(ref.id)
     case 'vmware-sources':
       return paths.vmwareSource(ref.id)
     case 'security-groups':

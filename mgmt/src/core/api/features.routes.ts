@@ -71,6 +71,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'ip-protocol-rules': 3,
   'update-feed': 3,
   'vmware-sources': 3,
+  'import-waves': 3,
   'vm-device-identity': 3,
   'notification-providers': 3,
   'plain-syslog': 3,

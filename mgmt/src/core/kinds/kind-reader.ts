@@ -127,11 +127,11 @@ export function readKind<C, S extends Scope>(store: Store, kind: Kind<C, S>): Ki
 export async function followKind<C, S extends Scope>(
   store: Store,
   kind: Kind<C, S>,
-  tell: (id: string, resource: Resource<C> | undefined) => void,
+  tell: (id: string, resource: ResourceOf<C, S> | undefined) => void,
   options: FollowOptions,
 ): Promise<void> {
   const { readable } = codecOf(store, kind)
-  for (const resource of kind.builtIn ?? []) tell(resource.id, resource)
+  for (const resource of kind.builtIn ?? []) tell(resource.id, resource as ResourceOf<C, S>)
   const note = (key: string, value: unknown, revision?: number) => {
     if (isKeyOf(kind, key))
       tell(idOf(kind, key), revision === undefined ? undefined : readable({ key, value, revision }))

@@ -24,7 +24,8 @@ export function createAssessmentService(
 ) {
   const open = async (sourceId: string, refresh = false) => {
     const { inventory, readAt } = await sources.inventory(sourceId, { refresh })
-    const local = localVms(await ports.placement.allVms())
+    // The temporary VM of a test has the UUID of its source, which has not been imported for that.
+    const local = localVms((await ports.placement.allVms()).filter(({ state }) => state.phase !== 'creating'))
     const assessOne = vmAssessor(inventory, { mapping: await mappings.stored(sourceId), local })
     const assess = async (vms: readonly InventoryVm[]) => {
       const assessed: AssessedVm[] = []

@@ -84,7 +84,7 @@ export function createMappingService(
 
   const carryOut = async (sourceId: string, input: MappingInput, plan: MappingPlan, task: TaskContext) => {
     const { failures, ...created } = await createMissing(plan, input.site, ports.mappingTargets, task)
-    const local = localVms(await ports.placement.allVms())
+    const local = localVms((await ports.placement.allVms()).filter(({ state }) => state.phase !== 'creating'))
     const vms = new Map(input.inventory.vms.map(vm => [vm.ref, vm]))
     const withArrivals = (rule: MappedRule, before: MappedRule | undefined): MappedRule => ({
       ...rule,

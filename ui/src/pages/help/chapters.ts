@@ -11,6 +11,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'vmware-sources',
       'vmware-assessment',
       'vmware-mapping',
+      'waves',
       'hardware',
       'tested',
       'licences',

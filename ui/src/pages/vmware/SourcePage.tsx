@@ -6,6 +6,7 @@ import type { Tagged } from '../../api/client.ts'
 import type { VmwareSource } from '../../api/types.ts'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
+import { Button } from '../../ui/Button.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
@@ -16,6 +17,8 @@ import { Reading } from './Reading.tsx'
 import { ConnectionTab } from './source/ConnectionTab.tsx'
 import { SourceActions } from './source/SourceActions.tsx'
 import { vmwareQueries } from './vmware-queries.ts'
+import { CreateWave } from './waves/CreateWave.tsx'
+import { WavesTab } from './waves/WavesTab.tsx'
 
 type AssessmentProps = { source: VmwareSource; assumptions: Assumptions; onAssume: (next: Assumptions) => void }
 
@@ -34,9 +37,20 @@ function AssessmentTab({ source, ...assumed }: AssessmentProps) {
 
 function VmsTab({ sourceId }: { sourceId: string }) {
   const query = useQuery(vmwareQueries.vms(sourceId))
+  const [vmIds, setVmIds] = useState<string[]>()
+  const bulkActions = (selected: readonly { ref: string }[]) => (
+    <Button size="sm" onClick={() => setVmIds(selected.map(({ ref }) => ref))}>
+      Create wave
+    </Button>
+  )
   return (
     <QueryState query={query} what="the inventory" loading={<Reading what="the inventory" />}>
-      {vms => <AssessedVms vms={vms} />}
+      {vms => (
+        <>
+          <AssessedVms vms={vms} bulkActions={bulkActions} />
+          {vmIds && <CreateWave sourceId={sourceId} vmIds={vmIds} onClose={() => setVmIds(undefined)} />}
+        </>
+      )}
     </QueryState>
   )
 }
@@ -54,6 +68,7 @@ function SourceView({ source }: { source: Tagged<VmwareSource> }) {
     { id: 'assessment', label: 'Assessment', content: assessment },
     { id: 'vms', label: 'Virtual machines', content: <VmsTab sourceId={source.id} /> },
     { id: 'mapping', label: 'Mapping', content: <MappingTab sourceId={source.id} /> },
+    { id: 'waves', label: 'Waves', content: <WavesTab sourceId={source.id} /> },
     { id: 'connection', label: 'Connection', content: <ConnectionTab source={source} taskId={checkTaskId} /> },
   ]
   return (
