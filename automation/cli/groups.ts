@@ -116,6 +116,7 @@ export const SUBGROUPS: Record<string, string> = {
   'host nvme': 'NVMe/TCP connections',
   'host pool': 'Disks of a host in a Ceph pool',
   'host security': 'Secure Boot, TPM and disk encryption',
+  'host self-test': 'Check the hardware, and boot test VMs',
   'host storage-adapters': 'Fibre Channel and SAS adapters',
   'host support-bundle': 'Logs and settings for troubleshooting',
   'host time': 'Time zone and time servers',

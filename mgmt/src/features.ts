@@ -29,6 +29,7 @@ import { nvmeFeature } from './host/nvme/index.ts'
 import type { HostDriver } from './host/overview/host.driver.ts'
 import { hostsFeature } from './host/overview/index.ts'
 import { securityFeature } from './host/security/index.ts'
+import { selfTestFeature } from './host/self-test/index.ts'
 import { storageAdaptersFeature } from './host/storage-adapters/index.ts'
 import { supportFeature } from './host/support/index.ts'
 import { timeFeature } from './host/time/index.ts'
@@ -127,6 +128,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const cluster = clusterFeature(context, ports)
   const failover = failoverFeature(context, ports)
   const vms = vmsFeature(context, ports)
+  const hardware = hardwareFeature(context, ports)
   /** In the order in which they start. */
   const features = {
     // The others may write to its store when they start.
@@ -157,7 +159,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     networks,
     securityGroups: securityGroupsFeature(context, ports, networks.service),
     // VMs that start with the host may have devices that this makes.
-    hardware: hardwareFeature(context, ports),
+    hardware,
     vms,
     resourcePools: resourcePoolsFeature(context, ports),
     backups: backupsFeature(context, ports),
@@ -177,6 +179,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     keyboard: keyboardFeature(context, ports),
     management: managementFeature(context, ports),
     security: securityFeature(context, ports),
+    selfTest: selfTestFeature(context, ports, { vms: vms.service, hardware: hardware.service }),
     time: timeFeature(context, ports),
     proxy,
     customerPort: customerPortFeature(context),

@@ -81,6 +81,7 @@ function consoleService(deps: Deps, facts: () => ConsoleFacts) {
       keyboard: features.keyboard.service,
       changes: features.changes.service,
       task: id => core.tasks.get(id),
+      selfTest: features.selfTest.service,
       support: features.support.service,
       updates: features.updates.service,
     },

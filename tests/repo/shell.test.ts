@@ -29,7 +29,7 @@ it('scripts that are executed are executable, and stop at the first error', () =
   const wrong = started.filter(path => (statSync(inRepo(path)).mode & 0o111) === 0)
   expect(wrong, 'not executable').toEqual([])
   // The init of a VM, which has to outlive a request that fails.
-  const isInit = (path: string) => path.endsWith('/file-reader/init')
+  const isInit = (path: string) => /\/(file-reader|self-test)\/init$/.test(path)
   expect(
     started.filter(path => !isInit(path) && !/^set -[a-z]*e/m.test(textOf(path))),
     'without set -e',

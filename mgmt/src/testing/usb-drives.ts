@@ -35,6 +35,10 @@ export function testUsbDrives(done: string[], found: FoundUpdate[] = [], changed
         return 'limiquantix-support-alpha-1.tar.gz'
       },
     },
+    async saveSelfTestReport() {
+      done.push('save report')
+      return 'report.json'
+    },
     updates: {
       find: async () => found,
       get: async () => RUNNING,

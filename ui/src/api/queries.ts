@@ -243,6 +243,7 @@ export const queries = {
       ...readTagged(['hosts', 'one', id, 'time'], '/hosts/{id}/time', { params: { id } }),
       refetchInterval: LOAD_INTERVAL_MS,
     }),
+  selfTest: (id: string) => read(['hosts', 'one', id, 'self-test'], '/hosts/{id}/self-test', { params: { id } }),
   guestShutdown: (id: string) =>
     readTagged(['hosts', 'one', id, 'guest-shutdown'], '/hosts/{id}/guest-shutdown', { params: { id } }),
   keyboard: (id: string) => readTagged(['hosts', 'one', id, 'keyboard'], '/hosts/{id}/keyboard', { params: { id } }),

@@ -1,30 +1,19 @@
 import { join } from 'node:path'
-import { HEAD_BYTES, kernelParts } from '../../../../pxe/uki.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { repeatEvery } from '../../core/lib/repeat.ts'
+import { copyRunningKernel } from '../../core/lib/running-kernel.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { createOverlay } from '../../system/disks/qemu-img.layers.ts'
-import {
-  listNames,
-  makeDirectory,
-  measure,
-  readAt,
-  readText,
-  removeTree,
-  replaceFile,
-} from '../../system/files/files.ts'
+import { listNames, makeDirectory, measure, readText, removeTree } from '../../system/files/files.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { hasKvm } from '../../system/machine/sys.ts'
 import { runOutside } from '../../system/systemd/run-outside.ts'
-import { runUnit } from '../../system/systemd/systemctl.ts'
 import { READER_MIB, readerFiles, readerXml } from '../../vms/domain-xml/file-reader.rules.ts'
 import { MAX_DOWNLOADS, type Reader, type ReaderDriver, type ReaderSource } from './reader.driver.ts'
 import { parseEntries, parseFileSystems } from './reader.parse.ts'
 import { ReaderPort } from './reader-port.ts'
 
-/** Copies the kernel image from the boot partition, which the service must not mount. */
-const KERNEL_UNIT = 'limiquantix-update@share.service'
 /** Runs outside the service, which cannot see the kernel's modules. */
 const PACK = '/usr/lib/limiquantix/file-reader/pack'
 const STEP_MS = 300_000
@@ -34,17 +23,6 @@ const MAX_LISTED = { bytes: 8 * 1024 ** 2, entries: 100_000 }
 /** Only journals are replayed into the overlays. A VM that writes more must not fill local storage. */
 const MAX_OVERLAY_BYTES = 4 * 1024 ** 3
 const MEASURE_MS = 2_000
-
-async function copyKernel(stateDir: string, to: string): Promise<void> {
-  await runUnit(KERNEL_UNIT, STEP_MS).catch(cause => {
-    const message =
-      'The kernel cannot be read from the boot partition. Files can only be restored on an installed host.'
-    throw new ApiError('illegal_state', message, { cause })
-  })
-  const image = join(stateDir, 'netboot/limiquantix.efi')
-  const { start, bytes } = kernelParts(await readAt(image, 0, HEAD_BYTES)).kernel
-  await replaceFile(to, await readAt(image, start, bytes))
-}
 
 /** Stops reading after `MAX_LISTED.bytes`. */
 async function gather(pieces: AsyncIterable<Buffer>): Promise<Buffer> {
@@ -114,7 +92,7 @@ export function createLibvirtReaders({ poolDir, stateDir }: { poolDir: string; s
       const directory = join(root, id)
       const files = readerFiles(directory)
       await makeDirectory(directory, 0o711)
-      await copyKernel(stateDir, files.kernel)
+      await copyRunningKernel(stateDir, files.kernel)
       await runOutside(PACK, [directory], { signal, timeoutMs: STEP_MS })
       for (const [at, { exportName, sizeBytes }] of source.disks.entries()) {
         const file = { driver: 'nbd', server: { type: 'unix', path: source.socket }, export: exportName }

@@ -67,6 +67,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'backup-verification-status': 3,
   'declared-subnets': 3,
   'host-health': 1,
+  'host-self-test': 1,
   'held-resource-quotas': 3,
   'ip-protocol-rules': 3,
   'update-feed': 3,

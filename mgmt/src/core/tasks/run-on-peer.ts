@@ -17,16 +17,24 @@ const Accepted = z.object({ taskId: z.string() })
 /** A newer version may add fields. */
 const parseTask = (body: unknown) => parseStored(Task, body)
 
+export interface PeerRequest {
+  method?: string
+  path: string
+  headers?: Record<string, string>
+  body?: object
+}
+
 /** The response of another host to a request. Throws its error. */
 export async function askPeer(
   peers: MemberPort,
   hostId: string,
-  { method = 'GET', path, body, signal }: { method?: string; path: string; body?: object; signal?: AbortSignal },
+  { method = 'GET', path, headers, body, signal }: PeerRequest & { signal?: AbortSignal },
 ): Promise<unknown> {
   const response = await peers.request(hostId, {
     method,
     path,
-    ...(body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
+    ...(headers && { headers }),
+    ...(body && { body: JSON.stringify(body), headers: { ...headers, 'content-type': 'application/json' } }),
     ...(signal && { signal }),
   })
   const content: unknown = JSON.parse((await text(response)) || 'null')
@@ -41,11 +49,11 @@ const codeOf = (code = 'internal'): ErrorCode => ErrorBody.shape.code.safeParse(
 export async function runOnPeer(
   peers: MemberPort,
   hostId: string,
-  { method = 'POST', path, body }: { method?: string; path: string; body?: object },
+  request: PeerRequest,
   { signal, log }: Pick<TaskContext, 'signal' | 'log'>,
 ): Promise<void> {
   signal.throwIfAborted()
-  const { taskId } = Accepted.parse(await askPeer(peers, hostId, { method, path, ...(body && { body }) }))
+  const { taskId } = Accepted.parse(await askPeer(peers, hostId, { method: 'POST', ...request }))
   const task = `/api/v1/tasks/${taskId}`
   let known = ''
   let heardAt = Date.now()

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { Gone } from '../../../../installer/dialogue/tty.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
 import { NEWER, testUsbDrives, USB_DRIVE } from '../../testing/usb-drives.ts'
 import type { Change } from '../changes/change.schema.ts'
 import { MENU_LABELS, type MenuPorts, menu } from './console.menu.ts'
@@ -30,6 +31,13 @@ const change = (state: Change['status']): Change => ({
   endedAt: null,
   remainingSeconds: 120,
 })
+
+const SELF_TEST = {
+  id: '1',
+  status: 'failed',
+  log: [{ message: 'Failed: Drivers.' }],
+  error: { message: 'These checks failed: Drivers.' },
+} as Task
 
 const at = (words: string) => String(MENU_LABELS.indexOf(words) + 1)
 const [NETWORK, FIREWALL, PASSWORD, RESTART] = [
@@ -86,7 +94,7 @@ async function dialogue(typed: readonly string[], changed: Partial<MenuPorts> = 
     },
     keyboard: { get: async () => 'us', set: async layout => void done.push(`keyboard ${layout}`) },
     drives: testUsbDrives(done, [{ drive: USB_DRIVE, name: 'a.lqxupdate', isGood: true, update: NEWER }]),
-
+    selfTest: { start: async () => SELF_TEST, task: async () => SELF_TEST },
     openFirewall: does('open firewall'),
     continueAlone: async name => void done.push(`continue ${name}`),
     restartService: does('restart'),
@@ -131,6 +139,12 @@ describe('the status screen', () => {
 })
 
 describe('the menu', () => {
+  it('shows the results of the self-test, and saves its report', async () => {
+    const { done, screen } = await dialogue([at('Self-test'), 'y', 'y', '1'])
+    expect(screen).toContain('Failed: Drivers.\nThese checks failed: Drivers.\n')
+    expect(done).toEqual(['save report'])
+  })
+
   it('resets the password after it was typed twice, without showing it', async () => {
     const { done, screen } = await dialogue([
       PASSWORD,

@@ -8,6 +8,7 @@ import { layoutName } from '../keyboard/keyboard.rules.ts'
 import { ManagementConfig } from '../management/management.schema.ts'
 import { type MachineFacts, printable, statusLines } from './console.render.ts'
 import type { ConsoleAction, ConsoleStatus } from './console.schema.ts'
+import { runSelfTest, type SelfTestMenuPorts } from './self-test.menu.ts'
 import { saveBundle, updateFromUsb } from './usb.menu.ts'
 import type { UsbPorts } from './usb.ports.ts'
 
@@ -36,6 +37,7 @@ export interface MenuPorts {
   /** Absent on a serial line, whose terminal has its own layout. */
   keyboard?: { get(): Promise<string>; set(layout: string): Promise<void> } | undefined
   drives: UsbPorts
+  selfTest: SelfTestMenuPorts
   restartService(): Promise<void>
   powerOff(): Promise<void>
   reboot(): Promise<void>
@@ -161,6 +163,11 @@ const supportBundle: Step = async (terminal, ports) => {
   return undefined
 }
 
+const selfTest: Step = async (terminal, ports) => {
+  await runSelfTest(terminal, ports.selfTest, ports.drives)
+  return undefined
+}
+
 const update: Step = async (terminal, ports) =>
   (await updateFromUsb(terminal, ports.drives)) ? await power('reboot')(terminal, ports) : undefined
 
@@ -210,6 +217,7 @@ const STEPS: { words: string; value: Step }[] = [
   { words: 'Factory reset', value: factoryReset },
   { words: 'Shell', value: rootShell },
   { words: 'Keyboard layout', value: changeKeyboard },
+  { words: 'Self-test', value: selfTest },
   { words: 'Exit', value: async () => 'idle' },
   { words: 'Force quorum without the other hosts', value: continueAlone },
 ]

@@ -5,6 +5,7 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Change } from '../changes/change.schema.ts'
 import type { HostKeyboard, KeyboardConfig } from '../keyboard/keyboard.schema.ts'
 import type { ManagementConfig } from '../management/management.schema.ts'
+import type { SelfTestPort } from '../self-test/self-test.port.ts'
 import type { HostUpdate, InspectedUpdate } from '../updates/update.schema.ts'
 
 export interface AuditPort {
@@ -51,6 +52,7 @@ export interface ConsolePorts {
   }
   /** Throws `not_found`. */
   task(id: string): Task
+  selfTest: SelfTestPort
   support: {
     create(hostId: string, requestor: Requestor): Promise<{ task: Task; bundleId: string }>
     open(hostId: string, bundleId: string): Promise<BundleContent>

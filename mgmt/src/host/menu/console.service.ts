@@ -3,6 +3,7 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Change } from '../changes/change.schema.ts'
 import type { KeyboardConfig } from '../keyboard/keyboard.schema.ts'
 import type { ManagementConfig } from '../management/management.schema.ts'
+import { type SelfTestReport, SelfTestRun } from '../self-test/self-test.schema.ts'
 import type { HostUpdate, InspectedUpdate } from '../updates/update.schema.ts'
 import type { AuditPort, BundleContent, ConsolePorts } from './console.ports.ts'
 import type { ConsoleAction, ConsoleStatus } from './console.schema.ts'
@@ -83,6 +84,17 @@ export function createConsoleService(ports: ConsolePorts, audit: AuditPort) {
     },
 
     task: (id: string): Task => ports.task(id),
+
+    /** The task of the self-test that is running, or else of a new one. */
+    async selfTest(): Promise<Task> {
+      const { taskId } = await ports.selfTest.get(ports.hostId)
+      if (taskId !== null) return ports.task(taskId)
+      return await recorded('console.self-test', host(), () =>
+        ports.selfTest.run(ports.hostId, SelfTestRun.parse({}), WHO),
+      )
+    },
+
+    selfTestReport: (): Promise<SelfTestReport> => ports.selfTest.report(ports.hostId),
 
     async makeBundle(): Promise<{ taskId: string; bundleId: string }> {
       return await recorded('console.support-bundle', host(), async () => {

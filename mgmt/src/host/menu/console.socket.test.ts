@@ -51,7 +51,8 @@ beforeEach(async () => {
     revokeTokens: unused,
     management: { get: unused, change: unused },
     cluster: { stuck: unused, continueAlone: unused },
-    firewall: { open: unused },
+    firewall: { open: async () => {} },
+    selfTest: { get: unused, report: unused, run: unused },
     keyboard: createKeyboardService(core, createSimKeyboardDriver(), hosts),
     changes: { get: unused, confirm: unused, revert: unused },
     task: id => core.tasks.get(id),
@@ -70,6 +71,11 @@ afterEach(async () => {
 const send = (content: Readable) => sendToService(socket, ['POST', '/update/bundle'], ConsoleUpdate, content)
 const inspect = (head: Buffer) => askService(socket, ['POST', '/update/head'], ConsoleInspected, head)
 const told = () => audit.map(({ who, action, outcome }) => `${who} ${action} ${outcome}`)
+
+it('opens the firewall', async () => {
+  await askService(socket, ['POST', '/firewall/open'], Nothing)
+  expect(told()).toEqual(['console console.open-firewall ok'])
+})
 
 describe('an update over the socket of the console', () => {
   it('is inspected, sent and installed, and recorded', async () => {

@@ -76,8 +76,7 @@ async function handle(service: ConsoleService, request: IncomingMessage): Promis
       return (await service.note(ConsoleNote.parse(await bodyOf(request)).action)) ?? {}
     case 'POST network':
       return await service.changeNetwork(ConsoleNetwork.parse(await bodyOf(request)).config)
-    case 'POST firewall/:id':
-      if (id !== 'open') throw new ApiError('not_found', 'Unknown console action.')
+    case 'POST firewall/open':
       return (await service.openFirewall()) ?? {}
     case 'POST cluster/continue-alone':
       return await service.continueAlone(ConsoleConfirm.parse(await bodyOf(request)).confirmName)
@@ -91,6 +90,10 @@ async function handle(service: ConsoleService, request: IncomingMessage): Promis
       return await service.makeBundle()
     case 'POST support-bundles/:id/written':
       return (await service.removeBundle(Id.parse(id))) ?? {}
+    case 'POST self-test':
+      return await service.selfTest()
+    case 'GET self-test/report':
+      return await service.selfTestReport()
     case 'GET update':
       return await service.update()
     case 'POST update/head':

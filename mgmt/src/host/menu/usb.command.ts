@@ -1,6 +1,9 @@
+import { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readBlockTree } from '../../system/disks/lsblk.tree.ts'
 import { mounted } from '../../system/disks/mount.ts'
+import { reportFileName } from '../self-test/report.rules.ts'
+import { SelfTestReport } from '../self-test/self-test.schema.ts'
 import { askService, fetchFromService, ServiceDown, sendToService } from './console.client.ts'
 import { BundleBegun, ConsoleInspected, ConsoleTask, ConsoleUpdate, Nothing } from './console.schema.ts'
 import { readFrom, saveOn, updatesOn } from './usb.files.ts'
@@ -62,6 +65,13 @@ export function usbPorts(socket: string): UsbPorts {
         await askService(socket, ['POST', `${path}/written`], Nothing)
         return name
       },
+    },
+    async saveSelfTestReport(drive) {
+      const report = await askService(socket, ['GET', '/self-test/report'], SelfTestReport)
+      const bytes = Buffer.from(JSON.stringify(report, null, 2))
+      const file = { name: reportFileName(report), content: Readable.from(bytes), sizeBytes: bytes.length }
+      await abortOnHangUp(signal => withMountedDrive(drive, false, dir => saveOn(dir, file, signal)))
+      return file.name
     },
     updates: {
       async find(drives) {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { isNoSpace, listNames, measure, move, removeTree, spaceOf } from '../../system/files/files.ts'
+import { isReportFileName } from '../self-test/report.rules.ts'
 import { HEAD_BYTES } from './console.schema.ts'
 import { isBundleName, updateNames } from './usb.rules.ts'
 
@@ -25,7 +26,7 @@ export interface Incoming {
 export async function saveOn(directory: string, file: Incoming, signal: AbortSignal): Promise<void> {
   const { content, sizeBytes, name } = file
   try {
-    if (!isBundleName(name)) throw new Error('the service returned an unexpected file name')
+    if (!isBundleName(name) && !isReportFileName(name)) throw new Error('the service returned an unexpected file name')
     const path = join(directory, name)
     const part = `${path}.part`
     const { availableBytes } = await spaceOf(directory)

@@ -1,10 +1,10 @@
 import { choose, type Terminal } from '../../../../installer/dialogue/terminal.ts'
 import { printable } from './console.render.ts'
 import type { FoundUpdate, UsbPorts } from './usb.ports.ts'
-import { describeDrive } from './usb.rules.ts'
+import { describeDrive, type UsbDrive } from './usb.rules.ts'
 
 const BACK = { words: 'Go back', value: undefined }
-const PULL = 'You can remove the USB drive now.\n'
+export const PULL = 'You can remove the USB drive now.\n'
 const TENTH = 10
 
 /** Prints the progress every ten percent, one line each, which also suits slow serial terminals. */
@@ -18,8 +18,7 @@ function showTenths(terminal: Terminal): (percent: number) => void {
   }
 }
 
-/** Creates a support bundle and saves it on the selected USB drive. */
-export async function saveBundle(terminal: Terminal, ports: UsbPorts): Promise<void> {
+export async function chooseWritableDrive(terminal: Terminal, ports: UsbPorts): Promise<UsbDrive | undefined> {
   const { drives, reason } = await ports.list()
   const writable = drives.filter(({ readOnly }) => !readOnly)
   if (writable.length === 0) {
@@ -27,7 +26,12 @@ export async function saveBundle(terminal: Terminal, ports: UsbPorts): Promise<v
     return
   }
   const words = writable.map(drive => ({ words: printable(describeDrive(drive)), value: drive }))
-  const drive = await choose(terminal, 'Which USB drive? Its contents are kept', [...words, BACK])
+  return await choose(terminal, 'Which USB drive? Its contents are kept', [...words, BACK])
+}
+
+/** Creates a support bundle and saves it on the selected USB drive. */
+export async function saveBundle(terminal: Terminal, ports: UsbPorts): Promise<void> {
+  const drive = await chooseWritableDrive(terminal, ports)
   if (drive === undefined) return
   terminal.write('Collecting …\n')
   const { taskId, bundleId } = await ports.support.make()

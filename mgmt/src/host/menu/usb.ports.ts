@@ -17,6 +17,8 @@ export interface UsbPorts {
     /** Saves a finished bundle on a drive and unmounts it. Returns the file name. */
     save(bundleId: string, drive: UsbDrive): Promise<string>
   }
+  /** Saves the report of the latest self-test on a drive and unmounts it. Returns the file name. */
+  saveSelfTestReport(drive: UsbDrive): Promise<string>
   updates: {
     find(drives: readonly UsbDrive[]): Promise<FoundUpdate[]>
     get(): Promise<HostUpdate>

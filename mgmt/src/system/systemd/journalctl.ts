@@ -134,3 +134,9 @@ export async function journalBoots(): Promise<{ id: string; first: number; last:
   const { stdout } = await exec('journalctl', ['--no-pager', '--quiet', '--list-boots', '--output=json'])
   return parseBoots(stdout)
 }
+
+/** The first messages of the kernel in this boot, among which drivers report what they have found. */
+export async function readKernelLog(): Promise<string> {
+  const args = ['--no-pager', '--quiet', '--dmesg', '--output=cat', '--lines=+20000']
+  return (await exec('journalctl', args, { timeoutMs: 120_000 })).stdout
+}

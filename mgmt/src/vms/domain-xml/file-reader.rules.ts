@@ -7,7 +7,7 @@ export const READER_MIB = 512
 /** The end of its init is a panic, which ends the VM. On a busy host, the check of the timer would be one too. */
 const KERNEL_ARGUMENTS = 'console=ttyS0 quiet panic=-1 no_timer_check'
 /** Leaves out what takes many seconds without KVM: self-tests, tables for tracing, and hardening within the VM. */
-const WHEN_EMULATED = [
+export const WHEN_EMULATED = [
   'cryptomgr.notests mitigations=off nokaslr rodata=off init_on_alloc=0 edd=off',
   'initcall_blacklist=ftrace_check_for_weak_functions,trace_eval_init,tracer_init_tracefs,jent_mod_init',
 ]

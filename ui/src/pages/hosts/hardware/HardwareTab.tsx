@@ -9,6 +9,7 @@ import { Workarounds } from '../workarounds/Workarounds.tsx'
 import { Components } from './Components.tsx'
 import { Disks, Nics, PciDevices, UsbDevices } from './Devices.tsx'
 import { Machine, Memory, Processors, Sensors } from './Machine.tsx'
+import { SelfTestCard } from './SelfTestCard.tsx'
 import { VirtualFunctionsCard } from './VirtualFunctions.tsx'
 
 function Parts({ host, inventory }: { host: Host; inventory: Inventory }) {
@@ -36,6 +37,7 @@ export function HardwareTab({ host }: { host: Host }) {
   const inventory = useQuery(queries.hardware(host.id))
   return (
     <div className="flex flex-col gap-3 px-5 py-4">
+      <SelfTestCard host={host} />
       <QueryState query={inventory} what="the hardware of this host">
         {data => (
           <>
