@@ -122,6 +122,7 @@ export const SUBGROUPS: Record<string, string> = {
   'host time': 'Time zone and time servers',
   'host update': 'Update or roll back one host',
   'host update bundle': 'The uploaded update file',
+  'host ups': 'Shut down during a power outage',
   'host usb-drive': 'USB drives for backups',
   'host volume-group': 'LVM volume groups from other hosts',
   'monitoring heat-maps': 'One metric of many hosts or VMs over time',

@@ -35,6 +35,7 @@ import { supportFeature } from './host/support/index.ts'
 import { timeFeature } from './host/time/index.ts'
 import { updatesFeature } from './host/updates/index.ts'
 import { kernelFeature, tuningFeature } from './host/workarounds/index.ts'
+import { upsFeature } from './host/ups/index.ts'
 import { insightsFeature } from './insights/index.ts'
 import { monitoringPort } from './monitoring.ts'
 import { hostNetworksFeature } from './network/host-networks/index.ts'
@@ -80,7 +81,10 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     vmMoves: () => features.vms.service.migration,
     guestShutdown: () => features.guestShutdown.service,
     extensions: () => features.extensions.service,
-    maintenance: () => maintenance.service,
+    maintenance: () => ({
+      ...maintenance.service,
+      whyNoVms: id => maintenance.service.whyNoVms(id) ?? ups.service.whyNoVms(id),
+    }),
     updates: () => features.updates.service,
     rolling: () => features.rollingRestart.service,
     cluster: () => features.cluster.service,
@@ -120,6 +124,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   })
   const hosts = hostsFeature(context, ports, hostDriver)
   const maintenance = maintenanceFeature(context, ports)
+  const ups = upsFeature(context, ports, id => hostDriver.act(id, 'power-off'))
   const changes = await changesFeature(context, ports, executors)
   const proxy = proxyFeature(context)
   const storage = storageFeature(context, ports)
@@ -138,6 +143,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     timeline: timelineFeature(context, ports),
     // Before VMs start with their host.
     maintenance,
+    ups,
     rollingRestart: rollingRestartFeature(context, ports),
     // It can interrupt links, so it comes before fencing and storage depend on them.
     tuning: tuningFeature(context, ports),

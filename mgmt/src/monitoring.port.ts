@@ -18,6 +18,7 @@ import type { HostNvme } from './host/nvme/nvme.schema.ts'
 import type { Host } from './host/overview/host.schema.ts'
 import type { TimeState } from './host/time/time.schema.ts'
 import type { HostUpdate } from './host/updates/update.schema.ts'
+import type { HostUps } from './host/ups/ups.schema.ts'
 import type { Trend } from './insights/forecast.rules.ts'
 import type { HostNetworkState } from './network/host-networks/host-network.schema.ts'
 import type { Network } from './network/network.schema.ts'
@@ -84,6 +85,7 @@ export interface MonitoringPort {
   diskHealth(hostId: string): Promise<InventoryDisk[]>
   componentHealth(hostId: string): Promise<ComponentHealth>
   mirror(hostId: string): Promise<HostMirror>
+  ups(hostId: string): Promise<HostUps>
   nvme(hostId: string): Promise<HostNvme>
   time(hostId: string): Promise<TimeState>
   update(hostId: string): Promise<HostUpdate>

@@ -43,6 +43,7 @@ export const monitoringPort = (
   diskHealth: async hostId => (await features().hardware.service.get(hostId)).disks,
   componentHealth: hostId => features().hardware.service.components(hostId),
   mirror: async hostId => await features().mirror.service.get(hostId),
+  ups: async hostId => (await features().ups.service.get(hostId)).settings,
   nvme: hostId => features().nvme.service.get(hostId),
   time: async hostId => (await features().time.service.get(hostId)).settings.state,
   update: async hostId => await features().updates.service.get(hostId),

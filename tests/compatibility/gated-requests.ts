@@ -75,6 +75,7 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     post('/vms', { name: 'raw', cloudInit: { userData: 'any text', rawUserData: true } }),
     post('/vms', { name: 'ignited', cloudInit: { userData: '{"ignition": {"version": "3.4.0"}}' } }),
     post('/projects', { name: 'trusted', membersRaiseLimits: true }),
+    put(`/hosts/${(await api.get<{ hostId: string }>('/api/v1/cluster')).hostId}/ups`, { devices: [] }),
     patch('/backup-jobs/old-nightly', { retries: 1 }),
     { method: 'PUT', path: '/settings/update-feed', body: { enabled: false } },
     patch('/backup-jobs/old-nightly', { excludedDisks: [{ vmId: vmName, id: disks[1]?.id }] }),

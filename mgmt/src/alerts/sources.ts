@@ -24,6 +24,7 @@ import { samlProblems } from './saml.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
 import { feedProblems } from './update-feed.rules.ts'
+import { upsProblems } from './ups.rules.ts'
 import { workerProblems } from './workers.rules.ts'
 
 /** A source of problems, which is polled. Users see its name when it keeps failing. */
@@ -138,6 +139,7 @@ export function ownSources(
       every: 0,
       check: async () => pathProblems(host, (await port.hostNetworks(host.id))?.paths ?? []),
     },
+    UPS: { kinds: ['service'], every: 0, check: async () => upsProblems(host, await port.ups(host.id)) },
     NVMe: { kinds: ['service'], every: MINUTE / 4, check: async () => nvmeProblems(host, await port.nvme(host.id)) },
     certificate: {
       kinds: ['certificate'],

@@ -29,7 +29,7 @@ async function userOf(store: Store, { type, declaration, recordId }: StoredSecre
   if (isKind(declaration)) return await nameIn(declaration.name)
   const { scope } = declaration
   if (typeof scope === 'object' && typeof scope.follows === 'string') return await nameIn(scope.follows)
-  if (type === 'bmc-password') return await nameIn('hosts')
+  if (type === 'bmc-password' || type === 'ups-password') return await nameIn('hosts')
   if (type === 'chap-password' || type === 'mutual-chap-password') return await targetName(store, recordId)
   if (type === 'answer-file') return recordId.slice(-MAC_DIGITS).match(/../g)?.join(':')
   return recordId || undefined

@@ -42,6 +42,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   fetchStrace()
   await fetchIdentityServers()
   await unpacked('prometheus.sh')
+  await unpacked('nut-server.sh')
   await buildGuest('cloud')
   await buildGuest('file-systems')
   if (process.env.FULL === '1') for (const name of ['desktop', 'hardware'] as const) await buildGuest(name)

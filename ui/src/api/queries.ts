@@ -244,6 +244,7 @@ export const queries = {
       refetchInterval: LOAD_INTERVAL_MS,
     }),
   selfTest: (id: string) => read(['hosts', 'one', id, 'self-test'], '/hosts/{id}/self-test', { params: { id } }),
+  ups: (id: string) => readTagged(['hosts', 'one', id, 'ups'], '/hosts/{id}/ups', { params: { id } }),
   guestShutdown: (id: string) =>
     readTagged(['hosts', 'one', id, 'guest-shutdown'], '/hosts/{id}/guest-shutdown', { params: { id } }),
   keyboard: (id: string) => readTagged(['hosts', 'one', id, 'keyboard'], '/hosts/{id}/keyboard', { params: { id } }),

@@ -70,6 +70,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'host-self-test': 1,
   'held-resource-quotas': 3,
   'ip-protocol-rules': 3,
+  ups: 3,
   'update-feed': 3,
   'vmware-sources': 3,
   'import-waves': 3,

@@ -19,6 +19,7 @@ export const SecretType = z.enum([
   'notification-url',
   'oidc-client-secret',
   'proxy-password',
+  'ups-password',
   's3-secret-key',
   'totp-secret',
   'tpm-state',

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
+import type { GuestsElsewhere } from './guest-shutdown.port.ts'
 
 export interface GuestShutdownTimes {
   /** Milliseconds that all guests have in total before they are forced off. */
@@ -10,7 +11,9 @@ export interface GuestShutdownTimes {
 
 type Guest = Awaited<ReturnType<GuestPort['running']>>[number]
 
-const positionOf = ({ startPosition }: Guest): number => startPosition ?? Number.POSITIVE_INFINITY
+type Positioned = Pick<Guest, 'startPosition'>
+
+const positionOf = ({ startPosition }: Positioned): number => startPosition ?? Number.POSITIVE_INFINITY
 
 /** Maximum number of names in a log line. */
 const SHOWN = 5
@@ -34,6 +37,7 @@ export async function endGuests(
   hostId: string,
   task: Pick<TaskContext, 'signal' | 'log' | 'progress'>,
   { deadlineMs, pollMs = 1000 }: GuestShutdownTimes,
+  elsewhere?: GuestsElsewhere,
 ): Promise<void> {
   const deadline = Date.now() + deadlineMs
   const notified = new Set<string>()
@@ -57,7 +61,7 @@ export async function endGuests(
   /** Guests from this position on are asked. */
   let turn = Number.POSITIVE_INFINITY
   let turnEnds = 0
-  const takeTurns = (left: readonly Guest[]) => {
+  const takeTurns = (left: readonly Positioned[]) => {
     const isDone = left.every(guest => positionOf(guest) < turn)
     if (!isDone && Date.now() < turnEnds) return
     const later = new Set(left.map(positionOf).filter(position => position < turn || turnEnds === 0))
@@ -76,7 +80,7 @@ export async function endGuests(
       const seconds = Math.ceil(deadlineMs / 1000)
       logOnce(`Waiting up to ${seconds} s for ${machines(left.length)} to shut down: ${namesOf(left)}`)
     }
-    takeTurns(left ?? [])
+    takeTurns([...(left ?? []), ...(elsewhere ? await elsewhere() : [])])
     for (const guest of (left ?? []).filter(guest => positionOf(guest) >= turn)) {
       // Not awaited: with a guest agent this takes until the guest has shut down.
       if (!notified.has(guest.id)) void shutDown(guest)

@@ -37,9 +37,9 @@ export function createGuestShutdownService(
       core.events.resource('hosts', hostId, 'updated')
       return config
     },
-    async end(hostId, task) {
+    async end(hostId, task, elsewhere) {
       const { timeoutSeconds } = await driver.read(hostId)
-      await endGuests(ports.guests, hostId, task, { deadlineMs: timeoutSeconds * 1000 })
+      await endGuests(ports.guests, hostId, task, { deadlineMs: timeoutSeconds * 1000 }, elsewhere)
     },
   }
 }

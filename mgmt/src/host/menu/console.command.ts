@@ -17,7 +17,7 @@ import { ManagementConfig } from '../management/management.schema.ts'
 import { askService, ServiceDown } from './console.client.ts'
 import { type MenuPorts, menu } from './console.menu.ts'
 import type { MachineFacts } from './console.render.ts'
-import { ConsoleChange, ConsoleKeyboard, ConsoleStatus, ConsoleTask, ConsoleTask, Nothing } from './console.schema.ts'
+import { ConsoleChange, ConsoleKeyboard, ConsoleStatus, ConsoleTask, Nothing } from './console.schema.ts'
 import { usbPorts } from './usb.command.ts'
 
 const SOCKET = '/run/limiquantix/console.sock'
@@ -101,7 +101,10 @@ function portsOn(tty: string, atScreen: boolean): MenuPorts {
       },
     }),
     drives: usbPorts(SOCKET),
-    selfTest: { start: () => post('/self-test', ConsoleTask), task: id => askService(SOCKET, ['GET', `/tasks/${id}`], ConsoleTask) },
+    selfTest: {
+      start: () => post('/self-test', ConsoleTask),
+      task: id => askService(SOCKET, ['GET', `/tasks/${id}`], ConsoleTask),
+    },
     restartService: () => restartUnit(SERVICE, 180_000),
     powerOff,
     reboot,

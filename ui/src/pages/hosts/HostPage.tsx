@@ -34,6 +34,7 @@ import { NetworkTab } from './network/NetworkTab.tsx'
 import { SecurityTab } from './security/SecurityTab.tsx'
 import { TimeTab } from './time/TimeTab.tsx'
 import { UpdatesTab } from './updates/UpdatesTab.tsx'
+import { UpsCard } from './ups/UpsCard.tsx'
 
 function Load({ host }: { host: Host }) {
   return (
@@ -66,6 +67,7 @@ function Overview({ host }: { host: Host }) {
       <HostSummary host={host} />
       {!host.state.live && <BootMirror host={host} />}
       {!isWitness && <GuestShutdownCard host={host} />}
+      <UpsCard host={host} />
       <KeyboardCard host={host} />
       <HostHardware host={host} />
     </div>

@@ -59,6 +59,7 @@ export const SECRET_TYPES: Record<SecretInfo['type'], Description> = {
   'notification-url': { label: 'URL', ...channel },
   'oidc-client-secret': { label: 'Client secret', user: 'Single sign-on', ...setting('single-sign-on') },
   'proxy-password': { label: 'Password', user: 'HTTP proxy', ...setting('downloads') },
+  'ups-password': { label: 'Password', user: 'UPS', action: 'Configure the UPS', page: onHost('summary') },
   's3-secret-key': {
     label: 'S3 secret key',
     user: 'Backup target',
