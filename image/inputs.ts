@@ -25,7 +25,7 @@ const INPUTS = [
   'kernel-config/*',
   'rootfs-overlay/**',
   'keys/{*.pub,secure-boot.crt}',
-  'scripts/{apt-sources,boot-loader,ckbcomp,image,lib,mkosi,tools-tree,trixie}.sh',
+  'scripts/{apt-sources,boot-loader,ckbcomp,guest-loader,image,lib,mkosi,tools-tree,trixie}.sh',
 ]
 
 /** Tests, and the state of the type checker, which `make test` writes while the image is built. */

@@ -32,6 +32,11 @@ version=$(printf '%s' "${IMAGE_VERSION:-$(cat "$service/version")}" | tr '+A-Z' 
 loader=$("$ROOT/scripts/boot-loader.sh")
 tools=$("$ROOT/scripts/tools-tree.sh")
 loader_doc=${loader%/usr/*}/usr/share/doc/systemd-boot-efi
+guest_loader=$("$ROOT/scripts/guest-loader.sh")
+guest_loader_doc=$guest_loader/usr/share/doc/systemd-boot-efi-amd64-signed
+# The signed package contains no source: that is in systemd, of the version that the loader states.
+guest_loader_file=$guest_loader/usr/lib/systemd/boot/efi/systemd-bootx64.efi.signed
+guest_loader_version=$(grep -ao 'LoaderInfo: systemd-boot [^ ]*' "$guest_loader_file" | sed -n '1s/.* //p')
 keymap_doc=$("$ROOT/scripts/ckbcomp.sh")/usr/share/doc/xkb-data
 
 # source_of DOC: the source and the version of an unpacked package, from the changelog in its documentation.
@@ -58,6 +63,8 @@ if [ -z "${IMAGE_OUTPUT:-}" ] || [ ! -d "$tree" ]; then
   cp -R "$ui/." "$tree.new/usr/share/limiquantix/ui/"
   cp -R "$ROOT/build/keymaps" "$tree.new/usr/share/keymaps"
   install -D -m 0644 "$loader" "$tree.new/usr/lib/systemd/boot/efi/systemd-bootx64.efi"
+  install -D -m 0644 "$guest_loader_file" "$own/self-test/loader.efi"
+  install -D -m 0644 "$guest_loader_doc/copyright" "$tree.new/usr/share/doc/systemd-boot-guest-loader/copyright"
   install -D -m 0644 "$ROOT/LICENSE" "$tree.new/usr/share/doc/limiquantix/copyright"
   install -D -m 0644 "$loader_doc/copyright" "$tree.new/usr/share/doc/systemd-boot-loader/copyright"
   install -D -m 0644 "$keymap_doc/copyright" "$tree.new/usr/share/doc/xkb-keymaps/copyright"
@@ -75,6 +82,7 @@ if ! "$ROOT/scripts/mkosi.sh" "$ROOT/image" "$output" --image-version "$version"
   --secure-boot-key "$key" --secure-boot-key-source "$(key_source "$key")" \
   --sign-expected-pcr-key-source "$(key_source "$key")" --secure-boot-certificate "$ROOT/keys/secure-boot.crt" \
   --environment "BOOT_LOADER_PACKAGE='systemd-boot-loader $(source_of "$loader_doc")'" \
+  --environment "GUEST_LOADER_PACKAGE='systemd-boot-guest-loader systemd $guest_loader_version'" \
   --environment "KEYMAP_PACKAGE='xkb-keymaps $(source_of "$keymap_doc")'" \
   --tools-tree "$tools" --force "$@" build \
   >"$log" 2>&1; then

@@ -8,7 +8,13 @@ import { fetchAutomationTools } from '../../lib/automation/workspace.ts'
 import { fetchIdentityServers } from '../../lib/identity/chroot.ts'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { fetchS3Server } from '../../lib/s3-server.ts'
-import { needsAutomationTools, needsAutomationTools, needsS3Server, needsS3Server, needsVsphereSimulator, selectedFiles, selectedFiles, uses } from '../../lib/suite/needs.ts'
+import {
+  needsAutomationTools,
+  needsS3Server,
+  needsVsphereSimulator,
+  selectedFiles,
+  uses,
+} from '../../lib/suite/needs.ts'
 import { buildVsphereSimulator } from '../../lib/vsphere/simulator.ts'
 import { buildGuest } from '../../system/guest-images.ts'
 import { setup as buildGuests } from '../../system/setup.ts'

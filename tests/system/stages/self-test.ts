@@ -43,7 +43,7 @@ export function selfTestStage(context: Pick<StageContext, 'api'>): void {
     expect(Object.fromEntries(checks.map(({ name, status }) => [name, status]))).toMatchObject({
       virtualisation: { hardware: 'passed', emulated: 'warning', none: 'failed' }[state.virtualisation],
       'bios-guest': 'passed',
-      'guest-clock': 'passed',
+      'guest-clock': state.virtualisation === 'hardware' ? 'passed' : expect.stringMatching(/passed|warning/),
       dhcp: 'passed',
       migration: members.length > 1 ? 'passed' : 'skipped',
       snapshot: 'passed',

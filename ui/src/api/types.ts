@@ -2569,6 +2569,13 @@ export type HostSecurity = {
   tpmBinding: 'none' | 'working' | 'broken'
 }
 
+export type HostSelfTest = {
+  /** The task of the self-test that is running */
+  taskId: string | null
+  /** Of the latest self-test; null before the first one */
+  result: SelfTestResult | null
+}
+
 export type HostStorageAdapters = {
   adapters: StorageAdapter[]
   disks: AdapterDisk[]
@@ -2591,6 +2598,11 @@ export type HostUpdate = {
   last: LastUpdate | null
   /** Absent on hosts whose version supports only level 1 */
   level?: HostLevel | undefined
+}
+
+export type HostUps = {
+  config: UpsConfig
+  state: UpsState
 }
 
 export type HostVolumeGroup = {
@@ -5332,7 +5344,7 @@ export type SecretInfoList = {
   nextPage?: string | undefined
 }
 
-export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key'
+export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 'ups-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key'
 
 export type SecurityGroup = {
   /** Resource identifier (UUID) */
@@ -5537,6 +5549,45 @@ export type SecuritySettingsInput = {
   strictTransfers?: boolean | undefined
   /** Addresses or networks of reverse proxies whose X-Forwarded-For names the client */
   trustedProxies?: string[] | undefined
+}
+
+export type SelfTestCheck = {
+  /** Identifies the check, such as `windows-guest` */
+  name: string
+  title: string
+  status: 'passed' | 'warning' | 'failed' | 'skipped'
+  /** What was found, or why the check was skipped */
+  message: string
+  remedy: string | null
+}
+
+export type SelfTestReport = {
+  startedAt: string
+  /** The version that the host was running */
+  version: string
+  /** That of the worst check; incomplete while the test runs, and after it was cancelled or interrupted */
+  status: 'passed' | 'warning' | 'failed' | 'incomplete'
+  checks: SelfTestCheck[]
+  /** Models, firmware versions and drivers */
+  hardware: Record<string, unknown>
+}
+
+export type SelfTestResult = {
+  startedAt: string
+  /** The version that the host was running */
+  version: string
+  /** That of the worst check; incomplete while the test runs, and after it was cancelled or interrupted */
+  status: 'passed' | 'warning' | 'failed' | 'incomplete'
+  checks: SelfTestCheck[]
+}
+
+export type SelfTestRun = {
+  /** boot test VMs; false only reads the hardware */
+  guests?: boolean | undefined
+  /** live migrate a test VM to each other host, and back */
+  migration?: boolean | undefined
+  /** network in which a test VM asks for an address; uplink when absent */
+  networkId?: string | undefined
 }
 
 export type Session = {
@@ -6451,6 +6502,48 @@ export type UploadList = {
   items: Upload[]
   total: number
   nextPage?: string | undefined
+}
+
+export type UpsConfig = {
+  /** each UPS that supplies the host, as `name@server` or `name@server:port`; empty for none */
+  devices: string[]
+  /** a NUT user with `upsmon secondary`; empty to read without logging in */
+  user: string
+  /** VMs shut down after this time on battery */
+  batteryMinutes: number
+  /** VMs shut down below this charge, and start again only when the battery has reached it */
+  batteryPercent: number
+}
+
+export type UpsDevice = {
+  address: string
+  status: 'online' | 'on-battery' | 'low-battery' | 'forced-shutdown' | 'off' | 'not-responding'
+  model: string | null
+  chargePercent: number | null
+  runtimeSeconds: number | null
+  loadPercent: number | null
+  problem: string | null
+}
+
+export type UpsState = {
+  devices: UpsDevice[]
+  /** shutting-down: the VMs are being shut down; waiting: they stay off until power and charge are back */
+  phase: 'normal' | 'shutting-down' | 'waiting' | 'powering-off'
+  /** While shutting down: those of the VMs that are still running. Other hosts take turns by them */
+  startPositions: Array<number | null>
+}
+
+export type UpsUpdate = {
+  /** each UPS that supplies the host, as `name@server` or `name@server:port`; empty for none */
+  devices: string[]
+  /** a NUT user with `upsmon secondary`; empty to read without logging in */
+  user?: string | undefined
+  /** VMs shut down after this time on battery */
+  batteryMinutes?: number | undefined
+  /** VMs shut down below this charge, and start again only when the battery has reached it */
+  batteryPercent?: number | undefined
+  /** when absent, the stored one is kept */
+  password?: string | undefined
 }
 
 export type UsageReport = {
@@ -8723,6 +8816,22 @@ export interface Operations {
       }
       response: HostSecurity
     }
+    '/hosts/{id}/self-test': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostSelfTest
+    }
+    '/hosts/{id}/self-test/report': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: SelfTestReport
+    }
     '/hosts/{id}/storage-adapters': {
       request: {
         params: {
@@ -8780,6 +8889,15 @@ export interface Operations {
         }
       }
       response: Blob
+    }
+    '/hosts/{id}/ups': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostUps
+      etag: true
     }
     '/hosts/{id}/usb-drives': {
       request: {
@@ -10465,6 +10583,16 @@ export interface Operations {
       }
       response: RecoveryKey
     }
+    '/hosts/{id}/self-test/actions/run': {
+      request: {
+        params: {
+          id: string
+        }
+        body: SelfTestRun
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/hosts/{id}/storage-adapters/actions/rescan': {
       request: {
         params: {
@@ -11543,6 +11671,16 @@ export interface Operations {
         ifMatch: string
       }
       response: HostTime
+    }
+    '/hosts/{id}/ups': {
+      request: {
+        params: {
+          id: string
+        }
+        body: UpsUpdate
+        ifMatch: string
+      }
+      response: HostUps
     }
     '/pools/{id}/fencing': {
       request: {

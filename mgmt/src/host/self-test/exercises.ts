@@ -17,6 +17,9 @@ const MAX_CLOCK_ERROR_MS = 100
 /** The settings of the VM that the exercises need. */
 export const EXERCISED = { firmware: 'bios', maxCpus: 2, maxMemoryMiB: MEMORY_MIB + ADDED_MIB } as const
 
+/** The numbers in the guest's response to `size`. */
+const COUNTED = ['CPU', 'memory', 'disk', 'network adapter']
+
 /** The words in the guest's response to `platform`. */
 const PLATFORM = {
   bios: 'BIOS firmware',
@@ -88,7 +91,7 @@ export async function checkCpuModels(run: Run): Promise<Verdict> {
   return passed(`Guests booted with ${listed([...models.keys()])}, and found the features of each model.`)
 }
 
-export async function checkClock({ driver, task }: Run, vm: TestVm): Promise<Verdict> {
+export async function checkClock({ driver, host, task }: Run, vm: TestVm): Promise<Verdict> {
   /** The guest reads its clock at some time between the request and the response. */
   const offset = async () => {
     const sent = performance.now()
@@ -101,7 +104,9 @@ export async function checkClock({ driver, task }: Run, vm: TestVm): Promise<Ver
   const driftMs = Math.round(Math.max(last.least - first.most, first.least - last.most))
   const window = `${driver.clockWindowMs / 1000} s`
   if (driftMs <= MAX_CLOCK_ERROR_MS) return passed(`The guest's clock kept pace with the host's for ${window}.`)
-  throw new Error(`The guest's clock drifted by ${driftMs} ms in ${window}.`)
+  const message = `The guest's clock drifted by ${driftMs} ms in ${window}.`
+  if (host.state.virtualisation === 'hardware') throw new Error(message)
+  return warning(message, 'Emulated CPUs keep time poorly on a busy machine. Use hardware virtualisation.')
 }
 
 export async function checkDhcp(run: Run, vm: TestVm): Promise<Verdict> {
@@ -115,7 +120,8 @@ export async function checkDhcp(run: Run, vm: TestVm): Promise<Verdict> {
 
 export async function checkHotPlug(run: Run, vm: TestVm): Promise<Verdict> {
   const { vms } = run.ports
-  const devices = ['CPU', 'memory', 'disk', 'network adapter']
+  // CPUs are hot-plugged only with KVM.
+  const devices = COUNTED.filter(device => device !== 'CPU' || run.host.state.hardwareVirtualisation)
   const size = async () => (await vm.ask('size')).split(' ').map(Number)
   const before = await size()
   const grown = { cpus: EXERCISED.maxCpus, memoryMiB: EXERCISED.maxMemoryMiB }
@@ -125,7 +131,7 @@ export async function checkHotPlug(run: Run, vm: TestVm): Promise<Verdict> {
   let missing = devices
   const hasAll = async () => {
     const now = await size()
-    missing = devices.filter((_, at) => !(Number(now[at]) > Number(before[at])))
+    missing = COUNTED.filter((device, at) => devices.includes(device) && !(Number(now[at]) > Number(before[at])))
     return missing.length === 0
   }
   if (await pollUntil(hasAll, { everyMs: POLL_MS, forMs: scaled(run, run.driver.hotPlugMs), signal: run.task.signal }))
