@@ -71,6 +71,10 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch('/vpns/old-office', { peers: [{ ...site, presharedKey: Buffer.alloc(32, 8).toString('base64') }] }),
     patch('/notification-channels/old-hook', { headers: 'X-Site: north' }),
     put('/hosts/alpha/log-forwarding', { enabled: false, server: '', protocol: 'udp' }),
+    {
+      ...post('/vms', { name: 'unattended', windows: { version: 'server-2025', password: 'Level three 3' } }),
+      onlyRefused: true,
+    },
     post('/projects', { name: 'limited', diskLimits: { iops: 500 } }),
     post('/vms', { name: 'raw', cloudInit: { userData: 'any text', rawUserData: true } }),
     post('/vms', { name: 'ignited', cloudInit: { userData: '{"ignition": {"version": "3.4.0"}}' } }),

@@ -155,6 +155,7 @@ export const Image = z.strictObject({
     sizeBytes: z.number().meta({ description: 'size of the file' }),
     virtualSizeBytes: z.number().meta({ description: 'size of the virtual disk' }),
     sha256: z.string().meta({ description: 'checksum of the uploaded file' }),
+    label: z.string().optional().meta({ description: 'volume label of an ISO; absent when unknown' }),
     bootFirmware: BootFirmware.optional().meta({
       description: 'firmware types that can boot it; empty when it is not bootable, absent when unknown',
     }),

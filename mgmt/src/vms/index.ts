@@ -3,6 +3,7 @@ import type { Holder } from '../core/shares/share.rules.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { viewerRoutes } from './console/viewer/viewer.routes.ts'
 import { createViewers } from './console/viewer/viewers.ts'
+import { windowsSetupRoutes } from './customisation/windows/setup.routes.ts'
 import { vmRecoveryRoutes } from './failover/recovery.routes.ts'
 import { folderRestorer } from './folders/folder.restore.ts'
 import { importRoutes } from './import/import.routes.ts'
@@ -19,6 +20,7 @@ import { migrationSettings } from './migration/queue/settings.ts'
 import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
 import { followHeldSizes } from './resource-pools/held-sizes.ts'
 import { scheduleRestorer } from './schedule/schedule.restore.ts'
+import { secureBootRoutes } from './secure-boot/secure-boot.routes.ts'
 import { vmRoutes } from './vm.routes.ts'
 import { createVmService, type VmService } from './vm.service.ts'
 
@@ -49,6 +51,8 @@ export function vmsFeature(
     routes: [
       importRoutes(service),
       vmRoutes(service),
+      secureBootRoutes(service.secureBoot),
+      windowsSetupRoutes(service.windowsSetup),
       viewerRoutes(service, viewers),
       metricsMoveRoutes(service),
       vmRecoveryRoutes(service.failover.recovery),

@@ -31,6 +31,8 @@ import { shownMedia } from './context/vm.media.ts'
 import { removalFinisher } from './context/vm.removal.ts'
 import { type SpecOf, specResolver } from './context/vm.spec.ts'
 import type { StepTools } from './context/vm.tools.ts'
+import { windowsSetups } from './customisation/windows/setup.store.ts'
+import { setupFiles } from './customisation/windows/unattend.rules.ts'
 import type { GuestAddresses } from './guest/addresses.ts'
 import { type ClusterPresets, clusterCpu, clusterPresets } from './hardware/cluster-cpu.ts'
 import { whyHostCannotRun } from './hardware/presets.rules.ts'
@@ -155,6 +157,7 @@ export function createContext(
   const runHooks = async (name: keyof typeof hooks, id: string) => {
     for (const hook of hooks[name]) await hook(id)
   }
+  const setups = windowsSetups(core.store)
   const resolve = specResolver(storage, networks)
   /** Another tool may have taken a snapshot: the files in the definition are the volumes' current ones. */
   const noteFiles = async ({ id: vmId, config }: Pick<StoredVm, 'id' | 'config'>, observed: ObservedVm | undefined) => {
@@ -179,7 +182,13 @@ export function createContext(
       await resolve(record),
       observed?.name,
     )
-    const spec = { ...own, layout, ...(poolId && { partition: partitionOf(pools, poolId) }) }
+    const answers = record.config.guestType === 'windows' && (await setups.get(record.id))?.value.answers
+    const spec = {
+      ...own,
+      layout,
+      ...(answers && { setupFiles: setupFiles(answers, record.config) }),
+      ...(poolId && { partition: partitionOf(pools, poolId) }),
+    }
     specs.set(record.id, spec)
     return spec
   }
@@ -260,6 +269,7 @@ export function createContext(
       finishRemovals: removalFinisher({ core, records, driver, storage, specOf }),
       checks: parts.checks,
       layouts: parts.layouts,
+      windowsSetups: setups,
       deleteDependents: ({ id }) => runHooks('deletion', id),
       refuseInSnapshot: parts.refuseInSnapshot,
       refuseFrozen: parts.refuseFrozen,

@@ -3,11 +3,13 @@ import type { Pace } from '../core/lib/pace.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { BackupDriver } from './backup/driver/backup.driver.ts'
+import type { WindowsSetupDriver } from './customisation/windows/setup.driver.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { ClusterCpu } from './hardware/cluster-cpu.rules.ts'
 import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
+import type { SecureBootDriver } from './secure-boot/secure-boot.driver.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 
 /** A VM resolved to what the hypervisor needs: paths and bridges instead of ids. */
@@ -47,6 +49,8 @@ export interface VmSpec {
   layout?: Layout | undefined
   /** The cluster baseline for the next start; null when it is unknown. When absent, a definition keeps its CPU. */
   clusterCpu?: ClusterCpu | null
+  /** The files on the CD for Windows Setup, by name. They contain passwords. The drive exists only with them. */
+  setupFiles?: Record<string, string>
   /** Removes the cloud-init CD, which a definition otherwise keeps. Only for a VM that is off. */
   removeSeed?: true
 }
@@ -192,6 +196,8 @@ export type VmDriverEvent = { type: 'changed'; id: string } | { type: 'all' }
  */
 export interface VmDriver extends RunningMoves {
   readonly backups: BackupDriver
+  readonly secureBoot: SecureBootDriver
+  readonly windowsSetup: WindowsSetupDriver
   list(): Promise<ObservedVm[]>
   /** Throws when the hypervisor does not respond. The number of VMs does not affect how long it takes. */
   ping(): Promise<void>

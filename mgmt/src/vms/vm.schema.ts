@@ -19,6 +19,7 @@ import {
   StoredCloudInit,
 } from './cloud-init/cloud-init.schema.ts'
 import { Customisation, StoredCustomisation } from './customisation/customisation.schema.ts'
+import { WindowsCustomisation, WindowsInstallation } from './customisation/windows/setup.schema.ts'
 import {
   NewDisk,
   NewNic,
@@ -215,6 +216,9 @@ export const VmCreate = z.strictObject({
   cloudInit: open(CloudInitInput)
     .optional()
     .meta({ description: 'sets up the guest of a cloud image at its first start' }),
+  windows: open(WindowsInstallation)
+    .optional()
+    .meta({ description: 'preview: installs Windows from the ISO unattended, and accepts its licence terms' }),
   hostId: adminOnly(Id).optional().meta({ description: 'host to run on; when absent, the cluster chooses one' }),
   placement: open(z.enum(['spread', 'pack']).optional()).meta({
     description: 'how a host is chosen: the least used one, or as few hosts as possible; spread when absent',
@@ -315,6 +319,9 @@ export const VmClone = z.strictObject({
     description:
       'have the guest agent of a Linux VM without cloud-init set an own host name, machine ID and SSH host keys at the first start; by default, if the agent of the original has responded before',
   }),
+  windows: open(WindowsCustomisation)
+    .optional()
+    .meta({ description: 'preview: customises the clones of a Windows VM that was generalised with Sysprep' }),
   access: open(GuestAccess).optional().meta({ description: 'without cloud-init, `user` is required' }),
   start: open(z.boolean().default(false)),
 })

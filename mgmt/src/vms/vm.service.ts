@@ -16,6 +16,7 @@ import { RESTORING } from './context/vm.locks.ts'
 import { shownMedia } from './context/vm.media.ts'
 import { BY_THE_SERVICE } from './context/vm.tasks.ts'
 import { createCustomiser } from './customisation/customiser.ts'
+import { createWindowsSetupService, type WindowsSetupService } from './customisation/windows/setup.service.ts'
 import { createDeviceService, type DeviceService, type VmWithRevision } from './devices/device.service.ts'
 import { growDisk } from './devices/vm.devices.ts'
 import { insertLater, supersedeInserts } from './devices/vm.insert.ts'
@@ -49,6 +50,7 @@ import { runningOn, runningVms } from './power/vm.running.ts'
 import { prepareRepairs } from './recovery/repair.ts'
 import { learnDefinition, repairAll, startBackgroundWork } from './recovery/startup.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
+import { createSecureBootService, type SecureBootService } from './secure-boot/secure-boot.service.ts'
 import { refuseFrozen, refuseInSnapshot } from './snapshots/snapshot.checks.ts'
 import { createSnapshotService, type SnapshotService } from './snapshots/snapshot.service.ts'
 import { snapshotRecords } from './snapshots/snapshot.store.ts'
@@ -72,6 +74,8 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   readonly failover: VmFailover
   readonly backups: VmBackups
   readonly importClaims: Map<string, ImportClaim>
+  readonly secureBoot: SecureBootService
+  readonly windowsSetup: WindowsSetupService
   list(): Vm[]
   /** This host's VMs as they are stored; `view` adds their state. Throws `unavailable` until they are read. */
   records(): StoredVm[]
@@ -204,6 +208,7 @@ export function createVmService(
   const guests = createGuestService(context, agentOf)
   const backups = createVmBackups({ ...context, networks, guests, agentOf, standbys }, options.repositories)
   const customiser = createCustomiser(context, agentOf, options)
+  const windowsSetup = createWindowsSetupService(context)
   const consoles = createConsoleSessions(driver)
   const screenshot = createScreenshots(driver)
   const ownRecords = () => [...records.all()].filter(core.owns)
@@ -221,6 +226,8 @@ export function createVmService(
     failover,
     backups,
     importClaims,
+    secureBoot: createSecureBootService(context),
+    windowsSetup,
     async start() {
       await options.prepare?.()
       await standbys.load(signal)
@@ -239,7 +246,7 @@ export function createVmService(
       metricsMoves.start()
       guestAddresses.start()
       const parts = { networks, layouts, customiser, diskMoves, autostart, migration, failover, schedules, snapshots }
-      startBackgroundWork(context, repaired.promise, parts)
+      startBackgroundWork(context, repaired.promise, { ...parts, windowsSetup })
     },
     async close() {
       await core.workers.close()

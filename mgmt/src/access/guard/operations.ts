@@ -59,6 +59,7 @@ export const OPERATIONS: ReadonlyMap<string, Operation> = new Map([
     'openSerialConsole openVncConsole createVmViewerFile getVmScreenshot',
     'addVmDisk updateVmDisk removeVmDisk addVmNic updateVmNic removeVmNic',
     'prepareVmForVirtio switchVmToVirtio undoVmVirtioSwitch',
+    'getVmSecureBoot updateVmCertificates getVmWindowsSetup discardVmWindowsSetup',
     'getGuest addGuestSshKeys freezeGuest thawGuest runGuestCommand setGuestPassword setGuestTime',
     'readGuestFile writeGuestFile',
     'listVmSnapshots createVmSnapshot updateVmSnapshot deleteVmSnapshot revertToVmSnapshot',

@@ -26,6 +26,9 @@ export const SecretType = z.enum([
   'vmware-password',
   'vpn-preshared-keys',
   'vpn-private-key',
+  'windows-domain-password',
+  'windows-password',
+  'windows-product-key',
 ])
 export type SecretType = z.infer<typeof SecretType>
 

@@ -4,6 +4,7 @@ import { listDisks } from '../../system/disks/lsblk.ts'
 import { readText, readTextNow, replaceFile } from '../../system/files/files.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { readHypervisorCpu } from '../../system/libvirt/virsh-cpu.ts'
+import { hasParavirtualClock } from '../../system/machine/kvm-host.ts'
 import { readMachineId } from '../../system/machine/machine-id.ts'
 import {
   readBootTime,
@@ -56,8 +57,9 @@ export function createLinuxHostDriver({ version, uplinkBridge, runDir }: LinuxHo
       // Started early: QEMU reports its version while the rest of the service starts.
       void hypervisor()
       const [machineId, surrounding] = await Promise.all([readMachineId(), surroundingHypervisor()])
-      // systemd-detect-virt reports `qemu` for emulation, and `kvm` with KVM.
-      return [{ id: hostIdOf(machineId), name: hostname(), isEmulated: surrounding === 'qemu' }]
+      // systemd-detect-virt reports `qemu` for emulation, but also for KVM with Hyper-V enlightenments.
+      const isEmulated = surrounding === 'qemu' && !(await hasParavirtualClock())
+      return [{ id: hostIdOf(machineId), name: hostname(), isEmulated }]
     },
 
     async facts() {

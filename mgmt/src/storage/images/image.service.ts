@@ -20,6 +20,8 @@ export interface Verified {
   sha256: string
   /** Absent when it is not known. */
   bootFirmware?: BootFirmware[] | undefined
+  /** The volume label of an ISO. */
+  label?: string | undefined
   /** The original of a copy. */
   copyOf?: string
 }
@@ -139,6 +141,7 @@ export function createImageService(context: StorageContext): ImageService {
         virtualSizeBytes: record.config.virtualSizeBytes,
         sha256: record.config.sha256,
         bootFirmware: record.config.bootFirmware,
+        label: record.config.label,
         ...useOf(record.id),
         taskId: taskOn(context, record.id),
       },
@@ -166,9 +169,15 @@ export function createImageService(context: StorageContext): ImageService {
 
     finishDeleted,
 
-    async adopt(imageId, upload, fileId, found) {
+    async adopt(imageId, upload, fileId, { label, ...found }) {
       const { poolId, description } = upload.config
-      const config = { poolId, description, uploadId: upload.id, ...found }
+      const config = {
+        poolId,
+        description,
+        uploadId: upload.id,
+        ...found,
+        ...(label && core.level.current() >= 3 && { label }),
+      }
       const record = await images.create({
         id: imageId,
         name: upload.name,

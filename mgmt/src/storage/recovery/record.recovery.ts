@@ -4,7 +4,7 @@ import { volumesWithLeftovers } from '../migration/volume.leftovers.ts'
 import { refOf, type StorageContext } from '../storage.context.ts'
 import type { DiskFile, VolumeRef } from '../storage.driver.ts'
 import type { StoredPool, StoredVolume } from '../storage.store.ts'
-import { contentOf, hashUpload, verifyContent } from '../uploads/upload.verify.ts'
+import { hashUpload, verifyContent } from '../uploads/upload.verify.ts'
 
 /**
  * Recreates missing records for files in the pool. Records can be lost with a factory reset that keeps the disks, a new
@@ -148,10 +148,8 @@ export async function recoverImages(
     const file = { folder: 'images', id } as const
     try {
       const sizeBytes = await driver.sizeOfUpload(file)
-      const content = await contentOf(driver, file, sizeBytes)
-      const label = content.kind === 'iso' ? content.label : undefined
       const sha256 = await hashUpload(driver, file, { sizeBytes, sha256: null }, task)
-      const verified = await verifyContent(driver, file, 'disk', task.signal)
+      const { label, ...verified } = await verifyContent(driver, file, 'disk', task.signal)
       // The upload no longer exists.
       const config = { poolId: pool.id, description: DESCRIPTION, uploadId: id, sha256, ...verified } as const
       const name = nameFor(id, label)

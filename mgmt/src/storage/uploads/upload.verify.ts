@@ -60,8 +60,8 @@ export async function verifyContent(
   const content = await contentOf(driver, file, sizeBytes)
   if ('refusal' in content) throw refused(content.refusal)
   if (content.kind === 'iso') {
-    const { bootFirmware } = content
-    return { kind: 'iso', format: 'iso', sizeBytes, virtualSizeBytes: sizeBytes, bootFirmware }
+    const { bootFirmware, label } = content
+    return { kind: 'iso', format: 'iso', sizeBytes, virtualSizeBytes: sizeBytes, bootFirmware, label }
   }
   if (kind === 'iso' && content.kind === 'disk' && content.format === 'raw' && !content.isKnown) {
     throw refused('This is not an ISO: it has no CD file system. Upload disk images as "disk".')

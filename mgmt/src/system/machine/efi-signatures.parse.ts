@@ -29,3 +29,12 @@ export function certificatesOf(lists: Buffer): Buffer[] {
   }
   return found
 }
+
+/** An EFI_SIGNATURE_LIST with one certificate (DER). `owner` is a GUID in memory order. */
+export function signatureListOf(certificate: Buffer, owner: Buffer): Buffer {
+  const entry = Buffer.concat([owner, certificate])
+  const header = Buffer.concat([X509], LIST_HEADER_BYTES)
+  header.writeUInt32LE(LIST_HEADER_BYTES + entry.length, 16)
+  header.writeUInt32LE(entry.length, 24)
+  return Buffer.concat([header, entry])
+}

@@ -13,6 +13,7 @@ import { type AdapterNetwork, networksOf, withNetworks } from '../cloud-init/net
 import { newMac } from '../context/vm.checks.ts'
 import { cloneNames, hostNameOfClone } from '../customisation/clone-names.rules.ts'
 import { type Customise, customisationOfClones } from '../customisation/of-clones.ts'
+import { answersFor } from '../customisation/windows/answers.rules.ts'
 import { withoutAddresses } from '../devices/device-config.ts'
 import { withOwnIdentity } from '../devices/identity.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
@@ -92,7 +93,12 @@ export async function cloneVm(
   requireLevelFor(context.core.level, { cloudInit: access })
   const cloudInit = source.cloudInit && access && (await withAccess(context.driver, source.cloudInit, access))
   const customise = await customisationOfClones(context, original, source, wanted)
-  const { name, count } = wanted
+  const { name, count, windows } = wanted
+  if (windows) {
+    core.level.require(3, 'Customising a Windows clone')
+    // The last clone has the longest name and the highest address.
+    answersFor(windows, source, { name, count, index: count - 1 })
+  }
   const names = cloneNames(name, count)
   const sizes = source.disks.map(({ volumeId }) => (tools.storage.describeVolume(volumeId)?.sizeBytes ?? 0) / 2 ** 30)
   const keepsSnapshot = wanted.linked && wanted.snapshotId === undefined && !original.config.template
@@ -110,6 +116,9 @@ export async function cloneVm(
     const existing = wanted.snapshotId ?? (await snapshots.templateSnapshot(original))
     const snapshotId = existing ?? (await snapshots.takeForClones(original, `For the clone ${names[0]}`, task))
     try {
+      if (windows)
+        for (const [index, { id, config }] of clones.entries())
+          await tools.windowsSetups.put(id, { answers: answersFor(windows, config, { name, count, index }) })
       const { vm, disks } = snapshots.stateOf(original.id, snapshotId)
       const files = new Map<string, DiskFile>(disks.map(disk => [disk.volumeId, disk.file]))
       const size = wanted.linked && !wanted.start ? AT_ONCE : 1

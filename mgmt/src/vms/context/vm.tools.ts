@@ -1,4 +1,5 @@
 import type { StoragePort } from '../../storage/storage.port.ts'
+import type { WindowsSetups } from '../customisation/windows/setup.store.ts'
 import type { Layouts } from '../layout/layouts.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
@@ -22,6 +23,7 @@ export interface StepTools {
   invalidateDefinition(id: string): void
   checks: Pick<Checks, 'host' | 'volume'>
   layouts: Pick<Layouts, 'save' | 'forget'>
+  windowsSetups: WindowsSetups
   /** Deletes what other parts keep about a VM, such as its snapshots. */
   deleteDependents(vm: StoredVm): Promise<void>
   /** Throws `in_use` when a snapshot contains the volume. */

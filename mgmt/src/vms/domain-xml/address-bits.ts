@@ -1,5 +1,6 @@
-import { attribute, type El, el, find, put } from './el.ts'
+import { attribute, type El, el, elements, find, put } from './el.ts'
 import { memoryOf } from './parse.ts'
+import { isOwnPci } from './pci.ts'
 
 /** QEMU's default for all CPU models except host passthrough. */
 const DEFAULT_BITS = 40
@@ -25,4 +26,15 @@ export function setAddressBits(root: El): void {
   const bits = 30 + Math.ceil(Math.log2(neededGiB + 1024))
   if (attribute(current, 'mode') !== 'passthrough' && Number(attribute(current, 'bits') ?? DEFAULT_BITS) < bits)
     put(cpu, el('maxphysaddr', { mode: 'emulate', bits }))
+}
+
+/**
+ * Gives a VM with PCI devices the address bits of its host, which it cannot leave while it runs. The firmware sizes its
+ * PCI window by them, and the default of 32 GiB is too small for large GPUs. Beyond `iommuBits`, DMA cannot be mapped.
+ */
+export function useHostAddressBits(root: El, iommuBits: number | undefined): void {
+  const cpu = find(root, 'cpu')
+  if (cpu === undefined || attribute(root, 'type') !== 'kvm' || !elements(find(root, 'devices')).some(isOwnPci)) return
+  if (attribute(find(cpu, 'maxphysaddr'), 'mode') !== 'passthrough')
+    put(cpu, el('maxphysaddr', { mode: 'passthrough', limit: iommuBits ?? null }))
 }

@@ -40,6 +40,7 @@ import { setPartition } from './partition.ts'
 import { pciElement } from './pci.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
 import { recordOptions } from './recorded-options.ts'
+import { setSetupDrive } from './setup-cd.ts'
 import { alias, type Hardware, hardwareOf } from './spec.ts'
 
 /** A libvirt domain for a new VM. Pure; the reasons for the choices are in adr/0005. */
@@ -47,6 +48,7 @@ export function buildDomain(spec: VmSpec): string {
   const hardware = hardwareOf(spec)
   const tuning = cpuTuneElements(withPresets(hardware.options))
   const devices = el('devices', {}, ...deviceElements(spec, hardware))
+  setSetupDrive(devices, spec)
   if (spec.layout !== undefined) applyLayout(devices, spec.layout)
   const root = el(
     'domain',

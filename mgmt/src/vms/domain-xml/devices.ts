@@ -74,7 +74,12 @@ export const driversElement = (path: string, target: string): El =>
 export const seedElement = (vmId: string, target: string): El =>
   driveElement(alias.seed, files.seed(vmId), { dev: target, bus: 'scsi' })
 
-function driveElement(name: string, path: string | null, target: { dev: string; bus: string }, boot?: number): El {
+export function driveElement(
+  name: string,
+  path: string | null,
+  target: { dev: string; bus: string },
+  boot?: number,
+): El {
   return el(
     'disk',
     { type: diskType(path), device: 'cdrom' },

@@ -24,3 +24,10 @@ export function setNesting(root: El): void {
     set('disable', [...new Set(['vmx', 'svm', ...features.flatMap(each => attribute(each, 'name') ?? [])])])
   }
 }
+
+/** Whether the guest gets VT-x on a host that offers it. */
+export function showsVtx(root: El): boolean {
+  const cpu = find(root, 'cpu')
+  const vmx = elements(cpu, 'feature').find(each => attribute(each, 'name') === 'vmx')
+  return vmx === undefined ? attribute(cpu, 'mode') === 'host-passthrough' : attribute(vmx, 'policy') !== 'disable'
+}

@@ -35,6 +35,7 @@ import { patchOptions } from './options.ts'
 import { hardwareIn } from './parse.ts'
 import { setPartition } from './partition.ts'
 import { addPorts, plugIntoPorts } from './ports.ts'
+import { setSetupDrive } from './setup-cd.ts'
 import { pathOf, setSource } from './source.ts'
 import { alias, aliasOf, type Disk, type Hardware, hardwareOf, type Nic, ownMetadata } from './spec.ts'
 
@@ -51,6 +52,7 @@ export function patchDomain(xml: string, spec: VmSpec): string {
   const devices = find(root, 'devices') ?? el('devices')
   if (find(root, 'devices') === undefined) root.children.push(devices)
   patchDisks(root, devices, spec, hardware)
+  setSetupDrive(devices, spec)
   connectDisks(root, devices, hardware.disks)
   patchNics(devices, hardware)
   patchOptions(root, devices, spec.config, withPresets(hardware.options))

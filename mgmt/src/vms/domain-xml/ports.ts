@@ -1,6 +1,7 @@
 import { nodeCount } from '../hardware/cpu-layout.rules.ts'
 import { isOwnController } from './controllers.ts'
 import { attribute, type El, el, elements, find } from './el.ts'
+import { isOwnPci, pciOf } from './pci.ts'
 import { alias, aliasOf, type Hardware } from './spec.ts'
 
 /** PCI Express root ports: each device needs its own, including hot-plugged ones. */
@@ -43,4 +44,18 @@ export function inFreePort(devices: El | undefined, device: El): El {
 export function plugIntoPorts(devices: El): void {
   for (const nic of elements(devices, 'interface')) if (aliasOf(nic).startsWith(alias.nic(''))) inFreePort(devices, nic)
   for (const controller of elements(devices).filter(isOwnController)) inFreePort(devices, controller)
+  keepFunctionsTogether(devices)
+}
+
+/** The driver of a GPU expects its audio function in the same slot. Devices that have an address keep it. */
+function keepFunctionsTogether(devices: El): void {
+  const unplaced = elements(devices).filter(device => isOwnPci(device) && find(device, 'address') === undefined)
+  for (const first of unplaced.filter(device => pciOf(device).endsWith('.0'))) {
+    const others = unplaced.filter(device => device !== first && pciOf(device).startsWith(pciOf(first).slice(0, -1)))
+    const address = others.length > 0 ? find(inFreePort(devices, first), 'address') : undefined
+    if (address === undefined) continue
+    for (const device of others)
+      device.children.push(el('address', { ...address.attributes, function: pciOf(device).slice(-1) }))
+    address.attributes.multifunction = 'on'
+  }
 }

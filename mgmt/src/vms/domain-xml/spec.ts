@@ -80,6 +80,7 @@ export const alias = {
   cdrom: 'ua-cdrom',
   drivers: 'ua-drivers',
   seed: 'ua-cloud-init',
+  setupCd: 'ua-windows-setup',
   serial: 'ua-serial',
 }
 
@@ -97,6 +98,7 @@ export const files = {
   /** CD for cloud-init. It is generated from the record together with each definition. */
   seed: (vmId: string) => `/var/lib/limiquantix/seeds/${vmId}.iso`,
   ignition: (vmId: string) => `/var/lib/limiquantix/seeds/${vmId}.ign`,
+  setupCd: (vmId: string) => `/var/lib/limiquantix/seeds/${vmId}-windows.iso`,
   tpmState: (vmId: string) => `/var/lib/libvirt/swtpm/${vmId}/tpm2/tpm2-00.permall`,
   /** For live migration. QEMU may open sockets there (share/limiquantix/apparmor/guest). */
   moveSockets: (vmId: string) => `/run/limiquantix/migrate/libvirt-${vmId}`,

@@ -1,8 +1,10 @@
-import { setAddressBits } from './address-bits.ts'
+import type { KvmHost } from '../../system/machine/kvm-host.ts'
+import { setAddressBits, useHostAddressBits } from './address-bits.ts'
 import { addNumaNodes, pinCpus } from './cpu-layout.ts'
 import { ERROR_POLICY } from './devices.ts'
 import { keepingClusters } from './disk-space.ts'
 import { type El, elements, find, parseXml, writeXml } from './el.ts'
+import { addEnlightenments } from './enlightenments.ts'
 import { useHugePages } from './huge-pages.ts'
 import { withMemoryHotplug } from './memory-hotplug.ts'
 import { setNesting } from './nesting.ts'
@@ -42,12 +44,14 @@ export const withoutStartTime = (xml: string): string => edited(xml, removeStart
 export const withPartition = (xml: string, partition: string | undefined): string =>
   edited(xml, root => setPartition(root, partition))
 
-/** The definition for one run of the VM. */
-export const forOneRun = (xml: string): string =>
+/** The definition for one run of the VM. Live migration and saved memory keep it, so a guest sees no change until its next start. */
+export const forOneRun = (xml: string, host: KvmHost = { hasNestedVtx: false }): string =>
   edited(withMemoryHotplug(xml) ?? xml, root => {
     ourDisks(root).forEach(keepingClusters)
     addNumaNodes(root)
     pinCpus(root)
     useHugePages(root)
     setNesting(root)
+    addEnlightenments(root, host.hasNestedVtx)
+    useHostAddressBits(root, host.iommuBits)
   })

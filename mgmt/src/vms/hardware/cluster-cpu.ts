@@ -5,7 +5,7 @@ import type { PlatformPort } from '../../host/overview/host.port.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { type ClusterCpu, clusterCpuOf, cpuBaselinesOf } from './cluster-cpu.rules.ts'
 import { presetCpuModel } from './cpu-level.rules.ts'
-import { presetIo } from './presets.rules.ts'
+import { presetIo, presetNesting } from './presets.rules.ts'
 
 const membersOf = async ({ store }: Core) =>
   (await openRecords(store, memberRecord).listReadable()).map(({ id, value }) => ({ ...value, id }))
@@ -21,11 +21,14 @@ export async function clusterCpu(core: Core, hosts: PlatformPort): Promise<Clust
 
 export type ClusterPresets = (
   vm: Pick<VmConfig, 'guestType' | 'cpus' | 'hardwareVirtualisation'>,
-) => Pick<VmConfig, 'cpuModel' | 'networkQueues' | 'ioThreads'>
+) => Pick<VmConfig, 'cpuModel' | 'networkQueues' | 'ioThreads' | 'nestedVirtualisation'>
 
 /** The presets that depend on the other hosts. */
 export async function clusterPresets(core: Core, commonCpuLevel: number | undefined): Promise<ClusterPresets> {
   const level = core.level.current()
   const hasBaseline = cpuBaselinesOf(await membersOf(core), level).length > 0
-  return vm => ({ ...presetCpuModel(commonCpuLevel, vm, hasBaseline), ...(level >= 2 && presetIo(vm)) })
+  return vm => ({
+    ...presetCpuModel(commonCpuLevel, vm, hasBaseline),
+    ...(level >= 2 && { ...presetIo(vm), ...presetNesting(vm) }),
+  })
 }

@@ -52,7 +52,14 @@ export const GUEST_TYPES = (['linux', 'windows', 'other'] as const).map(value =>
 }))
 
 /** File names of Windows ISOs, and common names for Windows. */
-const WINDOWS = /(^|[^a-z])(windows|win[-_ ]?(\d|xp|vista|server)|server[-_ ]eval)/i
+const WINDOWS = /(^|[^a-z])(windows|win[-_ ]?(\d|xp|vista|server|svr|pro|ent|edu)|server[-_ ]eval)/i
+/** Microsoft's mark of a release build, in volume labels such as `CCCOMA_X64FRE_EN-US_DV9` and in many file names. */
+const WINDOWS_BUILD = /(x64|x86|amd64)fre/i
+/** The label that the Media Creation Tool writes. */
+const CREATED_MEDIA = /^ESD[-_]ISO$/
 
-/** The most likely system on an image, by its name. */
-export const guestTypeOf = (imageName: string): GuestType => (WINDOWS.test(imageName) ? 'windows' : 'linux')
+/** The most likely system on an image, by the volume label of an ISO and by its name. */
+export const guestTypeOf = (imageName: string, label = ''): GuestType =>
+  WINDOWS_BUILD.test(`${label} ${imageName}`) || CREATED_MEDIA.test(label) || WINDOWS.test(imageName)
+    ? 'windows'
+    : 'linux'

@@ -35,6 +35,10 @@ export function presetIo({
   }
 }
 
+/** Windows can enable virtualisation-based security when it sees VT-x or AMD-V, and then runs nested and slowly. */
+export const presetNesting = ({ guestType }: Pick<VmConfig, 'guestType'>): Pick<VmConfig, 'nestedVirtualisation'> =>
+  guestType === 'windows' ? { nestedVirtualisation: 'off' } : {}
+
 /** Requirements of the system's setup: Windows 11 refuses machines without both. */
 export const presetSecurity = ({
   guestType,

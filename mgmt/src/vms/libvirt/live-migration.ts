@@ -18,6 +18,7 @@ import { startTimeMetadata } from '../domain-xml/start-time.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import type { MoveChannel, RunningMoves } from '../vm.driver.ts'
 import { asApiError } from './messages.ts'
+import { writeSetupCd } from './windows-setup.ts'
 
 const POLL_MS = 1_000
 /** An interrupted migration ends when libvirtd notices that the other host is gone. */
@@ -145,6 +146,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
 
     async expectVm(spec) {
       await writeSeedOf(spec)
+      await writeSetupCd(spec)
       await makeForQemu(files.moveSockets(spec.id))
       const isTaken = (await virsh.list()).some(({ id, name }) => name === spec.name && id !== spec.id)
       return isTaken ? uniqueName(spec) : spec.name

@@ -16,6 +16,7 @@ const STATES: Record<number, PowerState> = {
 const SHUT_OFF = 5
 const SHUT_OFF_CRASHED = 3
 const PAUSED = 3
+const PAUSED_UNKNOWN = 0
 const PAUSED_IO_ERROR = 5
 const PAUSED_WATCHDOG = 6
 
@@ -28,6 +29,9 @@ export function powerOf(stats: DomainStats): PowerState {
 
 export const hasIoError = (stats: DomainStats): boolean =>
   numberOf(stats, 'state.state') === PAUSED && numberOf(stats, 'state.reason') === PAUSED_IO_ERROR
+
+export const isPausedWithoutReason = (stats: DomainStats): boolean =>
+  numberOf(stats, 'state.state') === PAUSED && numberOf(stats, 'state.reason') === PAUSED_UNKNOWN
 
 /** By the output of `domblkerror`, which has a line such as `vda: no space` for each disk with an error. */
 export const ioErrorOf = (diskErrors: string): 'space' | 'storage' =>

@@ -8,6 +8,7 @@ import type { Virsh } from '../../system/libvirt/virsh.ts'
 import * as disks from '../../system/libvirt/virsh-disks.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { withFiles, withFilters, withVariables } from '../domain-xml/patch.ts'
+import { withCurrentSetupCd } from '../domain-xml/setup-cd.ts'
 import { files } from '../domain-xml/spec.ts'
 import { withKeptClusters, withoutStartTime, withPartition } from '../domain-xml/start.ts'
 import { type OpenDisk, openDisks } from '../domain-xml/targets.ts'
@@ -72,9 +73,10 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
     },
 
     async restore(id, memoryPath) {
-      const { hardware, name } = parseDomain(await virsh.dumpXml(id, 'inactive'))
+      const defined = await virsh.dumpXml(id, 'inactive')
+      const { hardware, name } = parseDomain(defined)
       try {
-        const saved = await disks.savedXml(virsh, memoryPath)
+        const saved = withCurrentSetupCd(await disks.savedXml(virsh, memoryPath), defined)
         // libvirt only loads memory into a domain of the same name. The next start gives it its current name again.
         const { name: former } = parseDomain(saved)
         if (former !== name) await virsh.rename(id, former)

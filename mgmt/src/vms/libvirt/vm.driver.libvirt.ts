@@ -3,7 +3,6 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import { isReadable } from '../../system/disks/dd.ts'
 import { removeUnfinishedRules } from '../../system/libvirt/apparmor.ts'
 import {
-  askForLockedImage,
   isMarked,
   mark,
   removeLog,
@@ -27,21 +26,23 @@ import { parseXml, writeXml } from '../domain-xml/el.ts'
 import { onIoThreads } from '../domain-xml/io-threads.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { domainParser } from '../domain-xml/parsed.ts'
-import { patchDomain, withoutChains, withVariables } from '../domain-xml/patch.ts'
+import { patchDomain } from '../domain-xml/patch.ts'
 import { files, uniqueName } from '../domain-xml/spec.ts'
-import { forOneRun, upToDate } from '../domain-xml/start.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import { pendingChanges } from '../hardware/hardware.ts'
 import type { AgentCommand, ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
 import { libvirtMoves } from './disk-migration.ts'
+import { kvmFailureOf } from './kvm-failure.ts'
 import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
 import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
-import { refuseNeededDevices } from './pci.ts'
 import { libvirtSamples } from './samples.ts'
+import { libvirtSecureBoot } from './secure-boot.ts'
 import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
+import { startDomain } from './start.ts'
+import { libvirtWindowsSetup, removeSetupCd, writeSetupCd } from './windows-setup.ts'
 
 /** How long a running guest may take to release a disk. */
 const DETACH_MS = 20_000
@@ -61,6 +62,8 @@ class LibvirtDriver implements VmDriver {
   readonly #virsh: Virsh
   readonly #detachMs: number
   readonly backups: VmDriver['backups']
+  readonly secureBoot = libvirtSecureBoot
+  readonly windowsSetup: VmDriver['windowsSetup']
   readonly switchDisks: SnapshotVerbs['switchDisks']
   readonly endSnapshot: SnapshotVerbs['endSnapshot']
   readonly restore: SnapshotVerbs['restore']
@@ -89,6 +92,7 @@ class LibvirtDriver implements VmDriver {
     this.#virsh = virsh
     this.#detachMs = detachMs
     this.backups = libvirtBackups(virsh)
+    this.windowsSetup = libvirtWindowsSetup(virsh)
     const snapshots = libvirtSnapshots(virsh)
     this.switchDisks = snapshots.switchDisks
     this.endSnapshot = snapshots.endSnapshot
@@ -153,6 +157,7 @@ class LibvirtDriver implements VmDriver {
 
   async define(spec: VmSpec, { isNew = false } = {}): Promise<boolean> {
     await writeSeedOf(spec)
+    await writeSetupCd(spec)
     const existing = isNew ? undefined : await this.#virsh.findXml(spec.id, 'inactive')
     const before = existing === undefined ? undefined : parseDomain(existing).name
     const name = await this.#nameFor(spec, before)
@@ -204,12 +209,13 @@ class LibvirtDriver implements VmDriver {
     await removeVariables(files.uefiVariables(id))
     await removeLog(files.serialLog(id))
     await removeSeedOf(id)
+    await removeSetupCd(id)
     await removeUnfinishedRules(id)
   }
 
   async act(id: string, action: VmAction): Promise<void> {
     const verbs: Record<VmAction, () => Promise<void>> = {
-      start: () => this.#start(id),
+      start: () => startDomain(this.#virsh, id),
       shutdown: () => this.#virsh.shutdown(id),
       stop: () => this.#virsh.destroy(id),
       reboot: () => this.#virsh.reboot(id),
@@ -223,21 +229,6 @@ class LibvirtDriver implements VmDriver {
       if (action === 'stop' && isNotRunning(error)) return
       throw asApiError(error)
     }
-  }
-
-  async #start(id: string): Promise<void> {
-    const { xml, isSaved } = await this.#virsh.nextStart(id)
-    const permanent = upToDate(withoutChains(xml) ?? xml)
-    await refuseNeededDevices(permanent)
-    if (permanent !== xml) await this.#virsh.define(permanent)
-    const withNewVariables = withVariables(permanent)
-    const running = forOneRun(permanent)
-    const options = { newVariables: withNewVariables !== undefined }
-    // Earlier versions could not change a definition that has the settings of the running VM.
-    const start =
-      running === permanent || isSaved ? this.#virsh.start(id, options) : this.#virsh.startOnce(running, options)
-    await start.catch(askForLockedImage)
-    if (withNewVariables !== undefined) await this.#virsh.define(withNewVariables)
   }
 
   adjust(spec: VmSpec): Promise<unknown[]> {
@@ -361,7 +352,7 @@ class LibvirtDriver implements VmDriver {
       hardware: domain.hardware,
       live,
       restartRequired: live !== null && pendingChanges(live, domain.hardware).length > 0,
-      problem: problemOf(stats, domain.hardware.options.watchdog, pausedFor),
+      problem: problemOf(stats, domain.hardware.options.watchdog, pausedFor) ?? (await kvmFailureOf(stats)),
       pausedFor,
       layout: domain.layout,
     }

@@ -8,6 +8,7 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import type { Medium } from '../context/vm.checks.ts'
 import { bringMedia } from '../context/vm.media.ts'
+import { answersForInstallation } from '../customisation/windows/answers.rules.ts'
 import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
 import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
@@ -30,10 +31,11 @@ type Context = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'presets
 const existingVolumes = ({ disks }: VmCreate): string[] => disks.flatMap(disk => disk.volumeId ?? [])
 
 /** Validates a request, and returns the config of the new VM. Its disks are added later, one by one. */
-async function newConfig(context: Context, wanted: VmCreate): Promise<{ hostId: string; config: VmConfig }> {
+async function newConfig(context: Context, wanted: VmCreate) {
   const { core, checks } = context
   if (wanted.template && wanted.start)
     throw new ApiError('invalid_request', 'A template cannot be started.', { details: { field: 'start' } })
+  if (wanted.windows) core.level.require(3, 'An unattended installation of Windows')
   checkNames(context, 'disk', wanted.disks)
   checkNames(context, 'network adapter', wanted.nics)
   const hostId = wanted.hostId ?? core.hostId
@@ -91,7 +93,7 @@ async function newConfig(context: Context, wanted: VmCreate): Promise<{ hostId: 
     }),
   }
   await checkQuota(core.store, wanted, amountsOfVm(config, wanted.disks.map(newStorageGiB)))
-  return { hostId, config }
+  return { hostId, config, answers: wanted.windows && answersForInstallation(wanted.windows, wanted, config) }
 }
 
 /** The VM that `createVm` would create. Throws what that would throw before it starts its task. */
@@ -129,12 +131,13 @@ export async function createVm(
   const { name, projectId } = wanted
   // Locked too: two VMs that request one volume at the same time must not both get it.
   const spec = { kind: 'vm.create', title: `Create virtual machine ${name}`, by, volumeIds: existingVolumes(wanted) }
-  const { hostId, config } = await newConfig(context, wanted)
+  const { hostId, config, answers } = await newConfig(context, wanted)
   const hasCeilings = setsCeilings(context.core, by)
   const disks = hasCeilings ? wanted.disks.map(withDiskCeiling) : wanted.disks
   const fields = { name, projectId, hostId, config: hasCeilings ? withCpuCeiling(config) : config }
   return await buildVm(context, fields, spec, async (vm, task) => {
     if (by.because !== undefined) task.log(by.because)
+    if (answers) await tools.windowsSetups.put(vm.id, { answers })
     await bringMedia(tools, vm, task)
     await runSteps(tools, vm.id, planCreate(name, { ...wanted, disks }, newId), task)
   })

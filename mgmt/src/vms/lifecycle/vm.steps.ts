@@ -37,6 +37,7 @@ function executors({
   finishRemovals,
   deleteDependents,
   layouts,
+  windowsSetups,
   prepareCpu,
 }: StepTools): {
   [K in Step['kind']]: Do<K>
@@ -156,6 +157,11 @@ function executors({
       await driver
         .restoreFirmware(vm.id, { variables: storage.layers.statePath(snapshotId, 'firmware') })
         .catch(error => task.log(`They stay as new, so the firmware may not find the system: ${error}`))
+      // With a new TPM, nothing is sealed to the former certificates.
+      if (vm.config.secureBoot)
+        await driver.secureBoot
+          .addCertificates(vm.id)
+          .catch(error => task.log(`The Secure Boot certificates could not be updated: ${error}`))
       return undefined
     },
     async setReady(_, vm) {
@@ -205,6 +211,7 @@ function executors({
     },
     async deleteRecord(_, vm) {
       await layouts.forget(vm.id)
+      if (await windowsSetups.has(vm.id)) await windowsSetups.delete(vm.id)
       await records.delete(vm.id)
       return undefined
     },

@@ -102,7 +102,8 @@ export async function startVm(context: PowerContext, id: string): Promise<void> 
   // Resolved again: a disk may be in another pool by now, and its old file is deleted with everything written to it.
   const spec = await tools.specOf(record)
   // The seed belongs to the definition and is not compared: it is generated again at each start.
-  if (record.config.cloudInit !== undefined || isOther || context.needsDefinition(id)) await driver.define(spec)
+  const hasSeed = record.config.cloudInit !== undefined || spec.setupFiles !== undefined
+  if (hasSeed || isOther || context.needsDefinition(id)) await driver.define(spec)
   await tools.prepareCpu(record)
   // The host may have been put into maintenance since the request.
   context.checks.host(record.hostId)

@@ -4,6 +4,7 @@ import type { WorkerSpec } from '../../core/workers/workers.ts'
 import type { VmBackups } from '../backup/index.ts'
 import { followRemovals } from '../context/vm.removal.ts'
 import type { Customiser } from '../customisation/customiser.ts'
+import type { WindowsSetupService } from '../customisation/windows/setup.service.ts'
 import type { VmFailover } from '../failover/index.ts'
 import type { Layouts } from '../layout/layouts.ts'
 import type { DiskMoves } from '../migration/disks/disk-moves.ts'
@@ -64,6 +65,7 @@ interface Parts {
   networks: VmPorts['networks']
   layouts: Pick<Layouts, 'start'>
   customiser: Pick<Customiser, 'start'>
+  windowsSetup: Pick<WindowsSetupService, 'start'>
   diskMoves: Pick<DiskMoves, 'start'>
   autostart: Pick<Autostart, 'atBoot'>
   migration: Pick<MigrationService, 'start'>
@@ -89,6 +91,7 @@ export function startBackgroundWork(context: VmContext, repaired: Promise<boolea
       applyProjectLimits(context)
       await recover(context, 'vm-reboot-recovery', 'Finding interrupted reboots', () => finishReboots(context))
       parts.customiser.start()
+      parts.windowsSetup.start()
       await awaitStep(parts.diskMoves.start())
       await recover(context, 'unused-files', 'Deleting unused files', () => context.tools.storage.collectGarbage())
       await recover(context, 'autostart', 'Starting VMs with their host', parts.autostart.atBoot)

@@ -20,6 +20,7 @@ import { simRunningMoves } from './running-moves.ts'
 import { encodePng, paintScreen } from './screen.ts'
 import { simSerial } from './serial.ts'
 import { simSnapshots } from './snapshots.ts'
+import { simWindows } from './windows.ts'
 
 export interface SimOptions {
   /** Percent of all steps that fail by chance. */
@@ -227,6 +228,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       changed(id)
     },
     backups: simBackups({ wait, isOn: id => vms.get(id)?.live != null, start: id => setPower(need(id), 'running') }),
+    ...simWindows(id => vms.get(id)),
     ...simSnapshots({
       wait,
       fail: (id, step) => fail(need(id).spec.name, step),
