@@ -84,6 +84,9 @@ export const queries = {
   /** Without the list, which may be megabytes long. Events about single VMs of a long list do not refresh it. */
   vmCount: () =>
     queryOptions({ ...read(['vms', 'list', 'count'], '/vms', { query: { limit: 1 } }), refetchInterval: 60_000 }),
+  vmSecureBoot: (id: string) => read(['vms', 'one', id, 'secure-boot'], '/vms/{id}/secure-boot', { params: { id } }),
+  windowsSetup: (id: string) =>
+    read(['vms', 'one', id, 'windows-setup'], '/vms/{id}/windows-setup', { params: { id } }),
   firstVms: () => firstPage('vms'),
   vm: (id: string) => readTagged(['vms', 'one', id], '/vms/{id}', { params: { id } }),
   folders: () => list('folders'),

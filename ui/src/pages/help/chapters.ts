@@ -5,6 +5,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     pages: [
       'getting-started',
       'try-it',
+      'nested',
       'navigation',
       'three-host-cluster',
       'coming-from-vmware',
@@ -34,6 +35,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'passthrough',
       'snapshots',
       'clones',
+      'windows',
       'export',
     ],
   },

@@ -29,6 +29,7 @@ import { hostBadge } from './host-state.ts'
 import { KeyboardCard } from './KeyboardCard.tsx'
 import { LogsTab } from './logs/LogsTab.tsx'
 import { BootMirror } from './mirror/BootMirror.tsx'
+import { NestedNotice } from './NestedNotice.tsx'
 import { NetbootTab } from './netboot/NetbootTab.tsx'
 import { NetworkTab } from './network/NetworkTab.tsx'
 import { SecurityTab } from './security/SecurityTab.tsx'
@@ -64,6 +65,7 @@ function Overview({ host }: { host: Host }) {
           Virtual machines are slow. New ones get BIOS firmware; those with UEFI firmware are slower still.
         </Notice>
       )}
+      {!isWitness && <NestedNotice host={host} />}
       <HostSummary host={host} />
       {!host.state.live && <BootMirror host={host} />}
       {!isWitness && <GuestShutdownCard host={host} />}

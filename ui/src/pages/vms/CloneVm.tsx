@@ -21,6 +21,8 @@ import type { AccessDraft } from './cloud-init/AccessFields.tsx'
 import { wholeNumber } from './create/draft.ts'
 import { vmApi } from './vm-api.ts'
 import { poolsOfHosts } from './vm-pools.ts'
+import { EMPTY_WINDOWS, windowsIssues, windowsRefusals, windowsRequest } from './windows/draft.ts'
+import { WindowsFields } from './windows/WindowsFields.tsx'
 
 const rangeOf = (names: readonly string[]) => `${names[0]} to ${names.at(-1)}`
 
@@ -59,7 +61,10 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
   const accessErrors = hasAccess ? accessIssues(cloudInit, access) : {}
   const number = wholeNumber(count)
   const isCount = number !== undefined && number >= 1 && number <= LIMITS.clones
-  const problem = addressProblem(cloudInit, addresses, number || 1) ?? Object.values(accessErrors)[0] ?? null
+  const [windows, setWindows] = useState(EMPTY_WINDOWS)
+  const windowsErrors = windows.isOn && isCount ? windowsIssues(windows, name, number) : {}
+  const problem =
+    addressProblem(cloudInit, addresses, number || 1) ?? Object.values({ ...accessErrors, ...windowsErrors })[0] ?? null
   const reason = name === '' ? 'Enter a name first' : isCount ? problem : `Use 1 to ${LIMITS.clones} clones`
   const clone = useAction({
     title: `Clone ${vm.name}`,
@@ -73,6 +78,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
         ...(kind === 'full' && poolId !== '' && { poolId }),
         ...(isElsewhere && (hostId === SPREAD ? { spread: true } : { hostId })),
         ...addressRequest(cloudInit, addresses, number ?? 1),
+        ...(windows.isOn && { windows: windowsRequest(windows, vm.config.nics.length) }),
         ...(byAgent && { customise }),
         ...(hasAccess && { access: accessOf(cloudInit, access) }),
       }),
@@ -153,6 +159,23 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
           draft={access}
           onChange={values => setAccess(current => ({ ...current, ...values }))}
           errors={accessErrors}
+        />
+      )}
+      {vm.config.guestType === 'windows' && (
+        <Checkbox
+          label="Customise Windows (preview)"
+          hint="The source VM must be generalised with Sysprep. Several clones get numbered names and consecutive addresses. Not yet tested with a real Windows."
+          checked={windows.isOn}
+          onChange={isOn => setWindows({ ...windows, isOn })}
+        />
+      )}
+      {windows.isOn && (
+        <WindowsFields
+          draft={windows}
+          onChange={values => setWindows(current => ({ ...current, ...values }))}
+          errors={{ ...(windows.password !== '' && windowsErrors), ...windowsRefusals(clone.error) }}
+          vmName={name}
+          adapters={vm.config.nics.length}
         />
       )}
       <Checkbox label="Start after cloning" checked={start} onChange={setStart} />

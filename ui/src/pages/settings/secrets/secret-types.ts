@@ -72,6 +72,13 @@ export const SECRET_TYPES: Record<SecretInfo['type'], Description> = {
     action: 'Reset two-factor authentication',
     page: () => paths.settings('users'),
   },
+  'windows-password': { label: 'Windows administrator password', user: 'VM', action: 'Deleted when Windows is set up' },
+  'windows-domain-password': {
+    label: 'Password for joining a domain',
+    user: 'VM',
+    action: 'Deleted when Windows is set up',
+  },
+  'windows-product-key': { label: 'Windows product key', user: 'VM', action: 'Deleted when Windows is set up' },
   'tpm-state': { label: 'TPM state for failover', user: 'VM', action: 'Managed by the guest' },
   'vmware-password': { label: 'Password', user: 'VMware source', action: 'Edit the source' },
   'vpn-preshared-keys': { label: 'Preshared keys', user: 'VPN', action: 'Edit the sites', page: paths.routers },

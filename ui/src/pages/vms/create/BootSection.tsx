@@ -111,7 +111,7 @@ export function BootSection({ form }: { form: VmCreateForm }) {
         {needsDrivers(draft) && (
           <Field
             label="Driver CD"
-            hint="With virtio-win.iso, Windows gets the fast VirtIO disk and network. In Windows Setup, choose Load driver."
+            hint="With virtio-win.iso, Windows gets the fast VirtIO disk and network. In a manual installation, choose Load driver."
           >
             <Combobox
               items={fitting

@@ -15,6 +15,7 @@ import { NetworkSection } from './NetworkSection.tsx'
 import { SizeSection } from './SizeSection.tsx'
 import { Summary } from './Summary.tsx'
 import { useVmCreate } from './useVmCreate.ts'
+import { WindowsSection } from './WindowsSection.tsx'
 
 type Created = { taskId: string; vmId: string | undefined; start: boolean }
 
@@ -42,6 +43,7 @@ export function VmCreatePage() {
           <GeneralSection form={form} />
           <BootSection form={form} />
           <CloudInitSection form={form} />
+          <WindowsSection form={form} />
           <SizeSection form={form} />
           <DiskSection form={form} />
           <NetworkSection form={form} />

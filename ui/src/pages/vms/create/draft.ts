@@ -4,6 +4,7 @@ import type { GuestType } from '../../../../../mgmt/src/vms/vm.schema.ts'
 import type { DiskBus, NicModel, VmCreate } from '../../../api/types.ts'
 import type { Provisioning } from '../../volumes/ProvisioningField.tsx'
 import { type CloudInitDraft, EMPTY_CLOUD_INIT } from '../cloud-init/draft.ts'
+import { EMPTY_WINDOWS, guessInstallation, type InstallationDraft } from '../windows/draft.ts'
 
 /** The boot medium of the VM: an installer, a ready disk image, or nothing (network boot). */
 export type BootSource = 'iso' | 'image' | 'blank'
@@ -49,6 +50,7 @@ export type VmDraft = {
   /** Undefined while it follows the image. */
   withCloudInit: boolean | undefined
   cloudInit: CloudInitDraft
+  windows: InstallationDraft
   start: boolean
 }
 
@@ -94,6 +96,7 @@ export const EMPTY_DRAFT: VmDraft = {
   placement: 'spread',
   withCloudInit: undefined,
   cloudInit: EMPTY_CLOUD_INIT,
+  windows: { ...EMPTY_WINDOWS, ...guessInstallation('') },
   start: true,
 }
 
@@ -134,6 +137,7 @@ export function presetOf(draft: Pick<VmDraft, 'cpus' | 'memory'>): Preset | unde
 export type DraftAction =
   | { type: 'set'; values: Partial<Omit<VmDraft, 'nics' | 'name' | 'nameTyped'>> }
   | { type: 'cloudInit'; values: Partial<CloudInitDraft> }
+  | { type: 'windows'; values: Partial<InstallationDraft> }
   | { type: 'drivers'; driversId: string | null }
   | { type: 'name'; name: string }
   | { type: 'suggestName'; name: string }
@@ -170,6 +174,8 @@ export function draftReducer(draft: VmDraft, action: DraftAction): VmDraft {
       return { ...draft, ...action.values }
     case 'cloudInit':
       return { ...draft, cloudInit: { ...draft.cloudInit, ...action.values } }
+    case 'windows':
+      return { ...draft, windows: { ...draft.windows, ...action.values } }
     case 'drivers': {
       // With the drivers available, setup can use the fast devices.
       const { diskBus, nicModel } = GUESTS[action.driversId === null ? draft.guestType : 'linux']
@@ -207,7 +213,8 @@ export function draftReducer(draft: VmDraft, action: DraftAction): VmDraft {
       const removed = draft.nics.findIndex(nic => nic.key === action.key)
       const networks = draft.cloudInit.networks.filter((_, index) => index !== removed)
       const nics = draft.nics.filter(nic => nic.key !== action.key)
-      return { ...draft, nics, cloudInit: { ...draft.cloudInit, networks } }
+      const windows = { ...draft.windows, networks: draft.windows.networks.filter((_, index) => index !== removed) }
+      return { ...draft, nics, windows, cloudInit: { ...draft.cloudInit, networks } }
     }
   }
 }

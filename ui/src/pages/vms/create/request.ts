@@ -1,15 +1,19 @@
 import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import type { VmCreate } from '../../../api/types.ts'
 import { cloudInitRequest } from '../cloud-init/draft.ts'
+import { windowsRequest } from '../windows/draft.ts'
 import { type DraftField, memoryMiB, type VmDraft, wholeNumber } from './draft.ts'
 
 /** The setup of Windows has no drivers for VirtIO devices. */
 export const needsDrivers = ({ guestType, source }: Pick<VmDraft, 'guestType' | 'source'>): boolean =>
   guestType === 'windows' && source === 'iso'
 
+export const isUnattended = (draft: VmDraft): boolean => needsDrivers(draft) && draft.windows.isOn
+
 /** The request that creates a valid draft, on `platform`. The host chooses what that leaves open. */
 export function requestOf(draft: VmDraft, platform: Pick<VmDraft, keyof Platform>, withCloudInit = false): VmCreate {
   const hasDisk = draft.withDisk || draft.source === 'image'
+  const { version, edition } = draft.windows
   const disk = {
     sizeGiB: wholeNumber(draft.diskGiB) ?? 0,
     imageId: draft.source === 'image' ? draft.diskImageId : null,
@@ -38,6 +42,7 @@ export function requestOf(draft: VmDraft, platform: Pick<VmDraft, keyof Platform
     ...(draft.resourcePoolId !== null && { resourcePoolId: draft.resourcePoolId }),
     ...(draft.hostId === null ? { placement: draft.placement } : { hostId: draft.hostId }),
     ...(withCloudInit && { cloudInit: cloudInitRequest(draft.cloudInit) }),
+    ...(isUnattended(draft) && { windows: { version, edition, ...windowsRequest(draft.windows, draft.nics.length) } }),
     start: draft.start,
   }
 }

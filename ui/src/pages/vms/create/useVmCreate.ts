@@ -15,10 +15,11 @@ import { useAction } from '../../../components/useAction.ts'
 import { freeName, takenNames, vmNameFrom } from '../../names.ts'
 import { firstNetwork } from '../../networks/first-network.ts'
 import { vmApi } from '../vm-api.ts'
+import { guessInstallation, windowsIssues, windowsRefusals } from '../windows/draft.ts'
 import { cloudInitState } from './cloud-init.ts'
 import { type DraftField, draftReducer, EMPTY_DRAFT, type VmDraft } from './draft.ts'
 import { placementOf } from './placement.ts'
-import { fieldOfPath, needsDrivers, requestOf } from './request.ts'
+import { fieldOfPath, isUnattended, needsDrivers, requestOf } from './request.ts'
 import { type Capacity, draftIssues, draftWarnings, type Issues } from './validate.ts'
 
 /** Errors of the API, by field; those without a field are shown above the buttons. */
@@ -69,9 +70,12 @@ export function useVmCreate(
     if (vms !== undefined) dispatch({ type: 'suggestName', name: freeName(vmNameFrom(imageName), taken) })
   }, [vms, imageName, taken])
 
+  const label = image?.state.label
   useEffect(() => {
-    if (imageName !== undefined) dispatch({ type: 'guest', guestType: guestTypeOf(imageName), typed: false })
-  }, [imageName])
+    if (imageName === undefined) return
+    dispatch({ type: 'guest', guestType: guestTypeOf(imageName, label), typed: false })
+    dispatch({ type: 'windows', values: guessInstallation(imageName, label) })
+  }, [imageName, label])
 
   const drivers = images?.find(({ id, name, state }) => state.kind === 'iso' && id !== imageId && isDriverCd(name))
   const driversId = needsDrivers(draft) ? drivers?.id : undefined
@@ -141,6 +145,7 @@ export function useVmCreate(
     onSuccess: (task, start) => onCreated({ taskId: task.taskId, vmId: task.resourceId, start }),
   })
   const cloudInit = cloudInitState(draft, imageName, { sent: showAll, refused: fieldErrors(create.error) })
+  const setupIssues = isUnattended(draft) ? windowsIssues(draft.windows, draft.name) : {}
   const refusals = apiIssues(create.error, draft)
   useEffect(() => {
     if (create.error) focusFirstError()
@@ -158,7 +163,7 @@ export function useVmCreate(
     refusals[field] ?? (showAll || touched.has(field) ? issues : placement.issues)[field]
   const submit = (start: boolean) => {
     setShowAll(true)
-    if (Object.keys({ ...issues, ...cloudInit.issues }).length > 0) return focusFirstError()
+    if (Object.keys({ ...issues, ...cloudInit.issues, ...setupIssues }).length > 0) return focusFirstError()
     // A refused request had a response. Only a request without one is repeated with the same key.
     if (create.isError && toFailure(create.error).code !== 'network') idempotencyKey.current = crypto.randomUUID()
     create.mutate(start)
@@ -181,6 +186,7 @@ export function useVmCreate(
     platformNotes: explainPreset(platform, presetFor),
     issues,
     cloudInit,
+    windowsErrors: { ...(showAll && setupIssues), ...windowsRefusals(create.error) },
     warnings: draftWarnings(draft, capacity),
     errorOf,
     touch: (field: DraftField) => setTouched(current => new Set(current).add(field)),

@@ -6,6 +6,8 @@ import { Notice } from '../../../ui/Notice.tsx'
 import { BottlenecksCard } from '../diagnosis/BottlenecksCard.tsx'
 import { SlowNotice } from '../diagnosis/SlowNotice.tsx'
 import { PendingChanges } from '../hardware/PendingChanges.tsx'
+import { WindowsSetupNotice } from '../windows/WindowsSetupNotice.tsx'
+import { CertificatesNotice } from './CertificatesNotice.tsx'
 import { CustomisationNotice } from './CustomisationNotice.tsx'
 import { LostHostNotice } from './LostHostNotice.tsx'
 import { Screenshot } from './Screenshot.tsx'
@@ -26,6 +28,8 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
         </Notice>
       )}
       <CustomisationNotice vm={vm} />
+      <WindowsSetupNotice vm={vm} />
+      <CertificatesNotice vm={vm} />
       <PendingChanges vm={vm} />
       <SlowNotice vm={vm} />
       <div className="@container">
