@@ -2660,6 +2660,8 @@ export type Image = {
     virtualSizeBytes: number
     /** checksum of the uploaded file */
     sha256: string
+    /** volume label of an ISO; absent when unknown */
+    label?: string | undefined
     /** firmware types that can boot it; empty when it is not bootable, absent when unknown */
     bootFirmware?: Firmware[] | undefined
     usedBy: ResourceRef[]
@@ -5344,7 +5346,7 @@ export type SecretInfoList = {
   nextPage?: string | undefined
 }
 
-export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 'ups-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key'
+export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 'ups-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key' | 'windows-domain-password' | 'windows-password' | 'windows-product-key'
 
 export type SecurityGroup = {
   /** Resource identifier (UUID) */
@@ -6709,6 +6711,8 @@ export type VmClone = {
   otherAddresses?: Array<'dhcp' | string[]> | undefined
   /** have the guest agent of a Linux VM without cloud-init set an own host name, machine ID and SSH host keys at the first start; by default, if the agent of the original has responded before */
   customise?: boolean | undefined
+  /** preview: customises the clones of a Windows VM that was generalised with Sysprep */
+  windows?: WindowsCustomisation | undefined
   /** without cloud-init, `user` is required */
   access?: GuestAccess | undefined
   start?: boolean | undefined
@@ -6870,6 +6874,8 @@ export type VmCreate = {
   resourcePoolId?: string | null | undefined
   /** sets up the guest of a cloud image at its first start */
   cloudInit?: CloudInitInput | undefined
+  /** preview: installs Windows from the ISO unattended, and accepts its licence terms */
+  windows?: WindowsInstallation | undefined
   /** host to run on; when absent, the cluster chooses one */
   hostId?: string | undefined
   /** how a host is chosen: the least used one, or as few hosts as possible; spread when absent */
@@ -7300,6 +7306,11 @@ export type VmRestore = {
   instant?: boolean | undefined
 }
 
+export type VmSecureBoot = {
+  /** Microsoft's certificates of 2023 that its firmware does not trust yet; empty without Secure Boot */
+  missingCertificates: string[]
+}
+
 export type VmShownDisk = {
   /** Resource identifier (UUID) */
   id: string
@@ -7454,6 +7465,13 @@ export type VmUpdate = {
   cloudInit?: CloudInitInput | null | undefined
   /** null connects a clone to its networks with the identity of its original */
   customisation?: Customisation | null | undefined
+}
+
+export type VmWindowsSetup = {
+  /** the answer file and its passwords exist only while it is pending */
+  status: 'none' | 'pending' | 'succeeded' | 'failed'
+  /** why it has failed, and what to do */
+  problem: string | null
 }
 
 export type VmwareAssessment = {
@@ -7991,6 +8009,60 @@ export type WebhookTemplate = {
 }
 
 export type Weekday = 'sunday' | 'monday' | 'tuesday' | 'wednesday' | 'thursday' | 'friday' | 'saturday'
+
+export type WindowsCustomisation = {
+  /** up to 15 characters; the VM's name when absent. Several clones get numbers */
+  computerName?: string | undefined
+  /** local administrator to create */
+  user?: string | undefined
+  /** for this user and the built-in Administrator */
+  password: string
+  /** not for evaluation ISOs */
+  productKey?: string | undefined
+  /** must be on the ISO, or in the template */
+  language?: string | undefined
+  /** keyboard layout and formats; the language when absent */
+  locale?: string | undefined
+  /** the host's time zone, as `tzutil /l` names it */
+  timeZone?: string | undefined
+  /** for the adapters in their order; DHCP for null and the rest. Several clones get consecutive addresses */
+  networks?: Array<GuestNetworkInput | null> | undefined
+  /** Active Directory domain to join */
+  domain?: WindowsDomain | undefined
+}
+
+export type WindowsDomain = {
+  name: string
+  /** account that may join computers: name, DOMAIN\name or name@domain */
+  user: string
+  password: string
+  /** such as OU=Servers,DC=corp,DC=example,DC=org */
+  organisationalUnit?: string | undefined
+}
+
+export type WindowsInstallation = {
+  /** up to 15 characters; the VM's name when absent. Several clones get numbers */
+  computerName?: string | undefined
+  /** local administrator to create */
+  user?: string | undefined
+  /** for this user and the built-in Administrator */
+  password: string
+  /** not for evaluation ISOs */
+  productKey?: string | undefined
+  /** must be on the ISO, or in the template */
+  language?: string | undefined
+  /** keyboard layout and formats; the language when absent */
+  locale?: string | undefined
+  /** the host's time zone, as `tzutil /l` names it */
+  timeZone?: string | undefined
+  /** for the adapters in their order; DHCP for null and the rest. Several clones get consecutive addresses */
+  networks?: Array<GuestNetworkInput | null> | undefined
+  /** Active Directory domain to join */
+  domain?: WindowsDomain | undefined
+  version: 'server-2025' | 'server-2022' | 'server-2019' | 'windows-11' | 'windows-10'
+  /** name or index of an image on the ISO; Pro, or Standard with Desktop Experience, when absent */
+  edition?: string | undefined
+}
 
 export type WipeDisk = {
   /** the id of the disk, as confirmation: everything on it will be lost */
@@ -9733,6 +9805,14 @@ export interface Operations {
       }
       response: Blob
     }
+    '/vms/{id}/secure-boot': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmSecureBoot
+    }
     '/vms/{id}/snapshot-schedule': {
       request: {
         params: {
@@ -9754,6 +9834,14 @@ export interface Operations {
         }
       }
       response: SnapshotList
+    }
+    '/vms/{id}/windows-setup': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmWindowsSetup
     }
     '/vmware-capacity': {
       request: unknown
@@ -11210,6 +11298,15 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/vms/{id}/actions/discard-windows-setup': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: VmWindowsSetup
+    }
     '/vms/{id}/actions/export': {
       request: {
         params: {
@@ -11341,6 +11438,15 @@ export interface Operations {
       }
       response: Vm
       etag: true
+    }
+    '/vms/{id}/actions/update-certificates': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: VmSecureBoot
     }
     '/vms/{id}/console/viewer': {
       request: {
