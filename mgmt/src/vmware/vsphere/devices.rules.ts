@@ -20,12 +20,15 @@ export const labelOf = (device: DataObject): string => device.text('deviceInfo.l
 export const capacityOf = (disk: DataObject): number =>
   disk.number('capacityInBytes') || (disk.number('capacityInKB') ?? 0) * 1024
 
-export const disksIn = (vm: DataObject): DataObject[] => vm.all(DEVICES).filter(({ type }) => type === 'VirtualDisk')
-export const adaptersIn = (vm: DataObject): DataObject[] =>
+/** In the order of their keys: vCenter lists them in any order. */
+const devicesIn = (vm: DataObject, types: RegExp) =>
   vm
     .all(DEVICES)
-    .filter(({ type }) => /^Virtual(Vmxnet|E1000|PCNet|.*EthernetCard)/.test(type))
+    .filter(({ type }) => types.test(type))
     .sort((a, b) => keyOf(a) - keyOf(b))
+
+export const disksIn = (vm: DataObject): DataObject[] => devicesIn(vm, /^VirtualDisk$/)
+export const adaptersIn = (vm: DataObject): DataObject[] => devicesIn(vm, /^Virtual(Vmxnet|E1000|PCNet|.*EthernetCard)/)
 
 function placeOf(vm: DataObject, disk: DataObject) {
   const controllerKey = disk.text('controllerKey')
@@ -73,13 +76,14 @@ export function diskOf(vm: DataObject, disk: DataObject): InventoryDisk {
   }
 }
 
-/** The boot disk first. Without a boot order that is "Hard disk 1", which vSphere lists first. */
+/** The boot disk first. Without a boot order that is "Hard disk 1", which may be on any controller. */
 export function disksOf(vm: DataObject): InventoryDisk[] {
   const disks = disksIn(vm).map(disk => diskOf(vm, disk))
-  const boot = vm
+  const stated = vm
     .texts('config.bootOptions.bootOrder.deviceKey')
     .map(Number)
     .find(key => disks.some(disk => disk.key === key))
+  const boot = stated ?? disks.find(({ label }) => label.endsWith(' 1'))?.key
   return disks.sort((a, b) => Number(b.key === boot) - Number(a.key === boot))
 }
 

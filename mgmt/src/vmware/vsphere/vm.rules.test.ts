@@ -38,6 +38,16 @@ it('finds the boot disk, and what prevents an import', async () => {
   })
 })
 
+it('orders disks that are listed in any order, and takes the port group "none" for no network', async () => {
+  const labelled = (key: number, label: string) => ({ _type: 'VirtualDisk', key, deviceInfo: { label } })
+  const disks = [labelled(2001, 'Hard disk 11'), labelled(16_000, 'Hard disk 1'), labelled(2000, 'Hard disk 2')]
+  const vm = await withDevices([...disks, { _type: 'VirtualVmxnet3', backing: { deviceName: 'none' } }])
+  expect(vmOf(vm, new Map())).toMatchObject({
+    disks: [{ key: 16_000 }, { key: 2000 }, { key: 2001 }],
+    nics: [{ networkRef: null }],
+  })
+})
+
 it('lists a VM without a configuration as inaccessible', async () => {
   expect(vmOf(await object({ name: 'a%2fb%252f' }), new Map())).toMatchObject({ name: 'a/b%2f', isAccessible: false })
 })

@@ -32,7 +32,9 @@ function networkRefOf(backing: DataObject, host: DataObject | undefined): string
   const name = unescaped(backing.text('deviceName'))
   if (name === '') return backing.text('port.portgroupKey') || backing.text('opaqueNetworkId') || null
   const spec = host?.all('config.network.portgroup.spec').find(each => unescaped(each.text('name')) === name)
-  return spec === undefined ? name : standardNetwork(spec).ref
+  if (spec !== undefined) return standardNetwork(spec).ref
+  // The unused adapters of appliances are in a port group "none", which does not exist.
+  return name === 'none' ? null : name
 }
 
 function addressesOf(nic: DataObject): string[] {
