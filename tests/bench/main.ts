@@ -26,6 +26,7 @@ import { IS_BRIEF } from './scale.ts'
 import { benchStore } from './store.ts'
 import { benchTerraform } from './terraform.ts'
 import { benchUi } from './ui.ts'
+import { benchVsphere } from './vsphere.ts'
 import { benchWrites } from './writes.ts'
 
 /**
@@ -50,6 +51,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   migrations: benchMigrations,
   writes: benchWrites,
   backups: benchBackups,
+  vsphere: benchVsphere,
   ceph: benchCeph,
   lifecycle: benchLifecycle,
   fencing: benchFencing,

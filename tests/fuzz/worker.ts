@@ -6,12 +6,13 @@ import { descriptorTargets } from './descriptors.ts'
 import { fileTargets } from './files.ts'
 import { mutated } from './mutate.ts'
 import { type Batch, type Message, SLOT, type WorkerData } from './run.ts'
+import { vsphereTargets } from './vsphere.ts'
 
 /** The thread that runs the parsers. It may hang or run out of memory, so it shows its current seed to its parent. */
 
 process.env[SANDBOX_SWITCH] = 'off'
 const { directory, counters } = workerData as WorkerData
-const targets = { ...descriptorTargets, ...fileTargets, ...(await backupTargets(directory)) }
+const targets = { ...descriptorTargets, ...fileTargets, ...vsphereTargets, ...(await backupTargets(directory)) }
 const send = (message: Message) => parentPort?.postMessage(message)
 
 async function run({ parser, firstSeed, inputs, milliseconds }: Batch): Promise<void> {

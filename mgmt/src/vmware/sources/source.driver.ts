@@ -14,7 +14,7 @@ export interface DiskArea {
 
 export interface DiskChunk {
   offset: number
-  /** At most 4 MiB. It belongs to the reader. */
+  /** At most 1 MiB, and only valid until the next chunk is requested. */
   data: Buffer
 }
 

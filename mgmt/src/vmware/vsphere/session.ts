@@ -11,7 +11,9 @@ import { envelope, type Fields, readEnvelope } from './soap.ts'
 
 const OLDEST_API = '6.0'
 const PAGE_OBJECTS = 100
-const CLEANUP_MS = 5_000
+const CLEANUP_MS = 20_000
+/** The service waits for it when it stops. */
+const LOGOUT_MS = 5_000
 /** VMware locks an account after five wrong passwords, which the VMs of one wave would send within a second. */
 const LOGIN_PAUSE_MS = 60_000
 /** Consolidating a large disk takes hours. */
@@ -124,8 +126,8 @@ export class Session {
   }
 
   /** Ends something that belongs to the session. A failure is ignored, because it also ends by itself after a while. */
-  async release(method: string, target: Ref | string): Promise<void> {
-    if (this.#login) await this.callAs(this.#login, method, target, {}, AbortSignal.timeout(CLEANUP_MS)).catch(() => {})
+  async release(method: string, target: Ref | string, withinMs = CLEANUP_MS): Promise<void> {
+    if (this.#login) await this.callAs(this.#login, method, target, {}, AbortSignal.timeout(withinMs)).catch(() => {})
   }
 
   /** Throws unless all of these properties can be read. */
@@ -209,7 +211,7 @@ export class Session {
   }
 
   async close(): Promise<void> {
-    await this.release('Logout', 'sessionManager')
+    await this.release('Logout', 'sessionManager', LOGOUT_MS)
     this.#login = undefined
   }
 }

@@ -11,22 +11,22 @@ const SIZE = 40 * GRAIN_BYTES
 const grain = (number: number, data: Buffer = randomBytes(GRAIN_BYTES)) => ({ offset: number * GRAIN_BYTES, data })
 const GRAINS = [grain(0), grain(7, Buffer.alloc(GRAIN_BYTES, 'text')), grain(39)]
 const RECORDS = [...encodeVmdkStream(SIZE, GRAINS)]
-const shown = (grains: typeof GRAINS) => grains.map(({ offset, data }) => `${offset} ${data.toString('base64')}`)
+const shown = ({ offset, data }: ReturnType<typeof grain>) => `${offset} ${data.toString('base64')}`
 
 async function* inPieces(records: Iterable<Buffer>) {
   for (const record of records) for (let at = 0; at < record.length; at += 4099) yield record.subarray(at, at + 4099)
 }
 const decode = async (records: Iterable<Buffer>) =>
-  shown(await Array.fromAsync(decodeVmdkStream(inPieces(records), SIZE)))
+  await Array.fromAsync(decodeVmdkStream(inPieces(records), SIZE), shown)
 
 it('reads a stream, also after qemu-img has read and rewritten it', async () => {
-  expect(await decode(RECORDS)).toEqual(shown(GRAINS))
+  expect(await decode(RECORDS)).toEqual(GRAINS.map(shown))
   await using directory = await mkdtempDisposable(join(tmpdir(), 'lqx-vmdk-'))
   const [ours, theirs] = [join(directory.path, 'a.vmdk'), join(directory.path, 'b.vmdk')]
   await writeFile(ours, RECORDS)
   await exec('qemu-img', ['convert', '-f', 'vmdk', '-O', 'vmdk', '-o', 'subformat=streamOptimized', ours, theirs])
   // qemu-img writes no end marker.
-  expect(await decode([await readFile(theirs), Buffer.alloc(512)])).toEqual(shown(GRAINS))
+  expect(await decode([await readFile(theirs), Buffer.alloc(512)])).toEqual(GRAINS.map(shown))
 })
 
 it('leaves out grains of zeros', async () => {
@@ -51,7 +51,7 @@ it.each([
   await expect(decode(records)).rejects.toThrow(message)
 })
 
-it('reads only a little ahead, and closes the stream with its reader', async () => {
+it('does not read ahead, and closes the stream with its reader', async () => {
   let [produced, isClosed] = [0, false]
   function* endless() {
     try {
@@ -61,6 +61,6 @@ it('reads only a little ahead, and closes the stream with its reader', async () 
     }
   }
   for await (const _chunk of decodeVmdkStream(inPieces(encodeVmdkStream(2 ** 40, endless())), 2 ** 40)) break
-  expect(produced).toBeLessThanOrEqual(64)
+  expect(produced).toBe(1)
   expect(isClosed).toBe(true)
 })

@@ -1,4 +1,6 @@
-import { inflate } from 'node:zlib'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { inflateSync } from 'node:zlib'
+import { free } from '../../system/free-buffer.ts'
 import type { DiskChunk } from '../sources/source.driver.ts'
 import { SourceError } from '../sources/source.errors.ts'
 
@@ -10,8 +12,8 @@ import { SourceError } from '../sources/source.errors.ts'
 const SECTOR = 512
 /** VMware's grains have 64 KiB. */
 const MAX_GRAIN_BYTES = 2 ** 20
-/** Decompressed in other threads while the stream is read. This is all the memory that a stream takes. */
-const GRAINS_AHEAD = 16
+/** Grains are too small to be worth another thread, so other work gets its turn after this many. */
+const RECORDS_PER_TURN = 32
 const GRAIN_HEADER = 12
 const COMPRESSED_WITH_MARKERS = 0x3_0000
 const DEFLATE = 1
@@ -70,14 +72,14 @@ function parseHeader(header: Buffer, sizeBytes: number) {
   return { grainBytes, firstGrainAt: sectorsAt(header, 64), hasFooter: header.readBigInt64LE(56) === -1n }
 }
 
-/** Never rejects: a grain waits in a queue until its error is due. */
-const decompress = (compressed: Buffer, grainBytes: number) =>
-  new Promise<Buffer | undefined>(resolve =>
-    // With a spare byte, zlib finishes in one step and one buffer.
-    inflate(compressed, { chunkSize: grainBytes + 1, maxOutputLength: grainBytes }, (error, data) =>
-      resolve(error ? undefined : data),
-    ),
-  )
+function decompress(compressed: Buffer, grainBytes: number): Buffer | undefined {
+  try {
+    // With space to spare, zlib finishes in one buffer, which is large enough to be freed.
+    return inflateSync(compressed, { chunkSize: grainBytes + 4096, maxOutputLength: grainBytes })
+  } catch {
+    return undefined
+  }
+}
 
 /** The grains that are not all zeros. Throws unless the stream is a complete disk of `sizeBytes`. */
 export async function* decodeVmdkStream(stream: AsyncIterable<Buffer>, sizeBytes: number): AsyncGenerator<DiskChunk> {
@@ -85,43 +87,32 @@ export async function* decodeVmdkStream(stream: AsyncIterable<Buffer>, sizeBytes
   const { grainBytes, firstGrainAt, hasFooter } = parseHeader(await reader.fill(Buffer.alloc(SECTOR)), sizeBytes)
   await reader.read(firstGrainAt - SECTOR)
 
-  const zeros = Buffer.alloc(grainBytes)
-  const queue: { offset: number; record: Buffer; grain: Promise<Buffer | undefined> }[] = []
-  const spareRecords: Buffer[] = []
-  async function* drain(keep: number): AsyncGenerator<DiskChunk> {
-    for (const { offset, record, grain } of queue.splice(0, queue.length - keep)) {
-      const length = Math.min(grainBytes, sizeBytes - offset)
-      const data = (await grain)?.subarray(0, length)
-      spareRecords.push(record)
-      if (data?.length !== length) throw damaged(`the data at byte ${offset} cannot be decompressed`)
-      if (data.compare(zeros, 0, length) !== 0) yield { offset, data }
-    }
-  }
-
+  const [zeros, record] = [Buffer.alloc(grainBytes), Buffer.alloc(2 * grainBytes)]
   let [nextOffset, isComplete] = [0, !hasFooter]
-  for (;;) {
-    const record = spareRecords.pop() ?? Buffer.allocUnsafe(2 * grainBytes)
+  for (let records = 1; ; records++) {
+    if (records % RECORDS_PER_TURN === 0) await nextTurn()
     await reader.fill(record.subarray(0, SECTOR))
-    const [position, length] = [sectorsAt(record, 0), record.readUInt32LE(8)]
-    if (length === 0) {
+    const [offset, compressedBytes] = [sectorsAt(record, 0), record.readUInt32LE(8)]
+    if (compressedBytes === 0) {
       const marker = record.readUInt32LE(12)
       if (marker === MARKER.end) break
       if (marker > MARKER.progress) throw damaged(`it has the unknown marker ${marker}`)
       isComplete ||= marker === MARKER.footer
-      spareRecords.push(record)
-      // A marker has the length of its metadata in place of a position.
-      await reader.read(position)
+      // A marker has the length of its metadata in place of an offset.
+      await reader.read(offset)
       continue
     }
-    const end = GRAIN_HEADER + length
-    if (end > record.length || position < nextOffset || position >= sizeBytes)
-      throw damaged(`a grain of ${length} bytes at byte ${position} is out of place`)
+    const end = GRAIN_HEADER + compressedBytes
+    if (end > record.length || offset < nextOffset || offset >= sizeBytes)
+      throw damaged(`a grain of ${compressedBytes} bytes at byte ${offset} is out of place`)
     await reader.fill(record.subarray(SECTOR, Math.ceil(end / SECTOR) * SECTOR))
-    queue.push({ offset: position, record, grain: decompress(record.subarray(GRAIN_HEADER, end), grainBytes) })
-    nextOffset = position + grainBytes
-    if (queue.length >= GRAINS_AHEAD) yield* drain(GRAINS_AHEAD / 2)
+    const length = Math.min(grainBytes, sizeBytes - offset)
+    const data = decompress(record.subarray(GRAIN_HEADER, end), grainBytes)?.subarray(0, length)
+    if (data?.length !== length) throw damaged(`the data at byte ${offset} cannot be decompressed`)
+    if (data.compare(zeros, 0, length) !== 0) yield { offset, data }
+    free(data)
+    nextOffset = offset + grainBytes
   }
   // The end marker is a sector of zeros, which is also what damage looks like.
   if (!isComplete) throw damaged('its footer is missing')
-  yield* drain(0)
 }
