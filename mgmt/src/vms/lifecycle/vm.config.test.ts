@@ -233,7 +233,8 @@ describe('a config that was read', () => {
     const vm = await create(full())
     await api.completed(api.send('DELETE', `/vms/${vm.id}?deleteVolumes=false`))
     const again = await create({ ...vm.config, protected: true })
-    const withoutId = ({ id: _, ...device }: { id: string }) => device
+    // The serial number of a disk follows from its id.
+    const withoutId = ({ id: _, serial: __, ...device }: { id: string; serial?: string | undefined }) => device
     const comparable = ({ config: { generationId: _, disks, nics, cloudInit, ...config } }: Vm) => ({
       ...config,
       devices: [...disks, ...nics].map(withoutId),
