@@ -37,6 +37,7 @@ const TAGS = {
   updates: 'Updates and system extensions of a host',
   uploads: 'Resumable uploads of images and VM archives',
   vms: 'Virtual machines, with their devices, consoles, snapshots and folders',
+  vmware: 'Imports from vCenter and ESXi: sources, assessments and waves',
   volumes: 'Virtual disks',
 }
 
