@@ -4,7 +4,7 @@ import { kindRestorer } from '../core/restore/kind-restorer.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
 import { run as filter } from '../system/network/nft.ts'
 import { affinityRoutes } from './affinity/affinity.routes.ts'
-import { createAffinityService } from './affinity/affinity.service.ts'
+import { type AffinityService, createAffinityService } from './affinity/affinity.service.ts'
 import { adaptAffinityRule } from './affinity/restore.rules.ts'
 import { BalancingConfig } from './balancing/balancing.schema.ts'
 import { balancing } from './balancing/index.ts'
@@ -53,6 +53,7 @@ export function clusterFeature(
 ): Feature<
   ClusterService &
     NeighbourPort & {
+      readonly affinity: AffinityService
       readonly joining: JoinService
       readonly peers: Peers
       readonly keys: RotationService

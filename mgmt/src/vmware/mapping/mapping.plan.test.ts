@@ -63,7 +63,7 @@ it('a VM follows the mapping, and is blocked by what it lacks', () => {
     disks: [{ key: 2000, poolId: undefined }],
     blockers: [],
   })
-  const nics = [{ id: '', networkId: '', mac, model: 'virtio' as const }]
+  const nics = [{ mac }]
   const local = localVms([{ id: 'x', name: web.name, config: { nics } }])
   expect(mapVm(web, { ...mapping, disks: [] }, { ...site, networks: [] }, local)).toMatchObject({
     plan: { name: `${web.name}-vm-101` },

@@ -2,7 +2,7 @@ import { nameFrom } from '../../vms/import/name.rules.ts'
 import { type ImportPlan, planSource } from '../../vms/import/plan.rules.ts'
 import type { Owners } from '../../vms/import/report.rules.ts'
 import type { SourceVm } from '../../vms/import/source.rules.ts'
-import type { VmConfig } from '../../vms/vm.schema.ts'
+import type { Vm } from '../../vms/vm.schema.ts'
 import { whySkipped } from '../assessment/findings.rules.ts'
 import { sourceVmOf } from '../inventory.rules.ts'
 import type { InventoryVm } from '../inventory.schema.ts'
@@ -15,7 +15,9 @@ export interface LocalVms extends Owners {
   copyOf(source: SourceVm): Named | undefined
 }
 
-export function localVms(vms: readonly (Named & { config: Pick<VmConfig, 'nics' | 'biosUuid'> })[]): LocalVms {
+export function localVms(
+  vms: readonly (Named & { config: Pick<Vm['config'], 'biosUuid'> & { nics: { mac: string }[] } })[],
+): LocalVms {
   const names = new Set(vms.map(({ name }) => name.toLowerCase()))
   const byMac = new Map(vms.flatMap(vm => vm.config.nics.map(({ mac }) => [mac, vm] as const)))
   const byUuid = new Map(vms.map(vm => [vm.config.biosUuid ?? vm.id, vm]))

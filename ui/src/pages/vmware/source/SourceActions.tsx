@@ -25,7 +25,7 @@ export function SourceActions({
   const go = useNavigateTo()
   const refresh = useAction({
     title: `Read the inventory of ${name}`,
-    run: () => api('GET', '/vmware-sources/{id}/assessment', { params, query: { refresh: 'true' } }),
+    run: () => api('GET', '/vmware-sources/{id}/assessment', { params, query: { refresh: true } }),
     refresh: [sourceKey(id)],
   })
   const check = useAction({
