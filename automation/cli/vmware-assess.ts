@@ -21,6 +21,9 @@ import { print } from './terminal.ts'
 
 type Result = { summary: VmwareAssessment; vms: readonly AssessedVm[] }
 
+/** The response waits for the whole inventory. */
+const INVENTORY_MS = 15 * 60_000
+
 const FLAGS: readonly [keyof Assumptions, string][] = [
   ['hosts', '--hosts <number>'],
   ['hostThreads', '--host-threads <number>'],
@@ -55,7 +58,10 @@ async function ofExport(session: Session, paths: string[], assumptions: Assumpti
 
 async function ofSource({ client }: Session, source: string, assumptions: Assumptions): Promise<Result> {
   const path = `/vmware-sources/${segment(source)}`
-  const summary = await client.get<VmwareAssessment>(`${path}/assessment`, { query: { ...assumptions, refresh: true } })
+  const summary = await client.get<VmwareAssessment>(`${path}/assessment`, {
+    query: { ...assumptions, refresh: true },
+    silenceMs: INVENTORY_MS,
+  })
   return { summary, vms: await client.list<AssessedVm>(`${path}/vms`) }
 }
 

@@ -10,6 +10,8 @@ export interface Field {
   default?: unknown
   required?: true
   list?: true
+  /** An object with any keys, which can be given as `key=value` once for each. */
+  pairs?: true
   /** Only read from a file or a prompt, because other users can see arguments. */
   secret?: true
   /** Can also be read from a file. */
@@ -81,6 +83,7 @@ export function fieldsOf(document: ApiDocument, properties: Property[], parents:
       reference,
       ...(required && { required }),
       ...(list && { list }),
+      ...(first.type === 'object' && type === 'json' && { pairs: true }),
       ...((variants.some(each => each.writeOnly) || SECRET_NAME.test(name)) && { secret: true }),
       ...(type === 'text' && (items[0]?.maxLength ?? 0) >= LONG_TEXT && { long: true }),
       ...(unit && { unit }),

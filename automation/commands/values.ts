@@ -75,6 +75,8 @@ function parseItem(field: Field, text: string): unknown {
 
 /** `texts` has one entry for each time that the option was given. */
 export function parseValue(field: Field, texts: string[]): unknown {
+  if (field.pairs && texts.every(text => /^[^{].*=/.test(text)))
+    return Object.fromEntries(texts.map(text => text.split(/=(?=[^=]*$)/)))
   if (!field.list) return parseItem(field, texts.at(-1) ?? '')
   const hasOwnCommas = field.long || field.type === 'object' || field.type === 'json'
   return texts.flatMap(text => {
