@@ -14,6 +14,8 @@ export default defineConfig({
   base: '/',
   plugins: [docs(), react(), tailwindcss(), bundledFiles(), notices(), downloads(), precompress()],
   worker: { plugins: () => [bundledFiles()] },
+  // Only a worker imports it. Found that late, it would reload the page while a file is being read.
+  optimizeDeps: { include: ['fflate/browser'] },
   server: {
     port: 5173,
     proxy: { '/api': { target: service, secure: false, ws: true, changeOrigin: true } },

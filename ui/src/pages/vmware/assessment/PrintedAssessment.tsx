@@ -25,7 +25,7 @@ type Props = { name: string; summary: VmwareAssessment; vms: readonly AssessedVm
 export function PrintedAssessment({ name, summary, vms }: Props) {
   if (!useIsPrinting()) return null
   return createPortal(
-    <article className="printed">
+    <article className="printed [&_section]:break-inside-avoid">
       <h1 className="mb-2 text-xl font-semibold">Assessment of {name}</h1>
       <Summary summary={summary} />
       <table className="mt-6 w-full text-left text-xs">

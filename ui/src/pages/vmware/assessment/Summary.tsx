@@ -17,16 +17,13 @@ function Fit({ fit: { title, status, unit, needed, available, message } }: { fit
   const format = unit === 'bytes' ? formatBytes : String
   const from = (wanted: VmwareFit['status']) => (status === wanted ? 0 : Number.POSITIVE_INFINITY)
   return (
-    <div className="flex flex-col gap-1">
-      <Meter
-        label={title}
-        value={needed / Math.max(1, available)}
-        detail={`${format(needed)} of ${format(available)}`}
-        warnAt={from('warning')}
-        badAt={from('failed')}
-      />
-      <p className={status === 'failed' ? 'text-xs text-bad' : 'text-xs text-ink-3'}>{message}</p>
-    </div>
+    <Meter
+      label={title}
+      value={needed / Math.max(1, available)}
+      detail={`${format(needed)} of ${format(available)}. ${message}`}
+      warnAt={from('warning')}
+      badAt={from('failed')}
+    />
   )
 }
 

@@ -87,7 +87,7 @@ export function SourceDialog({ existing, onClose }: { existing?: Tagged<VmwareSo
       onClose={onClose}
     >
       <div className="grid gap-4 sm:grid-cols-2">
-        <Field label="Address" hint="Of vCenter, or of an ESXi host without one" error={errors.address}>
+        <Field label="Address" hint="vCenter, or a standalone ESXi host" error={errors.address}>
           <Input value={address} placeholder="vcenter.example.org" onChange={event => setAddress(event.target.value)} />
         </Field>
         <Field label="Name" hint="By default, its address" error={errors.name}>
@@ -116,6 +116,7 @@ export function SourceDialog({ existing, onClose }: { existing?: Tagged<VmwareSo
           error={Object.entries(errors).find(([field]) => field.startsWith('hostAddresses'))?.[1]}
         >
           <TextArea
+            rows={2}
             mono
             value={hosts}
             placeholder="esx01.example.org 192.0.2.11"
@@ -128,8 +129,9 @@ export function SourceDialog({ existing, onClose }: { existing?: Tagged<VmwareSo
           {existing && <Notice tone="warn">This is not the certificate that was accepted before.</Notice>}
           <PropertiesTable items={propertiesOf(certificate)} />
           <Checkbox
+            autoFocus
             label="Accept this certificate"
-            hint="Compare a fingerprint with the one on the console of the server. The password is only sent to this certificate."
+            hint="Compare a fingerprint with the one on the console of the server. Only a server with this certificate gets the password."
             checked={accepted === certificate.fingerprint}
             onChange={isChecked => setAccepted(isChecked ? certificate.fingerprint : undefined)}
           />
