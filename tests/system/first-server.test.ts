@@ -1,94 +1,11 @@
-import { execFileSync } from 'node:child_process'
-import { copyFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { ensureIso } from '../../image/iso.ts'
-import type { Appliance } from '../../image/qemu/appliance.ts'
-import type { Hardware } from '../../image/qemu/arguments.ts'
-import { findFirmware } from '../../image/qemu/firmware.ts'
-import { ApiClient } from '../lib/api.ts'
-import { raisePriority } from '../lib/priority.ts'
-import { HOST_NAME, PASSWORD, StageContext } from './context.ts'
-import { pressAt, waitForDisplay } from './display.ts'
-import { EmulatedMachine } from './emulated-machine.ts'
-import { machineDirectory } from './machine.ts'
-import { answerMedium, fromMedium } from './medium-install.ts'
+import { describe } from 'vitest'
+import { installFactoryServer } from './factory-server.ts'
+import { largeSectorsStage } from './stages/large-sectors.ts'
+import { selfTestStage } from './stages/self-test.ts'
 import { shimStage } from './stages/shim.ts'
 import { workaroundsStage } from './stages/workarounds.ts'
-import { softwareTpm } from './tpm.ts'
-
-const NAME = 'first-server'
-const STEP_MS = 1_800_000
-/** The firmware has no driver for pvscsi, so that controller holds only the answer file. */
-const hardware: Hardware = { disk: 'sata', networkAdapter: 'vmxnet3', serialPort: 'none' }
-const ANSWERS = `version: 1
-hostName: ${HOST_NAME}
-administrator: { password: ${PASSWORD} }
-encryption: { mode: tpm }
-after: power-off
-`
-
-/** The steps of docs/secure-boot.md. */
-async function enrolCertificate(appliance: Appliance): Promise<void> {
-  await pressAt(appliance, 'Verification failed', 'ret')
-  await pressAt(appliance, 'Press any key to perform MOK management', 'spc')
-  await pressAt(appliance, 'Enroll key from disk', 'down', 'ret')
-  await pressAt(appliance, 'The selected key will be enrolled', 'ret')
-  await pressAt(appliance, 'LimiQuantix.cer', 'down', 'down', 'ret')
-  await pressAt(appliance, '[Enroll MOK]', 'down', 'ret')
-  await pressAt(appliance, 'Enroll the key(s)?', 'down', 'ret')
-  await pressAt(appliance, 'Perform MOK management', 'ret')
-}
 
 describe("a server with Microsoft's keys and no serial port", () => {
-  const context = new StageContext()
-  let machine: EmulatedMachine | undefined
-  let dir: string
-  let disk: string
-
-  const devices = () => [
-    ...softwareTpm(join(dir, 'tpm')),
-    // It has an option ROM, and comes after the uplink.
-    ...['-device', 'e1000e,addr=9'],
-    ...['-drive', `if=none,id=spare,format=qcow2,file=${join(dir, 'spare.qcow2')}`],
-    ...['-device', 'nvme,drive=spare,serial=SPARE-4KN,logical_block_size=4096,physical_block_size=4096'],
-  ]
-
-  beforeAll(async () => {
-    await ensureIso()
-    dir = await machineDirectory(NAME)
-    disk = join(dir, 'disk.qcow2')
-    for (const file of [disk, join(dir, 'spare.qcow2')])
-      execFileSync('qemu-img', ['create', '-f', 'qcow2', file, '16G'])
-    await copyFile(findFirmware().vars.replace(/fd$/, 'ms.fd'), join(dir, 'uefi-vars.fd'))
-  }, STEP_MS)
-  afterEach(async ({ task }) => {
-    if (task.result?.state === 'fail') await machine?.saveArtifacts()
-  })
-  afterAll(() => machine?.off())
-
-  it('boots the ISO after one enrolment, and names a controller without a driver', { timeout: STEP_MS }, async () => {
-    const answers = ['-device', 'pvscsi', ...(await answerMedium(dir, ANSWERS, 'answers.yaml', 'scsi-hd'))]
-    const install = async (appliance: Appliance) => {
-      raisePriority(appliance.pid)
-      await enrolCertificate(appliance)
-      await pressAt(appliance, 'Install with safe settings', 'end', 'ret')
-      await waitForDisplay(appliance, '[8086:10d3] at 0000:00:09.0 has no driver')
-    }
-    const kernelArguments = ['modprobe.blacklist=e1000e']
-    await fromMedium(NAME, disk, dir, [...devices(), ...answers], install, { as: 'usb', hardware, kernelArguments })
-  })
-
-  it('boots from its disk, with the safe settings of its installation', { timeout: STEP_MS }, async () => {
-    machine = await EmulatedMachine.boot(NAME, { disk, hardware, extraArgs: devices(), hasPriority: true })
-    context.machine = machine
-    context.api = await ApiClient.connect(machine.url, machine.fingerprint)
-    await context.api.login(PASSWORD)
-    expect(await context.run('cat /proc/cmdline')).toContain('nomodeset')
-    expect(await context.run('/usr/lib/limiquantix/consoles list')).toBe('tty1')
-    expect(await context.run('systemctl list-units --failed --plain --no-legend')).toBe('')
-  })
-
-  shimStage(context)
-  workaroundsStage(context)
+  const context = installFactoryServer('first-server')
+  for (const stage of [shimStage, selfTestStage, workaroundsStage, largeSectorsStage]) stage(context)
 })

@@ -17,18 +17,18 @@ echo $own`
 /** What a version without shim leaves on the ESP. */
 const OVERWRITE_DEFAULT_PATH = 'cp EFI/systemd/systemd-bootx64.efi EFI/BOOT/BOOTX64.EFI'
 
+const expectVerified = async (context: StageContext) =>
+  expect(await context.api.get<HostSecurity>(`${await hostPath(context)}/security`)).toMatchObject({
+    secureBoot: 'on',
+    system: { state: 'verified', shim: 'enrolled', enrolled: false },
+    tpmBinding: 'working',
+  })
+
 /** A host with factory Secure Boot, disks that its TPM unlocks, and an option ROM in slot 9. */
 export function shimStage(context: StageContext): void {
   describe('through shim', () => {
-    const expectVerified = async () =>
-      expect(await context.api.get<HostSecurity>(`${await hostPath(context)}/security`)).toMatchObject({
-        secureBoot: 'on',
-        system: { state: 'verified', shim: 'enrolled', enrolled: false },
-        tpmBinding: 'working',
-      })
-
     it('is verified and locked down, and its TPM unlocks the disks', async () => {
-      await expectVerified()
+      await expectVerified(context)
       expect(await context.run('cat /sys/kernel/security/lockdown')).toContain('[integrity]')
     })
 
@@ -39,7 +39,11 @@ export function shimStage(context: StageContext): void {
         body: { message: expect.stringContaining('PciRoot(0x0)/Pci(0x9,0x0)') },
       })
     })
+  })
+}
 
+export function shimRollbackStage(context: StageContext): void {
+  describe('with a kernel on trial', () => {
     it('falls back from a modified kernel, confirms the signed one, and still unlocks its disks', async () => {
       const own = await context.run(onEsp(`${OVERWRITE_DEFAULT_PATH}; ${STAGE_KERNELS}`), TASK_MS)
       await rebooted(context, await requestReboot(context))
@@ -48,7 +52,7 @@ export function shimStage(context: StageContext): void {
         deadlineMs: 300_000,
         everyMs: 5_000,
       })
-      await expectVerified()
+      await expectVerified(context)
       expect(await context.run(onEsp('echo EFI/Linux/*'))).toBe(`EFI/Linux/${own}.efi EFI/Linux/limiquantix_9+0-1.efi`)
       await context.run(onEsp('cmp EFI/BOOT/BOOTX64.EFI /usr/lib/shim/shimx64.efi.signed; rm EFI/Linux/*+0-1.efi'))
     }, 1_200_000)
