@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createWebSocketStream } from 'ws'
-import { enterScreen } from '../../../mgmt/src/vms/console/viewer/rfb.ts'
+import { enterScreen, shareScreen } from '../../../mgmt/src/vms/console/viewer/rfb.ts'
 import type { Vm } from '../../../ui/src/api/types.ts'
 import type { Client } from '../../client/client.ts'
 import { UsageError } from '../../commands/values.ts'
@@ -36,11 +36,16 @@ async function openScreen(client: Client, vm: Vm) {
 /** Connects a viewer with the screen until either of them ends. */
 async function relay(client: Client, vm: Vm, viewer: Socket): Promise<void> {
   const left = new Promise(resolve => viewer.once('close', resolve))
+  const { stream, closed, close } = await openScreen(client, vm).catch(error => {
+    viewer.destroy()
+    throw error
+  })
   try {
-    const { stream, closed, close } = await openScreen(client, vm)
+    await shareScreen(viewer, stream, AbortSignal.timeout(LOGIN_MS))
     stream.pipe(viewer).pipe(stream, { end: false })
-    await Promise.race([left, closed.then(() => say(`${vm.name} has closed its console.`))]).finally(close)
+    await Promise.race([left, closed.then(() => say(`${vm.name} has closed its console.`))])
   } finally {
+    close()
     viewer.destroy()
   }
 }

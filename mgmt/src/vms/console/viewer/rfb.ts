@@ -3,6 +3,7 @@ import type { Duplex } from 'node:stream'
 
 export const VERSION = 'RFB 003.008\n'
 const NO_PASSWORD = 1
+const SHARED = 1
 
 export const u32 = (value: number): Buffer => {
   const bytes = Buffer.alloc(4)
@@ -44,4 +45,10 @@ export async function enterScreen(screen: Duplex, signal: AbortSignal): Promise<
   if (!types.includes(NO_PASSWORD)) throw new Error('the screen asks for a password')
   screen.write(Buffer.from([NO_PASSWORD]))
   await expectBytes(screen, u32(0), signal)
+}
+
+/** Replaces a viewer's first message after its login. Most ask for exclusive access, for which QEMU disconnects them. */
+export async function shareScreen(viewer: Duplex, screen: Duplex, signal: AbortSignal): Promise<void> {
+  await take(viewer, 1, signal)
+  screen.write(Buffer.from([SHARED]))
 }

@@ -10,7 +10,7 @@ import { repeatEvery } from '../../../core/lib/repeat.ts'
 import { type Holder, SYSTEM } from '../../../core/shares/share.rules.ts'
 import { createShares, type Release } from '../../../core/shares/shares.ts'
 import type { IdentityPort } from '../../../host/certificate/certificate.port.ts'
-import { enterScreen } from './rfb.ts'
+import { enterScreen, shareScreen } from './rfb.ts'
 import { readLogin, sendResult } from './vencrypt.ts'
 
 /** The usual port of VNC. */
@@ -99,6 +99,7 @@ export function createViewers(
     try {
       await enterScreen(screen, deadline)
       sendResult(secured)
+      await shareScreen(secured, screen, deadline)
       await pipeline(secured, screen, secured)
     } finally {
       screen.destroy()
