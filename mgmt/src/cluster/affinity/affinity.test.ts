@@ -62,3 +62,10 @@ test('new, moved and started VMs follow the rules', async () => {
     expect.stringMatching(/the rule "Web servers" keeps them apart/),
   ])
 })
+
+test('VMs that are created at the same time are kept apart', async () => {
+  await t.send('POST', PATH, { name: 'Nodes', type: 'apart', strength: 'must', tags: ['node'] })
+  const ids = await Promise.all(['node-1', 'node-2'].map(name => t.vm(name, { tags: ['node'] })))
+  const states = await Promise.all(ids.map(id => t.stateOf(id)))
+  expect(states.map(({ hostName }) => hostName).sort()).toEqual(['alpha', 'bravo'])
+})

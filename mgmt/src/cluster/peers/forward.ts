@@ -6,6 +6,7 @@ import { refusedOnWitness } from '../../core/api/roles.ts'
 import { type ServedBy, servedBy } from '../../core/api/serving.rules.ts'
 import { forwardedBy } from '../../core/http/forwarded.ts'
 import { allHosts, chooseForVm, type OwnLists } from '../placement/placement.ts'
+import { placementTurns } from '../placement/placement.turns.ts'
 import { type Choice, namedHost, parseBody, readBody, replay } from './chosen.ts'
 import type { PeerClient } from './client.ts'
 import { resourceElsewhere } from './elsewhere.ts'
@@ -130,6 +131,7 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
   const namesHost = ({ query }: FastifyRequest) => typeof query === 'object' && query !== null && 'hostId' in query
 
   const all = allHosts(own, others)
+  const waitForTurn = placementTurns(core.store)
 
   app.decorateRequest('placedBecause', undefined)
   app.addHook('onRequest', (request, reply, done) => {
@@ -154,6 +156,7 @@ export function forwardRequests(app: FastifyInstance, forwarding: Forwarding): v
       const named = hostId === undefined ? await namedHost(wanted, request.query, owners) : { hostId }
       if (named !== undefined && core.roles.isWitness(named.hostId)) throw refusedOnWitness(client.nameOf(named.hostId))
       const standInId = standIn()
+      if (isVm) await waitForTurn(wanted, reply.raw)
       const placed = named ?? (isVm ? await chooseForVm(wanted, core.store, all) : undefined)
       const choice: Choice | undefined = placed ?? (standInId === undefined ? undefined : { hostId: standInId })
       request.placedBecause = choice?.because
