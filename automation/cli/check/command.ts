@@ -21,12 +21,6 @@ interface Options {
 const SUBJECTS = ['alerts', 'hosts', 'pools', 'backups', 'vms'] as const
 type Subject = (typeof SUBJECTS)[number]
 
-/** Every host has a pool named `local`, so pools that are not shared get the name of their host. */
-function withHostName(pool: Pool, hosts: Host[]): Pool {
-  const host = pool.config.shared ? undefined : hosts.find(({ id }) => id === pool.config.hostId)
-  return host ? { ...pool, name: `${host.name}/${pool.name}` } : pool
-}
-
 async function examine(subject: Subject, names: string[], options: Options): Promise<Report> {
   if (subject !== 'pools' && (options.warning ?? options.critical) !== undefined)
     throw new Error('--warning and --critical only apply to pools.')
@@ -42,11 +36,8 @@ async function examine(subject: Subject, names: string[], options: Options): Pro
     }
     case 'hosts':
       return checkHosts(await read<Host>('/hosts'), await client.get('/cluster'))
-    case 'pools': {
-      const hosts = await client.list<Host>('/hosts')
-      const pools = (await read<Pool>('/pools')).map(pool => withHostName(pool, hosts))
-      return checkPools(pools, options)
-    }
+    case 'pools':
+      return checkPools(await read<Pool>('/pools'), options)
     case 'backups': {
       const ids = areNamed ? (await read<Vm>('/vms')).map(({ id }) => id) : undefined
       const all = await client.list<BackupCoverage>('/backups/coverage')

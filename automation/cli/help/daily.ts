@@ -105,7 +105,7 @@ export const DAILY: Record<string, ShortHelp> = {
       'shut-down': 'shut the VM down and start it on the target, instead of migrating live',
       'no-wait': true,
     },
-    examples: ['web bravo', 'web db bravo --pool local', 'web'],
+    examples: ['web bravo', 'web db bravo --pool local-bravo', 'web'],
   },
   'vm back-up': {
     summary: 'Back up VMs now; these backups are kept until you delete them',
