@@ -287,8 +287,8 @@ describe('the provider', { timeout: 300_000 }, () => {
     expect(await tofu.failure(APPLY, env)).toContain(`import it with the id ${id}`)
     await api.change('PATCH', `/api/v1/vms/${id}`, { description: '' })
     configure('import {\nprovider = limiquantix\nto = limiquantix_vm.found\nid = "1.web"\n}')
-    expect((await tofu.run(TOFU, [...PLAN, '-generate-config-out=found.tf'])).output).toContain(
-      '1 to import, 0 to add, 0 to change',
+    expect((await tofu.run(TOFU, [...PLAN, '-generate-config-out=found.tf'])).output).toMatch(
+      /1 to import, 0 to add, 0 to change.*Remove host_id/,
     )
   })
 })
