@@ -9,6 +9,7 @@ import { HOST_NAME, StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { ProtectedVms, processOf } from '../system/protected-vms.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
+import { tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 onContainers('a cluster with high availability on a UPS', { name: 'ups' }, hosts => {
@@ -45,6 +46,8 @@ onContainers('a cluster with high availability on a UPS', { name: 'ups' }, hosts
   })
 
   it('shuts the VMs down in order across hosts, and only then powers the hosts off', async () => {
+    // The last host has no quorum, so its service may wait for the cluster until its own time limit for stopping.
+    tolerate(/limiquantixd\.service: Failed with result 'exit-code'/)
     // Its guest ignores the power button until the test lets it continue.
     using serial = await guestConsole(
       Object.assign(new StageContext(), { api: hosts.api, machine: hosts.machineOf(BRAVO) }),

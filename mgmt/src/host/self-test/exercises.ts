@@ -75,11 +75,12 @@ export async function checkWindows(run: Run): Promise<Verdict> {
 
 /** The other guests have the default model: `cluster` in a cluster, otherwise `host`. */
 export async function checkCpuModels(run: Run): Promise<Verdict> {
-  const { level: hostLevel = 1 } = run.host.state.cpu
+  const { cpu, hardwareVirtualisation } = run.host.state
+  // QEMU cannot emulate the model for x86-64-v3, which has a TSC deadline timer.
+  const hostLevel = hardwareVirtualisation ? (cpu.level ?? 1) : 2
   const models = new Map<NonNullable<VmCreate['cpuModel']>, number>()
   for (const level of [2, 3] as const) if (level <= hostLevel) models.set(`x86-64-v${level}`, level)
-  if (run.host.state.virtualisation === 'hardware' && run.ports.peers.hostIds().length > 1)
-    models.set('host', hostLevel)
+  if (hardwareVirtualisation && run.ports.peers.hostIds().length > 1) models.set('host', hostLevel)
   if (models.size === 0) return skipped('This CPU supports no baseline model.')
   for (const [cpuModel, level] of models) {
     const found = await bootTestVm(run, { firmware: 'bios', cpuModel })

@@ -124,7 +124,7 @@ function sensors({ bmcSensors }: Machine): Verdict {
     )
   if (bmcSensors.length === 0) return skipped('The host has no BMC with sensors.')
   const faulty = bmcSensors.filter(({ status }) => status !== 'ok')
-  if (faulty.length === 0) return passed(`All ${bmcSensors.length} sensors are normal.`)
+  if (faulty.length === 0) return passed('All sensors are normal.')
   const verdict = faulty.some(({ status }) => status === 'critical') ? failed : warning
   return verdict(
     `${faulty.map(({ name, reading }) => `${name}: ${reading}`).join('; ')}.`,

@@ -37,6 +37,12 @@ const DATA = [
   'high-availability',
   'alerts',
   'proxy',
+  'self-test',
+  'ups',
+  'kernel',
+  'interface-tuning',
+  'vmware-sources',
+  'import-waves',
 ]
 const FILES = bundlePlan(Object.fromEntries(DATA.map(name => [name, () => undefined]))).map(({ file }) => file)
 
