@@ -51,7 +51,7 @@ export function planRules(input: MappingInput): { item: VmwareMapping['rules'][n
     return {
       item: {
         ...shown,
-        status: before ? 'mapped' : 'proposed',
+        status: before && vmRefs.every(id => withId(before.members, id)) ? 'mapped' : 'proposed',
         choice: hostIds.join() || null,
         target: created?.name ?? name,
         note: created ? null : 'It is created when its VMs arrive.',
@@ -68,4 +68,22 @@ export function planRules(input: MappingInput): { item: VmwareMapping['rules'][n
       },
     }
   })
+}
+
+/**
+ * A member that has arrived stays, even if VMware no longer has it. A rule that is no longer mapped loses its members, but
+ * remembers its affinity rule, so that mapping it again creates no second one.
+ */
+export function rulesToStore(
+  planned: readonly MappedRule[],
+  before: readonly MappedRule[],
+  copyOf: (vmRef: string) => string | undefined,
+): MappedRule[] {
+  const mapped = planned.map(rule => {
+    const arrived = withId(before, rule.id)?.members.filter(({ vmId }) => vmId !== null) ?? []
+    const others = rule.members.filter(({ id }) => !withId(arrived, id))
+    return { ...rule, members: [...arrived, ...others.map(({ id }) => ({ id, vmId: copyOf(id) ?? null }))] }
+  })
+  const dropped = before.filter(({ id, ruleId }) => ruleId !== null && !withId(planned, id))
+  return [...mapped, ...dropped.map(rule => ({ ...rule, members: [], hostIds: [] }))]
 }

@@ -47,7 +47,8 @@ it('a host rule that is mapped late gets the VMs that are here already, and foll
   const { items } = (await t.send('GET', '/vmware-sources/old/vms?exactName=shop-db')).body
   expect(items).toMatchObject([{ status: 'imported', vmId }])
   for (const [index, name] of ['alpha', 'bravo'].entries()) {
-    await apply({ ruleHosts: { 'Licensed hosts': name } })
+    await apply({ keepRules: false })
+    await apply({ keepRules: true, ruleHosts: { 'Licensed hosts': name } })
     const config = { type: 'hosts', strength: 'must', vmIds: [vmId], hostIds: [t.hosts[index]?.deps.core.hostId] }
     expect((await rules()).slice(1)).toMatchObject([{ config }])
   }

@@ -13,6 +13,7 @@ import { sourceVmOf } from '../inventory.rules.ts'
 import type { InventoryVm } from '../inventory.schema.ts'
 import { sourceKind } from '../sources/source.kind.ts'
 import type { SourceService } from '../sources/source.service.ts'
+import { rulesToStore } from './drs.rules.ts'
 import { mappingRecord } from './mapping.kind.ts'
 import { type MappingPlan, planMapping, viewOf } from './mapping.plan.ts'
 import { type MappingInput, NO_MAPPING, type Site, withId } from './mapping.rules.ts'
@@ -68,7 +69,7 @@ export function createMappingService(
   const fillRules = async (sourceId: string, rules: readonly MappedRule[], before = rules): Promise<string[]> => {
     const vmIds = new Set(await readKind(core.store, vmKind).ids())
     const failures: string[] = []
-    for (const rule of rules) {
+    for (const rule of rules.filter(({ members }) => members.length > 0)) {
       const newHostIds = withId(before, rule.id)?.hostIds.join() === rule.hostIds.join() ? undefined : rule.hostIds
       try {
         const ruleId = await fillRule(ports.mappingTargets, rule, id => vmIds.has(id), newHostIds)
@@ -86,13 +87,10 @@ export function createMappingService(
     const { failures, ...created } = await createMissing(plan, input.site, ports.mappingTargets, task)
     const local = localVms((await ports.placement.allVms()).filter(({ state }) => state.phase !== 'creating'))
     const vms = new Map(input.inventory.vms.map(vm => [vm.ref, vm]))
-    const withArrivals = (rule: MappedRule, before: MappedRule | undefined): MappedRule => ({
-      ...rule,
-      members: rule.members.map(({ id }) => {
-        const vm = vms.get(id)
-        return { id, vmId: withId(before?.members ?? [], id)?.vmId ?? (vm && local.copyOf(sourceVmOf(vm))?.id) ?? null }
-      }),
-    })
+    const copyOf = (vmRef: string) => {
+      const vm = vms.get(vmRef)
+      return vm && local.copyOf(sourceVmOf(vm))?.id
+    }
     const rules = plan.options.keepRules ? plan.rules.flatMap(({ entry }) => entry ?? []) : []
     await sources.store.require(sourceId)
     await records.change(sourceId, record => {
@@ -104,7 +102,7 @@ export function createMappingService(
         portGroups: [...created.portGroups, ...before.portGroups.filter(({ id }) => !withId(created.portGroups, id))],
         datastores: poolsOf(plan.datastores, before.datastores),
         disks: poolsOf(plan.disks, before.disks),
-        rules: rules.map(rule => withArrivals(rule, withId(before.rules, rule.id))),
+        rules: rulesToStore(rules, before.rules, copyOf),
         ambiguousNames: ambiguousNamesIn(input.inventory.vms),
       }
     })
