@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { demoInventory } from '../../mgmt/src/vmware/sources/estate.sim.ts'
 import { csvOf, rvtoolsSheets, workbookOf, workbookParts, zipOf } from '../../tests/lib/vmware/rvtools.ts'
@@ -72,12 +73,13 @@ it('does not guess to which of two namesakes a disk belongs', async () => {
   expect(estate.notChecked).toContain('vDisk of VMs that cannot be told apart: x.')
 })
 
-const huge = Buffer.from(workbook)
-huge.writeUInt32LE(2 ** 30, huge.indexOf('PK\x01\x02') + 24)
+/** It declares 401 MiB, which this much compressed data could hold. */
+const huge = zipOf({ 'a.csv': randomBytes(500_000).toString('base64') })
+huge.writeUInt32LE(401 * 2 ** 20, huge.lastIndexOf('PK\x01\x02') + 24)
 
 it.each([
   [{ 'a.xlsx': workbook.subarray(0, -200) }, 'a.xlsx is damaged or truncated'],
-  [{ 'a.xlsx': huge }, 'more than 400 MiB'],
+  [{ 'a.zip': huge }, 'more than 400 MiB'],
   [{ 'a.xls': Buffer.from('d0cf11e0a1b11ae1', 'hex') }, 'Save it as .xlsx'],
   [{ 'a.ods': zipOf({ 'content.xml': '' }) }, 'Save it as .xlsx'],
   [{ 'a.xlsx': workbook, 'b.xlsx': workbook }, 'is listed twice'],
