@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util'
 import { inRepo } from '../lib/paths.ts'
 import { benchApi } from './api.ts'
 import { benchAppliance } from './appliance.ts'
+import { benchAssessment } from './assessment.ts'
 import { benchBackups } from './backups.ts'
 import { benchCeph } from './ceph.ts'
 import { benchCluster } from './cluster.ts'
@@ -44,6 +45,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   vms: benchManyVms,
   terraform: benchTerraform,
   notifications: benchNotifications,
+  assessment: benchAssessment,
   store: benchStore,
   appliance: benchAppliance,
   starts: benchPairs,
