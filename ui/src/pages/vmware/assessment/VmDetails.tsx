@@ -21,7 +21,8 @@ const WindowsScript = () => (
     first start here. It needs Windows 8.1, Server 2012 R2 or later.
     <span className="mt-2 block">
       <a href={apiUrl('/vmware-windows-script')} download className={buttonClass()}>
-        <Download /> Download script
+        <Download />
+        Download script
       </a>
     </span>
   </Notice>
