@@ -17,5 +17,7 @@ export const GUESTS = {
   hardware: inRepo('build/guests/hardware.iso'),
   installer: inRepo('build/guests/installer.iso'),
   fileSystems: inRepo('build/guests/file-systems.qcow2'),
+  anyKey: inRepo('build/guests/any-key.iso'),
+  signed2023: inRepo('build/guests/signed-2023.iso'),
   grubRescue: inRepo('build/guests/grub-rescue.iso'),
 }

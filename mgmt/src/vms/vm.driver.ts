@@ -3,13 +3,11 @@ import type { Pace } from '../core/lib/pace.ts'
 import type { PortVlan } from '../network/vlan.rules.ts'
 import type { DiskFile } from '../storage/storage.port.ts'
 import type { BackupDriver } from './backup/driver/backup.driver.ts'
-import type { WindowsSetupDriver } from './customisation/windows/setup.driver.ts'
 import type { DiskBus, NicModel } from './devices/devices.schema.ts'
 import type { Hardware } from './domain-xml/spec.ts'
 import type { ClusterCpu } from './hardware/cluster-cpu.rules.ts'
 import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
-import type { SecureBootDriver } from './secure-boot/secure-boot.driver.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 
 /** A VM resolved to what the hypervisor needs: paths and bridges instead of ids. */
@@ -145,6 +143,26 @@ export type MoveChannel = 'control' | 'memory' | 'disks'
 export interface DiskCopy extends DiskFile {
   /** It already has the backing files of this file, the disk's current one, whose own data is all that it lacks. */
   topOf?: string
+}
+
+/** The certificates in the UEFI variables of VMs. Both methods throw `illegal_state` when these are damaged. */
+export interface SecureBootDriver {
+  /** The names of Microsoft's current certificates that a VM lacks. A VM that has never run gets them all. */
+  missingCertificates(id: string): Promise<string[]>
+  /** Adds them to a VM that is off, atomically, and keeps all its other variables. */
+  addCertificates(id: string): Promise<void>
+}
+
+/** What a hypervisor does for Windows Setup, apart from the CD, which is part of the definition. */
+export interface WindowsSetupDriver {
+  /** Whether a disk has neither a partition table nor a file system. Its VM may be running. */
+  isBlank(disk: DiskFile, signal: AbortSignal): Promise<boolean>
+  /** Presses a key in a running guest. Once that is loading a system, it returns false instead. */
+  pressBootKey(id: string): Promise<boolean>
+  /** The end of what the guest has written to its first serial port on this host. */
+  serialOutput(id: string): Promise<string>
+  /** Ejects the CD with the answer file from a running VM, and deletes it. */
+  removeCd(id: string): Promise<void>
 }
 
 /** Live migration between two hypervisors. */

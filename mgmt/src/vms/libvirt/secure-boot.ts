@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { measure, readAt, replaceFile } from '../../system/files/files.ts'
 import { files } from '../domain-xml/spec.ts'
-import type { SecureBootDriver } from '../secure-boot/secure-boot.driver.ts'
 import { parseVariableStore, writeVariableStore } from '../secure-boot/variable-store.parse.ts'
+import type { SecureBootDriver } from '../vm.driver.ts'
 import { missingCertificates, withCertificates } from './certificates.ts'
 
 /** libvirt copies it for a new VM with Secure Boot. The build of the image adds the certificates to it. */

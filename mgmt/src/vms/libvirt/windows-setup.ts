@@ -6,10 +6,9 @@ import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { isTrayClosed } from '../../system/libvirt/virsh-error.ts'
 import { sumOf } from '../../system/libvirt/virsh-output.ts'
 import { isoWith } from '../cloud-init/seed-iso.rules.ts'
-import type { WindowsSetupDriver } from '../customisation/windows/setup.driver.ts'
 import { ejectedSetupDrive } from '../domain-xml/setup-cd.ts'
 import { files } from '../domain-xml/spec.ts'
-import type { VmSpec } from '../vm.driver.ts'
+import type { VmSpec, WindowsSetupDriver } from '../vm.driver.ts'
 
 /** Reaches the last of the usual signatures, that of Btrfs at 64 KiB. */
 const SIGNATURE_BYTES = 68 * 1024

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
@@ -118,6 +119,8 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
   // A running VM needs the file of its Ignition config again when it is migrated.
   const removesIgnition = usesIgnition(record.config) && !usesIgnition(config)
   if (removesCloudInit(changes) || removesIgnition) context.assertCan('removeCloudInit', record)
+  if (changed.has('guestType') && (await context.tools.windowsSetups.get(record.id))?.value.answers)
+    throw new ApiError('illegal_state', 'Windows is not set up yet. Discard its answer file to change the guest OS.')
   if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
     context.checks.platform(config, record.hostId)
   const options = Object.entries(HardwareOptions.strip().parse(config)).filter(([key]) => changed.has(key))

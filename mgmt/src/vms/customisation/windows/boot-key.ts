@@ -26,7 +26,12 @@ export function pressBootKeys(context: Pick<VmContext, 'core' | 'driver' | 'obse
       const { live, startedAt } = observer.get(id) ?? {}
       const isDue = () => mayBePrompting(id) && observer.get(id)?.startedAt === startedAt
       for (const disk of live?.disks ?? []) if (!isDue() || !(await driver.isBlank(disk, signal))) return
-      await pollUntil(async () => !isDue() || !(await driver.pressBootKey(id)), { everyMs: KEY_MS, signal })
+      try {
+        await pollUntil(async () => !isDue() || !(await driver.pressBootKey(id)), { everyMs: KEY_MS, signal })
+      } catch (error) {
+        // The VM may have been stopped or paused at that moment.
+        if ((await observer.refresh(id))?.power === 'running') throw error
+      }
     },
   })
   context.follow(id => mayBePrompting(id) && worker.wake(id))
