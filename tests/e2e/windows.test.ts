@@ -59,7 +59,7 @@ describe('Windows', () => {
     await field('Domain').waitFor({ state: 'detached' })
     await page.goto(`/vms/${(await at.api.get<Vm>('/api/v1/vms/no-dc')).id}`)
     await shown('Windows has not joined the domain')
-    await button('Dismiss').click()
+    await button('Dismiss').first().click()
     await page.getByText('Windows has not joined').waitFor({ state: 'detached' })
   })
 })

@@ -51,6 +51,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   await unpacked('nut-server.sh')
   await buildGuest('cloud')
   await buildGuest('file-systems')
+  await buildGuest('windows-stand-ins')
   if (process.env.FULL === '1') for (const name of ['desktop', 'hardware'] as const) await buildGuest(name)
   return removeEndedGroups
 }
