@@ -2,6 +2,7 @@
 export const COLUMNS: Record<string, string> = {
   listVms: 'name,power,cpus,memoryMiB,hostName,addresses,tags',
   listVmwareVms: 'name,ref,status,power,cpus,memoryMiB,usedBytes,folder',
+  listProxmoxBackups: 'vmid,name,time,networks,isImported,problem',
   listHosts: 'name,status,version,cpu.threads,memoryBytes,vms.running,addresses',
   listPools: 'name,type,status,capacityBytes,usedBytes,availableBytes,shared',
   listVolumes: 'name,sizeBytes,allocatedBytes,format,attachedTo',

@@ -182,6 +182,9 @@ export interface VolumeDriver {
 export interface PoolDriver extends VolumeDriver {
   readonly layers: LayerDriver & StateDriver
   rootPath(): string
+  /** The names in the folder `dump`, where Proxmox VE keeps its backups. */
+  listDumps(): Promise<string[]>
+  findDump(name: string): Promise<{ sizeBytes: number; content(): AsyncIterable<Buffer> }>
   imagePath(imageId: string): string
   /** A disk image to copy from. Throws `verification_failed` when it refers to other files. */
   diskImage(imageId: string): Promise<DiskImage>

@@ -6,6 +6,7 @@ import { createViewers } from './console/viewer/viewers.ts'
 import { windowsSetupRoutes } from './customisation/windows/setup.routes.ts'
 import { vmRecoveryRoutes } from './failover/recovery.routes.ts'
 import { folderRestorer } from './folders/folder.restore.ts'
+import { proxmoxBackupRoutes } from './import/backups.routes.ts'
 import { importRoutes } from './import/import.routes.ts'
 import { linuxIncomingDriver } from './incoming/incoming.driver.linux.ts'
 import { createSimIncomingDriver } from './incoming/incoming.driver.sim.ts'
@@ -50,6 +51,7 @@ export function vmsFeature(
     ),
     routes: [
       importRoutes(service),
+      proxmoxBackupRoutes(service.proxmoxBackups),
       vmRoutes(service),
       secureBootRoutes(service.secureBoot),
       windowsSetupRoutes(service.windowsSetup),

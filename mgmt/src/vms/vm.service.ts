@@ -29,6 +29,7 @@ import { createGuestAddresses } from './guest/addresses.ts'
 import { createAgents } from './guest/agent.ts'
 import { createGuestService, type GuestService } from './guest/guest.service.ts'
 import { createSeenAgents } from './guest/seen-agents.ts'
+import { createProxmoxBackups, type ProxmoxBackups } from './import/backups.ts'
 import { type ImportPreview, type ImportPreviewRequest, VmImport } from './import/import.schema.ts'
 import { previewImport } from './import/preview.ts'
 import { importVm } from './import/vm.import.ts'
@@ -68,6 +69,7 @@ import { viewOfUnreachable } from './vm.view.ts'
 export interface VmService extends Service, DeviceService, UsagePort, GuestPort, ImportPort, MeteringPort {
   readonly snapshots: SnapshotService
   readonly schedules: ScheduleService
+  readonly proxmoxBackups: ProxmoxBackups
   readonly folders: FolderService
   readonly migration: Pick<MigrationService, 'migrate' | 'options' | 'returns' | 'obstacles'>
   readonly diskMoves: Pick<DiskMoves, 'move' | 'recover'>
@@ -265,6 +267,7 @@ export function createVmService(
     get: view,
     create: (wanted, by) => createVm(context, wanted, by),
     previewCreate: wanted => previewVm(context, wanted),
+    proxmoxBackups: createProxmoxBackups(context),
     import: (wanted, by) => importVm(context, wanted, by),
     async importFrom({ url, checksum }, wanted, by) {
       requireLevelFor(core.level, { disks: [{ bus: wanted.diskBus }], nics: [{ model: wanted.nicModel }] })

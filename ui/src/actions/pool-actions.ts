@@ -66,6 +66,14 @@ const CHANGE = {
     whyNot: whyNotRecover,
     dialog: dialog('Import'),
   },
+  proxmox: {
+    label: 'Import Proxmox backups',
+    icon: FolderInput,
+    joint: 'in',
+    permission,
+    applies: pool => pool.config.type === 'nfs',
+    dialog: dialog('Proxmox'),
+  },
   recover: {
     label: 'Recover volumes',
     icon: FileSearch,

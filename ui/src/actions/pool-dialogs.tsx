@@ -4,6 +4,7 @@ import type { Pool } from '../api/types.ts'
 import { AddDisks } from '../pages/pools/AddDisks.tsx'
 import { CephPanel } from '../pages/pools/CephPanel.tsx'
 import { EditPool } from '../pages/pools/EditPool.tsx'
+import { ImportProxmoxBackups } from '../pages/pools/ImportProxmoxBackups.tsx'
 import { ImportVolumes } from '../pages/pools/ImportVolumes.tsx'
 import { PoolKeys } from '../pages/pools/PoolKeys.tsx'
 import { UnlockPool } from '../pages/pools/UnlockPool.tsx'
@@ -18,6 +19,7 @@ export const Health = ({ item, onClose }: Props) => <CephPanel pool={item} onClo
 export const Keys = ({ item, onClose }: Props) => <PoolKeys pool={item} onClose={onClose} />
 export const Grow = ({ item, onClose }: Props) => <AddDisks pool={item} onClose={onClose} />
 export const Import = ({ item, onClose }: Props) => <ImportVolumes pool={item} onClose={onClose} />
+export const Proxmox = ({ item, onClose }: Props) => <ImportProxmoxBackups pool={item} onClose={onClose} />
 
 export function Edit({ item, onClose }: Props) {
   return <EditPool pool={item} pools={useQuery(queries.pools()).data} onClose={onClose} />

@@ -4692,6 +4692,41 @@ export type ProjectUpdate = {
 /** `thin` allocates space as the guest writes; `thick` allocates all space up front */
 export type Provisioning = 'thin' | 'thick'
 
+export type ProxmoxBackup = {
+  file: string
+  /** the number of the VM in Proxmox */
+  vmid: number
+  /** in the time zone of the Proxmox host */
+  time: string
+  /** of the VM that an import creates */
+  name: string
+  /** its bridges, with their VLAN as in `vmbr0.20` */
+  networks: string[]
+  /** a VM here has its name and its BIOS UUID */
+  isImported: boolean
+  /** why it cannot be read */
+  problem: string | null
+}
+
+export type ProxmoxBackupImport = {
+  /** the pool whose folder `dump` has the backups */
+  sourcePoolId: string
+  /** in their order: file names, or numbers of VMs for their newest backups */
+  backups: string[]
+  /** pool for the disks; by default, the local pool of the host */
+  poolId?: string | undefined
+  /** maps each bridge to a network */
+  networks?: Record<string, string> | undefined
+  /** start each VM after its import */
+  start?: boolean | undefined
+}
+
+export type ProxmoxBackupList = {
+  items: ProxmoxBackup[]
+  total: number
+  nextPage?: string | undefined
+}
+
 export type ProxySettings = {
   /** null when hosts connect directly */
   url: string | null
@@ -9274,6 +9309,18 @@ export interface Operations {
       }
       response: OtherVolumeList
     }
+    '/pools/{id}/proxmox-backups': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+        }
+      }
+      response: ProxmoxBackupList
+    }
     '/prices': {
       request: unknown
       response: Prices
@@ -11260,6 +11307,13 @@ export interface Operations {
     '/vms/actions/import': {
       request: {
         body: VmImportRequest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/actions/import-proxmox-backups': {
+      request: {
+        body: ProxmoxBackupImport
         idempotencyKey?: string
       }
       response: TaskAccepted

@@ -33,10 +33,26 @@ export interface ArchiveContent {
   descriptor?: VmDescriptor
 }
 
+/** A backup of Proxmox VE, with what its name says. */
+export interface BackupFile {
+  file: string
+  vmid: number
+  time: string
+}
+
+export interface OpenedArchive {
+  descriptor: VmDescriptor
+  withFiles<T>(task: TaskContext, use: (content: ArchiveContent) => Promise<T>): Promise<T>
+}
+
 /** Uploads that hold an exported VM: an OVA, a packed VMware folder or a Proxmox backup, compressed or not. */
 export interface ArchivePort {
   /** Throws `illegal_state` until the upload is complete, `verification_failed` when it is not such an archive. */
   open(uploadId: string): Promise<{ ref: ResourceRef; descriptor: VmDescriptor }>
+  /** The Proxmox backups in the folder `dump` of a pool; those of each VM from the oldest to the newest. */
+  listBackups(poolId: string): Promise<BackupFile[]>
+  /** One of those. Its disks are extracted in the pool `targetId` if that stores files, and otherwise in its own. */
+  openBackup(poolId: string, file: string, targetId?: string): Promise<OpenedArchive>
   /** The descriptor in the first bytes of an archive. */
   describeHead(head: Buffer): Promise<VmDescriptor>
   /** The descriptor in an archive on a web server. */

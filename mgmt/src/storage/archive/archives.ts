@@ -7,6 +7,7 @@ import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import { checkComplete } from '../storage.rules.ts'
 import { createUploadEnd } from '../uploads/upload.end.ts'
 import type { ArchivePort } from './archive.port.ts'
+import { createBackupFiles } from './backups.ts'
 import { createArchiveCopies } from './copies.ts'
 import {
   DECOMPRESS_IT,
@@ -30,6 +31,7 @@ export function createArchives(
   const { forget } = createUploadEnd(context, images)
 
   return {
+    ...createBackupFiles(context),
     ...createArchiveCopies(context, images),
 
     async open(uploadId) {

@@ -38,6 +38,7 @@ export function temporaryFiles(context: StorageContext, poolId: string, owner: I
     return all.slice(all.length - count)
   }
   return {
+    poolId,
     reserve,
     /** The files are no longer than `sizeBytes`, or than the pool. */
     async write(count: number, pieces: AsyncIterable<Piece>, sizeBytes?: number): Promise<string[]> {
@@ -50,6 +51,24 @@ export function temporaryFiles(context: StorageContext, poolId: string, owner: I
       for (const id of all) await scratch.discard(poolId, id)
     },
   }
+}
+
+export async function extractBackup(
+  driver: PoolDriver,
+  read: ReadForward,
+  temporary: ReturnType<typeof temporaryFiles>,
+): Promise<ArchivedFile[]> {
+  const header = await driver.inspect(inspections.vma, undefined, read)
+  if (header === undefined) throw new ApiError('verification_failed', 'This Proxmox backup is damaged.')
+  const disks = header.devices.filter(({ name }) => name !== 'vmstate')
+  const ids = await temporary.write(disks.length, piecesOfVma(read, header, disks), MAX_DISK_BYTES)
+  return disks.map(({ name, sizeBytes }, index) => ({
+    name,
+    poolId: temporary.poolId,
+    fileId: ids[index] ?? '',
+    parts: [{ position: 0, sizeBytes }],
+    isRawDisk: true,
+  }))
 }
 
 async function filesInTar(driver: PoolDriver, poolId: string, fileId: string): Promise<ArchiveContent> {
@@ -73,20 +92,6 @@ export async function withArchivedFiles<T>(
   const driver = context.pools.filesOf(poolId)
   await using temporary = temporaryFiles(context, poolId, { projectId }, task)
 
-  const extractBackup = async (read: ReadForward): Promise<ArchivedFile[]> => {
-    const header = await driver.inspect(inspections.vma, undefined, read)
-    if (header === undefined) throw new ApiError('verification_failed', 'This Proxmox backup is damaged.')
-    const disks = header.devices.filter(({ name }) => name !== 'vmstate')
-    const ids = await temporary.write(disks.length, piecesOfVma(read, header, disks), MAX_DISK_BYTES)
-    return disks.map(({ name, sizeBytes }, index) => ({
-      name,
-      poolId,
-      fileId: ids[index] ?? '',
-      parts: [{ position: 0, sizeBytes }],
-      isRawDisk: true,
-    }))
-  }
-
   const extract = async (): Promise<ArchiveContent> => {
     const head = await driver.readUpload({ folder: 'uploads', id }, 0, 8)
     const isPacked = await isCompressed(async () => head)
@@ -95,7 +100,8 @@ export async function withArchivedFiles<T>(
     const whole = contentOfParts(driver, { fileId: id, parts: [{ position: 0, sizeBytes }] })
     const stored = counted(whole, done => task.progress(done, sizeBytes, 'bytes'))
     await using content = streamReader(isPacked ? await driver.decompress(stored, task.signal) : stored)
-    if (isVma(new Bytes(await content.read(0, 8)))) return { files: await extractBackup(content.read) }
+    if (isVma(new Bytes(await content.read(0, 8))))
+      return { files: await extractBackup(driver, content.read, temporary) }
     const [fileId = ''] = await temporary.write(1, asOneFile(chunksOf(content.read)))
     return await filesInTar(driver, poolId, fileId)
   }

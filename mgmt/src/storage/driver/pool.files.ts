@@ -11,6 +11,7 @@ import { currentFiles } from '../recovery/active-files.ts'
 import type { DiskImage, FilePart, ImageInfo, PoolDriver, UploadedFile, VmdkLayer } from '../storage.driver.ts'
 import type { BootFirmware } from '../storage.schema.ts'
 import { decompressed, inspectInSandbox, writeFiles } from './pool.convert.ts'
+import { dumpsIn } from './pool.dumps.ts'
 import { filesToDelete } from './volume.files.ts'
 
 /** Everything in a pool directory is named `<uuid>.<suffix>`; files with other names are ignored. */
@@ -144,6 +145,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
     volumePath: id => path('volumes', id),
     currentFile,
     rootPath: () => options.root,
+    ...dumpsIn(options.root),
     imagePath: id => path('images', id),
     uploadPath: id => path('uploads', id),
     uploadedPath: ({ folder, id }) => path(folder, id),

@@ -1,9 +1,10 @@
+import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import type { ArchiveContent, ArchivedFile } from '../../storage/archive/archive.port.ts'
+import type { ArchiveContent, ArchivedFile, OpenedArchive } from '../../storage/archive/archive.port.ts'
 import { newMac } from '../context/vm.checks.ts'
 import { DRIVES } from '../context/vm.media.ts'
 import { storedModel } from '../devices/devices.rules.ts'
@@ -158,10 +159,22 @@ export async function importVm(
   wanted: VmImport,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
+  const { archives } = context.tools.storage
+  const { ref, descriptor } = await inTurnOfUser(by.name, () => archives.open(wanted.uploadId))
+  const withFiles: OpenedArchive['withFiles'] = (task, use) => archives.withFiles(ref.id, task, use)
+  return await importOpened(context, { descriptor, withFiles, upload: ref }, wanted, by)
+}
+
+/** The same from any archive. Only an `upload` is locked and deleted. */
+export async function importOpened(
+  context: Context,
+  { descriptor, withFiles, upload }: OpenedArchive & { upload?: ResourceRef },
+  wanted: Omit<VmImport, 'uploadId'>,
+  by: Requestor,
+): Promise<{ task: Task; vmId: string }> {
   const { core, records, checks, tools } = context
   const { archives } = tools.storage
-  const { uploadId, poolId, projectId } = wanted
-  const { ref, descriptor } = await inTurnOfUser(by.name, () => archives.open(uploadId))
+  const { poolId, projectId } = wanted
   const level = core.level.current()
   const plan = await planInSandbox(core, { descriptor, request: wanted, level }, by)
   checkFiles(plan)
@@ -198,18 +211,18 @@ export async function importVm(
       ...(wanted.start ? [{ kind: 'start' } as const] : []),
     ]
     try {
-      await archives.withFiles(uploadId, task, content => copy(record, content, task))
+      await withFiles(task, content => copy(record, content, task))
       await runSteps(tools, record.id, finish, task)
     } catch (error) {
       await undoCreate(context, record.id, task)
       // If only the start failed, the VM exists.
       const exists = records.find(record.id) !== undefined
       if (!exists) for (const id of imageIds) await archives.removeImage(id)
-      if (exists || isDamaged(error)) await archives.remove(uploadId)
+      if (upload && (exists || isDamaged(error))) await archives.remove(upload.id)
       throw error
     }
-    await archives.remove(uploadId)
+    if (upload) await archives.remove(upload.id)
   }
-  const spec = { kind: 'vm.import', title: `Import virtual machine ${plan.name}`, by, more: [ref] }
+  const spec = { kind: 'vm.import', title: `Import virtual machine ${plan.name}`, by, more: upload ? [upload] : [] }
   return await buildVm(context, { name: plan.name, projectId, config, hostId: core.hostId }, spec, run)
 }
