@@ -117,7 +117,7 @@ export const DAILY: Record<string, ShortHelp> = {
     options: {
       name: 'name of the new VM (default: its former name)',
       pool: 'pool for its disks (default: local storage)',
-      networks: 'the network for each former one, such as {"VM Network": "lan"}',
+      networks: 'the network for each former one, such as "VM Network=lan" (repeatable)',
       url: 'have the host download the archive',
       resume: true,
       start: true,
