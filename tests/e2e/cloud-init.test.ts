@@ -131,4 +131,18 @@ describe('Linux from a cloud image', () => {
     await at.visitor.screenshot('cloud-init of a VM')
     expect((await vm('web_1'))?.config.cloudInit).toMatchObject({ hasPassword: true, hasUserData: true })
   })
+
+  it('takes an Ignition config, and leaves out the remembered key that its guest would not get', async () => {
+    const { page } = at.visitor
+    await uploadImage(at.api, { name: 'flatcar', kind: 'disk', path: GUESTS.disk })
+    await choose('node', 'flatcar')
+    await page.getByText(/^Host name, network/).click()
+    await page.getByRole('textbox', { name: 'Custom cloud-config' }).fill('{"ignition": {"version": "3.4.0"}}')
+    await page.getByText(/^An Ignition config reaches the guest unchanged/).waitFor()
+    await at.visitor.screenshot('an Ignition config in the wizard')
+    await page.getByRole('button', { name: 'Create only' }).click()
+    await expect
+      .poll(async () => (await vm('node'))?.config.cloudInit)
+      .toMatchObject({ userDataFormat: 'ignition', sshKeys: [] })
+  })
 })
