@@ -15,6 +15,7 @@ export const GUESTS = {
   cloud: inRepo('build/guests/cloud.qcow2'),
   desktop: inRepo('build/guests/desktop.qcow2'),
   hardware: inRepo('build/guests/hardware.iso'),
+  ignition: inRepo('build/guests/ignition.qcow2'),
   installer: inRepo('build/guests/installer.iso'),
   fileSystems: inRepo('build/guests/file-systems.qcow2'),
   anyKey: inRepo('build/guests/any-key.iso'),

@@ -8,7 +8,7 @@ const BUILD_MS = 1_800_000
 
 /** Builds a guest that only system tests need. That takes minutes, unless it exists already. */
 export const buildGuest = async (
-  name: 'cloud' | 'desktop' | 'file-systems' | 'hardware' | 'installer' | 'windows-stand-ins',
+  name: 'cloud' | 'desktop' | 'file-systems' | 'hardware' | 'ignition' | 'installer' | 'windows-stand-ins',
 ): Promise<string> =>
   await program(inRepo(`tests/fixtures/guests/${name}/build.sh`), [inRepo('build/guests')], BUILD_MS)
 

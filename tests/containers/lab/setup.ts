@@ -4,12 +4,14 @@ import { join } from 'node:path'
 import type { TestProject } from 'vitest/node'
 import { prepareRoot } from '../../../image/containers/root.ts'
 import { unpacked } from '../../../mgmt/src/testing/debian-tools.ts'
+import { fetchClientTools } from '../../lib/automation/client-tools.ts'
 import { fetchAutomationTools } from '../../lib/automation/workspace.ts'
 import { fetchIdentityServers } from '../../lib/identity/chroot.ts'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { fetchS3Server } from '../../lib/s3-server.ts'
 import {
   needsAutomationTools,
+  needsClientTools,
   needsS3Server,
   needsVsphereSimulator,
   selectedFiles,
@@ -45,6 +47,10 @@ export async function setup(project?: TestProject): Promise<() => void> {
   if (files.some(needsAutomationTools)) await fetchAutomationTools()
   if (files.some(needsVsphereSimulator)) await buildVsphereSimulator()
   if (files.some(file => uses(file, /await fetchMonitoringServers\(/))) await fetchMonitoringServers()
+  if (files.some(needsClientTools)) {
+    await fetchClientTools()
+    await buildGuest('ignition')
+  }
   fetchStrace()
   await fetchIdentityServers()
   await unpacked('prometheus.sh')

@@ -33,9 +33,11 @@ export function uses(file: string, pattern: RegExp): boolean {
 export const needsS3Server = (file: string) => uses(file, /await startS3Server\(/)
 export const needsVsphereSimulator = (file: string) => uses(file, /await startVspherePeer\(/)
 export const needsAutomationTools = (file: string) => uses(file, /await fetchAutomationTools\(/)
+export const needsClientTools = (file: string) => uses(file, /await fetchClientTools\(/)
 
 /** Debian has neither an S3 server with Object Lock nor OpenTofu, so these come from conda-forge. */
-export const needsMicromamba = (file: string) => needsS3Server(file) || needsAutomationTools(file)
+export const needsMicromamba = (file: string) =>
+  needsS3Server(file) || needsAutomationTools(file) || needsClientTools(file)
 
 export const hasMicromamba = () => spawnSync('micromamba', ['--version']).status === 0
 
