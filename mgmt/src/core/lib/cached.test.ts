@@ -24,3 +24,7 @@ describe('a cache', () => {
     expect(await Promise.all([get('a'), get('b')])).toEqual(['a', 'b'])
   })
 })
+
+it('passes no argument to the loader of a single value', async () => {
+  expect(await cached(async (...args: string[]) => args, 1_000)()).toEqual([])
+})

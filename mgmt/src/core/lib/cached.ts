@@ -26,6 +26,6 @@ export function cachedByKey<T>(load: (key: string) => Promise<T>, maxAgeMs: numb
 
 /** `cachedByKey` for a single value. */
 export function cached<T>(load: () => Promise<T>, maxAgeMs: number) {
-  const byKey = cachedByKey(load, maxAgeMs)
+  const byKey = cachedByKey(() => load(), maxAgeMs)
   return Object.assign((acceptedMs?: number) => byKey('', acceptedMs), { forget: () => byKey.forget() })
 }
