@@ -34,7 +34,7 @@ export function statusOf({ status, action }: WaveVm): Shown {
 export const METHODS: Record<ImportWave['config']['method'], { label: string; description: string }> = {
   cold: { label: 'Cold copy', description: 'A VM is down while its disks are copied. Works with every datastore.' },
   instant: {
-    label: 'Start at once',
+    label: 'Start at once (preview)',
     description: 'A VM starts here within seconds, and is slow until it is copied. VMFS and NFS.',
   },
   warm: {
