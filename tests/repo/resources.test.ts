@@ -15,6 +15,7 @@ const ACTIONS =
 
 /** Writable fields that are no arguments. */
 const LEFT_OUT: Record<string, string> = {
+  'vm windows': 'a preview, which only the API, the UI and lqx offer',
   'vm start': 'power',
   'vm disks.imageId': 'an alias of sourceImageId',
   'vm disks.temporary': 'can only be sent back',
@@ -62,7 +63,8 @@ it('every writable field of the API is an argument in Terraform and Ansible, or 
       bodies.flatMap(body => writable(body)),
     )
   })
-  expect([...new Set(missing)].sort()).toEqual(Object.keys(LEFT_OUT).sort())
+  const grouped = missing.map(field => field.replace(/^vm windows\..*/, 'vm windows'))
+  expect([...new Set(grouped)].sort()).toEqual(Object.keys(LEFT_OUT).sort())
 })
 
 it('every resource has an example in automation/resources/examples.ts, and is named in terraform.md', () => {

@@ -53,7 +53,10 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   attachDisk: { states: [...OFF, 'running', 'paused'], reason: 'its state is unknown' },
   detachDisk: { states: [...OFF, 'running'], reason: 'only a running guest can release a disk; resume it first' },
   changeBus: { states: OFF, reason: 'it is on; shut it down to change the bus of a disk' },
-  removeCloudInit: { states: OFF, reason: 'it is on; shut it down to remove its cloud-init drive or its Ignition config' },
+  removeCloudInit: {
+    states: OFF,
+    reason: 'it is on; shut it down to remove its cloud-init drive or its Ignition config',
+  },
   updateCertificates: { states: OFF, reason: 'it is on; shut it down to update its certificates' },
   growDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or unknown' },
   moveDisk: { states: [...OFF, 'running', 'paused'], reason: 'its power state is changing or unknown' },

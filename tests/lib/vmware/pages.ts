@@ -12,13 +12,13 @@ export async function connectAndAssess(page: Page, { name, address, user, passwo
   await dialog.getByRole('button', { name: 'Continue' }).click()
   await dialog.getByLabel('Accept this certificate').check()
   await dialog.getByRole('button', { name: 'Connect', exact: true }).click()
-  return await page.getByRole('heading', { name: /can be imported/ }).innerText()
+  return (await page.getByRole('heading', { name: /can be imported/ }).textContent()) ?? ''
 }
 
 /** On the page of a source. Resolves with the text of the findings. */
 export async function checkSource(page: Page): Promise<string> {
   await page.getByRole('button', { name: 'Check source' }).click()
-  return await page.getByRole('region', { name: 'Last check' }).getByRole('table').innerText()
+  return (await page.getByRole('region', { name: 'Last check' }).getByRole('table').textContent()) ?? ''
 }
 
 /** On the page of a source. `networkIds` replace the proposals for the port groups of these names. */

@@ -2,13 +2,7 @@ import type { Duplex } from 'node:stream'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { isReadable } from '../../system/disks/dd.ts'
 import { removeUnfinishedRules } from '../../system/libvirt/apparmor.ts'
-import {
-  isMarked,
-  mark,
-  removeLog,
-  removeVariables,
-  startedAt,
-} from '../../system/libvirt/libvirt-files.ts'
+import { isMarked, mark, removeLog, removeVariables, startedAt } from '../../system/libvirt/libvirt-files.ts'
 import { qemuCounters } from '../../system/libvirt/qemu-counters.ts'
 import { runningDomains } from '../../system/libvirt/running-domains.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'

@@ -34,7 +34,7 @@ export function createWaveActions(
   views: WaveViews,
   { store }: WaveService,
 ) {
-  const { core, states } = context
+  const { states } = context
 
   const named = ({ config }: Wave, { vms }: WaveSelection) => {
     const wanted = vms?.map(text => findVm(config.vms, text, 'the wave'))

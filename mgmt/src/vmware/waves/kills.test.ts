@@ -33,8 +33,13 @@ async function mortalJob(waveId: string, { killable }: ReturnType<typeof deathAt
     },
     vms: killable(context.vms, /^(exists|check)$/),
     task: { taskId: newId(), signal, log: nothing, progress: nothing, unlock: nothing },
-    ...{ step: nothing, retrying: nothing, received: nothing, pace: nothing },
-    ...{ requireWindow: nothing, awaitTurn: nothing, leaveLane: nothing },
+    step: nothing,
+    retrying: nothing,
+    received: nothing,
+    pace: nothing,
+    requireWindow: nothing,
+    awaitTurn: nothing,
+    leaveLane: nothing,
   }
 }
 
