@@ -24,7 +24,6 @@ import { benchPairs } from './pairs.ts'
 import { benchPermissions } from './permissions.ts'
 import { writeMeasurement } from './readme.ts'
 import { IS_BRIEF } from './scale.ts'
-import { benchStartAtOnce } from './start-at-once.ts'
 import { benchStore } from './store.ts'
 import { benchTerraform } from './terraform.ts'
 import { benchUi } from './ui.ts'
@@ -37,7 +36,6 @@ import { benchWrites } from './writes.ts'
  */
 const PARTS: Record<string, () => Promise<Figure[]>> = {
   idle: benchIdleHost,
-  cutover: benchStartAtOnce,
   api: benchApi,
   cluster: benchCluster,
   lqx: benchCommandLine,

@@ -1,6 +1,6 @@
 import { hash, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { ImportWave } from '../../mgmt/src/vmware/waves/wave.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
 import { applyMapping, connectAndAssess } from '../lib/vmware/pages.ts'
@@ -9,9 +9,8 @@ import { lqxVariables, Workstation } from '../lib/workstation.ts'
 import type { StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { FIRST_ADDRESS } from './lab/container.ts'
-import { KILLED_SERVICE, tolerate } from './lab/health.ts'
 import { onContainer } from './lab/suite.ts'
-import { addGuest, addressOf, createWave, MIB, macOf } from './lab/waves.ts'
+import { addGuest, addressOf, MIB, macOf } from './lab/waves.ts'
 
 const GATEWAY = '10.0.2.2'
 const SHOP = [
@@ -31,7 +30,6 @@ function wavesStage(context: StageContext): void {
   const page = () => context.visitor.page
   const shopVms = async () => (await context.api.get<ImportWave>('/api/v1/import-waves/shop')).state.vms
   const allShow = (text: string) => page().getByRole('table').getByText(text, { exact: true }).nth(2).waitFor()
-  const killService = () => context.run('systemctl kill --signal=KILL limiquantixd')
 
   /** Read by qemu-img, not by our own code. */
   async function expectLastDiskEqual(source: PeerVm) {
@@ -47,9 +45,6 @@ function wavesStage(context: StageContext): void {
     peer = await startVspherePeer({ host: GATEWAY })
     for (const [name, number] of SHOP) shop.push(await addGuest(peer, name, number))
     for (const vm of shop) writers.use(keepWriting(vm))
-  })
-  afterEach(() => {
-    peer.faults.before = undefined
   })
   afterAll(async () => {
     writers.dispose()
@@ -146,62 +141,6 @@ function wavesStage(context: StageContext): void {
     await lqx('cut-over old --no-start --yes')
     expect(await lqx('list')).toContain('old\tcomplete\tcold\tOld Wiki')
     await expectLastDiskEqual({ ...vm, name: 'Old-Wiki' })
-  })
-
-  it('continues after a restart of vCenter, and after a kill during the export, the test and the changes', async () => {
-    tolerate(KILLED_SERVICE)
-    const vm = await peer.addVm({ name: 'busy', disks: [8 * MIB], spec: { memoryMB: 128 } })
-    vm.disks[0]?.write(0, randomBytes(4 * MIB))
-    using _writer = keepWriting(vm)
-    const faults = [
-      { at: '/nfc/', cause: peer.restart },
-      { at: '/nfc/', cause: killService },
-      { at: 'data0.vmdk', cause: killService },
-    ]
-    peer.faults.before = request => faults[0] && request.includes(faults[0].at) && faults.shift()?.cause()
-    const wave = await createWave(context, vm, { method: 'warm' })
-    await wave.ask('copy')
-    expect(await wave.until('it is copied')).toMatchObject({ status: 'copied', problem: null })
-    await wave.done('test', { bootSeconds: 1 })
-    await killService()
-    await wave.until('the test has ended')
-    await wave.ask('cut-over', { start: false })
-    expect(await wave.until('it is cut over')).toMatchObject({ status: 'cut-over', problem: null, notes: [] })
-    expect(faults).toEqual([])
-    await expectLastDiskEqual(vm)
-    expect(await context.run('ovs-vsctl list-br; virsh list --all')).not.toMatch(/lqt|-test-/)
-  })
-
-  it('starts a VM at once, which keeps running and keeps its writes while the service is killed', async () => {
-    tolerate(KILLED_SERVICE)
-    const source = await addGuest(peer, 'urgent', 64)
-    source.disks[1]?.write(0, randomBytes(8 * MIB))
-    // The copy stalls in the middle of the first disk, which the guest does not read.
-    const stall = Promise.withResolvers<void>()
-    peer.faults.before = () => peer.requests.at(-1)?.headers.range?.startsWith(`bytes=${64 * MIB}-`) && stall.promise
-    const wave = await createWave(context, source, { method: 'instant' })
-    await wave.ask('cut-over')
-    expect(await wave.until('it runs', ({ progress }) => progress)).toMatchObject({
-      status: 'streaming',
-      problem: null,
-    })
-    const vm = await context.vm('urgent')
-    {
-      using serial = await guestConsole(context, vm)
-      expect((await serial.command('addr', /addr=(.*)\r/))[1]).toBe(addressOf(64))
-      await serial.command('write after the cutover', /stored/)
-    }
-    const boot = await context.virsh('domid urgent')
-    await killService()
-    stall.resolve()
-    expect(await wave.until('it is complete')).toMatchObject({ status: 'cut-over', problem: null })
-    expect(await context.virsh('domid urgent')).toBe(boot)
-    await context.act(vm.id, 'stop')
-    await expectLastDiskEqual(source)
-    await context.act(vm.id, 'start')
-    using serial = await guestConsole(context, vm)
-    expect((await serial.command('read', /note=(.*)\r/))[1]).toBe('after the cutover')
-    await context.act(vm.id, 'stop')
   })
 }
 

@@ -1,16 +1,11 @@
 import { copyFileSync, mkdtempSync, rmSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { ImportWave, WaveVm } from '../../../mgmt/src/vmware/waves/wave.schema.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { taskDone } from '../../lib/tasks.ts'
 import type { PeerVm, VspherePeer } from '../../lib/vsphere/peer.ts'
-import { until } from '../../lib/wait.ts'
-import type { StageContext } from '../../system/context.ts'
 
 export const MIB = 1024 ** 2
 const NOTE_OFFSET = 512 * MIB
-const WAVE_MS = 600_000
 
 export const addressOf = (number: number) => `10.0.2.${number}`
 export const macOf = (number: number) => `00:50:56:00:00:${number}`
@@ -27,20 +22,4 @@ export async function addGuest(peer: VspherePeer, name: string, number: number, 
     .finally(() => rmSync(directory, { recursive: true }))
   vm.disks[0]?.write(NOTE_OFFSET, Buffer.from(`ens192 ${cidr}`))
   return vm
-}
-
-/** A wave of the source `vc` with one VM, whose name it has. */
-export async function createWave({ api }: StageContext, { name, ref }: PeerVm, settings: object) {
-  await api.post('/api/v1/import-waves', { name, vmwareSourceId: 'vc', vms: [ref], ...settings })
-  const path = `/api/v1/import-waves/${name}`
-  const ask = (verb: string, body: object = {}) => api.post<{ taskId: string }>(`${path}/actions/${verb}`, body)
-  return {
-    ask,
-    done: async (verb: string, body?: object) => await taskDone(api, await ask(verb, body), WAVE_MS),
-    /** Also ends when the VM has nothing left to do, so that a failure shows at once. */
-    until: (what: string, holds: (vm: WaveVm) => unknown = () => false) =>
-      until(what, async () => (await api.get<ImportWave>(path)).state.vms.find(vm => vm.action === null || holds(vm)), {
-        deadlineMs: WAVE_MS,
-      }),
-  }
 }
