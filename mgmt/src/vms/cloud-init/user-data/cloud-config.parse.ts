@@ -58,7 +58,7 @@ export function readSettings(text: string, options?: { uniqueKeys: boolean }): E
   const { entries } = root
   const ignition = entries.get('ignition') ?? (entries.has('version') ? entries.get('variant') : undefined)
   if (ignition !== undefined)
-    throw new UserDataError(ignition.line, 'Ignition cannot read this configuration. Convert it to JSON with butane.')
+    throw new UserDataError(ignition.line, 'Ignition cannot read this configuration. Convert it to JSON with Butane.')
   for (const [key, { line }] of entries)
     if (/^\s/.test(key)) throw new UserDataError(line, 'this line is indented with non-breaking spaces. Retype them.')
   return entries
