@@ -63,6 +63,8 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
   const backup = backups.find(({ installation }) => installation === undefined)
   const { disks } = (await api.get<Vm>(`/api/v1/vms/${vmName}`)).config
   const [nic] = (await api.get<Vm>('/api/v1/vms/old-app')).config.nics
+  // Placement could choose a host of the release, which refuses unknown fields in its own words.
+  const hostId = await idOf(api, '/hosts', 'alpha')
   const site = { name: 'branch', publicKey: Buffer.alloc(32, 9).toString('base64'), subnets: ['10.99.0.0/24'] }
   return [
     patch('/security-groups/old-web', { rules: [{ direction: 'inbound', protocol: 'vrrp' }] }),
@@ -72,14 +74,14 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch('/notification-channels/old-hook', { headers: 'X-Site: north' }),
     put('/hosts/alpha/log-forwarding', { enabled: false, server: '', protocol: 'udp' }),
     {
-      ...post('/vms', { name: 'unattended', windows: { version: 'server-2025', password: 'Level three 3' } }),
+      ...post('/vms', { name: 'unattended', hostId, windows: { version: 'server-2025', password: 'Level three 3' } }),
       onlyRefused: true,
     },
     post('/projects', { name: 'limited', diskLimits: { iops: 500 } }),
-    post('/vms', { name: 'raw', cloudInit: { userData: 'any text', rawUserData: true } }),
-    post('/vms', { name: 'ignited', cloudInit: { userData: '{"ignition": {"version": "3.4.0"}}' } }),
+    post('/vms', { name: 'raw', hostId, cloudInit: { userData: 'any text', rawUserData: true } }),
+    post('/vms', { name: 'ignited', hostId, cloudInit: { userData: '{"ignition": {"version": "3.4.0"}}' } }),
     post('/projects', { name: 'trusted', membersRaiseLimits: true }),
-    put(`/hosts/${(await api.get<{ hostId: string }>('/api/v1/cluster')).hostId}/ups`, { devices: [] }),
+    put(`/hosts/${hostId}/ups`, { devices: [] }),
     patch('/backup-jobs/old-nightly', { retries: 1 }),
     { method: 'PUT', path: '/settings/update-feed', body: { enabled: false } },
     patch('/backup-jobs/old-nightly', { excludedDisks: [{ vmId: vmName, id: disks[1]?.id }] }),
