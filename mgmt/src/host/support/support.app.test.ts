@@ -37,6 +37,7 @@ const DATA = [
   'high-availability',
   'alerts',
   'proxy',
+  'hardware-health',
   'self-test',
   'ups',
   'kernel',
