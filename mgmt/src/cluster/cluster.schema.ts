@@ -16,6 +16,7 @@ export const ClusterMember = z.strictObject({
   version: z.string(),
   level: FeatureLevel.optional().meta({ description: 'highest feature level that its version supports' }),
   role: HostRole,
+  zone: z.string().optional().meta({ description: 'the room or site with which it fails' }),
   status: MemberStatus,
   /** Since when it has this status, as far as this host knows. */
   since: Timestamp.nullable(),

@@ -171,6 +171,7 @@ export function createClusterService(
           version,
           level,
           role: roleOf(member.isWitness),
+          zone: member.zone,
           voter,
           ...(member.voter && !voter && { silentVoter: true }),
           joinedAt,

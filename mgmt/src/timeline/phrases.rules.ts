@@ -49,7 +49,7 @@ const PHRASES: Readonly<Record<string, string>> = {
   'cluster.rolling-restart.continue': 'continue the rolling restart',
   'cluster.rolling-restart.discard': 'discard the rolling restart',
   'cluster.rolling-restart.stop': 'stop the rolling restart',
-  'cluster.set-role': 'change the role of {}',
+  'cluster.set-role': 'change the role or zone of {}',
   'console.continue-alone': 'force quorum',
   'console.reset-password': 'reset the password of admin',
   'console.shell': 'open a shell on {}',

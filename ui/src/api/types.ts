@@ -1404,6 +1404,8 @@ export type ClusterMember = {
   /** highest feature level that its version supports */
   level?: number | undefined
   role: HostRole
+  /** the room or site with which it fails */
+  zone?: string | undefined
   status: MemberStatus
   since: string | null
   voter: boolean
@@ -1418,7 +1420,9 @@ export type ClusterMember = {
 }
 
 export type ClusterMemberUpdate = {
-  role: HostRole
+  role?: HostRole | undefined
+  /** the room or site with which the host fails; null for none */
+  zone?: string | null | undefined
 }
 
 export type ClusterUpdate = {

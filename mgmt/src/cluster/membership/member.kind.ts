@@ -27,6 +27,8 @@ export const MemberRecord = z.strictObject({
   isSilent: z.boolean().optional(),
   /** The host only votes. Requires feature level 2: earlier versions would place VMs on it. */
   isWitness: z.boolean().optional(),
+  /** The room or site with which the host fails. Requires feature level 3. */
+  zone: z.string().optional(),
   joinedAt: Timestamp,
   /** Highest x86-64 level that its VMs can have. Earlier versions do not report it. */
   cpuLevel: z.number().int().optional(),

@@ -10,8 +10,9 @@ import { leftInSharedPools } from '../records/shared-volumes.ts'
 import { roleOf } from '../roles/role.rules.ts'
 import type { HostRole } from '../roles/role.schema.ts'
 import { whyNotWitness } from '../roles/witness-records.ts'
+import { findZone } from '../zones/zone.rules.ts'
 import { memberRecord } from './member.kind.ts'
-import { memberKey, toMember } from './member.store.ts'
+import { memberKey, memberStore, toMember } from './member.store.ts'
 
 /** Retries when the leader changes this host's record at the same moment. */
 const ATTEMPTS = 5
@@ -22,6 +23,8 @@ export interface RoleService {
    * or the last that runs VMs.
    */
   set(hostId: string, role: HostRole): Promise<void>
+  /** Changes the zone of this host. Resolves with its name, in the spelling that other hosts of the zone have. */
+  setZone(hostId: string, zone: string | null): Promise<string | undefined>
 }
 
 export interface RolePorts {
@@ -78,6 +81,22 @@ export function createRoleService(
       if (id !== hostId) throw notFound('member', id)
       for (let count = 0; count < ATTEMPTS; count++) if (await attempt(role)) return
       throw new ApiError('unavailable', 'The cluster is changing too fast. Try again.')
+    },
+
+    async setZone(id, wanted) {
+      if (id !== hostId) throw notFound('member', id)
+      if (wanted !== null) core.level.check(3, 'A zone')
+      const records = memberStore(store)
+      const members = await records.list()
+      if (members.length === 0) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')
+      const others = members.filter(member => member.id !== hostId)
+      const zone = wanted === null ? undefined : (findZone(wanted, others) ?? wanted)
+      await records.change(hostId, found => {
+        if (found === undefined) return undefined
+        const { zone: _, ...member } = found.value
+        return zone === undefined ? member : { ...member, zone }
+      })
+      return zone
     },
   }
 }

@@ -15,19 +15,20 @@ export const roleRoutes =
         config: { permission: 'settings:write', audit: 'cluster.set-role', servedBy: 'host' },
         schema: {
           operationId: 'updateClusterMember',
-          summary: 'Change the role of a member; only an empty host can become a witness',
+          summary: 'Change the role or the zone of a member; only an empty host can become a witness',
           tags: ['cluster'],
           params: IdParams,
           body: ClusterMemberUpdate,
           response: { 200: ClusterMember },
         },
       },
-      async ({ params: { id }, body: { role } }) => {
-        await service.set(id, role)
+      async ({ params: { id }, body: { role, zone } }) => {
+        if (role !== undefined) await service.set(id, role)
+        const stored = zone === undefined ? {} : { zone: await service.setZone(id, zone) }
         const member = (await cluster.get()).members.find(each => each.id === id)
         if (member === undefined) throw notFound('member', id)
         // The list of members follows the store a moment later.
-        return { ...member, role }
+        return { ...member, role: role ?? member.role, ...stored }
       },
     )
   }

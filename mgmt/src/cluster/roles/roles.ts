@@ -11,25 +11,31 @@ export interface Roles extends HostRoles {
   joinAsWitness<T>(join: () => Promise<T>): Promise<T>
 }
 
-/** Follows the roles in the members' records until `signal` is aborted. */
+/** Follows the roles and zones in the members' records until `signal` is aborted. */
 export async function followRoles(
   store: Store,
   { hostId, ...options }: { hostId: string; signal: AbortSignal; log: Pick<Logger, 'error' | 'warn'> },
 ): Promise<Roles> {
   const members = await followMembers(store, options)
   const listeners = new Set<() => void>()
-  const witnessIds = () => members.all().flatMap(({ id, isWitness }) => (isWitness ? [id] : []))
-  let known = witnessIds().sort().join()
+  const summary = () =>
+    members
+      .all()
+      .flatMap(({ id, isWitness, zone }) => (isWitness || zone ? [`${id} ${isWitness} ${zone}`] : []))
+      .sort()
+      .join()
+  let known = summary()
   let isJoining = false
   members.onChange(() => {
     if (members.get(hostId) !== undefined) isJoining = false
-    const current = witnessIds().sort().join()
+    const current = summary()
     if (current === known) return
     known = current
     for (const listener of listeners) listener()
   })
   return {
     isWitness: id => members.get(id)?.isWitness === true || (isJoining && id === hostId),
+    zoneOf: id => members.get(id)?.zone,
     onChange(listener) {
       listeners.add(listener)
       return () => listeners.delete(listener)

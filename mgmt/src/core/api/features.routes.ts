@@ -71,6 +71,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'held-resource-quotas': 3,
   'ip-protocol-rules': 3,
   ups: 3,
+  zones: 3,
   'windows-setup': 3,
   'update-feed': 3,
   'vmware-sources': 3,
