@@ -6,6 +6,7 @@ import { openKind } from '../../core/kinds/kind-store.ts'
 import { newId } from '../../core/lib/id.ts'
 import { actionOn, type BackupSite, backupSite } from '../../testing/backups/site.ts'
 import { targetKind } from '../backup.kind.ts'
+import { backupStore } from '../backup.store.ts'
 import type { Backup } from '../catalog/backup.schema.ts'
 import type { BackupEngine } from '../engine/engine.driver.ts'
 import { failure, failureIn } from '../engine/failure.rules.ts'
@@ -49,6 +50,14 @@ async function vanishHolds(targetId: string): Promise<void> {
   const { repository } = await t.service.open(targetId)
   const stored = await engine.list(repository, { signal: new AbortController().signal })
   for (const hold of stored.filter(({ subject }) => subject.startsWith('hold-'))) await vanish(hold)
+}
+
+/** The maintenance that falls due must not start at the scheduler's next tick, in the middle of a test. */
+async function daysPass(days: number): Promise<void> {
+  const later = new Date(Date.now() + days * 86_400_000)
+  const { id } = await t.send('GET', TARGET)
+  await backupStore(t.deps.core).noteStatus(id, { maintainedAt: later.toISOString() })
+  vi.setSystemTime(later)
 }
 
 beforeAll(async () => {
@@ -118,7 +127,7 @@ describe('a backup that vanishes is missed', () => {
     const backup = await firstBackupOf('spared')
     vi.spyOn(engine, 'forget').mockRejectedValueOnce(failure('refused'))
     await t.run(`${TARGET}/actions/delete-backups`, { backupIds: [backup.id] })
-    vi.setSystemTime(Date.now() + 2 * 86_400_000)
+    await daysPass(2)
     await t.backups()
     await vanish(backup)
     expect(await alertsAfterListing()).toEqual([MISSING])
@@ -130,7 +139,7 @@ describe('a backup that vanishes is missed', () => {
     await other.done('/vms/moved/actions/back-up', { backupTargetId: 'vault' }).finally(other.close)
     const backup = (await backupsOf('moved'))[0] ?? expect.fail('there is no backup')
     await t.done(actionOn(backup, 'restore'), { identity: 'takeover' })
-    vi.setSystemTime(Date.now() + 9 * 86_400_000)
+    await daysPass(9)
     expect(await backupsOf('moved')).toMatchObject([{ lineage: 'own' }])
     await vanish(backup)
     expect(await alertsAfterListing()).toEqual([MISSING])
