@@ -1,4 +1,5 @@
 import { expect } from 'vitest'
+import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { backupsOf } from './populate-level-2.ts'
@@ -66,7 +67,20 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
   // Placement could choose a host of the release, which refuses unknown fields in its own words.
   const hostId = await idOf(api, '/hosts', 'alpha')
   const site = { name: 'branch', publicKey: Buffer.alloc(32, 9).toString('base64'), subnets: ['10.99.0.0/24'] }
+  const { uplink, loadBalancers } = (await api.get<Router>('/api/v1/routers/old-edge')).config
+  const overlay = (name: string, config: object) => post('/networks', { name, config: { type: 'overlay', ...config } })
+  const routes = [{ destination: '10.231.0.0/24', gateway: '10.230.0.1' }]
+  const san = { name: 'routed', purposes: ['storage'], subnet: '10.230.0.0/24', hosts: [], routes }
   return [
+    overlay('with-gateway', { subnet: '10.232.0.0/24', gateway: '10.232.0.254' }),
+    overlay('with-domain', { subnet: '10.233.0.0/24', domain: 'corp.example' }),
+    overlay('public', { subnet: '198.18.0.0/24' }),
+    patch('/routers/old-edge', { uplink: { ...uplink, nat: false } }),
+    patch('/routers/old-edge', { portForwards: [{ port: 5000, lastPort: 5100, vmId: 'old-app' }] }),
+    patch('/routers/old-edge', { loadBalancers: loadBalancers.map(each => ({ ...each, sessionAffinity: true })) }),
+    { ...put('/cluster/host-networks', { config: { networks: [san] } }), onlyRefused: true },
+    post('/security-groups', { name: 'provider', mandatory: { projectIds: [] } }),
+    patch('/security-groups/old-web', { rules: [{ direction: 'inbound', action: 'deny' }] }),
     patch('/security-groups/old-web', { rules: [{ direction: 'inbound', protocol: 'vrrp' }] }),
     patch(`/vms/old-app/nics/${nic?.id}`, { addresses: ['10.244.1.0/24'] }),
     { ...patch('/vpns/old-office', { peers: [{ ...site, endpoint: 'branch.invalid:51820' }] }), onlyRefused: true },

@@ -1,4 +1,5 @@
 import { netmask, parseAddress, parseSubnet } from '../core/lib/ipv4.ts'
+import { dnsmasqDhcpOptions } from './dhcp/options.render.ts'
 import { gatewayOf, type NatConfig, natOf, servesDns } from './nat.rules.ts'
 import type { NetworkSpec } from './network.driver.ts'
 
@@ -36,13 +37,14 @@ function dhcpLines(config: NatConfig, dhcp: NonNullable<NatConfig['dhcp']>, { le
     `dhcp-option=option:router,${gateway}`,
     `dhcp-option=option:dns-server,${dns.join(',')}`,
     ...(mtu < ETHERNET_MTU ? [`dhcp-option-force=option:mtu,${mtu}`] : []),
+    ...dnsmasqDhcpOptions(config),
     `dhcp-leasefile=${leaseFile}`,
   ]
 }
 
 /**
  * dnsmasq's configuration for a network behind this host; undefined when the network needs neither DHCP nor DNS. All values are
- * addresses and generated names, never text from users.
+ * generated or validated.
  */
 export function renderDnsmasq(spec: NetworkSpec, options: DnsmasqOptions): string | undefined {
   const { id, bridge } = spec

@@ -8,6 +8,7 @@ import {
   parseAddress,
   parseSubnet,
 } from '../core/lib/ipv4.ts'
+import { bootProblem } from './dhcp/options.rules.ts'
 import type { NetworkConfig } from './network.schema.ts'
 
 /** Validation of networks with a subnet, shared by the service and the form in the UI. Pure. */
@@ -31,9 +32,13 @@ const MIN_OVERLAY_PREFIX = 17
 /** The smallest subnet with a gateway and five addresses for VMs. */
 const MAX_PREFIX = 29
 
-/** The first address of the subnet. */
-export const gatewayOf = (config: Pick<NatConfig, 'subnet'>): string =>
-  formatAddress(parseSubnet(config.subnet).first + 1)
+/** Special-purpose ranges (RFC 6890), in which no VM can have an address. */
+const RESERVED = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '192.0.0.0/24', '224.0.0.0/3']
+
+export type Addressing = Pick<OverlayConfig, 'subnet' | 'gateway'>
+
+export const gatewayOf = ({ subnet, gateway }: Addressing): string =>
+  gateway ?? formatAddress(parseSubnet(subnet).first + 1)
 
 /** True when guests use the host as DNS server: without configured servers, or with its own address among them. */
 export const servesDns = (config: NatConfig): boolean =>
@@ -44,7 +49,15 @@ export const STORAGE_PORTS = [2049, 3260, 4420]
 
 /** A problem with one field of a config. */
 export interface ConfigProblem {
-  field: 'subnet' | 'subnet6' | 'dhcp.rangeStart' | 'dhcp.rangeEnd' | 'dnsServers'
+  field:
+    | 'subnet'
+    | 'subnet6'
+    | 'gateway'
+    | 'bootFile'
+    | 'bootServer'
+    | 'dhcp.rangeStart'
+    | 'dhcp.rangeEnd'
+    | 'dnsServers'
   message: string
 }
 
@@ -59,15 +72,27 @@ export interface UsedSubnet {
   isRouted?: boolean
 }
 
-function subnetProblem(text: string, used: readonly UsedSubnet[], minPrefix: number): string | undefined {
+function subnetProblem(text: string, used: readonly UsedSubnet[], isOverlay: boolean): string | undefined {
+  const minPrefix = isOverlay ? MIN_OVERLAY_PREFIX : MIN_PREFIX
   const subnet = parseSubnet(text)
   if (subnet.prefix < minPrefix || subnet.prefix > MAX_PREFIX) {
     return `Choose a subnet between /${minPrefix} and /${MAX_PREFIX}.`
   }
   if (formatSubnet(subnet) !== text) return `Write the subnet as ${formatSubnet(subnet)}.`
-  if (!isPrivate(subnet)) return `Choose a private subnet: in ${PRIVATE.join(', ')}.`
+  if (!isOverlay && !isPrivate(subnet)) return `Choose a private subnet: in ${PRIVATE.join(', ')}.`
+  const reserved = RESERVED.find(each => overlap(subnet, parseSubnet(each)))
+  if (reserved !== undefined) return `The addresses in ${reserved} are reserved. Choose another subnet.`
   const other = used.find(entry => overlap(subnet, parseSubnet(entry.subnet)))
   return other && `${text} overlaps with ${other.subnet} of ${other.by}.`
+}
+
+function gatewayProblem(config: Addressing): ConfigProblem | undefined {
+  const [{ first, last }, gateway] = [parseSubnet(config.subnet), parseAddress(gatewayOf(config))]
+  if (first < gateway && gateway < last) return undefined
+  return {
+    field: 'gateway',
+    message: `Choose a gateway between ${formatAddress(first + 1)} and ${formatAddress(last - 1)}.`,
+  }
 }
 
 function rangeProblem(config: NatConfig): ConfigProblem | undefined {
@@ -104,10 +129,15 @@ function dnsProblem(config: NatConfig, used: readonly UsedSubnet[]): string | un
 export function configProblem(config: NetworkConfig, used: readonly UsedSubnet[]): ConfigProblem | undefined {
   const nat = natOf(config)
   if (nat === undefined) return undefined
-  const subnet = subnetProblem(nat.subnet, used, config.type === 'overlay' ? MIN_OVERLAY_PREFIX : MIN_PREFIX)
+  const subnet = subnetProblem(nat.subnet, used, config.type === 'overlay')
   if (subnet !== undefined) return { field: 'subnet', message: subnet }
   const twin = used.find(({ subnet6 }) => subnet6 !== undefined && subnet6 === subnet6Of(config))
   if (twin !== undefined) return { field: 'subnet6', message: `${twin.subnet6} is already the subnet of ${twin.by}.` }
   const dns = dnsProblem(nat, used)
-  return rangeProblem(nat) ?? (dns === undefined ? undefined : { field: 'dnsServers', message: dns })
+  return (
+    gatewayProblem(nat) ??
+    rangeProblem(nat) ??
+    bootProblem(nat) ??
+    (dns === undefined ? undefined : { field: 'dnsServers', message: dns })
+  )
 }

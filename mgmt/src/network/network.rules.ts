@@ -3,7 +3,7 @@ import { overlap, parseSubnet } from '../core/lib/ipv4.ts'
 import { uplinkBridgeOf } from './host-networks/devices.rules.ts'
 import { isSameName } from './host-networks/host-network.rules.ts'
 import type { HostLinkState } from './host-networks/host-network.schema.ts'
-import { configProblem, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
+import { configProblem, gatewayOf, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
 import type { Network, NetworkConfig } from './network.schema.ts'
 import { mtuOf } from './overlay/mtu.rules.ts'
 import { isSameVlans } from './vlan.rules.ts'
@@ -86,6 +86,8 @@ export function checkChange(name: string, before: NetworkConfig, after: NetworkC
   const moves =
     (before.type !== 'bridged' && after.type !== 'bridged' && before.subnet !== after.subnet) ||
     (before.type === 'bridged' && after.type === 'bridged' && !isSameVlans(before, after))
+  if (!moves && before.type === 'overlay' && after.type === 'overlay' && gatewayOf(before) !== gatewayOf(after))
+    throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its gateway.`)
   if (!moves) return
   const what = before.type === 'bridged' ? 'VLAN' : 'subnet'
   throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its ${what}.`)

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { NameServer4, UnicastMac } from '../core/api/address.schema.ts'
 import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject } from '../core/api/common.schema.ts'
 import { adminOnly, open } from '../core/api/field-marks.ts'
+import { dhcpOptionFields } from './dhcp/options.schema.ts'
 import { normalSubnet6 } from './overlay/ipv6/ipv6.rules.ts'
 import { GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
@@ -56,13 +57,17 @@ export const NatConfig = z.strictObject({
   subnet: adminOnly(Cidr4).meta({ description: 'for example 10.77.0.0/24; the first address is the gateway' }),
   dhcp: adminOnly(z.strictObject({ rangeStart: Ipv4, rangeEnd: Ipv4 }).nullable()),
   dnsServers: adminOnly(z.array(NameServer4).max(4)).meta({ description: 'sent by DHCP; the host itself when empty' }),
+  ...dhcpOptionFields(adminOnly),
 })
 
 /** A private network on all hosts of the cluster. VMs keep their addresses when they are migrated. */
 export const OverlayConfig = z.strictObject({
   type: open(z.literal('overlay')),
   description: Description,
-  subnet: open(Cidr4).meta({ description: 'between /17 and /29; the first address is the gateway, on each host' }),
+  subnet: open(Cidr4).meta({ description: 'private or public, between /17 and /29' }),
+  gateway: open(z.string().trim().pipe(z.ipv4('enter an IPv4 address')).optional()).meta({
+    description: 'the first address of the subnet when absent',
+  }),
   // Projects have no range of prefixes, and a router would send the traffic for any that they chose to their VMs.
   subnet6: adminOnly(
     z
@@ -76,6 +81,7 @@ export const OverlayConfig = z.strictObject({
       .optional(),
   ).meta({ description: 'a /64 prefix, from which DHCPv6 assigns an address to each adapter' }),
   dnsServers: open(z.array(NameServer4).max(4)).meta({ description: 'sent by DHCP; the host of the VM when empty' }),
+  ...dhcpOptionFields(open),
   mtu: open(z.number().int().min(MTU_RANGE.min).max(MTU_RANGE.max).optional()).meta({
     description: `${GUEST_MTU} when absent; cannot be changed`,
   }),

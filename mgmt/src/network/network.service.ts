@@ -14,6 +14,7 @@ import { attachmentOf, switchOf } from './attachment.rules.ts'
 import type { Infrastructure } from './guard/guard.render.ts'
 import { createGuard } from './guard/guard.ts'
 import type { UplinkPort } from './host-networks/host-network.port.ts'
+import { requireLevelFor } from './level.rules.ts'
 import { natOf, subnet6Of, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { overlayNetworkKind } from './network.kind.ts'
@@ -119,16 +120,12 @@ export function createNetworkService(
       return { subnet: nat.subnet, subnet6: subnet6Of(network), by: `the network "${name}"`, isRouted }
     })
     const own = (await driver.hostSubnets()).map(subnet => ({ subnet, by: 'the host', isHost: true }))
-    return [...networks, ...own]
+    return [...networks, ...own, ...(ports.hostNetworks?.routedSubnets() ?? [])]
   }
 
   const requireSupported = async (config: NetworkConfig) => {
-    if (config.type === 'overlay' && config.mtu !== undefined) core.level.require(2, 'The MTU of an overlay network')
-    if (subnet6Of(config) !== undefined) core.level.require(2, 'IPv6 in an overlay network')
-    if (config.type !== 'bridged') return
-    // Hosts of level 1 let every VLAN through a trunk, which is only right for `all`.
-    if (config.trunk !== undefined && config.trunk !== 'all') core.level.require(2, 'A trunk of selected VLANs')
-    if (config.uplink !== undefined) await ports.hostNetworks?.requireUplink(config.uplink)
+    requireLevelFor(config, core.level)
+    if (config.type === 'bridged' && config.uplink !== undefined) await ports.hostNetworks?.requireUplink(config.uplink)
   }
 
   const removeHere = async (spec: NetworkSpec) => {

@@ -2398,6 +2398,8 @@ export type HostNetwork = {
   vlan: number | null
   mtu: number
   subnet: string
+  /** other subnets that hosts only reach through this network */
+  routes?: HostNetworkRoute[] | undefined
   /** hosts that join later take the first free address */
   addressRange: {
     first: string
@@ -2429,6 +2431,8 @@ export type HostNetworkInput = {
   vlan?: number | null | undefined
   mtu?: number | undefined
   subnet: string
+  /** other subnets that hosts only reach through this network */
+  routes?: HostNetworkRouteInput[] | undefined
   /** hosts that join later take the first free address */
   addressRange?: {
     first: string
@@ -2472,6 +2476,20 @@ export type HostNetworkProbes = {
 
 export type HostNetworkPurpose = 'storage' | 'migration' | 'cluster' | 'overlay'
 
+export type HostNetworkRoute = {
+  /** a subnet, or one address */
+  destination: string
+  /** a router in the subnet of the host network */
+  gateway: string
+}
+
+export type HostNetworkRouteInput = {
+  /** a subnet, or one address */
+  destination: string
+  /** a router in the subnet of the host network */
+  gateway: string
+}
+
 export type HostNetworkState = {
   /** identifies the pending configuration that is in effect */
   trial: string | null
@@ -2495,7 +2513,7 @@ export type HostNetworkTest = {
 }
 
 export type HostNetworkTestRequest = {
-  /** other machines in the subnets of host networks, such as the portals of a storage system */
+  /** other machines in the subnets of host networks or behind their routes, such as the portals of a storage system */
   addresses?: string[] | undefined
 }
 
@@ -3436,6 +3454,8 @@ export type LoadBalancer = {
   tags: string[]
   targetPort: number
   check: BackendCheck
+  /** all connections from one address go to the same backend */
+  sessionAffinity?: boolean | undefined
 }
 
 export type LoadBalancerBackend = {
@@ -3733,6 +3753,14 @@ export type NatConfig = {
   } | null
   /** sent by DHCP; the host itself when empty */
   dnsServers: string[]
+  /** the DNS domain of guests, sent by DHCP */
+  domain?: string | undefined
+  /** further domains in which guests look up short names, sent by DHCP */
+  searchDomains?: string[] | undefined
+  /** for network boot: a file on `bootServer`, or a URL */
+  bootFile?: string | undefined
+  /** the TFTP server that has `bootFile` */
+  bootServer?: string | undefined
 }
 
 export type Network = {
@@ -3821,15 +3849,33 @@ export type NetworkCreate = {
     } | null
     /** sent by DHCP; the host itself when empty */
     dnsServers?: string[] | undefined
+    /** the DNS domain of guests, sent by DHCP */
+    domain?: string | undefined
+    /** further domains in which guests look up short names, sent by DHCP */
+    searchDomains?: string[] | undefined
+    /** for network boot: a file on `bootServer`, or a URL */
+    bootFile?: string | undefined
+    /** the TFTP server that has `bootFile` */
+    bootServer?: string | undefined
   } | {
     type: 'overlay'
     description?: string | undefined
-    /** between /17 and /29; the first address is the gateway, on each host */
+    /** private or public, between /17 and /29 */
     subnet: string
+    /** the first address of the subnet when absent */
+    gateway?: string | undefined
     /** a /64 prefix, from which DHCPv6 assigns an address to each adapter */
     subnet6?: string | undefined
     /** sent by DHCP; the host of the VM when empty */
     dnsServers?: string[] | undefined
+    /** the DNS domain of guests, sent by DHCP */
+    domain?: string | undefined
+    /** further domains in which guests look up short names, sent by DHCP */
+    searchDomains?: string[] | undefined
+    /** for network boot: a file on `bootServer`, or a URL */
+    bootFile?: string | undefined
+    /** the TFTP server that has `bootFile` */
+    bootServer?: string | undefined
     /** 1342 when absent; cannot be changed */
     mtu?: number | undefined
   }
@@ -3851,7 +3897,7 @@ export type NetworkTraceStep = {
   verdict: 'passes' | 'blocked' | 'unknown'
   text: string
   securityGroupId: string | null
-  /** the rule that allows the connection */
+  /** the rule that allows or denies the connection */
   ruleId: string | null
 }
 
@@ -3877,15 +3923,33 @@ export type NetworkUpdate = {
     } | null
     /** sent by DHCP; the host itself when empty */
     dnsServers?: string[] | undefined
+    /** the DNS domain of guests, sent by DHCP */
+    domain?: string | undefined
+    /** further domains in which guests look up short names, sent by DHCP */
+    searchDomains?: string[] | undefined
+    /** for network boot: a file on `bootServer`, or a URL */
+    bootFile?: string | undefined
+    /** the TFTP server that has `bootFile` */
+    bootServer?: string | undefined
   } | {
     type: 'overlay'
     description?: string | undefined
-    /** between /17 and /29; the first address is the gateway, on each host */
+    /** private or public, between /17 and /29 */
     subnet: string
+    /** the first address of the subnet when absent */
+    gateway?: string | undefined
     /** a /64 prefix, from which DHCPv6 assigns an address to each adapter */
     subnet6?: string | undefined
     /** sent by DHCP; the host of the VM when empty */
     dnsServers?: string[] | undefined
+    /** the DNS domain of guests, sent by DHCP */
+    domain?: string | undefined
+    /** further domains in which guests look up short names, sent by DHCP */
+    searchDomains?: string[] | undefined
+    /** for network boot: a file on `bootServer`, or a URL */
+    bootFile?: string | undefined
+    /** the TFTP server that has `bootFile` */
+    bootServer?: string | undefined
     /** 1342 when absent; cannot be changed */
     mtu?: number | undefined
   } | undefined
@@ -4183,12 +4247,22 @@ export type OtherVolumeList = {
 export type OverlayConfig = {
   type: 'overlay'
   description: string
-  /** between /17 and /29; the first address is the gateway, on each host */
+  /** private or public, between /17 and /29 */
   subnet: string
+  /** the first address of the subnet when absent */
+  gateway?: string | undefined
   /** a /64 prefix, from which DHCPv6 assigns an address to each adapter */
   subnet6?: string | undefined
   /** sent by DHCP; the host of the VM when empty */
   dnsServers: string[]
+  /** the DNS domain of guests, sent by DHCP */
+  domain?: string | undefined
+  /** further domains in which guests look up short names, sent by DHCP */
+  searchDomains?: string[] | undefined
+  /** for network boot: a file on `bootServer`, or a URL */
+  bootFile?: string | undefined
+  /** the TFTP server that has `bootFile` */
+  bootServer?: string | undefined
   /** 1342 when absent; cannot be changed */
   mtu?: number | undefined
 }
@@ -4553,6 +4627,8 @@ export type PortForward = {
   id: string
   protocol: 'tcp' | 'udp'
   port: number
+  /** forwards the range from `port` to this one, each to the same port of the VM */
+  lastPort?: number | undefined
   /** traffic goes to its adapter in the first of the router's networks that it is in */
   vmId: string
   targetPort: number
@@ -5128,6 +5204,8 @@ export type RouterCreate = {
     id?: string | undefined
     protocol?: 'tcp' | 'udp' | undefined
     port: number
+    /** forwards the range from `port` to this one, each to the same port of the VM */
+    lastPort?: number | undefined
     /** traffic goes to its adapter in the first of the router's networks that it is in */
     vmId: string
     /** by default the same as `port` */
@@ -5155,6 +5233,8 @@ export type RouterCreate = {
     /** by default the same as `port` */
     targetPort?: number | undefined
     check?: BackendCheck | undefined
+    /** all connections from one address go to the same backend */
+    sessionAffinity?: boolean | undefined
   }> | undefined
   name: string
 }
@@ -5184,6 +5264,8 @@ export type RouterUpdate = {
     id?: string | undefined
     protocol?: 'tcp' | 'udp' | undefined
     port: number
+    /** forwards the range from `port` to this one, each to the same port of the VM */
+    lastPort?: number | undefined
     /** traffic goes to its adapter in the first of the router's networks that it is in */
     vmId: string
     /** by default the same as `port` */
@@ -5211,6 +5293,8 @@ export type RouterUpdate = {
     /** by default the same as `port` */
     targetPort?: number | undefined
     check?: BackendCheck | undefined
+    /** all connections from one address go to the same backend */
+    sessionAffinity?: boolean | undefined
   }> | undefined
   name?: string | undefined
 }
@@ -5222,6 +5306,8 @@ export type RouterUplink = {
   address: string
   /** the default gateway in that network */
   gateway: string
+  /** true when absent. With false, VMs keep their IPv4 addresses and take connections from outside; route their subnets to `address` */
+  nat?: boolean | undefined
   /** routed in both directions, without NAT */
   ipv6?: {
     /** with its prefix length; your router has to route the IPv6 subnets of the networks to it */
@@ -5410,6 +5496,12 @@ export type SecurityGroupConfig = {
   vmIds: string[]
   /** VMs with any of these tags are members too; case is ignored */
   tags: string[]
+  /** applies it to all VMs of projects, whose members cannot change it. Its rules come first, and other groups decide what they do not match */
+  mandatory?: {
+    /** `all-except` includes projects that are created later */
+    scope: 'only' | 'all-except'
+    projectIds: string[]
+  } | undefined
   rules: SecurityRule[]
 }
 
@@ -5424,17 +5516,27 @@ export type SecurityGroupCreate = {
   vmIds?: string[] | undefined
   /** VMs with any of these tags are members too; case is ignored */
   tags?: string[] | undefined
+  /** applies it to all VMs of projects, whose members cannot change it. Its rules come first, and other groups decide what they do not match */
+  mandatory?: {
+    /** `all-except` includes projects that are created later */
+    scope?: 'only' | 'all-except' | undefined
+    projectIds?: string[] | undefined
+  } | undefined
   rules?: Array<{
     /** of an existing rule, which then keeps its hits and its log */
     id?: string | undefined
     direction: TrafficDirection
+    /** `allow` when absent */
+    action?: 'allow' | 'deny' | undefined
+    /** 100 when absent. The matching rule with the lowest number decides; of equal ones, one that denies */
+    priority?: number | undefined
     /** any, tcp, udp, icmp, igmp, gre, esp, ah, ospf, vrrp, sctp, or a number from 1 to 255; icmp includes ICMPv6 */
     protocol?: string | undefined
     /** destination ports, such as `80,8000-8100`; null for all */
     ports?: number | string | null | undefined
     peer?: SecurityPeer | undefined
     description?: string | undefined
-    /** log the packets that it allows */
+    /** log the packets that it matches */
     log?: boolean | undefined
   }> | undefined
 }
@@ -5454,17 +5556,27 @@ export type SecurityGroupUpdate = {
   vmIds?: string[] | undefined
   /** VMs with any of these tags are members too; case is ignored */
   tags?: string[] | undefined
+  /** applies it to all VMs of projects, whose members cannot change it. Its rules come first, and other groups decide what they do not match */
+  mandatory?: {
+    /** `all-except` includes projects that are created later */
+    scope?: 'only' | 'all-except' | undefined
+    projectIds?: string[] | undefined
+  } | undefined
   rules?: Array<{
     /** of an existing rule, which then keeps its hits and its log */
     id?: string | undefined
     direction: TrafficDirection
+    /** `allow` when absent */
+    action?: 'allow' | 'deny' | undefined
+    /** 100 when absent. The matching rule with the lowest number decides; of equal ones, one that denies */
+    priority?: number | undefined
     /** any, tcp, udp, icmp, igmp, gre, esp, ah, ospf, vrrp, sctp, or a number from 1 to 255; icmp includes ICMPv6 */
     protocol?: string | undefined
     /** destination ports, such as `80,8000-8100`; null for all */
     ports?: number | string | null | undefined
     peer?: SecurityPeer | undefined
     description?: string | undefined
-    /** log the packets that it allows */
+    /** log the packets that it matches */
     log?: boolean | undefined
   }> | undefined
 }
@@ -5536,13 +5648,17 @@ export type SecurityRule = {
   /** Resource identifier (UUID) */
   id: string
   direction: TrafficDirection
+  /** `allow` when absent */
+  action?: 'allow' | 'deny' | undefined
+  /** 100 when absent. The matching rule with the lowest number decides; of equal ones, one that denies */
+  priority?: number | undefined
   /** any, tcp, udp, icmp, igmp, gre, esp, ah, ospf, vrrp, sctp, or a number from 1 to 255; icmp includes ICMPv6 */
   protocol: string
   /** destination ports, such as `80,8000-8100`; null for all */
   ports: string | null
   peer: SecurityPeer
   description: string
-  /** log the packets that it allows */
+  /** log the packets that it matches */
   log: boolean
 }
 

@@ -33,6 +33,10 @@ export function refusalFor(
   const kind = collectionOf(request)
   if (item?.kind !== kind || !caller.sees(item)) return notFound(nounOf(kind), paramsOf(request).id)
   if (operation?.on === 'visible') return undefined
+  // The log of a mandatory group has the traffic of other projects, so members can only read its rules.
+  const isMandatory = kind === 'security-groups' && (item.config as Fields).mandatory !== undefined
+  if (isMandatory && request.routeOptions.schema?.operationId !== 'getSecurityGroup')
+    return lacks(permission, 'on the installation, which a mandatory security group requires')
   const path = inventory.pathOf(item)
   if (operation?.on !== 'container') return caller.allows(permission, path) ? undefined : lacks(permission)
   // The clone of a volume is no disk of the VM.

@@ -5,7 +5,8 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import { candidateOf, groupsOf } from '../../network/security/membership.rules.ts'
+import { networkRecords } from '../../network/network.store.ts'
+import { candidateOf, canFilter, groupsOf, trunkRefusal } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
 import { imageKind, volumeKind } from '../../storage/storage.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
@@ -45,12 +46,21 @@ export function createTransferService(
       const { name, config } = vm
       const groups = await readKind(store, securityGroupKind).list()
       // The group would lose a member, and the VM its filter.
-      const [group] = groupsOf(groups, candidateOf(vm))
+      const group = groupsOf(groups, candidateOf(vm)).find(each => !each.config.mandatory)
       if (group !== undefined)
         throw refused(`"${name}" is in the security group "${group.name}". Remove it there first.`)
+      const mandatory = groupsOf(groups, { ...candidateOf(vm), projectId: target.id }).find(
+        each => each.config.mandatory,
+      )
       const { networkIds = [], configs = [] } = (await networkUsers(store)).find(each => each.vm.id === id) ?? {}
       for (const networkId of networkIds) {
         const network = await inventory.read(networkId)
+        if (
+          mandatory &&
+          network !== undefined &&
+          !canFilter((await networkRecords(core).require(networkId)).config.network)
+        )
+          throw refused(trunkRefusal(mandatory.name, network.name, `"${name}"`))
         if (network !== undefined && !isAvailableIn(target, network))
           throw refused(
             `"${name}" or one of its snapshots uses the network "${network.name}". Share that with "${target.name}" first.`,

@@ -1,4 +1,4 @@
-import { addressOf, interfacesOf, named } from './host-network.rules.ts'
+import { addressOf, interfacesOf, named, routeTo } from './host-network.rules.ts'
 import type {
   HostNetwork,
   HostNetworkConfig,
@@ -65,6 +65,21 @@ function diagnoseNetwork(
     if (own?.status === 'down' || own?.status === 'failed')
       findings.push(finding(host, `${host.hostName}: ${own.problem}`))
     if (own === undefined || own.status === 'down' || own.status === 'failed') explain(address)
+  }
+
+  // If the gateway responds, the fault is beyond it.
+  const arrives = (from: string, to: string) =>
+    links.some(({ ends, result }) => result === 'ok' && ends[0] === from && ends[1] === to)
+  for (const [address, own] of Map.groupBy(links, ({ ends }) => ends[1])) {
+    const gateway = routeTo(network, address)?.gateway
+    const failed = own.filter(({ result }) => result !== 'ok')
+    if (gateway === undefined || failed.length === 0 || !failed.every(({ ends }) => arrives(ends[0], gateway))) continue
+    const message =
+      worstOf(failed) === 'small-only'
+        ? describe('small-only', `between the gateway ${gateway} and ${address}`, 'the routers and links on that path')
+        : `The gateway ${gateway} responds, but ${address} does not. Check its route back to ${network.subnet}, and the firewalls on the path.`
+    findings.push(finding(undefined, message))
+    explain(address)
   }
 
   // An end is at fault if it fails with machines that get along with others.

@@ -1,5 +1,6 @@
 import { chain, table } from '../nft.render.ts'
 import { PORT_PREFIX } from './devices.rules.ts'
+import { destinationsOf } from './host-network.rules.ts'
 import type { PortLayout } from './layout.plan.ts'
 
 const TABLE = 'limiquantix_host_networks'
@@ -12,7 +13,9 @@ export function renderHostFilter(ports: readonly PortLayout[]): string {
     chain(
       'output',
       'type filter hook output priority filter; policy accept;',
-      ports.map(({ name, subnet }) => `ip daddr ${subnet} oifname != "lo" oifname != "${name}" drop`),
+      ports.flatMap(port =>
+        destinationsOf(port).map(subnet => `ip daddr ${subnet} oifname != "lo" oifname != "${port.name}" drop`),
+      ),
     ),
     // Forwarding is enabled for NAT networks. It must not make the host a router into the storage network.
     chain('forward', 'type filter hook forward priority filter; policy accept;', [

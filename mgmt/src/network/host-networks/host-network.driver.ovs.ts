@@ -14,6 +14,7 @@ import { UplinkBondMode } from './host-network.schema.ts'
 import type { PortLayout } from './layout.plan.ts'
 import { PROBE_MS } from './paths/paths.rules.ts'
 import { PROBE_PORT, planRoutes, ROUTE_PROTOCOL } from './paths/routes.plan.ts'
+import { planStaticRoutes } from './static-routes.plan.ts'
 import { isMarked, MANAGEMENT_MARK, OVS_BOND_MODES, planSwitch } from './switch.plan.ts'
 
 export interface OvsHostNetworkOptions {
@@ -94,6 +95,7 @@ export function createOvsHostNetworks({ managementBridge, interfacesDir }: OvsHo
         await setAddress(port)
         routed = undefined
       }
+      await ip.batch(planStaticRoutes(layout.ports, await ip.gatewayRoutes()))
     },
 
     reaches: (_hostId, address) => responds(address, PROBE_MS, PROBE_PORT),

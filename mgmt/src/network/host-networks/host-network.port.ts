@@ -12,6 +12,8 @@ export interface HostNetworkPort {
 
 /** Uplinks, for bridged networks. */
 export interface UplinkPort {
+  /** The destinations of the hosts' routes, which no network for VMs may overlap. */
+  routedSubnets(): { subnet: string; by: string }[]
   /** Throws `invalid_request` unless the uplink exists, and no pending change creates or deletes it. */
   requireUplink(name: string): Promise<void>
   /** On this host, at the last check. */

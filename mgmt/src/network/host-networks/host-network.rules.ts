@@ -1,3 +1,4 @@
+import { contains, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 import type { HostNetwork, HostNetworkConfig, HostNetworkPurpose, Uplink } from './host-network.schema.ts'
 
 /** Questions about a configuration of uplinks and host networks. Pure. */
@@ -19,6 +20,21 @@ export const interfacesOf = ({ hosts }: Uplink, hostId: string): string[] =>
 
 export const addressOf = ({ hosts }: HostNetwork, hostId: string): string | undefined =>
   hosts.find(host => host.hostId === hostId)?.address
+
+/** The subnets that hosts reach through a network. */
+export const destinationsOf = ({ subnet, routes = [] }: Pick<HostNetwork, 'subnet' | 'routes'>): string[] => [
+  subnet,
+  ...routes.map(({ destination }) => destination),
+]
+
+export const routeTo = ({ routes }: HostNetwork, address: string) =>
+  routes?.find(({ destination }) => contains(parseSubnet(destination), parseAddress(address)))
+
+/** The destinations of routes, each with its owner for error messages. */
+export const routedSubnetsOf = (networks: readonly HostNetwork[]) =>
+  networks.flatMap(({ name, routes = [] }) =>
+    routes.map(({ destination }) => ({ subnet: destination, by: `a route of the host network "${name}"` })),
+  )
 
 /** The addresses of a peer in the networks with a purpose that both hosts are connected to. */
 export function pathsBetween(

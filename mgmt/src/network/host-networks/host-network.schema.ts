@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Id, Name } from '../../core/api/common.schema.ts'
-import { formatSubnet, isSubnet, parseSubnet, withPrefixLength } from '../../core/lib/ipv4.ts'
+import { formatSubnet, isAddress, isSubnet, parseSubnet, withPrefixLength } from '../../core/lib/ipv4.ts'
 import { ConfirmWithin } from '../../host/changes/change.schema.ts'
 
 const Ipv4 = z.ipv4('enter an IPv4 address')
@@ -32,6 +32,18 @@ export type Uplink = z.infer<typeof Uplink>
 export const HostNetworkPurpose = z.enum(['storage', 'migration', 'cluster', 'overlay'])
 export type HostNetworkPurpose = z.infer<typeof HostNetworkPurpose>
 
+/** Leads to storage behind a router. It requires level 3. */
+export const HostNetworkRoute = z.strictObject({
+  destination: z
+    .string()
+    .trim()
+    .overwrite(text => (isAddress(text) ? `${text}/32` : text))
+    .pipe(Subnet)
+    .meta({ description: 'a subnet, or one address' }),
+  gateway: Ipv4.meta({ description: 'a router in the subnet of the host network' }),
+})
+export type HostNetworkRoute = z.infer<typeof HostNetworkRoute>
+
 /** A subnet in which the hosts themselves have addresses. */
 export const HostNetwork = z.strictObject({
   name: Name,
@@ -48,6 +60,11 @@ export const HostNetwork = z.strictObject({
     .meta({ description: 'null or 0 for untagged traffic' }),
   mtu: Mtu.default(1500),
   subnet: Subnet,
+  routes: z
+    .array(HostNetworkRoute)
+    .max(32)
+    .optional()
+    .meta({ description: 'other subnets that hosts only reach through this network' }),
   addressRange: z
     .strictObject({ first: Ipv4, last: Ipv4 })
     .nullable()
@@ -135,11 +152,10 @@ export const HostNetworkOverview = z.strictObject({
 export type HostNetworkOverview = z.infer<typeof HostNetworkOverview>
 
 export const HostNetworkTestRequest = z.strictObject({
-  addresses: z
-    .array(Ipv4)
-    .max(16)
-    .default([])
-    .meta({ description: 'other machines in the subnets of host networks, such as the portals of a storage system' }),
+  addresses: z.array(Ipv4).max(16).default([]).meta({
+    description:
+      'other machines in the subnets of host networks or behind their routes, such as the portals of a storage system',
+  }),
 })
 
 export const HostNetworkProbe = z.strictObject({

@@ -9,7 +9,7 @@ import { allHosts, type OwnHosts } from './all-hosts.ts'
 import { diagnose } from './diagnosis.rules.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
 import type { HostNetworkPort, UplinkPort } from './host-network.port.ts'
-import { changeTitle, named, ofHosts, pathsBetween } from './host-network.rules.ts'
+import { changeTitle, named, ofHosts, pathsBetween, routedSubnetsOf } from './host-network.rules.ts'
 import type { HostNetworkConfig, HostNetworkOverview, HostNetworkTest } from './host-network.schema.ts'
 import { hostNetworkStore } from './host-network.store.ts'
 import { type LocalHosts, localHosts } from './local-hosts.ts'
@@ -95,6 +95,8 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
 
     async change({ config, confirmWithinSeconds }, checkRevision, requestor) {
       core.level.check(2, 'A host network')
+      const hasRoutes = config.networks.some(({ routes }) => routes !== undefined)
+      if (hasRoutes) core.level.check(3, 'A route in a host network')
       const { value, revision } = await store.get()
       if (value.trial !== undefined && value.trial.id === local.trial()?.id)
         throw new ApiError('illegal_state', 'A change of host networks is pending. Confirm or revert it first.')
@@ -111,6 +113,7 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
       const issues = configIssues(config, { before: value.config, hosts: states, guestSubnets })
       if (issues.length > 0) throw invalid(issues.map(({ path, message }) => ({ path: `config.${path}`, message })))
       core.level.require(2, 'A host network')
+      if (hasRoutes) core.level.require(3, 'A route in a host network')
       const hostIds = states.map(({ hostId }) => hostId)
       const wanted: WantedTrial = {
         trial: { id: newId(), config, hostIds, seconds: APPLY_SECONDS + confirmWithinSeconds },
@@ -156,6 +159,7 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
           : `The uplink "${name}" is part of a pending change. Confirm or revert it first.`
       throw invalid([{ path: 'config.uplink', message }])
     },
+    routedSubnets: () => routedSubnetsOf(local.inEffect().networks),
     uplinkState: name => named(local.lastState(core.hostId)?.uplinks ?? [], name),
   }
 }

@@ -3,7 +3,7 @@ import { formatAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
 import { uplinkBridgeOf } from './devices.rules.ts'
 import { hostNetworkRecord } from './host-network.kind.ts'
-import { addressOf, interfacesOf, isSameName, named } from './host-network.rules.ts'
+import { addressOf, destinationsOf, interfacesOf, isSameName, named, routedSubnetsOf } from './host-network.rules.ts'
 import type { HostNetwork, HostNetworkConfig, Uplink } from './host-network.schema.ts'
 import { isAvailable, managementAddressIn, type Observed } from './layout.plan.ts'
 import { isHostAddress } from './validation.rules.ts'
@@ -23,7 +23,7 @@ interface Inventory {
 export function hostNetworkInventory(records: readonly RawRecord[]): { hostNetworks?: Inventory } {
   const config = configIn(records)
   if (config === undefined) return {}
-  const [uplinks, subnets] = [config.uplinks.map(({ name }) => name), config.networks.map(({ subnet }) => subnet)]
+  const [uplinks, subnets] = [config.uplinks.map(({ name }) => name), config.networks.flatMap(destinationsOf)]
   return { hostNetworks: { uplinks, subnets } }
 }
 
@@ -39,6 +39,9 @@ export function hostNetworkObstacles(own: readonly RawRecord[], cluster: Invento
     ...config.networks
       .filter(({ subnet }) => !cluster.subnets.includes(subnet))
       .map(({ name, subnet }) => `The cluster has no host network with the subnet of "${name}", ${subnet}. ${remedy}`),
+    ...routedSubnetsOf(config.networks)
+      .filter(({ subnet }) => !cluster.subnets.includes(subnet))
+      .map(({ subnet }) => `No host network of the cluster has a route to ${subnet}. ${remedy}`),
   ]
 }
 
@@ -53,7 +56,8 @@ function interfacesFor(uplink: Uplink, observed: Observed): string[] {
 
 /** The one that it has in this subnet already, otherwise the first free one of the range. */
 function addressFor(network: HostNetwork, observed: Observed): string | undefined {
-  const taken = new Set(network.hosts.map(({ address }) => parseAddress(address)))
+  const gateways = (network.routes ?? []).map(({ gateway }) => gateway)
+  const taken = new Set([...network.hosts.map(({ address }) => address), ...gateways].map(parseAddress))
   const isFree = (address: number) => isHostAddress(parseSubnet(network.subnet), address) && !taken.has(address)
   const own = observed.ports.flatMap(({ cidr }) => (cidr === null ? [] : parseAddress(cidr.split('/', 1)[0] ?? '')))
   const kept = own.find(isFree)

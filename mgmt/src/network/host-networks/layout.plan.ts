@@ -1,9 +1,10 @@
 import { overlap, parseSubnet } from '../../core/lib/ipv4.ts'
 import { bondOf, portMacOf, portOf, uplinkBridgeOf } from './devices.rules.ts'
-import { addressOf, interfacesOf, isSameName, STANDARD_MTU } from './host-network.rules.ts'
+import { addressOf, destinationsOf, interfacesOf, isSameName, STANDARD_MTU } from './host-network.rules.ts'
 import type {
   HostNetwork,
   HostNetworkConfig,
+  HostNetworkRoute,
   ManagementUplink,
   PhysicalInterface,
   UplinkBondMode,
@@ -43,6 +44,7 @@ export interface PortLayout {
   mtu: number
   subnet: string
   cidr: string
+  routes: HostNetworkRoute[]
 }
 
 export interface Layout {
@@ -52,9 +54,11 @@ export interface Layout {
   managementMtu: number
 }
 
-/** A host that has joined, or changed its address, may be managed from the subnet. Using it would cut that off. */
-export const managementAddressIn = ({ subnet }: HostNetwork, { management }: Observed): string | undefined =>
-  management.addresses.find(cidr => overlap(parseSubnet(cidr), parseSubnet(subnet)))
+/** A host that has joined, or changed its address, may be managed from one of the subnets. Using it would cut that off. */
+export const managementAddressIn = (network: HostNetwork, { management }: Observed): string | undefined =>
+  management.addresses.find(cidr =>
+    destinationsOf(network).some(subnet => overlap(parseSubnet(cidr), parseSubnet(subnet))),
+  )
 
 export const isAvailable = (name: string, { interfaces, management }: Observed): boolean =>
   interfaces.some(each => each.name === name) && !management.interfaces.includes(name)
@@ -82,6 +86,7 @@ export function layoutOf(config: HostNetworkConfig, hostId: string, observed: Ob
       vlan: network.vlan,
       mtu: network.mtu,
       subnet: network.subnet,
+      routes: network.routes ?? [],
       cidr: `${addressOf(network, hostId)}/${parseSubnet(network.subnet).prefix}`,
     })),
     managementMtu: mtuOn(null),

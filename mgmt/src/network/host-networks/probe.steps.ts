@@ -1,7 +1,7 @@
 import { parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 import { portOf } from './devices.rules.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
-import { addressOf } from './host-network.rules.ts'
+import { addressOf, routeTo } from './host-network.rules.ts'
 import type { HostNetwork, HostNetworkConfig, HostNetworkProbe } from './host-network.schema.ts'
 import { isHostAddress } from './validation.rules.ts'
 
@@ -10,10 +10,10 @@ const SMALL_BYTES = 84
 /** Each probe is a process. */
 const AT_ONCE = 32
 
-export const isIn = ({ subnet }: HostNetwork, address: string): boolean =>
-  isHostAddress(parseSubnet(subnet), parseAddress(address))
+export const isIn = (network: HostNetwork, address: string): boolean =>
+  isHostAddress(parseSubnet(network.subnet), parseAddress(address)) || routeTo(network, address) !== undefined
 
-/** Sends packets from one host to all others and to `addresses`, in each of its networks. */
+/** Sends packets from one host to all others, to the gateways of routes and to `addresses`, in each of its networks. */
 export async function probeFrom(
   driver: HostNetworkDriver,
   { networks }: HostNetworkConfig,
@@ -24,6 +24,7 @@ export async function probeFrom(
     const own = addressOf(network, hostId)
     const all = new Set([
       ...network.hosts.map(({ address }) => address),
+      ...(network.routes ?? []).map(({ gateway }) => gateway),
       ...addresses.filter(each => isIn(network, each)),
     ])
     return own === undefined ? [] : [...all].filter(address => address !== own).map(address => ({ network, address }))

@@ -65,7 +65,10 @@ export function stateOf(
   const networkHealth = (network: HostNetwork): Health => {
     if (addressOf(network, hostId) === undefined) return { status: 'unconfigured', problem: 'No address is assigned.' }
     const clash = managementAddressIn(network, observed)
-    if (clash !== undefined) return failed(`Its subnet overlaps with the management address ${clash}.`)
+    if (clash !== undefined)
+      return failed(
+        `Its subnet${network.routes?.length ? ' or a route' : ''} overlaps with the management address ${clash}.`,
+      )
     const name = portOf(network.name)
     const port = named(observed.ports, name)
     if (port?.cidr !== named(layout.ports, name)?.cidr || port?.mtu !== network.mtu) return notApplied

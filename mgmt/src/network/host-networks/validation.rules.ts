@@ -1,7 +1,7 @@
 import { contains, overlap, parseAddress, parseSubnet, type Subnet } from '../../core/lib/ipv4.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { portOf, uplinkBridgeOf } from './devices.rules.ts'
-import { interfacesOf, isSameName, named, STANDARD_MTU } from './host-network.rules.ts'
+import { interfacesOf, isSameName, named, routedSubnetsOf, STANDARD_MTU } from './host-network.rules.ts'
 import type { HostNetwork, HostNetworkConfig, HostNetworkOverview, Uplink } from './host-network.schema.ts'
 
 /** What is wrong with a configuration that matches its schema. Pure. */
@@ -84,15 +84,47 @@ function subnetProblem(text: string, earlier: readonly HostNetwork[], around: Su
   const subnet = parseSubnet(text)
   if (subnet.prefix < 8 || subnet.prefix > 30) return 'Use a prefix length from 8 to 30.'
   if (UNUSABLE.some(range => overlap(range, subnet))) return `Hosts cannot have addresses in ${text}.`
+  const problem = overlapProblem(text, earlier, around)
+  return problem && `${problem} Each host network needs a subnet of its own.`
+}
+
+function overlapProblem(text: string, earlier: readonly HostNetwork[], around: Surroundings): string | undefined {
   const used = [
+    ...routedSubnetsOf(earlier),
     ...earlier.map(other => ({ subnet: other.subnet, by: `the host network "${other.name}"` })),
     ...around.guestSubnets.map(other => ({ subnet: other.subnet, by: `the network "${other.name}"` })),
     ...around.hosts.flatMap(({ hostName, state }) =>
       (state?.management.addresses ?? []).map(cidr => ({ subnet: cidr, by: `the management network of ${hostName}` })),
     ),
   ]
-  const other = used.find(each => overlap(parseSubnet(each.subnet), subnet))
-  return other && `${text} overlaps with ${other.by} (${other.subnet}). Each host network needs a subnet of its own.`
+  const other = used.find(each => overlap(parseSubnet(each.subnet), parseSubnet(text)))
+  return other && `${text} overlaps with ${other.by} (${other.subnet}).`
+}
+
+function routeIssues(network: HostNetwork, earlier: readonly HostNetwork[], around: Surroundings): Issue[] {
+  const { subnet, hosts, routes = [] } = network
+  const destinationProblem = (text: string, index: number) => {
+    if (parseSubnet(text).prefix < 8)
+      return 'The default route stays on the management network. Enter the subnet of the storage, /8 or smaller.'
+    if (UNUSABLE.some(range => overlap(range, parseSubnet(text)))) return `${text} cannot be routed.`
+    return overlapProblem(text, [...earlier, { ...network, routes: routes.slice(0, index) }], around)
+  }
+  return routes.flatMap(({ destination, gateway }, index) => {
+    const message = destinationProblem(destination, index)
+    return below(`routes.${index}`, [
+      ...(message === undefined ? [] : [{ path: 'destination', message }]),
+      ...issueIf(
+        !isHostAddress(parseSubnet(subnet), parseAddress(gateway)),
+        'gateway',
+        `Enter a gateway in ${subnet}, not ${gateway}.`,
+      ),
+      ...issueIf(
+        hosts.some(({ address }) => address === gateway),
+        'gateway',
+        `${gateway} is the address of a host. Enter that of your router.`,
+      ),
+    ])
+  })
 }
 
 function networkIssues(
@@ -125,6 +157,7 @@ function networkIssues(
   if (problem !== undefined) return [...general, { path: 'subnet', message: problem }]
   return [
     ...general,
+    ...routeIssues(network, earlier, around),
     ...issueIf(isBadRange, 'addressRange', `Enter two addresses in ${network.subnet}, the lower one first.`),
     ...hostIssues(network.hosts, around, ({ hostId, address }, { hostName }, others) => [
       ...issueIf(isOutside(address), 'address', `${address} is not a host address in ${network.subnet}.`),

@@ -58,5 +58,5 @@ export function checkClaims(
     const conflict = claim.includes('/') ? `The subnet ${claim} has addresses of` : `The address ${claim} belongs to`
     if (owner !== undefined) throw new ApiError('in_use', `${conflict} ${owner}. Choose another.`)
   }
-  if (fixedAddress && network && !isAssignable(network.config.subnet, fixedAddress)) throw notAssignable(network)
+  if (fixedAddress && network && !isAssignable(network.config, fixedAddress)) throw notAssignable(network)
 }

@@ -1,5 +1,6 @@
 import { type InProject, inProjectOf } from '../../core/api/project-id.ts'
 import { formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
+import { type Addressing, gatewayOf } from '../nat.rules.ts'
 
 /** Names and numbers of overlay networks, which every host derives without coordination. Pure. */
 
@@ -26,19 +27,18 @@ const KEYS = 16_000_000
 export const tunnelKeyOf = (networkId: string): number =>
   (Number.parseInt(networkId.replaceAll('-', '').slice(-12), 16) % KEYS) + 1
 
-/** The number of the gateway in each subnet; adapters have the next ones. */
-export const GATEWAY_NUMBER = 1
-
 export const addressAt = (subnet: string, number: number): string => formatAddress(parseSubnet(subnet).first + number)
 
 /** Outside of the subnet, it is a number that no adapter can have. */
 export const numberAt = (subnet: string, address: string): number =>
   isAddress(address) ? parseAddress(address) - parseSubnet(subnet).first : -1
 
-/** The lowest number that no adapter has; undefined when the subnet is full. */
-export function freeNumber(subnet: string, taken: ReadonlySet<number>): number | undefined {
-  const { first, last } = parseSubnet(subnet)
-  for (let number = GATEWAY_NUMBER + 1; number < last - first; number++) if (!taken.has(number)) return number
+export const gatewayNumberOf = (network: Addressing): number => numberAt(network.subnet, gatewayOf(network))
+
+/** The lowest number that neither the gateway nor an adapter has; undefined when the subnet is full. */
+export function freeNumber(subnet: string, taken: ReadonlySet<number>, gateway?: string): number | undefined {
+  const [{ first, last }, ofGateway] = [parseSubnet(subnet), gatewayNumberOf({ subnet, gateway })]
+  for (let number = 1; number < last - first; number++) if (number !== ofGateway && !taken.has(number)) return number
   return undefined
 }
 
@@ -68,24 +68,25 @@ export interface Adapter {
 export const placeOf = ({ networkId, mac }: Pick<Adapter, 'networkId' | 'mac'>): string => `${networkId} ${mac}`
 
 /** Whether an adapter can have this address. */
-export function isAssignable(subnet: string, address: string): boolean {
-  const [{ first, last }, number] = [parseSubnet(subnet), numberAt(subnet, address)]
-  return number > GATEWAY_NUMBER && number < last - first
+export function isAssignable(network: Addressing, address: string): boolean {
+  const [{ first, last }, number] = [parseSubnet(network.subnet), numberAt(network.subnet, address)]
+  return number > 0 && number < last - first && address !== gatewayOf(network)
 }
 
 /** The addresses that a user has entered for an adapter. */
 export const claimsOf = ({ addresses = [], fixedAddress }: Pick<Adapter, 'addresses' | 'fixedAddress'>): string[] =>
   addresses.concat(fixedAddress ?? [])
 
-type Subnets = readonly { id: string; subnet: string }[]
+type Subnets = readonly (Addressing & { id: string })[]
 
 /** By `placeOf`. A restored VM may have a fixed address of another subnet, which is ignored. */
 function fixedNumbersOf(networks: Subnets, adapters: readonly Adapter[]): Map<string, number> {
   const fixed = new Map<string, number>()
   for (const adapter of adapters) {
     const { fixedAddress, networkId } = adapter
-    const subnet = fixedAddress && networks.find(({ id }) => id === networkId)?.subnet
-    if (subnet && isAssignable(subnet, fixedAddress)) fixed.set(placeOf(adapter), numberAt(subnet, fixedAddress))
+    const network = fixedAddress && networks.find(({ id }) => id === networkId)
+    if (network && isAssignable(network, fixedAddress))
+      fixed.set(placeOf(adapter), numberAt(network.subnet, fixedAddress))
   }
   return fixed
 }
@@ -105,12 +106,12 @@ export function numbersOf(
 }
 
 /** Networks with those of their adapters that have an address. */
-export function withPorts<C extends { subnet: string }, A extends Adapter>(
+export function withPorts<C extends Addressing, A extends Adapter>(
   networks: readonly (InProject & { id: string; config: C })[],
   adapters: readonly A[],
   assignments: readonly Assignment[],
 ) {
-  const subnets = networks.map(({ id, config: { subnet } }) => ({ id, subnet }))
+  const subnets = networks.map(({ id, config: { subnet, gateway } }) => ({ id, subnet, gateway }))
   const numbers = numbersOf(assignments, fixedNumbersOf(subnets, adapters))
   return networks.map(({ id, projectId, config }) => {
     const own = adapters.filter(({ networkId }) => networkId === id)
@@ -156,7 +157,7 @@ export function planAssignments(
   const isCurrent = (each: Assignment) => used.has(placeOf(each)) && numbers.get(placeOf(each)) === each.number
   const assign: Omit<Assignment, 'revision'>[] = []
   const full: string[] = []
-  for (const { id, subnet } of networks) {
+  for (const { id, subnet, gateway } of networks) {
     const taken = new Set(assignments.filter(({ networkId }) => networkId === id).map(({ number }) => number))
     for (const address of reserved) taken.add(numberAt(subnet, address))
     const inNetwork = adapters.filter(({ networkId }) => networkId === id)
@@ -171,7 +172,7 @@ export function planAssignments(
     for (const claim of [...withheld, ...inNetwork.flatMap(claimsOf)])
       for (const number of numbersIn(subnet, claim)) taken.add(number)
     for (const adapter of waiting) {
-      const number = freeNumber(subnet, taken)
+      const number = freeNumber(subnet, taken, gateway)
       if (number === undefined) {
         full.push(id)
         break

@@ -119,14 +119,17 @@ export function createOverlayService(
     // Before the VMs: an address is only assigned to an adapter that is recorded already.
     const current = await store.assignments()
     const { adapters, areAll } = await store.adapters()
-    const subnets = records.map(({ id, config }) => ({ id, subnet: config.subnet }))
+    const subnets = records.map(({ id, config }) => ({ id, subnet: config.subnet, gateway: config.gateway }))
     addressPlan = await store.addressPlan()
     const configs = addressPlan.routers.map(({ config }) => config)
     const nextHops = configs.flatMap(({ routes }) => routes.map(({ nextHop }) => nextHop))
     const plan = planAssignments(subnets, adapters, current, core.owns, {
       reserved: configs.flatMap(({ loadBalancers }) => loadBalancers.map(({ address }) => address)),
       withheld: nextHops,
-      referenced: [...records.flatMap(({ config }) => config.dnsServers), ...(await policies.namedAddresses())],
+      referenced: [
+        ...records.flatMap(({ config }) => config.dnsServers.concat(config.bootServer ?? [])),
+        ...(await policies.namedAddresses()),
+      ],
     })
     full = plan.full
     try {

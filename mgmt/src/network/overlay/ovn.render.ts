@@ -1,4 +1,5 @@
 import type { InProject } from '../../core/api/project-id.ts'
+import { ovnDhcpOptions } from '../dhcp/options.render.ts'
 import { gatewayOf, type OverlayConfig } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
 import { reverseNameOf } from '../security/address.rules.ts'
@@ -7,7 +8,7 @@ import { dhcp6Rows } from './ipv6/dhcp6.render.ts'
 import { addresses6Of, LINK_LOCAL } from './ipv6/ipv6.rules.ts'
 import { mtuOf } from './mtu.rules.ts'
 import { type NameClaim, type Named, namesIn } from './names.rules.ts'
-import { type Adapter, addressAt, GATEWAY_NUMBER, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
+import { type Adapter, addressAt, gatewayNumberOf, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
 import type { CurrentRows, Row } from './ovsdb.plan.ts'
 import { switchPort, switchWith } from './rows.render.ts'
 
@@ -41,7 +42,7 @@ const dhcpRow = ({ id, config }: OverlayNetwork): Row => {
     server_mac: bridgeMac(id),
     router: gateway,
     dns_server: servers.length === 1 ? servers.join('') : `{${servers.join(', ')}}`,
-    domain_name: `"${DOMAIN}"`,
+    ...ovnDhcpOptions(config, DOMAIN),
     lease_time: LEASE_SECONDS,
     mtu: String(mtuOf(config)),
   }
@@ -155,7 +156,7 @@ export function renderNorthbound(networks: readonly OverlayNetwork[], isHere: (h
     const { id, config } = network
     // On every host, with the same address: each is the gateway of its own VMs.
     const gateway = switchPort(id, 'localport', `${bridgeMac(id)} ${gatewayOf(config)}`, {
-      'requested-tnl-key': String(GATEWAY_NUMBER),
+      'requested-tnl-key': String(gatewayNumberOf(config)),
     })
     const ports = [gateway, ...adapterRows(network, isHere)]
     return [...networkRows(network, ports), ...ports]

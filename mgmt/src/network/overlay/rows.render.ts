@@ -36,7 +36,7 @@ export const outboundAcl = (owner: string, priority: number, match: string, acti
 })
 
 /** Above those of security groups. */
-export const PRIORITY = { check: 4000, closed: 4001, open: 4002, refused: 4003 }
+export const PRIORITY = { check: 20_000, closed: 20_001, open: 20_002, refused: 20_003 }
 
 interface Link {
   readonly name: string

@@ -10,6 +10,8 @@ import {
   servingOf,
   subnetsOf,
 } from './routing.plan.ts'
+import { isRange, rangeText, sharePorts } from './translations/ranges.rules.ts'
+import { isRouted, routedAddressesOf } from './translations/routed.rules.ts'
 import { tunnelledBy } from './vpn/vpn.plan.ts'
 
 /** What routers do with a new connection, for traces. Pure. */
@@ -25,6 +27,8 @@ export interface Side {
 export interface Hop extends Pick<NetworkTraceStep, 'title' | 'verdict' | 'text'> {
   /** The address that the source has from here on, if the router translates it. */
   readonly source?: string | undefined
+  /** The connection leaves for the physical network, by IPv4. */
+  readonly isOutbound?: boolean
   /** The host whose gateway it passes. */
   readonly via?: string | undefined
 }
@@ -35,6 +39,8 @@ export interface Arrival extends Hop {
   readonly targetPort?: number
   /** It is translated at the adapter of its source, and takes no uplink. */
   readonly isDirect?: boolean
+  /** It is to a range of ports, for which security groups also apply when a VM calls itself. */
+  readonly isRange?: boolean
 }
 
 const hop = ({ name }: PlannedRouter, verdict: Hop['verdict'], text: string): Hop => ({
@@ -68,10 +74,10 @@ function vpnHop(router: PlannedRouter, { networkId, address }: Side): Hop | unde
 function ipv6Hop(routers: readonly PlannedRouter[], from: Side, to: Side): Hop | undefined {
   const hops = routers.flatMap(router => {
     const subnets = subnets6Of(router.networks)
-    const isRouted = ({ address = '' }: Side) => subnets.some(subnet => isInCidr(address, subnet))
-    const inside = [from, to].filter(side => isRouted(side) || isBehind(router, side))
+    const isInSubnets = ({ address = '' }: Side) => subnets.some(subnet => isInCidr(address, subnet))
+    const inside = [from, to].filter(side => isInSubnets(side) || isBehind(router, side))
     if (inside.length === 0) return []
-    if (!inside.every(isRouted)) return hop(router, 'blocked', 'It only routes the IPv6 subnets of its networks.')
+    if (!inside.every(isInSubnets)) return hop(router, 'blocked', 'It only routes the IPv6 subnets of its networks.')
     if (inside.length === 2) return hop(router, 'passes', 'It connects the networks of both ends.')
     if (!router.uplink?.ipv6) return hop(router, 'blocked', 'It has no uplink with an IPv6 address.')
     if (!router.uplink.isUp) return uplinkDown(router)
@@ -99,10 +105,22 @@ export function departureOf(routers: readonly PlannedRouter[], from: Side, to: S
   if (uplink === undefined) return undefined
   if (!uplink.isUp) return uplinkDown(router)
   const floating = floatingIps.find(({ target }) => target && target.address === from.address)
-  const source = floating?.address ?? externalAddressOf(uplink)
+  const returns = address === externalAddressOf(uplink) || floatingIps.some(each => each.address === address)
+  const source = floating?.address ?? (isRouted(router) && !returns ? undefined : externalAddressOf(uplink))
   const via = uplinkRoutes.find(matches)?.nextHop
-  const text = `It leaves by the uplink as ${source}${via ? `, via ${via}` : ''}. Your routers and firewalls are not checked.`
-  return { ...hop(router, 'passes', text), source, via: uplink.hostId }
+  const text = `It leaves by the uplink ${source ? `as ${source}` : 'without NAT'}${via ? `, via ${via}` : ''}. Your routers and firewalls are not checked.`
+  return { ...hop(router, 'passes', text), source, isOutbound: true, via: uplink.hostId }
+}
+
+/** For a connection from the physical network. Undefined unless its destination is behind an uplink without NAT. */
+export function entryOf(routers: readonly PlannedRouter[], to: Side): Hop | undefined {
+  const [router, { address }] = [routers.find(each => isRouted(each) && isBehind(each, to)), to]
+  if (router?.uplink === undefined || address === undefined || versionOf(address) === 6) return undefined
+  if (!router.uplink.isUp) return uplinkDown(router)
+  if (!routedAddressesOf(router).some(each => isInCidr(address, each)))
+    return hop(router, 'blocked', `Its uplink only lets connections to VMs in, and none has ${address}.`)
+  const text = `It enters by the uplink without NAT, if your routers send it to ${externalAddressOf(router.uplink)}. That is not checked.`
+  return { ...hop(router, 'passes', text), via: router.uplink.hostId }
 }
 
 function translationOf(router: PlannedRouter, address: string, { protocol, port }: Packet): Arrival | Arrival[] {
@@ -120,7 +138,8 @@ function translationOf(router: PlannedRouter, address: string, { protocol, port 
     const { name, targetPort } = balancer
     const serving = servingOf(balancer)
     const doubt = hop(router, 'unknown', `No backend of the load balancer ${name} is healthy.`)
-    const more = serving.length > 1 ? `, as one of ${serving.length} healthy backends` : ''
+    const choice = balancer.sessionAffinity ? ", chosen by the client's address" : ''
+    const more = serving.length > 1 ? `, as one of ${serving.length} healthy backends${choice}` : ''
     return (serving.length > 0 ? serving : [undefined]).map(backend => ({
       ...leads(`The load balancer ${name}`, backend, ` on port ${targetPort}${more}`),
       ...(backend?.healthy === false && doubt),
@@ -128,7 +147,11 @@ function translationOf(router: PlannedRouter, address: string, { protocol, port 
     }))
   }
   const isOwn = router.uplink !== undefined && externalAddressOf(router.uplink) === address
-  const forward = isOwn ? router.portForwards.find(isWanted) : undefined
+  const forward = isOwn
+    ? router.portForwards.find(each => each.protocol === protocol && sharePorts(each, { port: port ?? 0 }))
+    : undefined
+  if (forward && isRange(forward))
+    return { ...leads(`The forward of ports ${rangeText(forward)}`, forward.target), isRange: true }
   if (forward) {
     const { target, targetPort } = forward
     return { ...leads('A port forward', target, ` on port ${targetPort}`), targetPort }

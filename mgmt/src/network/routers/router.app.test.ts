@@ -70,6 +70,9 @@ describe('the API of routers', () => {
     [{ floatingIps: [{ address: '203.0.113.255' }] }, 'not a host address in 203.0.113.0/24'],
     [{ floatingIps: [12, 13].map(end => ({ address: `203.0.113.${end}`, vmId: 'app' })) }, 'already has a floating IP'],
     [{ portForwards: [{ port: 80, vmId: 'lone' }] }, "in one of the router's networks"],
+    [{ portForwards: [{ port: 90, lastPort: 80, vmId: 'app' }] }, 'ends before it starts'],
+    [{ portForwards: [{ port: 80, lastPort: 90, targetPort: 8080, vmId: 'app' }] }, 'the same ports of the VM'],
+    [{ portForwards: [80, 90].map(port => ({ port, lastPort: port + 10, vmId: 'app' })) }, 'TCP port 90 of'],
     [{ routes: [{ destination: '10.90.1.128/25', nextHop: '10.90.2.2' }] }, 'overlaps with 10.90.1.0/24'],
     [{ routes: [{ destination: '0.0.0.0/0', nextHop: '10.90.2.2' }] }, 'The default route'],
     [{ routes: [{ destination: '172.16.0.0/16', nextHop: '10.90.2.9' }] }, 'exactly one VM'],
@@ -124,6 +127,38 @@ describe('the API of routers', () => {
   ])('traces %s to %s:%i', async (from, to, port, verdict, text) => {
     const trace = await send('GET', `network-trace?fromAddress=${from}&toAddress=${to}&port=${port}`)
     expect([trace.verdict, JSON.stringify(trace.steps)]).toEqual([verdict, expect.stringContaining(text)])
+  })
+
+  it('routes a public subnet with its own gateway without NAT', async () => {
+    const config = { type: 'overlay', subnet: '192.0.2.0/24', gateway: '192.0.2.2' }
+    await send('POST', 'networks', { name: 'public', config })
+    await createVm('mail', 'public', '192.0.2.1')
+    await createVm('dns', 'public', '192.0.2.3')
+    await send('POST', 'routers', {
+      name: 'plain',
+      networkIds: ['public'],
+      uplink: { ...uplink, address: '203.0.113.30/24', nat: false },
+    })
+    const verdict = async (from: string, to: string) =>
+      (await send('GET', `network-trace?fromAddress=${from}&toAddress=${to}&port=53`)).verdict
+    await expect.poll(() => verdict('198.51.100.7', '192.0.2.1'), patient).toBe('passes')
+    expect(await verdict('10.90.1.2', '192.0.2.1')).toBe('passes')
+    expect(await verdict('10.90.1.2', config.gateway)).toBe('blocked')
+    expect(await verdict('192.0.2.1', '10.90.1.2')).toBe('blocked')
+    expect((await send('PATCH', 'networks/public', { config: { ...config, gateway: '192.0.2.3' } })).message).toContain(
+      'remove them to change its gateway',
+    )
+  })
+
+  it.each([
+    [{ gateway: '10.95.0.255' }, 'between 10.95.0.1 and 10.95.0.254'],
+    [{ subnet: '127.0.0.0/24' }, 'are reserved'],
+    [{ domain: 'corp example' }, 'enter a domain'],
+    [{ bootFile: 'a"\nb', bootServer: '10.95.0.2' }, 'enter a file name'],
+    [{ bootFile: 'pxelinux.0' }, 'the address of the TFTP server'],
+  ])('refuses a network with %j', async (more, reason) => {
+    const config = { type: 'overlay', subnet: '10.95.0.0/24', ...more }
+    expect((await send('POST', 'networks', { name: 'wrong', config })).message).toContain(reason)
   })
 
   it('takes the backends of a load balancer only from its project, which cannot be deleted meanwhile', async () => {

@@ -1,6 +1,6 @@
 import { gatewayOf } from '../nat.rules.ts'
 import { bridgeMac } from '../network.rules.ts'
-import { addressAt, GATEWAY_NUMBER, tunnelKeyOf } from '../overlay/overlay.rules.ts'
+import { addressAt, gatewayNumberOf, tunnelKeyOf } from '../overlay/overlay.rules.ts'
 import { adapterRows, namesOf, networkRows, type OverlayNetwork } from '../overlay/ovn.render.ts'
 import type { Row } from '../overlay/ovsdb.plan.ts'
 import { link, route, routerWith, setOf, switchPort, switchWith } from '../overlay/rows.render.ts'
@@ -85,7 +85,7 @@ function networkLink(router: PlannedRouter, network: OverlayNetwork): Row[] {
     cidr: config.subnet,
     ...networkLink6(network),
     switchOptions: {
-      'requested-tnl-key': String(GATEWAY_NUMBER),
+      'requested-tnl-key': String(gatewayNumberOf(config)),
       arp_proxy: [gatewayOf(config), ...new Set(balancers)].join(' '),
     },
     refused: [`ip4.dst == ${setOf([LINK_LOCAL4, ...networks.map(each => addressAt(each.config.subnet, 0))])}`],

@@ -49,6 +49,10 @@ export const RouterUplink = z.strictObject({
     )
     .meta({ description: 'the external address, which VMs share, with its prefix length' }),
   gateway: Address.meta({ description: 'the default gateway in that network' }),
+  nat: z.boolean().optional().meta({
+    description:
+      'true when absent. With false, VMs keep their IPv4 addresses and take connections from outside; route their subnets to `address`',
+  }),
   ipv6: UplinkIpv6.optional().meta({ description: 'routed in both directions, without NAT' }),
 })
 export type RouterUplink = z.infer<typeof RouterUplink>
@@ -56,8 +60,18 @@ export type RouterUplink = z.infer<typeof RouterUplink>
 /** An external address that belongs to one VM, in both directions. */
 export const FloatingIp = z.strictObject({ id: Id, address: Address, vmId: Target.nullable() })
 
-/** A port of the router's external address that leads to a VM. */
-export const PortForward = z.strictObject({ id: Id, protocol: Protocol, port: Port, vmId: Target, targetPort: Port })
+/** A port or a range of ports of the router's external address that leads to a VM. */
+export const PortForward = z.strictObject({
+  id: Id,
+  protocol: Protocol,
+  port: Port,
+  lastPort: Port.optional().meta({
+    description: 'forwards the range from `port` to this one, each to the same port of the VM',
+  }),
+  vmId: Target,
+  targetPort: Port,
+})
+export type PortForward = z.infer<typeof PortForward>
 
 export const StaticRoute = z.strictObject({
   id: Id,
@@ -94,6 +108,10 @@ export const LoadBalancer = z.strictObject({
   }),
   targetPort: Port,
   check: BackendCheck,
+  sessionAffinity: z
+    .boolean()
+    .optional()
+    .meta({ description: 'all connections from one address go to the same backend' }),
 })
 export type LoadBalancer = z.infer<typeof LoadBalancer>
 

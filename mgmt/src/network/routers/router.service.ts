@@ -10,7 +10,7 @@ import { tunnelKeyOf } from '../overlay/overlay.rules.ts'
 import { overlayStore } from '../overlay/overlay.store.ts'
 import { TIMES } from './gateway/election.rules.ts'
 import { routerKind } from './router.kind.ts'
-import type { Router } from './router.schema.ts'
+import type { Router, RouterConfig } from './router.schema.ts'
 import type { RoutingService } from './routing.service.ts'
 import { stateOf } from './state.rules.ts'
 import { checkRouter } from './validation.rules.ts'
@@ -19,6 +19,12 @@ import { checkVpnOnRouter } from './vpn/vpn.rules.ts'
 
 /** Each one with an uplink is a bridge on every host, and a process every two seconds on one of them. */
 const LIMIT = { max: 32, advice: 'Delete one, or connect more networks to each.' }
+
+function requireLevelFor({ uplink, portForwards, loadBalancers }: RouterConfig, { level }: Core): void {
+  if (uplink?.nat !== undefined) level.require(3, 'The NAT setting of an uplink')
+  if (portForwards.some(({ lastPort }) => lastPort !== undefined)) level.require(3, 'A forward of a range of ports')
+  if (loadBalancers.some(({ sessionAffinity }) => sessionAffinity !== undefined)) level.require(3, 'Session affinity')
+}
 
 /** The records of routers. Each host applies them when it sees them change. */
 export function createRouterService(
@@ -32,6 +38,7 @@ export function createRouterService(
     limit: LIMIT,
 
     async check(next, before) {
+      requireLevelFor(next.config, core)
       const routers = (await readKind(core.store, routerKind).list()).filter(({ id }) => id !== next.id)
       const overlays = await overlay.networks()
       if (before === undefined && [...routers, ...overlays].some(({ id }) => tunnelKeyOf(id) === tunnelKeyOf(next.id)))

@@ -1,4 +1,5 @@
 import { parseSubnet } from '../../core/lib/ipv4.ts'
+import type { Addressing } from '../nat.rules.ts'
 import { bridgeOfUplink } from '../network.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { addressAt } from '../overlay/overlay.rules.ts'
@@ -18,12 +19,11 @@ export interface RouterRecord {
 }
 
 /** A network adapter behind a router. */
-export interface Endpoint extends Candidate {
+export interface Endpoint extends Candidate, Addressing {
   readonly adapterId: string
   readonly vmName: string
   readonly hostId: string
   readonly connected: boolean
-  readonly subnet: string
   readonly address: string
   /** The further addresses and subnets that are declared for it. */
   readonly declared: readonly string[]
@@ -80,10 +80,22 @@ export const networkWith = <N extends { config: { subnet: string } }>(networks: 
   networks.find(({ config }) => isInCidr(address, config.subnet))
 
 export const endpointsOf = (networks: readonly OverlayNetwork[]): Endpoint[] =>
-  networks.flatMap(({ config: { subnet }, ports }) =>
+  networks.flatMap(({ config: { subnet, gateway }, ports }) =>
     ports.map(({ id, vmId, vmName, projectId, hostId, tags, number, addresses = [], connected = true }) => {
       const address = addressAt(subnet, number)
-      return { adapterId: id, vmId, vmName, projectId, hostId, tags, connected, subnet, address, declared: addresses }
+      return {
+        adapterId: id,
+        vmId,
+        vmName,
+        projectId,
+        hostId,
+        tags,
+        connected,
+        subnet,
+        gateway,
+        address,
+        declared: addresses,
+      }
     }),
   )
 

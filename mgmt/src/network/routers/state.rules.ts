@@ -1,5 +1,6 @@
 import type { Router } from './router.schema.ts'
 import type { PlannedBalancer, PlannedRouter } from './routing.plan.ts'
+import { rangeText } from './translations/ranges.rules.ts'
 import { vpnProblem } from './vpn/state.rules.ts'
 
 /** What the API says about a router. Pure. */
@@ -34,7 +35,7 @@ function targetProblems({ floatingIps, portForwards, routes }: PlannedRouter): s
   const isLost = ({ target }: { target: unknown }) => target === undefined
   return [
     ...floatingIps.filter(each => isLost(each) && each.vmId !== null).map(each => `floating IP ${each.address}`),
-    ...portForwards.filter(isLost).map(({ protocol, port }) => `forward of ${protocol.toUpperCase()} port ${port}`),
+    ...portForwards.filter(isLost).map(each => `forward of ${each.protocol.toUpperCase()} port ${rangeText(each)}`),
     ...routes.filter(isLost).map(({ destination }) => `route to ${destination}`),
   ].map(what => `The ${what} leads to a VM that is no longer in the router's networks. Edit or delete it.`)
 }

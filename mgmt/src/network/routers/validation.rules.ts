@@ -8,8 +8,9 @@ import type { Adapter } from '../overlay/overlay.rules.ts'
 import type { OverlayNetwork } from '../overlay/ovn.render.ts'
 import { isInCidr, normalCidr } from '../security/address.rules.ts'
 import { TRANSIT } from './devices.rules.ts'
-import type { RouterConfig } from './router.schema.ts'
+import type { PortForward, RouterConfig } from './router.schema.ts'
 import { endpointsOf, externalAddressOf, ownerOf, type RouterRecord } from './routing.plan.ts'
+import { isRange, lastPortOf, type PortRange, sharePorts } from './translations/ranges.rules.ts'
 
 /** What a router must not be. Each error names its field, as those of a schema do. Pure. */
 
@@ -144,15 +145,30 @@ function checkIpv6(config: RouterConfig, inventory: Inventory, inside: readonly 
     throw invalid('uplink.ipv6.gateway', `Enter a gateway in ${subnet}, or a link-local one.`)
 }
 
+function checkRange(path: string, forward: PortForward): void {
+  const { port, lastPort, targetPort } = forward
+  if (lastPortOf(forward) < port)
+    throw invalid(`${path}.lastPort`, `The range ${port}-${lastPort} ends before it starts.`)
+  if (isRange(forward) && targetPort !== port)
+    throw invalid(`${path}.targetPort`, 'A range leads to the same ports of the VM. Leave the target port empty.')
+}
+
 function checkServices({ uplink, portForwards, loadBalancers }: RouterConfig): void {
-  const used = new Set<string>()
-  const claim = (path: string, address: string, { protocol, port }: { protocol: string; port: number }) => {
-    const service = `${protocol.toUpperCase()} port ${port} of ${address}`
-    if (used.has(service)) throw inUse(path, `${service} already has a port forward or a load balancer.`)
-    used.add(service)
+  const used: (PortRange & { address: string; protocol: string })[] = []
+  const claim = (path: string, address: string, wanted: PortRange & { protocol: string }) => {
+    const other = used.find(
+      each => each.address === address && each.protocol === wanted.protocol && sharePorts(each, wanted),
+    )
+    if (other) {
+      const service = `${wanted.protocol.toUpperCase()} port ${Math.max(other.port, wanted.port)} of ${address}`
+      throw inUse(path, `${service} already has a port forward or a load balancer.`)
+    }
+    used.push({ ...wanted, address })
   }
-  for (const [index, forward] of portForwards.entries())
+  for (const [index, forward] of portForwards.entries()) {
+    checkRange(`portForwards.${index}`, forward)
     if (uplink) claim(`portForwards.${index}.port`, externalAddressOf(uplink), forward)
+  }
   for (const [index, balancer] of loadBalancers.entries()) {
     const [path, { name, address, protocol, check, tags }] = [`loadBalancers.${index}`, balancer]
     claim(`${path}.port`, address, balancer)
@@ -231,4 +247,6 @@ export function checkRoutedChange(
   if (after.type === 'overlay') refuseOverlap6('config.subnet6', router.config, after.subnet6)
   if (before?.type === 'overlay' && after.type === 'overlay' && before.subnet !== after.subnet)
     throw new ApiError('in_use', `Disconnect "${name}" from the router "${router.name}" to change its subnet.`)
+  if (before?.type === 'overlay' && after.type === 'overlay' && gatewayOf(before) !== gatewayOf(after))
+    throw new ApiError('in_use', `Disconnect "${name}" from the router "${router.name}" to change its gateway.`)
 }

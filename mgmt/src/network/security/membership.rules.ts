@@ -1,4 +1,4 @@
-import { type InProject, isSameProject } from '../../core/api/project-id.ts'
+import { type InProject, isSameProject, projectIdOf } from '../../core/api/project-id.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import type { SecurityGroupConfig } from './security-group.schema.ts'
 
@@ -25,17 +25,28 @@ export const candidateOf = (vm: InProject & { id: string; config: Pick<Candidate
 export const isMember = ({ vmIds, tags }: Pick<SecurityGroupConfig, 'vmIds' | 'tags'>, vm: Candidate): boolean =>
   vmIds.includes(vm.vmId) || tags.some(tag => vm.tags.some(own => own.toLowerCase() === tag.toLowerCase()))
 
-/** Anyone can give their VM any tag, so a group only takes members from its own project. */
+export const isMandatoryFor = (
+  { scope, projectIds }: NonNullable<SecurityGroupConfig['mandatory']>,
+  vm: InProject,
+): boolean => projectIds.includes(projectIdOf(vm)) === (scope === 'only')
+
+/** Anyone can give their VM any tag, so an ordinary group only takes members from its own project. */
 export const isInGroup = (group: Group, vm: Candidate): boolean =>
-  isSameProject(group, vm) && isMember(group.config, vm)
+  group.config.mandatory
+    ? isMandatoryFor(group.config.mandatory, vm)
+    : isSameProject(group, vm) && isMember(group.config, vm)
 
 export const groupsOf = <G extends Group>(groups: readonly G[], vm: Candidate): G[] =>
   groups.filter(group => isInGroup(group, vm))
 
-/** The groups of a VM whose rules count. One that only logs must not open a port that the others keep closed. */
+/** The groups of a VM whose rules count, the mandatory ones last. One that only logs must not open a port that the others keep closed. */
 export function decidingOf<G extends Group>(own: readonly G[]): readonly G[] {
-  const enforced = own.filter(({ config }) => config.mode === 'enforce')
-  return enforced.length > 0 ? enforced : own
+  const {
+    mandatory = [],
+    enforce,
+    log = [],
+  } = Object.groupBy(own, ({ config }) => (config.mandatory ? 'mandatory' : config.mode))
+  return [...(enforce ?? log), ...mandatory]
 }
 
 /** OVN does not look into frames that a guest has tagged. */

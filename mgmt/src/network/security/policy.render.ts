@@ -3,6 +3,7 @@ import { aclName } from './acl.rules.ts'
 import { type IpVersion, versionOf } from './address.rules.ts'
 import type { Policy, PolicyGroup, Segment } from './policy.rules.ts'
 import { rangesOf } from './ports.rules.ts'
+import { denies, rankOf } from './precedence.rules.ts'
 import { isBasicProtocol, protocolNumber } from './protocols.rules.ts'
 import type { SecurityRule, TrafficDirection } from './security-group.schema.ts'
 
@@ -11,14 +12,14 @@ import type { SecurityRule, TrafficDirection } from './security-group.schema.ts'
 export const POLICY_TABLES = ['Port_Group', 'ACL', 'Address_Set', 'Meter', 'Meter_Band'] as const
 
 const PRIORITY = {
-  essential: 3000,
-  loggedRule: 1001,
-  rule: 1000,
+  essential: 10_000,
+  lowestRule: 1000,
   groupManagement: 130,
   ownMulticast: 120,
   multicast: 110,
   otherIp: 100,
   other: 90,
+  undecided: 50,
 }
 const SIDES = {
   inbound: { direction: 'to-lport', port: 'outport', peer: 'src' },
@@ -68,7 +69,7 @@ function serviceMatch({ protocol, ports }: SecurityRule): string[] {
  * The key of an ACL is what it matches, not the id of its rule. ovn-northd keeps a flow whose ACL is replaced by an equal
  * one, together with its reference to the former ACL, by which `hits` finds it.
  */
-function aclRows({ id, mode, rules }: PolicyGroup, side: TrafficDirection): Row[] {
+function aclRows({ id, mode, rules, mandatory }: PolicyGroup, side: TrafficDirection): Row[] {
   const { direction, port } = SIDES[side]
   const acl = (priority: number, matches: readonly string[], action: string, name?: string, log = false): Row => {
     const match = [`${port} == @${portGroupOf(id)}`, ...matches].join(' && ')
@@ -78,17 +79,24 @@ function aclRows({ id, mode, rules }: PolicyGroup, side: TrafficDirection): Row[
     const columns = { direction, priority, match, action, options, name: name === undefined ? [] : [name], ...logging }
     return { table: 'ACL', key: `acl ${priority} ${match}`, columns }
   }
-  const allowed = rules
+  const otherwise = mode === 'enforce' ? 'drop' : 'allow-related'
+  const ofRules = rules
     .filter(rule => rule.direction === side)
     .map(rule => {
-      const priority = rule.log ? PRIORITY.loggedRule : PRIORITY.rule
-      return acl(priority, [peerMatch(rule, id), ...serviceMatch(rule)], 'allow-related', aclName(id, rule), rule.log)
+      const log = rule.log || (denies(rule) && mode === 'log')
+      const priority = PRIORITY.lowestRule + 2 * rankOf(rule, { mandatory }) + Number(log)
+      const action = denies(rule) ? otherwise : 'allow-related'
+      return acl(priority, [peerMatch(rule, id), ...serviceMatch(rule)], action, aclName(id, rule), log)
     })
-  const otherwise = mode === 'enforce' ? 'drop' : 'allow-related'
+  const explicit = [
+    acl(PRIORITY.essential, [anyOf([ARP_AND_RARP, DHCP[side]])], 'allow-stateless'),
+    ...ofRules.filter(row => row === ofRules.find(({ key }) => key === row.key)),
+  ]
+  // For VMs in no other group. Unless their connections are tracked, a rule that denies would drop replies too.
+  if (mandatory) return [...explicit, acl(PRIORITY.undecided, ['ip'], 'allow-related')]
   const fromMember = side === 'outbound' ? 'ip' : peerMatch({ peer: { type: 'self' }, direction: side }, id)
   return [
-    acl(PRIORITY.essential, [anyOf([ARP_AND_RARP, DHCP[side]])], 'allow-stateless'),
-    ...allowed.filter(row => row === allowed.find(({ key }) => key === row.key)),
+    ...explicit,
     // The chatter of a physical network would fill the log. What members send, and protocols such as VRRP, are logged.
     acl(PRIORITY.groupManagement, ['eth.mcast', '(igmp || icmp6)'], otherwise),
     acl(PRIORITY.ownMulticast, ['eth.mcast', fromMember], otherwise, aclName(id, side), true),

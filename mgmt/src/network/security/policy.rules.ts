@@ -17,7 +17,7 @@ export interface Segment {
   readonly ports: readonly Adapter[]
 }
 
-export interface PolicyGroup extends Pick<SecurityGroupConfig, 'mode' | 'rules'> {
+export interface PolicyGroup extends Pick<SecurityGroupConfig, 'mode' | 'rules' | 'mandatory'> {
   readonly id: string
   /** The adapters on this host for which its rules count. */
   readonly portIds: readonly string[]
@@ -71,9 +71,9 @@ export function planPolicy(
   if (groups.length === 0 && segments.length === 0) return undefined
   return {
     segments,
-    groups: groups.map(({ id, config: { mode, rules } }) => {
+    groups: groups.map(({ id, config: { mode, rules, mandatory } }) => {
       const { portIds = [], addresses = [] } = planned.get(id) ?? {}
-      return { id, mode, rules, portIds, addresses: [...addresses] }
+      return { id, mode, rules, mandatory, portIds, addresses: [...addresses] }
     }),
   }
 }

@@ -3,23 +3,30 @@ import type { ResourceService } from '../../core/kinds/resource.service.ts'
 import { kindRestorer } from '../../core/restore/kind-restorer.ts'
 import { leftOut } from '../../core/restore/report.rules.ts'
 import type { Restorer } from '../../core/restore/restorer.ts'
+import { denies } from './precedence.rules.ts'
 import type { SecurityGroupConfig, SecurityRule } from './security-group.schema.ts'
 
 type Groups = Pick<ResourceService<SecurityGroupConfig, Resource<SecurityGroupConfig>, unknown>, 'kind' | 'store'>
 
 export const securityGroupRestorer = (groups: Groups): Restorer =>
   kindRestorer(groups, {
-    /** Rules only allow, so leaving one out opens nothing. Leaving a member out does. */
+    /** Leaving out a rule that allows opens nothing. Leaving a member out does. */
     adapt({ config }, site) {
       const rules = config.rules.flatMap((rule): SecurityRule | [] => {
         if (rule.peer.type !== 'group') return rule
         const securityGroupId = site.idOf('security-groups', rule.peer.securityGroupId)
         return securityGroupId === undefined ? [] : { ...rule, peer: { type: 'group', securityGroupId } }
       })
+      if (rules.filter(denies).length < config.rules.filter(denies).length)
+        return { obstacle: 'One of its deny rules names a group that cannot be restored.' }
+      const { mandatory } = config
+      const projectIds = mandatory?.projectIds.flatMap(id => site.idOf('projects', id) ?? []) ?? []
+      if (mandatory && projectIds.length < mandatory.projectIds.length)
+        return { obstacle: 'One of its projects cannot be restored.' }
       const vmIds = config.vmIds.filter(id => site.idOf('vms', id))
       const absent = leftOut(config.vmIds.length - vmIds.length, 'VM')
       return {
-        config: { ...config, vmIds, rules },
+        config: { ...config, vmIds, rules, ...(mandatory && { mandatory: { ...mandatory, projectIds } }) },
         notes: [
           absent && `${absent} Restore its VMs first, or add them before they start.`,
           rules.length < config.rules.length && 'Rules that name an unreadable group are left out.',

@@ -3,11 +3,14 @@ import { Description, Id, listOf, Name, shownProject, Timestamp } from '../../co
 import { open, refersTo } from '../../core/api/field-marks.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 import { normalCidr } from './address.rules.ts'
+import { RULE_PRIORITY } from './precedence.rules.ts'
 import { normalProtocol, PROTOCOL_HINT } from './protocols.rules.ts'
 
 export const MAX_RULES = 100
 const MAX_CIDRS = 100
 const MAX_VMS = 1000
+const MAX_PROJECTS = 1000
+const PRIORITIES = `enter a priority from ${RULE_PRIORITY.first} to ${RULE_PRIORITY.last}`
 
 export const TrafficDirection = z.enum(['inbound', 'outbound']).meta({ description: 'as seen from the VM' })
 export type TrafficDirection = z.infer<typeof TrafficDirection>
@@ -24,7 +27,7 @@ export const IpProtocol = z
   .overwrite(text => normalProtocol(text) ?? text)
   .refine(text => normalProtocol(text) !== undefined, `enter any, ${PROTOCOL_HINT}`)
 
-/** The other end of the connections that a rule allows. */
+/** The other end of the connections that a rule matches. */
 export const SecurityPeer = z.discriminatedUnion('type', [
   z.strictObject({ type: open(z.literal('any')) }),
   z.strictObject({
@@ -36,15 +39,25 @@ export const SecurityPeer = z.discriminatedUnion('type', [
 ])
 export type SecurityPeer = z.infer<typeof SecurityPeer>
 
-/** Allows connections; their replies need no rule. */
+/** Allows or denies connections; replies need no rule. */
 export const SecurityRule = z.strictObject({
   id: Id,
   direction: TrafficDirection,
+  action: z.enum(['allow', 'deny']).optional().meta({ description: '`allow` when absent' }),
+  priority: z
+    .number(PRIORITIES)
+    .int(PRIORITIES)
+    .min(RULE_PRIORITY.first, PRIORITIES)
+    .max(RULE_PRIORITY.last, PRIORITIES)
+    .optional()
+    .meta({
+      description: `${RULE_PRIORITY.default} when absent. The matching rule with the lowest number decides; of equal ones, one that denies`,
+    }),
   protocol: IpProtocol.meta({ description: `any, ${PROTOCOL_HINT}; icmp includes ICMPv6` }),
   ports: z.string().nullable().meta({ description: 'destination ports, such as `80,8000-8100`; null for all' }),
   peer: SecurityPeer,
   description: z.string().max(200),
-  log: z.boolean().meta({ description: 'log the packets that it allows' }),
+  log: z.boolean().meta({ description: 'log the packets that it matches' }),
 })
 export type SecurityRule = z.infer<typeof SecurityRule>
 
@@ -52,11 +65,24 @@ const Mode = z.enum(['enforce', 'log']).meta({ description: '`log` blocks nothin
 const VmIds = z.array(Id).max(MAX_VMS).meta({ description: 'VMs that are members' })
 const Tags = TagsInput.meta({ description: 'VMs with any of these tags are members too; case is ignored' })
 
+/** The projects whose VMs are all members of a mandatory group. */
+const Mandatory = z.strictObject({
+  scope: z
+    .enum(['only', 'all-except'])
+    .default('only')
+    .meta({ description: '`all-except` includes projects that are created later' }),
+  projectIds: z.array(Id).max(MAX_PROJECTS).default([]),
+})
+
 export const SecurityGroupConfig = z.strictObject({
   description: Description,
   mode: Mode,
   vmIds: VmIds,
   tags: Tags,
+  mandatory: Mandatory.optional().meta({
+    description:
+      'applies it to all VMs of projects, whose members cannot change it. Its rules come first, and other groups decide what they do not match',
+  }),
   rules: z.array(SecurityRule).max(MAX_RULES),
 })
 export type SecurityGroupConfig = z.infer<typeof SecurityGroupConfig>

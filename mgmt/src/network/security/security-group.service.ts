@@ -4,6 +4,7 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { networkRecords } from '../network.store.ts'
+import { checkMandatory } from './mandatory.rules.ts'
 import { canFilter, type Group, isInGroup, trunkRefusal } from './membership.rules.ts'
 import { isBasicProtocol } from './protocols.rules.ts'
 import { securityGroupKind } from './security-group.kind.ts'
@@ -40,7 +41,11 @@ export function createSecurityGroupService(core: Core) {
 
   const service = createResourceService(core, securityGroupKind, {
     limit: LIMIT,
-    async check(next) {
+    async check(next, before) {
+      checkMandatory(next, before)
+      if (next.config.mandatory) core.level.require(3, 'A mandatory security group')
+      if (next.config.rules.some(({ action, priority }) => (action ?? priority) !== undefined))
+        core.level.require(3, 'The action or priority of a rule')
       if (!next.config.rules.every(({ protocol }) => isBasicProtocol(protocol)))
         core.level.require(3, 'A rule for another protocol than TCP, UDP or ICMP')
       await refuseTrunks(next)
@@ -60,10 +65,10 @@ export function createSecurityGroupService(core: Core) {
     },
   })
 
-  /** Deleting a group would silently open its members. */
+  /** Deleting an ordinary group would silently open its members. */
   const checkDeletion = async (group: Group) => {
     const members = membersIn(await vms.list(), group)
-    if (members.length === 0) return
+    if (members.length === 0 || group.config.mandatory) return
     const others = members.length > 1 ? ` and ${members.length - 1} more` : ''
     const usedBy = members.map(vm => ({ kind: 'vms', id: vm.id, name: vm.name }))
     const message = `"${group.name}" still has members: "${members[0]?.name}"${others}. Remove its VMs and tags first.`

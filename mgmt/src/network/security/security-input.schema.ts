@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
-import { open, refersTo } from '../../core/api/field-marks.ts'
+import { adminOnly, open, refersTo } from '../../core/api/field-marks.ts'
 import { newId } from '../../core/lib/id.ts'
 import { cidrsOf } from './address.rules.ts'
 import { parsePorts } from './ports.rules.ts'
@@ -9,7 +9,7 @@ import { MAX_RULES, SecurityGroupConfig, SecurityPeer, SecurityRule } from './se
 
 /** Requests for security groups. They generate ids, so pure rules cannot import them. */
 
-const { mode: Mode, vmIds: VmIds, tags: Tags } = SecurityGroupConfig.shape
+const { mode: Mode, vmIds: VmIds, tags: Tags, mandatory: Mandatory } = SecurityGroupConfig.shape
 
 /** Takes `TCP` for `tcp`. */
 export const inAnyCase = <T extends z.ZodType>(schema: T) =>
@@ -27,6 +27,8 @@ const RuleInput = SecurityRule.extend({
     .optional()
     .meta({ description: 'of an existing rule, which then keeps its hits and its log' }),
   direction: open(inAnyCase(SecurityRule.shape.direction)),
+  action: open(inAnyCase(SecurityRule.shape.action.unwrap()).optional()).meta(SecurityRule.shape.action.meta() ?? {}),
+  priority: open(SecurityRule.shape.priority),
   protocol: open(
     z
       .preprocess(value => (typeof value === 'number' ? String(value) : value), SecurityRule.shape.protocol)
@@ -63,6 +65,7 @@ export const SecurityGroupCreate = z.strictObject({
   mode: open(Mode).default('enforce'),
   vmIds: refersTo('vms', VmIds).default([]),
   tags: open(Tags).default([]),
+  mandatory: adminOnly(Mandatory),
   rules: open(RulesInput).default([]),
 })
 
@@ -73,6 +76,7 @@ export const SecurityGroupUpdate = z
     mode: open(Mode),
     vmIds: refersTo('vms', VmIds),
     tags: open(Tags),
+    mandatory: adminOnly(Mandatory),
     rules: open(RulesInput),
   })
   .partial()

@@ -13,6 +13,7 @@ import type { FilterDriver } from './filter.driver.ts'
 import { canFilter, groupsOf } from './membership.rules.ts'
 import { addressesOf } from './policy.rules.ts'
 import { policyStore } from './policy.store.ts'
+import { denies } from './precedence.rules.ts'
 import type { ConnectionPort } from './security.port.ts'
 import type { SecurityHits, SecurityLogEntry } from './security-group.schema.ts'
 import { filterStatusOf } from './status.rules.ts'
@@ -92,12 +93,13 @@ export function createSecurityService(
     },
 
     async log(groupId, limit) {
-      const { acls } = await requireGroup(groupId)
+      const { group, acls } = await requireGroup(groupId)
       const names = new Map((await vms.adapters()).adapters.map(({ mac, vmName }) => [mac, vmName]))
       return (await driver.log(groupId, limit)).flatMap(({ acl, isAllowed, sourceMac, destinationMac, ...packet }) => {
         const rule = acls.get(acl)
         if (rule === undefined) return []
-        const verdict = rule.ruleId !== null ? 'allowed' : isAllowed ? 'would-block' : 'blocked'
+        const allows = group.config.rules.some(each => each.id === rule.ruleId && !denies(each))
+        const verdict = !isAllowed ? 'blocked' : allows ? 'allowed' : 'would-block'
         const vmName = names.get(rule.direction === 'inbound' ? destinationMac : sourceMac) ?? null
         return [{ hostId: core.hostId, ...rule, ...packet, verdict, vmName } as const]
       })

@@ -1,6 +1,6 @@
 import { gatewayOf, natOf, STORAGE_PORTS, servesDns, subnet6Of } from '../nat.rules.ts'
 import { gateway6Of } from '../overlay/ipv6/ipv6.rules.ts'
-import { departureOf, type Hop, LINK_LOCAL4 } from '../routers/path.rules.ts'
+import { departureOf, entryOf, type Hop, LINK_LOCAL4 } from '../routers/path.rules.ts'
 import { isSameVlans } from '../vlan.rules.ts'
 import { isInCidr, versionOf } from './address.rules.ts'
 import { type End, hasAddress, isInNetwork, routerOf, type Scene } from './ends.rules.ts'
@@ -64,20 +64,31 @@ function hostRefusal({ infrastructure, networks }: Scene, from: End, { address =
   return STORAGE_PORTS.includes(port ?? 0) ? refused('storage ports') : undefined
 }
 
-/** `translated` is the source as the destination sees it, when that is its host or its router. */
-export function pathOf(scene: Scene, from: End, to: End, packet: Packet): { path: Hop; translated?: Peer } {
+export interface Path {
+  readonly path: Hop | undefined
+  /** The router of the destination, when the connection has left by the uplink of another one. */
+  readonly entry?: Hop | undefined
+  /** The source as the destination sees it, when that is its host or its router. */
+  readonly translated?: Peer
+}
+
+export function pathOf(scene: Scene, from: End, to: End, packet: Packet): Path {
   if (isSameSegment(from, to)) return { path: segmentHop(from, to) }
   const isUnrouted = (end: End) => isPrivate(end) && routerOf(scene, end.network) === undefined
   // Hosts do not forward IPv6, whatever the router of the other end does.
   const isStranded = versionOf(to.address ?? from.address ?? '') === 6 && [from, to].some(isUnrouted)
   const routed = isStranded ? undefined : departureOf(scene.routers, sideOf(from), sideOf(to))
   if (routed?.verdict === 'blocked') return { path: routed }
-  const isDelivered = routed !== undefined && routed.source === undefined
-  if (isPrivate(to) && !isDelivered)
+  const isDelivered = routed !== undefined && !routed.isOutbound
+  const isOutside = routed ? routed.isOutbound : !isPrivate(from)
+  const entry = isOutside ? entryOf(scene.routers, sideOf(to)) : undefined
+  if (isPrivate(to) && !isDelivered && entry === undefined)
     return { path: hop('blocked', `${to.network?.name} is private: it takes no connections from other networks.`) }
   const unrouted = unroutedHop(scene, from) ?? unroutedHop(scene, to)
   if (unrouted) return { path: unrouted }
-  if (routed) return isDelivered ? { path: routed } : { path: routed, translated: translatedTo(routed.source) }
+  const translation = routed?.source !== undefined && { translated: translatedTo(routed.source) }
+  if (routed) return { path: routed, entry, ...translation }
+  if (entry) return { path: entry }
   if (!isPrivate(from))
     return { path: hop('passes', 'It crosses your physical network, whose routers and firewalls are not checked.') }
   const text = `It leaves ${from.network?.name} with the address of the host. Your routers and firewalls are not checked.`

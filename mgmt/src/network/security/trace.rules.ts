@@ -4,7 +4,7 @@ import { versionOf } from './address.rules.ts'
 import { type End, endAt, endsOf, hasAddress, invalid, type Scene, step } from './ends.rules.ts'
 import { hasPorts } from './protocols.rules.ts'
 import type { NetworkTrace, NetworkTraceQuery, NetworkTraceStep } from './trace.schema.ts'
-import { pathOf, sideOf, tunnelHop, unroutedHop, vacantHop } from './trace-path.rules.ts'
+import { type Path, pathOf, sideOf, tunnelHop, unroutedHop, vacantHop } from './trace-path.rules.ts'
 import { filterStep, type Packet, type Peer } from './verdict.rules.ts'
 
 /** The steps of a new connection between two ends. Pure. */
@@ -83,7 +83,7 @@ function hairpinSteps(scene: Scene, { from, arrival, to }: Candidate): NetworkTr
   const { adapter } = from
   if (adapter === undefined || arrival === undefined || adapter.vmId !== to.adapter?.vmId) return undefined
   const isTarget = from.address === to.address
-  if (!isTarget && !arrival.isDirect) return undefined
+  if (arrival.isRange || (!isTarget && !arrival.isDirect)) return undefined
   const outcome = isTarget
     ? step(adapter.vmName, 'passes', 'The connection returns to it, which needs no rule of a security group.')
     : step(adapter.vmName, 'blocked', `It can only call its own service from ${to.address}, not from ${from.address}.`)
@@ -97,8 +97,8 @@ function hairpinSteps(scene: Scene, { from, arrival, to }: Candidate): NetworkTr
 function stepsOf(scene: Scene, packet: Packet, { from, asked, arrival, to }: Candidate): NetworkTraceStep[] {
   const { groups } = scene
   const delivered = { ...packet, port: arrival?.targetPort ?? packet.port }
-  const { path, translated } = arrival?.isDirect
-    ? { path: unroutedHop(scene, from), translated: undefined }
+  const { path, entry, translated }: Path = arrival?.isDirect
+    ? { path: unroutedHop(scene, from) }
     : pathOf(scene, from, asked, packet)
   const steps: NetworkTraceStep[] = []
   if (from.adapter === undefined) steps.push(...hopSteps(vacantHop(scene, from, packet)))
@@ -110,7 +110,7 @@ function stepsOf(scene: Scene, packet: Packet, { from, asked, arrival, to }: Can
       filterStep(from.adapter, 'outbound', { groups, packet: sent, peer }),
     )
   }
-  steps.push(...hopSteps(path, arrival, tunnelHop(scene, from, to, path?.via, arrival?.via)))
+  steps.push(...hopSteps(path, entry, arrival, tunnelHop(scene, from, to, path?.via, (entry ?? arrival)?.via)))
   if (to.adapter === undefined) return [...steps, ...hopSteps(vacantHop(scene, to, packet, from))]
   const peer = translated ?? peerOf(scene, from, to.adapter)
   return [

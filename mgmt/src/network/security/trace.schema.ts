@@ -25,7 +25,7 @@ export const NetworkTraceStep = z.strictObject({
   verdict: Verdict,
   text: z.string(),
   securityGroupId: Id.nullable(),
-  ruleId: Id.nullable().meta({ description: 'the rule that allows the connection' }),
+  ruleId: Id.nullable().meta({ description: 'the rule that allows or denies the connection' }),
 })
 export type NetworkTraceStep = z.infer<typeof NetworkTraceStep>
 

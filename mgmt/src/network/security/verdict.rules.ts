@@ -2,6 +2,7 @@ import type { NetworkAdapter } from './adapter.schema.ts'
 import { isInCidr } from './address.rules.ts'
 import { decidingOf, type Group } from './membership.rules.ts'
 import { rangesOf } from './ports.rules.ts'
+import { denies, rankOf } from './precedence.rules.ts'
 import type { SecurityRule, TrafficDirection } from './security-group.schema.ts'
 import type { NetworkTraceStep } from './trace.schema.ts'
 import { describePeer, describeService } from './wording.rules.ts'
@@ -24,12 +25,12 @@ export interface Peer {
   readonly hint?: string | undefined
 }
 
-const allowsService = ({ protocol, ports }: SecurityRule, { protocol: wanted, port = 0 }: Packet) =>
+const matchesService = ({ protocol, ports }: SecurityRule, { protocol: wanted, port = 0 }: Packet) =>
   protocol === 'any' ||
   (protocol === wanted && (ports === null || rangesOf(ports).some(([from, to]) => from <= port && port <= to)))
 
 /** Undefined when that depends on an unknown address. */
-function allowsPeer({ peer }: SecurityRule, groupId: string, { address, groupIds }: Peer): boolean | undefined {
+function matchesPeer({ peer }: SecurityRule, groupId: string, { address, groupIds }: Peer): boolean | undefined {
   if (peer.type === 'any') return true
   if (peer.type !== 'addresses') return groupIds.includes(peer.type === 'self' ? groupId : peer.securityGroupId)
   return address === undefined ? undefined : peer.cidrs.some(cidr => isInCidr(address, cidr))
@@ -42,6 +43,8 @@ const BY_STATUS: Partial<Record<NetworkAdapter['status'], [NetworkTraceStep['ver
   blocked: ['blocked', 'Its host has not loaded the rules, and drops all traffic until then.'],
   outdated: ['unknown', 'Its host cannot apply changes, so earlier rules may still be in effect.'],
 }
+
+const ONLY_LOGGED = 'It passes and is logged, because nothing is enforced.'
 
 export function filterStep(
   adapter: NetworkAdapter,
@@ -62,28 +65,40 @@ export function filterStep(
   const deciding = decidingOf(groups.filter(({ id }) => adapter.securityGroupIds.includes(id)))
   const candidates = deciding.flatMap(group =>
     group.config.rules
-      .filter(rule => rule.direction === direction && allowsService(rule, packet))
-      .map(rule => ({ group, rule, allows: allowsPeer(rule, group.id, peer) })),
+      .filter(rule => rule.direction === direction && matchesService(rule, packet))
+      .map(rule => ({ group, rule, matches: matchesPeer(rule, group.id, peer) })),
   )
+  candidates.sort((a, b) => rankOf(b.rule, b.group.config) - rankOf(a.rule, a.group.config))
   const way = direction === 'inbound' ? 'from' : 'to'
   const describe = ({ group, rule }: (typeof candidates)[number]) =>
-    `"${describeService(rule)} ${way} ${describePeer(rule.peer, id => groups.find(each => each.id === id)?.name)}" of ${group.name}`
-  const allowing = candidates.find(({ allows }) => allows)
-  if (allowing) return step('passes', `Allowed by the rule ${describe(allowing)}.`, allowing.group, allowing.rule)
+    `"${describeService(rule)} ${way} ${describePeer(rule.peer, id => groups.find(each => each.id === id)?.name)}" of ${group.config.mandatory ? 'the mandatory group ' : ''}${group.name}`
+  const blocks = ({ group, rule }: (typeof candidates)[number]) => denies(rule) && group.config.mode === 'enforce'
 
-  const [first] = deciding
-  const service = describeService({ protocol: packet.protocol, ports: packet.port?.toString() ?? null })
-  const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(deciding.map(({ name }) => name))
-  const none = `No rule of ${names} allows ${service} ${way} ${peer.address ?? 'the other end'}.`
-  if (first?.config.mode === 'log')
-    return step('passes', `${none} It passes and is logged, because nothing is enforced.`, first)
-  const open = candidates.find(({ allows }) => allows === undefined)
-  if (open)
+  const ordinary = deciding.filter(({ config }) => !config.mandatory)
+  const [first] = ordinary
+  const decisive = candidates.find(({ matches }) => matches)
+  const isBlocked = decisive ? blocks(decisive) : first?.config.mode === 'enforce'
+  const doubtful = candidates
+    .slice(0, decisive && candidates.indexOf(decisive))
+    .find(each => each.matches === undefined && blocks(each) !== isBlocked)
+  if (doubtful)
     return step(
       'unknown',
-      `The rule ${describe(open)} decides, but the address of the other end is unknown.`,
-      open.group,
+      `The rule ${describe(doubtful)} decides, but the address of the other end is unknown.`,
+      doubtful.group,
     )
-  const namesGroup = candidates.some(({ rule }) => rule.peer.type !== 'addresses')
+  if (decisive) {
+    const { group, rule } = decisive
+    const text = `${denies(rule) ? 'Denied' : 'Allowed'} by the rule ${describe(decisive)}.`
+    if (isBlocked) return step('blocked', text, group, rule)
+    return step('passes', denies(rule) ? `${text} ${ONLY_LOGGED}` : text, group, rule)
+  }
+  if (first === undefined) return step('passes', 'No mandatory rule matches, and it is in no other security group.')
+
+  const service = describeService({ protocol: packet.protocol, ports: packet.port?.toString() ?? null })
+  const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(ordinary.map(({ name }) => name))
+  const none = `No rule of ${names} allows ${service} ${way} ${peer.address ?? 'the other end'}.`
+  if (!isBlocked) return step('passes', `${none} ${ONLY_LOGGED}`, first)
+  const namesGroup = candidates.some(({ rule }) => !denies(rule) && rule.peer.type !== 'addresses')
   return step('blocked', namesGroup && peer.hint ? `${none} ${peer.hint}` : none, first)
 }

@@ -1,6 +1,7 @@
 import { access, readdir, readFile, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { z } from 'zod'
+import { withPrefixLength } from '../../core/lib/ipv4.ts'
 import { succeeds } from '../../core/lib/succeeds.ts'
 import { exec } from '../exec.ts'
 
@@ -76,6 +77,22 @@ export async function setKernelOption(family: 'ipv4' | 'ipv6', name: string, opt
   await writeFile(`/proc/sys/net/${family}/conf/${name}/${option}`, String(value)).catch(error => {
     if (family === 'ipv4' || error.code !== 'ENOENT') throw error
   })
+}
+
+/** The IPv4 routes of the main table that have a gateway. Cheap, because it starts no process. */
+export async function gatewayRoutes(): Promise<{ destination: string; gateway: string; device: string }[]> {
+  const addressOf = (littleEndian = '') => Buffer.from(littleEndian, 'hex').reverse().join('.')
+  const [_heading, ...lines] = (await readFile('/proc/net/route', 'utf8')).trim().split('\n')
+  return lines
+    .map(line => {
+      const [device = '', first, gateway, _flags, _references, _uses, _metric, mask] = line.split('\t')
+      return {
+        destination: withPrefixLength(`${addressOf(first)}/${addressOf(mask)}`),
+        gateway: addressOf(gateway),
+        device,
+      }
+    })
+    .filter(({ gateway }) => gateway !== '0.0.0.0')
 }
 
 const Rules = z.array(z.object({ priority: z.number(), protocol: z.string().optional() }))

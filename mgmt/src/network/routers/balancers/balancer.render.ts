@@ -7,7 +7,7 @@ import { type Endpoint, networkWith, type PlannedRouter } from '../routing.plan.
 import { type Service, servicesOf } from '../translations/services.rules.ts'
 
 export function balancerRow(
-  { address, protocol, port, targetPort }: Omit<Service, 'targets' | 'serving'>,
+  { address, protocol, port, targetPort, sessionAffinity }: Omit<Service, 'targets' | 'serving'>,
   backends: readonly Pick<Endpoint, 'address'>[],
   options: Readonly<Record<string, string>> = {},
 ): Row {
@@ -20,7 +20,7 @@ export function balancerRow(
       protocol: [protocol],
       vips: { map: { [vip]: backends.map(each => `${each.address}:${targetPort}`).join() } },
       // Unlike the datapath's own hash, this one chooses the same backend on every host.
-      selection_fields: ['ip_dst', 'ip_src', 'tp_dst', 'tp_src'],
+      selection_fields: sessionAffinity ? ['ip_src'] : ['ip_dst', 'ip_src', 'tp_dst', 'tp_src'],
       // A UDP client never notices that its backend has failed, and would stay with it.
       options: { map: { ...options, ct_flush: String(protocol === 'udp') } },
     },

@@ -15,6 +15,7 @@ import { gateOf, macOf, TRANSIT, transitAddress } from '../devices.rules.ts'
 import { transitCidr6, uplinkRows6 } from '../ipv6.render.ts'
 import { externalAddressOf, networkWith, type PlannedRouter, type PlannedUplink, subnetsOf } from '../routing.plan.ts'
 import { natRows } from '../translations/nat.render.ts'
+import { routedAddressesOf } from '../translations/routed.rules.ts'
 import { tunnelledBy } from '../vpn/vpn.plan.ts'
 
 /** The host that the rows are for. */
@@ -32,6 +33,7 @@ function uplinkRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
     .map(({ address }) => address)
     .filter(address => !networkWith(networks, address))
   const own = [externalAddressOf(uplink), ...offered]
+  const admitted = [...own, ...routedAddressesOf(router)]
   const rows = [
     switchPort(`${id}-physical`, 'localnet', 'unknown', { network_name: gateOf(id) }),
     ...link({
@@ -43,7 +45,7 @@ function uplinkRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
       switchOptions: { 'nat-addresses': 'router' },
       refused: [`ip4.src == ${setOf([TRANSIT.subnet, ...own, ...subnetsOf(router), ...tunnelledBy(router.vpn)])}`],
     }),
-    inboundAcl(name, PRIORITY.open, `outport == "${name}" && ip4.dst == ${setOf(own)}`, 'allow'),
+    inboundAcl(name, PRIORITY.open, `outport == "${name}" && ip4.dst == ${setOf(admitted)}`, 'allow'),
     inboundAcl(name, PRIORITY.closed, `outport == "${name}" && ip4`, 'drop'),
     ...uplinkRows6(router, name),
   ]

@@ -1,5 +1,7 @@
 import { endpointsOf, externalAddressOf, type PlannedRouter } from '../routing.plan.ts'
-import { servicesOf } from './services.rules.ts'
+import { rangeText } from './ranges.rules.ts'
+import { isRouted } from './routed.rules.ts'
+import { forwardedRangesOf, servicesOf } from './services.rules.ts'
 
 /** Which tracked connections a change of a router makes obsolete (ADR 107). Pure. */
 
@@ -45,7 +47,8 @@ function ofServices(router: PlannedRouter): Translation[] {
   })
 }
 
-function ofGateway({ id, uplink, networks, floatingIps }: PlannedRouter): Translation[] {
+function ofGateway(router: PlannedRouter): Translation[] {
+  const { id, uplink, networks, floatingIps } = router
   if (uplink === undefined) return []
   const external = externalAddressOf(uplink)
   const outbound = (source: string, as: string) => ({ original: { source }, reply: { destination: as } })
@@ -57,14 +60,27 @@ function ofGateway({ id, uplink, networks, floatingIps }: PlannedRouter): Transl
     const missed = [inbound(address, address), { protocol: 'udp' as const, ...outbound(target.address, external) }]
     return [{ key: `${address} to ${target.adapterId} ${target.address}`, own, missed }]
   })
+  // A flush takes no range of ports, so these also match the VM's connections on other ports.
+  const ranges = forwardedRangesOf(router).map(({ protocol, target, ...range }): Translation => {
+    const received = { protocol, ...inbound(external, target.address) }
+    return {
+      key: `${protocol} ${external}:${rangeText(range)} to ${target.adapterId} ${target.address}`,
+      own: protocol === 'tcp' ? [received] : [received, { protocol, ...outbound(target.address, external) }],
+      missed: protocol === 'tcp' ? [] : [{ protocol, ...inbound(external, external) }],
+    }
+  })
   // The next VM with the same address must not inherit the connections.
   const adapters = endpointsOf(networks).map(({ adapterId, address }) => ({
     key: `${id} from ${adapterId} ${address}`,
     own: [outbound(address, external)],
     missed: [],
   }))
-  const shared = { key: `${id} as ${external}`, own: [{ original: {}, reply: { destination: external } }], missed: [] }
-  return [shared, ...floating, ...adapters].map(each => ({ ...each, gatewayOf: id }))
+  const shared = {
+    key: `${id} ${isRouted(router) ? 'at' : 'as'} ${external}`,
+    own: [{ original: {}, reply: { destination: external } }],
+    missed: [],
+  }
+  return [shared, ...floating, ...ranges, ...adapters].map(each => ({ ...each, gatewayOf: id }))
 }
 
 export const translationsOf = (routers: readonly PlannedRouter[]): Translation[] =>

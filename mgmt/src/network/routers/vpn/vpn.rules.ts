@@ -4,6 +4,7 @@ import { addressAt, freeNumber, numberAt } from '../../overlay/overlay.rules.ts'
 import { isInCidr } from '../../security/address.rules.ts'
 import type { RouterConfig } from '../router.schema.ts'
 import { externalAddressOf } from '../routing.plan.ts'
+import { sharePorts } from '../translations/ranges.rules.ts'
 import { type Connected, inUse, invalid, isHostIn, refuseOverlap } from '../validation.rules.ts'
 import type { VpnCreate } from './request.schema.ts'
 import type { StoredVpn } from './vpn.kind.ts'
@@ -88,7 +89,7 @@ export function checkVpnOnRouter(
 ): void {
   if (uplink === null) throw invalid('routerId', `The VPN "${name}" needs a router with an uplink.`)
   const services = [...portForwards, ...loadBalancers.filter(({ address }) => address === externalAddressOf(uplink))]
-  if (services.some(each => each.protocol === 'udp' && each.port === port))
+  if (services.some(each => each.protocol === 'udp' && sharePorts(each, { port })))
     throw inUse('port', `The VPN "${name}" cannot share UDP port ${port} with a port forward or a load balancer.`)
   const used: Connected[] = [
     ...overlays
