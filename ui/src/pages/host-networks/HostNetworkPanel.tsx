@@ -15,6 +15,7 @@ import {
   withNetwork,
 } from './host-network-form.ts'
 import { PURPOSES } from './host-network-view.ts'
+import { RouteFields } from './RouteFields.tsx'
 import { UplinkField } from './UplinkField.tsx'
 
 type Props = { overview: Tagged<HostNetworkOverview>; index: number; onClose: () => void }
@@ -66,7 +67,7 @@ export function HostNetworkPanel({ overview: { config, hosts, etag }, index, onC
               <Input inputMode="numeric" {...text('mtu')} />
             </Field>
           </div>
-          <Field label="Subnet" error={errors.subnet} hint="For example 10.10.0.0/24. It has no gateway." required>
+          <Field label="Subnet" error={errors.subnet} hint="For example 10.10.0.0/24." required>
             <Input mono {...text('subnet')} />
           </Field>
           <Group legend="Address range" error={errors.addressRange}>
@@ -102,6 +103,7 @@ export function HostNetworkPanel({ overview: { config, hosts, etag }, index, onC
               Assign from range
             </Button>
           </Group>
+          <RouteFields routes={draft.routes} error={errors.routes} onChange={routes => change({ routes })} />
         </>
       )}
     </ChangePanel>

@@ -37,7 +37,7 @@ export function HostNetworkTable(props: Props) {
       label="Host networks"
       head={['Name', 'Status', 'Purposes', 'Uplink', 'VLAN', 'MTU', 'Subnet', '']}
       empty="Storage, migration, cluster and overlay traffic use the management network. Create a host network to separate them."
-      rows={props.config.networks.map(({ name, purposes, uplink, vlan, mtu, subnet }, index) => ({
+      rows={props.config.networks.map(({ name, purposes, uplink, vlan, mtu, subnet, routes }, index) => ({
         key: name,
         cells: [
           name,
@@ -48,6 +48,11 @@ export function HostNetworkTable(props: Props) {
           mtu,
           <span key="subnet" className="font-mono text-xs">
             {subnet}
+            {routes?.map(({ destination, gateway }) => (
+              <span key={destination} className="block text-ink-2">
+                {destination} via {gateway}
+              </span>
+            ))}
           </span>,
           actionsOf(props, { list: 'networks', index }, name),
         ],

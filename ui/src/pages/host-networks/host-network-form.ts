@@ -1,12 +1,14 @@
 import { formatAddress, isAddress, parseAddress } from '../../../../mgmt/src/core/lib/ipv4.ts'
 import { isSameName } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { HostNetwork, HostNetworkConfig, Uplink } from '../../api/types.ts'
+import type { HostNetwork, HostNetworkConfig, HostNetworkRoute, Uplink } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
 
 /** Form values of uplinks and host networks. The service checks everything but the format of numbers. */
 
 export type Issues = Readonly<Record<string, string>>
+
+export type RouteDraft = HostNetworkRoute & { key: string }
 
 export type HostNetworkDraft = Pick<HostNetwork, 'name' | 'purposes' | 'subnet'> & {
   /** Empty for the management uplink. */
@@ -15,6 +17,7 @@ export type HostNetworkDraft = Pick<HostNetwork, 'name' | 'purposes' | 'subnet'>
   mtu: string
   first: string
   last: string
+  routes: readonly RouteDraft[]
   /** By host id; a host without one is not connected. */
   addresses: Readonly<Record<string, string>>
 }
@@ -34,6 +37,7 @@ export const hostNetworkDraft = (network: HostNetwork | undefined): HostNetworkD
   subnet: network?.subnet ?? '',
   first: network?.addressRange?.first ?? '',
   last: network?.addressRange?.last ?? '',
+  routes: network?.routes?.map(route => ({ ...route, key: route.destination })) ?? [],
   addresses: Object.fromEntries(network?.hosts.map(({ hostId, address }) => [hostId, address]) ?? []),
 })
 
@@ -49,6 +53,7 @@ const bare = (address: string) => address.trim().replace(/\/[\d.]+$/, '')
 
 export function hostNetworkOf(draft: HostNetworkDraft): HostNetwork {
   const [first, last] = [bare(draft.first), bare(draft.last)]
+  const routes = draft.routes.map(({ destination, gateway }) => ({ destination, gateway: bare(gateway) }))
   return {
     name: draft.name.trim(),
     purposes: draft.purposes,
@@ -56,6 +61,7 @@ export function hostNetworkOf(draft: HostNetworkDraft): HostNetwork {
     vlan: Number(draft.vlan) || null,
     mtu: Number(draft.mtu),
     subnet: draft.subnet.trim(),
+    ...(routes.length > 0 && { routes }),
     addressRange: first === '' && last === '' ? null : { first, last },
     hosts: Object.entries(draft.addresses).flatMap(([hostId, text]) =>
       bare(text) === '' ? [] : [{ hostId, address: bare(text) }],

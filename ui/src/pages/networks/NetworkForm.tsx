@@ -2,10 +2,12 @@ import { GUEST_MTU, OVERHEAD } from '../../../../mgmt/src/network/overlay/mtu.ru
 import { useMayEverywhere } from '../../api/can.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
+import { Notice } from '../../ui/Notice.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Switch } from '../../ui/Switch.tsx'
 import { UplinkField } from '../host-networks/UplinkField.tsx'
-import { derived, type NetworkDraft, type NetworkIssues, vlansOf } from './network-form.ts'
+import { DhcpFields } from './DhcpFields.tsx'
+import { derived, isPublic, type NetworkDraft, type NetworkIssues, vlansOf } from './network-form.ts'
 import { trunkText } from './network-view.ts'
 
 type Props = {
@@ -99,6 +101,16 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
           >
             <Input mono {...text('subnet')} />
           </Field>
+          {draft.type === 'overlay' && isPublic(draft) && (
+            <Notice tone="warn" title="This is a public subnet">
+              Use it only if it is yours. The hosts and their VMs will no longer reach these addresses on the internet.
+            </Notice>
+          )}
+          {draft.type === 'overlay' && (
+            <Field label="Gateway" error={errors.gateway} hint="For guests that are configured with another one.">
+              <Input mono placeholder={filled?.gateway} {...text('gateway')} />
+            </Field>
+          )}
           {draft.type === 'overlay' && isAdministrator && (
             <Field
               label="IPv6 prefix"
@@ -135,6 +147,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
               <Input mono placeholder={filled?.gateway} {...text('dnsServers')} />
             </Field>
           )}
+          {(draft.type === 'overlay' || draft.dhcp) && <DhcpFields draft={draft} errors={errors} onChange={onChange} />}
         </>
       )}
       {draft.type === 'overlay' && !fixedType && (

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
 import { Pencil, Trash2 } from 'lucide-react'
 import { useState } from 'react'
+import type { DhcpOptions } from '../../../../mgmt/src/network/dhcp/options.rules.ts'
 import { mtuOf } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
@@ -79,6 +80,14 @@ function Actions({ network }: { network: Tagged<Network> }) {
   )
 }
 
+const dhcpProperties = ({ domain, searchDomains, bootFile, bootServer }: DhcpOptions) =>
+  [
+    { label: 'Domain', value: domain },
+    { label: 'Search domains', value: searchDomains?.join(', ') },
+    { label: 'Boot file', value: bootFile },
+    { label: 'Boot server', value: bootServer },
+  ].filter(({ value }) => value)
+
 function NetworkView({ network, title }: { network: Tagged<Network>; title: string }) {
   const { config, state } = network
   const router = useQuery(routerQueries.all()).data?.find(each => each.config.networkIds.includes(network.id))
@@ -122,6 +131,7 @@ function NetworkView({ network, title }: { network: Tagged<Network>; title: stri
                   }
                 : null,
               config.type === 'overlay' ? { label: 'MTU', value: String(mtuOf(config)) } : null,
+              ...('subnet' in config ? dhcpProperties(config) : []),
               title === network.name ? null : { label: 'Name in the API', value: network.name },
               { label: 'Created by', value: state.builtIn ? 'System' : 'User' },
               { label: 'Created', value: <Ago at={network.createdAt} /> },

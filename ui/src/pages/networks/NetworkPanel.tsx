@@ -31,6 +31,11 @@ const FIELD_OF: Record<string, keyof NetworkDraft> = {
   'config.subnet6': 'subnet6',
   'config.dhcp.rangeStart': 'rangeStart',
   'config.dhcp.rangeEnd': 'rangeEnd',
+  'config.dnsServers': 'dnsServers',
+  'config.domain': 'domain',
+  'config.searchDomains': 'searchDomains',
+  'config.bootFile': 'bootFile',
+  'config.bootServer': 'bootServer',
   'config.description': 'description',
 }
 
@@ -38,7 +43,7 @@ function refusedFields(error: unknown): NetworkIssues {
   if (error && toFailure(error).code === 'name_taken') return { name: 'A network with this name already exists.' }
   const issues: NetworkIssues = {}
   for (const [path, message] of Object.entries(fieldErrors(error))) {
-    const field = FIELD_OF[path.replace(/^body\./, '')] ?? (path.includes('dnsServers') ? 'dnsServers' : undefined)
+    const field = FIELD_OF[path.replace(/^body\.|\.\d+$/g, '')]
     if (field) issues[field] = message
   }
   return issues

@@ -3,6 +3,7 @@ import { parseHostOn } from '../../../../mgmt/src/core/lib/endpoint.ts'
 import {
   formatAddress,
   isAddress,
+  isPrivate,
   isSubnet,
   parseSubnet,
   withPrefixLength,
@@ -14,10 +15,11 @@ import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.ru
 import { withApiName } from '../../api/shown-names.ts'
 import type { Network, NetworkConfig } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
+import { type DhcpDraft, dhcpDraft, dhcpOptionsOf } from './dhcp-form.ts'
 import { defaultRange, freeSubnet } from './ipv4.ts'
 
 /** Form values of a network. */
-export type NetworkDraft = {
+export type NetworkDraft = DhcpDraft & {
   name: string
   type: NetworkConfig['type']
   description: string
@@ -28,6 +30,8 @@ export type NetworkDraft = {
   /** Empty for all VLANs. */
   trunk: string
   subnet: string
+  /** Empty for the first address. */
+  gateway: string
   /** Empty without IPv6. */
   subnet6: string
   dhcp: boolean
@@ -67,12 +71,14 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     isTrunk: false,
     trunk: '',
     subnet: freeSubnet(subnetsOf(all).map(({ subnet }) => parseSubnet(subnet))) ?? '',
+    gateway: '',
     subnet6: '',
     dhcp: true,
     rangeStart: '',
     rangeEnd: '',
     dnsServers: '',
     mtu: '',
+    ...dhcpDraft({}),
   }
   if (!existing) return blank
   const { config } = existing
@@ -83,8 +89,9 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
     return { ...common, uplink, isTrunk: true, trunk: trunk === ALL ? '' : trunk }
   }
   const { subnet } = config
-  const addressed = { ...common, subnet, dnsServers: config.dnsServers.join(' ') }
-  if (config.type === 'overlay') return { ...addressed, subnet6: config.subnet6 ?? '', mtu: String(config.mtu ?? '') }
+  const addressed = { ...common, ...dhcpDraft(config), subnet, dnsServers: config.dnsServers.join(' ') }
+  if (config.type === 'overlay')
+    return { ...addressed, gateway: config.gateway ?? '', subnet6: config.subnet6 ?? '', mtu: String(config.mtu ?? '') }
   return {
     ...addressed,
     dhcp: config.dhcp !== null,
@@ -100,6 +107,12 @@ const mtuIn = ({ mtu }: NetworkDraft) => (mtu.trim() === '' ? {} : { mtu: Number
 
 const subnetOf = (draft: NetworkDraft) => withPrefixLength(draft.subnet)
 
+/** NSX writes a gateway with its prefix length. */
+const gatewayIn = ({ type, gateway }: NetworkDraft) => (type === 'overlay' ? gateway.trim().replace(/\/\d+$/, '') : '')
+
+export const isPublic = (draft: NetworkDraft): boolean =>
+  isSubnet(subnetOf(draft)) && !isPrivate(parseSubnet(subnetOf(draft)))
+
 /** Defaults for empty fields; undefined while the subnet is invalid. */
 export function derived(draft: NetworkDraft): { gateway: string; rangeStart: string; rangeEnd: string } | undefined {
   if (!isSubnet(subnetOf(draft))) return undefined
@@ -107,7 +120,7 @@ export function derived(draft: NetworkDraft): { gateway: string; rangeStart: str
   if (subnet.prefix > 29) return undefined
   const range = defaultRange(subnet)
   return {
-    gateway: formatAddress(subnet.first + 1),
+    gateway: gatewayIn(draft) || formatAddress(subnet.first + 1),
     rangeStart: draft.rangeStart.trim() || range.rangeStart,
     rangeEnd: draft.rangeEnd.trim() || range.rangeEnd,
   }
@@ -126,6 +139,9 @@ const dnsOf = (draft: NetworkDraft): string[] =>
 const FIELD_OF = {
   subnet: 'subnet',
   subnet6: 'subnet6',
+  gateway: 'gateway',
+  bootFile: 'bootFile',
+  bootServer: 'bootServer',
   'dhcp.rangeStart': 'rangeStart',
   'dhcp.rangeEnd': 'rangeEnd',
   dnsServers: 'dnsServers',
@@ -138,6 +154,7 @@ function subnetIssues(draft: NetworkDraft, others: readonly Network[]): NetworkI
   if (!isSubnet(subnetOf(draft))) {
     return { subnet: 'Enter the first address and the prefix length, such as 10.77.0.0/24.' }
   }
+  if (range && !isAddress(range.gateway)) return { gateway: 'Use an IPv4 address.' }
   const hasRange = draft.type === 'nat' && draft.dhcp
   if (hasRange && range && !isAddress(range.rangeStart)) return { rangeStart: 'Use an IPv4 address.' }
   if (hasRange && range && !isAddress(range.rangeEnd)) return { rangeEnd: 'Use an IPv4 address.' }
@@ -175,10 +192,21 @@ export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'con
       config: { type: 'bridged', description, ...vlans, ...(draft.uplink !== '' && { uplink: draft.uplink }) },
     }
   }
-  const addressed = { description, subnet: subnetOf(draft), dnsServers: dnsOf(draft) }
+  const options = (draft.type === 'overlay' || draft.dhcp) && dhcpOptionsOf(draft)
+  const gateway = gatewayIn(draft)
+  const addressed = { description, subnet: subnetOf(draft), dnsServers: dnsOf(draft), ...options }
   const subnet6 = normalSubnet6(draft.subnet6)
   if (draft.type === 'overlay')
-    return { name, config: { type: 'overlay', ...addressed, ...(subnet6 && { subnet6 }), ...mtuIn(draft) } }
+    return {
+      name,
+      config: {
+        type: 'overlay',
+        ...addressed,
+        ...(gateway && { gateway }),
+        ...(subnet6 && { subnet6 }),
+        ...mtuIn(draft),
+      },
+    }
   const range = draft.dhcp ? derived(draft) : undefined
   return {
     name,

@@ -1,5 +1,5 @@
 import { isSameName } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
-import { type Group, groupsOf } from '../../../../mgmt/src/network/security/membership.rules.ts'
+import { candidateOf, type Group, groupsOf } from '../../../../mgmt/src/network/security/membership.rules.ts'
 import { byName } from '../../util/sort.ts'
 
 /** Uplinks, the routers and networks that they carry, and the VMs in each, as a tree. Pure. */
@@ -64,7 +64,7 @@ export function topologyOf<N extends NetworkLike, V extends VmLike, R extends Ro
   const isNamed = ({ name }: Named) => name.toLowerCase().includes(text)
   const nodes = new Map(all.networks.map(network => [network.id, { network, vms: [] as VmNode<V>[] }]))
   for (const vm of all.vms.toSorted(byName)) {
-    const groups = groupsOf(all.groups, { vmId: vm.id, tags: vm.config.tags })
+    const groups = groupsOf(all.groups, candidateOf(vm))
     if (!isIn(groups, choice.group)) continue
     for (const [networkId, nics] of Map.groupBy(vm.config.nics, nic => nic.networkId)) {
       const node = nodes.get(networkId)

@@ -12,6 +12,7 @@ import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
+import { Switch } from '../../ui/Switch.tsx'
 import { paths } from '../../util/paths.ts'
 import { byName } from '../../util/sort.ts'
 import { TagInput } from '../vms/TagInput.tsx'
@@ -36,13 +37,22 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
   const currentId = projectStore.get()?.id
   const [projectId, setProjectId] = useState(projectIdOf(entry ?? { projectId: currentId }))
   const [tags, setTags] = useState(entry?.tags ?? [])
+  const [sessionAffinity, setSessionAffinity] = useState(entry?.sessionAffinity ?? false)
   const [chosen, setChosen] = useState(entry?.check.type ?? 'port')
   const [path, setPath] = useState(entry?.check.type === 'http' ? entry.check.path : '/')
 
   const checks = CHECKS.filter(({ value }) => value !== 'http' || ports.protocol === 'tcp')
   const type = checks.some(({ value }) => value === chosen) ? chosen : 'port'
   const check = type === 'http' ? { type, path } : { type }
-  const draft = { name: name.trim(), address, ...portsOf(ports), ...inProjectOf({ projectId }), tags, check }
+  const draft = {
+    name: name.trim(),
+    address,
+    ...portsOf(ports),
+    ...inProjectOf({ projectId }),
+    tags,
+    check,
+    ...(sessionAffinity && { sessionAffinity }),
+  }
   const { dialog, errorOf } = useEntryForm('loadBalancers', props, draft)
   const count = useRoutedVms(router).filter(vm => isBackend(draft, candidateOf(vm))).length
   // With a project in the top bar, the VMs of the others are not loaded.
@@ -89,6 +99,12 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
           </Field>
         )}
       </div>
+      <Switch
+        label="Session affinity"
+        hint="All connections from one client go to the same backend."
+        checked={sessionAffinity}
+        onChange={setSessionAffinity}
+      />
     </FormDialog>
   )
 }
@@ -129,7 +145,7 @@ export const LoadBalancers = ({ router }: { router: Tagged<Router> }) => (
     head={['Name', 'Listens on', 'Tags', 'Target port', 'Health check', 'Backends']}
     nameOf={({ name }) => name}
     cellsOf={({ id, address, projectId, tags, targetPort, check, ...service }) => [
-      serviceText(address, service),
+      `${serviceText(address, service)}${service.sessionAffinity ? ', with session affinity' : ''}`,
       <BackendTags key="tags" tags={tags} projectId={projectId} />,
       targetPort,
       check.type === 'http' ? `GET ${check.path}` : CHECKS.find(({ value }) => value === check.type)?.label,

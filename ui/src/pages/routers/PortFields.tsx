@@ -1,9 +1,10 @@
+import { isRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
 import type { PortForward } from '../../api/types.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
 
-type Ports = Pick<PortForward, 'protocol' | 'port' | 'targetPort'>
+type Ports = Pick<PortForward, 'protocol' | 'port' | 'lastPort' | 'targetPort'>
 type Draft = Pick<Ports, 'protocol'> & { port: string; targetPort: string }
 
 const PROTOCOLS = [
@@ -13,8 +14,8 @@ const PROTOCOLS = [
 
 export const portsDraft = (entry: Ports | undefined): Draft => ({
   protocol: entry?.protocol ?? 'tcp',
-  port: String(entry?.port ?? ''),
-  targetPort: String(entry?.targetPort ?? ''),
+  port: entry ? rangeText(entry) : '',
+  targetPort: entry && !isRange(entry) ? String(entry.targetPort) : '',
 })
 
 export const portsOf = ({ protocol, port, targetPort }: Draft) => ({
@@ -23,10 +24,23 @@ export const portsOf = ({ protocol, port, targetPort }: Draft) => ({
   targetPort: targetPort.trim() === '' ? undefined : Number(targetPort),
 })
 
-type Props = { value: Draft; onChange: (next: Draft) => void; errorOf: (field: string) => string | undefined }
+/** Also takes a range, such as `5000-5100`. */
+export function forwardedPortsOf(draft: Draft) {
+  const [, first, last] = /^(\d+)\s*[-–:]\s*(\d+)$/.exec(draft.port.trim()) ?? []
+  if (first === undefined) return portsOf(draft)
+  const targetPort = draft.targetPort.trim() === draft.port.trim() ? '' : draft.targetPort
+  return { ...portsOf({ ...draft, port: first, targetPort }), lastPort: Number(last) }
+}
+
+type Props = {
+  takesRange?: boolean
+  value: Draft
+  onChange: (next: Draft) => void
+  errorOf: (field: string) => string | undefined
+}
 
 /** The port that clients connect to, and the one that VMs listen on. */
-export function PortFields({ value, onChange, errorOf }: Props) {
+export function PortFields({ takesRange, value, onChange, errorOf }: Props) {
   const bind = (field: 'port' | 'targetPort') => ({
     value: value[field],
     onChange: (event: { target: { value: string } }) => onChange({ ...value, [field]: event.target.value }),
@@ -36,8 +50,13 @@ export function PortFields({ value, onChange, errorOf }: Props) {
       <Field label="Protocol">
         <Select options={PROTOCOLS} value={value.protocol} onChange={protocol => onChange({ ...value, protocol })} />
       </Field>
-      <Field label="Port" required error={errorOf('port')}>
-        <Input mono inputMode="numeric" {...bind('port')} />
+      <Field
+        label="Port"
+        required
+        hint={takesRange ? 'Or a range: 5000-5100.' : undefined}
+        error={errorOf('port') ?? errorOf('lastPort')}
+      >
+        <Input mono inputMode={takesRange ? 'text' : 'numeric'} {...bind('port')} />
       </Field>
       <Field label="Target port" error={errorOf('targetPort')}>
         <Input mono inputMode="numeric" placeholder={value.port} {...bind('targetPort')} />

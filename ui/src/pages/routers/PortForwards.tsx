@@ -1,11 +1,12 @@
 import { useState } from 'react'
+import { isRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
 import type { Tagged } from '../../api/client.ts'
 import type { Router } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { EntryCard } from './EntryCard.tsx'
 import { type EntryProps, useEntryForm } from './entries.ts'
-import { PortFields, portsDraft, portsOf } from './PortFields.tsx'
+import { forwardedPortsOf, PortFields, portsDraft } from './PortFields.tsx'
 import { VmChoice, VmLink } from './RoutedVms.tsx'
 import { externalAddress, serviceText } from './router-view.ts'
 
@@ -13,14 +14,14 @@ function PortForwardDialog(props: EntryProps<'portForwards'>) {
   const { router, entry } = props
   const [ports, setPorts] = useState(portsDraft(entry))
   const [vmId, setVmId] = useState(entry?.vmId ?? null)
-  const { dialog, errorOf } = useEntryForm('portForwards', props, { ...portsOf(ports), vmId: vmId ?? '' })
+  const { dialog, errorOf } = useEntryForm('portForwards', props, { ...forwardedPortsOf(ports), vmId: vmId ?? '' })
   return (
     <FormDialog
       {...dialog}
       description={`Connections to this port of ${externalAddress(router)} go to the target port of the VM.`}
       reason={ports.port.trim() === '' ? 'Enter a port' : vmId === null ? 'Choose a VM' : null}
     >
-      <PortFields value={ports} onChange={setPorts} errorOf={errorOf} />
+      <PortFields takesRange value={ports} onChange={setPorts} errorOf={errorOf} />
       <Field label="Virtual machine" required error={errorOf('vmId')}>
         <VmChoice router={router} value={vmId} onChange={setVmId} />
       </Field>
@@ -34,11 +35,14 @@ export const PortForwards = ({ router }: { router: Tagged<Router> }) => (
     list="portForwards"
     title="Port forwards"
     addLabel="Add port forward"
-    empty="A port forward leads one port of the router's external address to a VM."
+    empty="A port forward leads a port or a range of ports of the router's external address to a VM."
     needsUplink
     head={['Listens on', 'Virtual machine', 'Target port']}
     nameOf={forward => serviceText(externalAddress(router), forward)}
-    cellsOf={({ vmId, targetPort }) => [<VmLink key="vm" vmId={vmId} />, targetPort]}
+    cellsOf={({ vmId, targetPort, ...ports }) => [
+      <VmLink key="vm" vmId={vmId} />,
+      isRange(ports) ? rangeText(ports) : targetPort,
+    ]}
     Dialog={PortForwardDialog}
   />
 )

@@ -93,6 +93,7 @@ function Properties({ router: { config, state } }: Props) {
           { label: 'Uplink network', value: uplink ? linksTo([uplink.networkId]) : 'None' },
           uplink && { label: 'External address', value: uplink.address },
           uplink && { label: 'Gateway', value: uplink.gateway },
+          uplink && { label: 'NAT', value: uplink.nat === false ? 'Disabled: VMs keep their addresses' : 'Enabled' },
           uplink?.ipv6 ? { label: 'IPv6 address', value: uplink.ipv6.address } : null,
           uplink?.ipv6 ? { label: 'IPv6 gateway', value: uplink.ipv6.gateway } : null,
           uplink && { label: 'Active host', value: hostName(state.activeHostId) ?? 'None' },

@@ -9,6 +9,7 @@ type Props = { uplink: Uplink; errors: Partial<Record<string, string>>; onChange
 /** The addresses of a router in its physical network. */
 export function UplinkAddresses({ uplink, errors, onChange }: Props) {
   const { ipv6, ...ipv4 } = uplink
+  const { nat = true, ...withNat } = uplink
   const input = (value: string, next: (text: string) => Partial<Uplink>) => (
     <Input mono value={value} onChange={event => onChange({ ...uplink, ...next(event.target.value) })} />
   )
@@ -27,6 +28,16 @@ export function UplinkAddresses({ uplink, errors, onChange }: Props) {
           {input(uplink.gateway, gateway => ({ gateway }))}
         </Field>
       </div>
+      <Switch
+        label="NAT"
+        hint={
+          nat
+            ? 'VMs share the external address. Disable it to let them keep their own.'
+            : 'VMs accept connections from outside, unless their security groups block them. On your router, route their subnets to the external address.'
+        }
+        checked={nat}
+        onChange={isOn => onChange(isOn ? withNat : { ...uplink, nat: false })}
+      />
       <Switch
         label="Route IPv6"
         hint="There is no NAT: VMs accept IPv6 connections from outside, unless their security groups block them."

@@ -1,4 +1,5 @@
 import { formatSubnet, parseSubnet } from '../../../../mgmt/src/core/lib/ipv4.ts'
+import { type PortRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
 import type { Router } from '../../api/types.ts'
 import { STATUS_VIEWS } from '../networks/network-view.ts'
 
@@ -7,5 +8,5 @@ export const ROUTER_STATUS = { ...STATUS_VIEWS, starting: { tone: 'info', label:
 export const externalAddress = ({ config }: Router) => config.uplink?.address.split('/')[0]
 export const uplinkSubnet = ({ config }: Router) => config.uplink && formatSubnet(parseSubnet(config.uplink.address))
 
-export const serviceText = (address: string | undefined, { protocol, port }: { protocol: string; port: number }) =>
-  `${protocol.toUpperCase()} ${address}:${port}`
+export const serviceText = (address: string | undefined, service: PortRange & { protocol: string }) =>
+  `${service.protocol.toUpperCase()} ${address}:${rangeText(service)}`

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { cidrsOf } from '../../../../mgmt/src/network/security/address.rules.ts'
 import { parsePorts } from '../../../../mgmt/src/network/security/ports.rules.ts'
+import { RULE_PRIORITY } from '../../../../mgmt/src/network/security/precedence.rules.ts'
 import { hasPorts, normalProtocol } from '../../../../mgmt/src/network/security/protocols.rules.ts'
 import type { Tagged } from '../../api/client.ts'
 import { securityQueries } from '../../api/security-queries.ts'
@@ -27,6 +28,10 @@ const SERVICE_OPTIONS = [
   ...Object.entries(CUSTOM).map(([value, label]) => ({ value, label })),
   ...SERVICES.map(({ name }) => ({ value: name, label: name })),
 ]
+const ACTIONS = [
+  { value: 'allow', label: 'Allow' },
+  { value: 'deny', label: 'Deny' },
+] as const
 const PEER_OPTIONS = [
   { value: 'any', label: 'Anywhere' },
   { value: 'addresses', label: 'Addresses or subnets' },
@@ -47,6 +52,13 @@ function cidrProblem(cidrs: readonly string[]): string | undefined {
   return cidrs.length === 0 ? 'Enter an address or a subnet.' : undefined
 }
 
+function priorityProblem(priority: number): string | undefined {
+  const { first, last } = RULE_PRIORITY
+  return Number.isInteger(priority) && first <= priority && priority <= last
+    ? undefined
+    : `Enter a number from ${first} to ${last}.`
+}
+
 /** Adds a rule to a group, or changes one. */
 export function RuleDialog({ group, direction, rule, onClose }: Props) {
   const others = (useQuery(securityQueries.groups()).data ?? []).filter(({ id }) => id !== group.id)
@@ -58,6 +70,8 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
   const [choice, setChoice] = useState(rule ? choiceOf(rule.peer, group.id) : 'any')
   const [addresses, setAddresses] = useState(rule?.peer.type === 'addresses' ? rule.peer.cidrs.join(', ') : '')
   const [description, setDescription] = useState(rule?.description ?? '')
+  const [action, setAction] = useState(rule?.action ?? (group.config.mandatory && !rule ? 'deny' : 'allow'))
+  const [priority, setPriority] = useState(String(rule?.priority ?? ''))
   const [log, setLog] = useState(rule?.log ?? false)
   const [isChecked, setChecked] = useState(false)
 
@@ -66,6 +80,7 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
   // An empty field must not open all ports by accident.
   const parsed = preset ?? (ports.trim() === '' ? { problem: 'Enter ports, or "all".' } : parsePorts(ports))
   const problems = {
+    priority: priority.trim() === '' ? undefined : priorityProblem(Number(priority)),
     protocol: protocol === '' ? 'Enter the name of a protocol, or its number from 1 to 255.' : undefined,
     ports: hasPorts(protocol) && 'problem' in parsed ? parsed.problem : undefined,
     addresses: choice === 'addresses' ? cidrProblem(entriesOf(addresses)) : undefined,
@@ -76,6 +91,8 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
       const peer = peerOf(choice, entriesOf(addresses))
       const next = {
         direction,
+        ...(action === 'deny' && { action }),
+        ...(priority.trim() !== '' && { priority: Number(priority) }),
         protocol,
         ports: hasPorts(protocol) ? (preset?.ports ?? ports) : null,
         peer,
@@ -92,7 +109,7 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
   })
   const send = () => {
     setChecked(true)
-    if (!problems.protocol && !problems.ports && !problems.addresses) save.mutate()
+    if (!Object.values(problems).some(Boolean)) save.mutate()
   }
   return (
     <FormDialog
@@ -103,6 +120,21 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
       onClose={onClose}
     >
       <div className="grid gap-4 sm:grid-cols-2">
+        <Field label="Action">
+          <Select options={ACTIONS} value={action} onChange={setAction} />
+        </Field>
+        <Field
+          label="Priority"
+          hint="The lowest number decides. In a tie, Deny wins."
+          error={isChecked && problems.priority}
+        >
+          <Input
+            inputMode="numeric"
+            placeholder={String(RULE_PRIORITY.default)}
+            value={priority}
+            onChange={event => setPriority(event.target.value)}
+          />
+        </Field>
         <Field label="Service">
           <Select options={SERVICE_OPTIONS} value={service} onChange={setService} />
         </Field>
@@ -147,7 +179,7 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
       <Field label="Description">
         <Input value={description} maxLength={200} onChange={event => setDescription(event.target.value)} />
       </Field>
-      <Checkbox label="Log the packets that it allows" checked={log} onChange={setLog} />
+      <Checkbox label="Log the packets that it matches" checked={log} onChange={setLog} />
     </FormDialog>
   )
 }

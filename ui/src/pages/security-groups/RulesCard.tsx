@@ -1,9 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { Pencil, Plus, Trash2 } from 'lucide-react'
 import { useState } from 'react'
+import { denies, RULE_PRIORITY, rankOf } from '../../../../mgmt/src/network/security/precedence.rules.ts'
 import { hasPorts } from '../../../../mgmt/src/network/security/protocols.rules.ts'
 import { describePeer, describeService } from '../../../../mgmt/src/network/security/wording.rules.ts'
-import { useDenied } from '../../api/can.ts'
+import { useMayEverywhere } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { securityQueries } from '../../api/security-queries.ts'
 import type { SecurityGroup, SecurityRule } from '../../api/types.ts'
@@ -16,13 +17,14 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { RuleDialog } from './RuleDialog.tsx'
 import { securityApi } from './security-api.ts'
 import { serviceOf } from './security-view.ts'
+import { useGroupDenied } from './useGroupDenied.ts'
 
 const WORDS = {
   inbound: { title: 'Inbound rules', peer: 'Source', way: 'from' },
   outbound: { title: 'Outbound rules', peer: 'Destination', way: 'to' },
 }
 
-/** The rules of one direction, with the packets that each has matched on all hosts. */
+/** The rules of one direction in the order in which they apply, with the packets that each has matched on all hosts. */
 export function RulesCard({
   group,
   direction,
@@ -31,9 +33,11 @@ export function RulesCard({
   direction: SecurityRule['direction']
 }) {
   const [edited, setEdited] = useState<SecurityRule | 'new' | null>(null)
-  const denied = useDenied('networks:write')
+  const denied = useGroupDenied(group)
+  const { mode, mandatory } = group.config
+  const seesHits = useMayEverywhere('networks:read') || !mandatory
   const groups = useQuery(securityQueries.groups()).data
-  const hits = useQuery(securityQueries.hits(group.id)).data ?? []
+  const hits = useQuery({ ...securityQueries.hits(group.id), enabled: seesHits }).data ?? []
   const words = WORDS[direction]
   const peerOf = (rule: SecurityRule) => describePeer(rule.peer, id => groups?.find(each => each.id === id)?.name)
   const describe = (rule: SecurityRule) => `${describeService(rule)} ${words.way} ${peerOf(rule)}`
@@ -48,11 +52,14 @@ export function RulesCard({
     refresh: [['security-groups']],
   })
   const ask = async (rule: SecurityRule) => {
-    const message = `It allows ${describe(rule)}. Connections that no other rule allows end.`
+    const message = denies(rule)
+      ? `It denies ${describe(rule)}. Other rules then decide on these connections.`
+      : `It allows ${describe(rule)}. Connections that no other rule allows end.`
     if (await confirm({ title: 'Delete the rule?', message, action: 'Delete' })) remove.mutate(rule)
   }
   const rows = group.config.rules
     .filter(rule => rule.direction === direction)
+    .sort((a, b) => rankOf(b, group.config) - rankOf(a, group.config))
     .map(rule => ({
       key: rule.id,
       cells: [
@@ -63,7 +70,8 @@ export function RulesCard({
           </span>
         </span>,
         peerOf(rule),
-        rule.log ? 'Allow and log' : 'Allow',
+        `${denies(rule) ? 'Deny' : 'Allow'}${rule.log ? ' and log' : ''}`,
+        rule.priority ?? RULE_PRIORITY.default,
         packetsOf(rule.id),
         rule.description,
         <span key="actions" className="flex justify-end gap-0.5">
@@ -84,8 +92,8 @@ export function RulesCard({
         </span>,
       ],
     }))
-  const action = group.config.mode === 'enforce' ? 'Block and log' : 'Log only'
-  const otherwise = { key: 'otherwise', cells: ['Everything else', 'anywhere', action, packetsOf(null), '', ''] }
+  const action = mandatory ? 'Other groups decide' : mode === 'enforce' ? 'Block and log' : 'Log only'
+  const otherwise = { key: 'otherwise', cells: ['Everything else', 'anywhere', action, '', packetsOf(null), '', ''] }
   return (
     <>
       <Card
@@ -99,7 +107,7 @@ export function RulesCard({
       >
         <SimpleTable
           label={words.title}
-          head={['Service', words.peer, 'Action', 'Packets', 'Description', '']}
+          head={['Service', words.peer, 'Action', 'Priority', 'Packets', 'Description', '']}
           rows={[...rows, otherwise]}
           empty=""
         />

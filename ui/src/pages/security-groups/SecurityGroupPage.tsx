@@ -2,7 +2,8 @@ import { useQuery } from '@tanstack/react-query'
 import { useParams } from '@tanstack/react-router'
 import { Pencil, Trash2 } from 'lucide-react'
 import { useState } from 'react'
-import { useDenied } from '../../api/can.ts'
+import { useProjects } from '../../api/access-queries.ts'
+import { useMayEverywhere } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { securityQueries } from '../../api/security-queries.ts'
@@ -22,9 +23,11 @@ import { paths } from '../../util/paths.ts'
 import { AdapterTable } from './AdapterTable.tsx'
 import { GroupDialog } from './GroupDialog.tsx'
 import { LogCard } from './LogCard.tsx'
+import { MandatoryGroupDialog } from './MandatoryGroupDialog.tsx'
 import { RulesCard } from './RulesCard.tsx'
 import { securityApi } from './security-api.ts'
-import { MODE_VIEWS } from './security-view.ts'
+import { modeViewOf } from './security-view.ts'
+import { useGroupDenied } from './useGroupDenied.ts'
 
 /** A security group with its rules, members and log. */
 export function SecurityGroupPage() {
@@ -41,7 +44,9 @@ export function SecurityGroupPage() {
 
 function Actions({ group }: { group: Tagged<SecurityGroup> }) {
   const [editing, setEditing] = useState(false)
-  const denied = useDenied('networks:write')
+  const denied = useGroupDenied(group)
+  const { mandatory } = group.config
+  const Dialog = mandatory ? MandatoryGroupDialog : GroupDialog
   const go = useNavigateTo()
   const remove = useAction({
     title: `Delete ${group.name}`,
@@ -51,7 +56,9 @@ function Actions({ group }: { group: Tagged<SecurityGroup> }) {
     onSuccess: () => go(paths.securityGroups()),
   })
   const ask = async () => {
-    const message = 'It has no members. Its rules are lost.'
+    const message = mandatory
+      ? 'Its rules no longer apply to the VMs of its projects, and are lost.'
+      : 'It has no members. Its rules are lost.'
     if (await confirm({ title: `Delete ${group.name}?`, message, action: 'Delete' })) remove.mutate()
   }
   return (
@@ -63,12 +70,14 @@ function Actions({ group }: { group: Tagged<SecurityGroup> }) {
         variant="danger-ghost"
         icon={<Trash2 />}
         busy={remove.isPending}
-        disabledReason={denied ?? (group.state.members > 0 ? 'It has members: remove its VMs and tags first' : null)}
+        disabledReason={
+          denied ?? (group.state.members > 0 && !mandatory ? 'It has members: remove its VMs and tags first' : null)
+        }
         onClick={() => void ask()}
       >
         Delete
       </Button>
-      {editing && <GroupDialog existing={group} onClose={() => setEditing(false)} />}
+      {editing && <Dialog existing={group} onClose={() => setEditing(false)} />}
     </>
   )
 }
@@ -90,7 +99,7 @@ function MembersCard({ groupId }: { groupId: string }) {
             adapters={adapters.toSorted((a, b) => a.vmName.localeCompare(b.vmName))}
             vms={vms}
             first={VM_COLUMN}
-            empty="No network adapter is in this group. Choose Edit to add VMs or tags."
+            empty="No network adapter is in this group. Choose Edit to add members."
           />
         )}
       </QueryState>
@@ -98,15 +107,28 @@ function MembersCard({ groupId }: { groupId: string }) {
   )
 }
 
+function MandatoryNotice({ scope, projectIds }: NonNullable<SecurityGroup['config']['mandatory']>) {
+  const names = useProjects()
+    .flatMap(({ id, name }) => (projectIds.includes(id) ? name : []))
+    .join(', ')
+  const projects = scope === 'only' ? names || 'no project yet' : `all projects${names && ` except ${names}`}`
+  return (
+    <Notice tone="info" title={`Mandatory for ${projects}`}>
+      Its rules come first. The other groups of a VM decide what they do not match; without any, that passes.
+    </Notice>
+  )
+}
+
 function GroupView({ group }: { group: Tagged<SecurityGroup> }) {
-  const { mode, tags, description } = group.config
+  const { mode, tags, description, mandatory } = group.config
+  const seesAllProjects = useMayEverywhere('networks:read')
   return (
     <>
       <PageHeader
         title={group.name}
         meta={
           <>
-            <StateBadge {...MODE_VIEWS[mode]} />
+            <StateBadge {...modeViewOf(group)} />
             {tags.map(tag => (
               <Badge key={tag}>{tag}</Badge>
             ))}
@@ -116,6 +138,7 @@ function GroupView({ group }: { group: Tagged<SecurityGroup> }) {
       />
       <div className="flex flex-col gap-4 border-t p-5">
         {description && <p className="text-ink-2">{description}</p>}
+        {mandatory && seesAllProjects && <MandatoryNotice {...mandatory} />}
         {mode === 'log' && (
           <Notice tone="info" title="This group blocks nothing">
             The log shows what it would block. When nothing that you need appears there, choose Edit and then Enforce.
@@ -124,7 +147,7 @@ function GroupView({ group }: { group: Tagged<SecurityGroup> }) {
         <RulesCard group={group} direction="inbound" />
         <RulesCard group={group} direction="outbound" />
         <MembersCard groupId={group.id} />
-        <LogCard groupId={group.id} />
+        {(!mandatory || seesAllProjects) && <LogCard groupId={group.id} />}
       </div>
     </>
   )

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { Plus, Route, ShieldCheck } from 'lucide-react'
+import { Lock, Plus, Route, ShieldCheck } from 'lucide-react'
 import { useState } from 'react'
 import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import { securityQueries } from '../../api/security-queries.ts'
@@ -15,7 +15,8 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { GroupDialog } from './GroupDialog.tsx'
-import { MODE_VIEWS } from './security-view.ts'
+import { MandatoryGroupDialog } from './MandatoryGroupDialog.tsx'
+import { modeViewOf } from './security-view.ts'
 
 const COUNT = { width: '8rem', align: 'right', search: false } as const
 const rulesOf = (direction: SecurityRule['direction']) => (group: SecurityGroup) =>
@@ -36,8 +37,8 @@ const COLUMNS: readonly Column<SecurityGroup>[] = [
     id: 'mode',
     header: 'Mode',
     width: '7rem',
-    value: group => MODE_VIEWS[group.config.mode].label,
-    cell: group => <StateBadge {...MODE_VIEWS[group.config.mode]} />,
+    value: group => modeViewOf(group).label,
+    cell: group => <StateBadge {...modeViewOf(group)} />,
   },
   { id: 'tags', header: 'Tags', from: 'lg', value: group => group.config.tags.join(', ') },
   { id: 'members', header: 'VMs', ...COUNT, width: '4.5rem', value: group => group.state.members },
@@ -48,13 +49,14 @@ const COLUMNS: readonly Column<SecurityGroup>[] = [
 export function SecurityGroupsPage() {
   usePage('Security groups')
   const query = useQuery(securityQueries.groups())
-  const [creating, setCreating] = useState(false)
+  const [creating, setCreating] = useState<'ordinary' | 'mandatory' | null>(null)
   const denied = useDenied('networks:write')
+  const isAdministrator = useMayEverywhere('networks:write')
   const mayTrace = useMayEverywhere('networks:read')
   const go = useNavigateTo()
   if (query.isError && query.data === undefined) return <QueryError query={query} what="the security groups" page />
   const create = (
-    <Button variant="primary" icon={<Plus />} disabledReason={denied} onClick={() => setCreating(true)}>
+    <Button variant="primary" icon={<Plus />} disabledReason={denied} onClick={() => setCreating('ordinary')}>
       Create security group
     </Button>
   )
@@ -67,6 +69,11 @@ export function SecurityGroupsPage() {
             {mayTrace && (
               <Button icon={<Route />} onClick={() => go(paths.networkTrace())}>
                 Trace a connection
+              </Button>
+            )}
+            {isAdministrator && (
+              <Button icon={<Lock />} disabledReason={denied} onClick={() => setCreating('mandatory')}>
+                Create mandatory group
               </Button>
             )}
             {create}
@@ -88,7 +95,8 @@ export function SecurityGroupsPage() {
           </EmptyState>
         }
       />
-      {creating && <GroupDialog onClose={() => setCreating(false)} />}
+      {creating === 'ordinary' && <GroupDialog onClose={() => setCreating(null)} />}
+      {creating === 'mandatory' && <MandatoryGroupDialog onClose={() => setCreating(null)} />}
     </>
   )
 }

@@ -13,7 +13,7 @@ import { AdapterTable } from './AdapterTable.tsx'
 export function VmSecurityCard({ vm }: { vm: Vm }) {
   const mayTrace = useMayEverywhere('networks:read')
   const adapters = useQuery(securityQueries.adapters({ vmId: vm.id })).data ?? []
-  const groups = useQuery(securityQueries.groups()).data ?? []
+  const groups = useQuery(securityQueries.groups()).data
   const go = useNavigateTo()
   const [nic] = vm.config.nics
   if (nic === undefined || adapters.length === 0) return null
@@ -21,12 +21,15 @@ export function VmSecurityCard({ vm }: { vm: Vm }) {
     <span className="flex gap-2">
       {securityGroupIds.length === 0 && <TextLink href={paths.securityGroups()}>None</TextLink>}
       {groups
-        .filter(({ id }) => securityGroupIds.includes(id))
+        ?.filter(({ id }) => securityGroupIds.includes(id))
         .map(({ id, name }) => (
           <TextLink key={id} href={paths.securityGroup(id)}>
             {name}
           </TextLink>
         ))}
+      {groups && securityGroupIds.some(id => !groups.some(group => group.id === id)) && (
+        <span className="text-ink-2">Mandatory rules of the administrator</span>
+      )}
     </span>
   )
   return (

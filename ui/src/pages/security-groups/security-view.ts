@@ -4,10 +4,13 @@ import type { StateBadge } from '../../ui/StateBadge.tsx'
 
 type View = ComponentProps<typeof StateBadge>
 
-export const MODE_VIEWS: Record<SecurityGroup['config']['mode'], View> = {
+const MODE_VIEWS: Record<SecurityGroup['config']['mode'], View> = {
   enforce: { tone: 'ok', label: 'Enforced' },
   log: { tone: 'info', label: 'Log only' },
 }
+
+export const modeViewOf = ({ config }: SecurityGroup): View =>
+  config.mandatory ? { tone: 'ok', label: 'Mandatory' } : MODE_VIEWS[config.mode]
 
 export const FILTER_VIEWS: Record<NetworkAdapter['status'], View> = {
   open: { tone: 'neutral', label: 'Not filtered' },
