@@ -149,8 +149,8 @@ export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?:
   const closeConsole = await listenForConsole(join(config.runDir, 'console.sock'), consoleService(deps, facts), err =>
     log.error({ err }, 'a console request failed'),
   )
-  // Nothing before this needs the network.
-  if (config.mode === 'appliance') await untilNetwork(log)
+  // Nothing before this needs the network, and the routes are compiled while it comes up.
+  await Promise.all([config.mode === 'appliance' && untilNetwork(log), app.ready()])
   await Promise.race([deps.start(), delay(START_WAIT_MS, undefined, { ref: false })])
 
   await deps.certificate.complete()

@@ -5,7 +5,7 @@ import { ApiError } from '../core/api/errors.ts'
 import { defineRecord } from '../core/kinds/declarations.ts'
 import { openSingleton } from '../core/kinds/record-store.ts'
 import type { Store } from '../core/store/store.ts'
-import { hashPassword, verifyPassword } from './password.ts'
+import { decoyHash, hashPassword, verifyPassword } from './password.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
 
 const Stored = z.strictObject({
@@ -22,7 +22,7 @@ export function accountStore(store: Store) {
   const record = openSingleton(store, accountRecord)
   let done = false
   /** Hash that is checked for unknown user names, so that they take as long to reject as known ones. */
-  const decoy = hashPassword('nobody has this password')
+  const decoy = decoyHash()
 
   let passwordSetAt: string | undefined
   let onNewPassword = () => {}
@@ -84,7 +84,7 @@ export function accountStore(store: Store) {
     async verify(username: string, password: string): Promise<boolean> {
       const account = username === ADMINISTRATOR ? await read() : undefined
       if (account !== undefined) return await verifyPassword(password, account.passwordHash)
-      await verifyPassword(password, await decoy)
+      await verifyPassword(password, decoy)
       return false
     },
 

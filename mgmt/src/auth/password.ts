@@ -6,9 +6,12 @@ const derive = promisify<'argon2id', Argon2Parameters, Buffer>(argon2)
 
 /** OWASP Password Storage Cheat Sheet: argon2id with 19 MiB, two passes, one lane. */
 const COST = { memory: 19_456, passes: 2, parallelism: 1 }
+const NONCE_LENGTH = 16
 const TAG_LENGTH = 32
 
 const encode = (bytes: Buffer): string => bytes.toString('base64').replace(/=+$/, '')
+const phcOf = (nonce: Buffer, tag: Buffer): string =>
+  `$argon2id$v=19$m=${COST.memory},t=${COST.passes},p=${COST.parallelism}$${encode(nonce)}$${encode(tag)}`
 
 /** Devices send `ö` as one character or as a letter and a mark, so each of these forms is the same password. */
 const formsOf = (password: string): Set<string> =>
@@ -25,11 +28,13 @@ const toHash = (password: string): string =>
  * Hashes a password into a PHC string: `$argon2id$v=19$m=…,t=…,p=…$salt$hash`. Takes about 40 ms in the thread pool.
  */
 export async function hashPassword(password: string): Promise<string> {
-  const nonce = randomBytes(16)
+  const nonce = randomBytes(NONCE_LENGTH)
   const tag = await derive('argon2id', { message: toHash(password), nonce, tagLength: TAG_LENGTH, ...COST })
-  const { memory, passes, parallelism } = COST
-  return `$argon2id$v=19$m=${memory},t=${passes},p=${parallelism}$${encode(nonce)}$${encode(tag)}`
+  return phcOf(nonce, tag)
 }
+
+/** A hash of no known password. It costs nothing to create, and as much to verify as any other. */
+export const decoyHash = (): string => phcOf(randomBytes(NONCE_LENGTH), randomBytes(TAG_LENGTH))
 
 /** True when the password matches. Throws when `phc` is not a valid hash. */
 export async function verifyPassword(password: string, phc: string): Promise<boolean> {

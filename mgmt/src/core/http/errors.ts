@@ -76,19 +76,26 @@ export function sendError(error: unknown, request: FastifyRequest, reply: Fastif
     .send(errorBody(answer, request.id))
 }
 
+/** Matches the paths of a route, whatever its parameters are. */
+function patternOf(url: string): RegExp {
+  const source = url.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(/:[A-Za-z]+/g, '[^/]+')
+  return new RegExp(`^${source}/?$`)
+}
+
 /** Installs the error handler and the responses for unknown paths (404) and wrong methods (405). */
 export function handleErrors(app: FastifyInstance): void {
-  const patterns: { pattern: RegExp; methods: string[] }[] = []
-  app.addHook('onRoute', route => {
+  const methodsByUrl = new Map<string, string[]>()
+  /** Compiled for the first request that has no route. */
+  let patterns: { pattern: RegExp; methods: string[] }[] | undefined
+  app.addHook('onRoute', ({ url, method }) => {
     // All other paths belong to the user interface.
-    if (!route.url.startsWith('/api/')) return
-    const source = route.url.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(/:[A-Za-z]+/g, '[^/]+')
-    patterns.push({ pattern: new RegExp(`^${source}/?$`), methods: [route.method].flat() })
+    if (url.startsWith('/api/')) methodsByUrl.set(url, (methodsByUrl.get(url) ?? []).concat(method))
   })
 
   app.setErrorHandler(sendError)
   const refuse = (request: FastifyRequest, reply: FastifyReply) => {
     const path = request.url.split('?', 1)[0] ?? ''
+    patterns ??= Array.from(methodsByUrl, ([url, methods]) => ({ pattern: patternOf(url), methods }))
     const methods = patterns.filter(({ pattern }) => pattern.test(path)).flatMap(entry => entry.methods)
     if (methods.length === 0) return sendError(new ApiError('not_found', 'Not found. Check the URL.'), request, reply)
     const allow = [...new Set(methods)].sort().join(', ')

@@ -29,9 +29,16 @@ const MAX_NAMES = 500
 /** What `Id` accepts. Each request is tested, and parsing takes several times as long. */
 const UUID = z.regexes.uuid()
 
-const hasIds = (schema: unknown): schema is z.ZodType =>
-  schema instanceof z.core.$ZodType &&
-  (('format' in schema._zod.def && schema._zod.def.format === 'uuid') || partsOf(schema._zod.def).some(hasIds))
+/** Routes share most of their schemas, and all routes are searched at every start. */
+const searched = new WeakMap<object, boolean>()
+
+function hasIds(schema: unknown): boolean {
+  if (!(schema instanceof z.core.$ZodType)) return false
+  const { def } = schema._zod
+  const found = searched.get(schema) ?? (('format' in def && def.format === 'uuid') || partsOf(def).some(hasIds))
+  searched.set(schema, found)
+  return found
+}
 
 /** The paths at which `schema` expects an id, and `value` has another text. */
 function pathsOfNames(schema: z.ZodType, value: unknown): Path[] {

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { cached } from '../../core/lib/cached.ts'
 import { listDisks } from '../../system/disks/lsblk.ts'
 import { readText, readTextNow, replaceFile } from '../../system/files/files.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
@@ -25,7 +26,7 @@ import {
 } from '../../system/machine/sys.ts'
 import { readHypervisorVersions } from '../../system/machine/versions.ts'
 import { surroundingHypervisor } from '../../system/systemd/detect-virt.ts'
-import { setTransientHostName, transientHostName } from '../../system/systemd/hostnamectl.ts'
+import { setTransientHostName } from '../../system/systemd/hostnamectl.ts'
 import { powerOff, reboot, startUnit } from '../../system/systemd/systemctl.ts'
 import type { HostDriver } from './host.driver.ts'
 import { hostIdOf } from './host-id.ts'
@@ -43,6 +44,7 @@ const HOST_NAME = '/etc/hostname'
 
 /** This machine. Facts come from /proc, /sys and `lsblk`; nothing takes user input. */
 export function createLinuxHostDriver({ version, uplinkBridge, runDir }: LinuxHostOptions): HostDriver {
+  const readSurrounding = cached(surroundingHypervisor, Number.POSITIVE_INFINITY)
   let versions: Promise<string> | undefined
   /** Read once, because the versions only change with the image, which needs a reboot. */
   const hypervisor = () => {
@@ -56,7 +58,7 @@ export function createLinuxHostDriver({ version, uplinkBridge, runDir }: LinuxHo
     async hosts() {
       // Started early: QEMU reports its version while the rest of the service starts.
       void hypervisor()
-      const [machineId, surrounding] = await Promise.all([readMachineId(), surroundingHypervisor()])
+      const [machineId, surrounding] = await Promise.all([readMachineId(), readSurrounding()])
       // systemd-detect-virt reports `qemu` for emulation, but also for KVM with Hyper-V enlightenments.
       const isEmulated = surrounding === 'qemu' && !(await hasParavirtualClock())
       return [{ id: hostIdOf(machineId), name: hostname(), isEmulated }]
@@ -111,7 +113,7 @@ export function createLinuxHostDriver({ version, uplinkBridge, runDir }: LinuxHo
     },
 
     async setHostName(_hostId, name, lasting) {
-      if ((await transientHostName()) !== name) await setTransientHostName(name)
+      if (hostname() !== name) await setTransientHostName(name)
       if (!lasting || (await readText(HOST_NAME))?.trim() === name) return
       await replaceFile(join(runDir, 'hostname'), `${name}\n`)
       await startUnit('limiquantix-hostname.service')

@@ -1,11 +1,6 @@
 import { writeFile } from 'node:fs/promises'
+import { hostname } from 'node:os'
 import { exec } from '../exec.ts'
-
-/** The kernel's host name. Requested from hostnamed, because units can have a host name of their own. */
-export async function transientHostName(): Promise<string> {
-  const { stdout } = await exec('hostnamectl', ['--transient', 'hostname'])
-  return stdout.trim()
-}
 
 /**
  * Sets the host name until the next boot: `/etc` is read-only, so the service sets it on every start. hostnamed prefers
@@ -13,5 +8,5 @@ export async function transientHostName(): Promise<string> {
  */
 export async function setTransientHostName(name: string): Promise<void> {
   await exec('hostnamectl', ['--transient', 'hostname', name])
-  if ((await transientHostName()) !== name) await writeFile('/proc/sys/kernel/hostname', name)
+  if (hostname() !== name) await writeFile('/proc/sys/kernel/hostname', name)
 }
