@@ -64,6 +64,11 @@ install() {
   inst_simple "$moddir/emergency.conf" "$systemdsystemunitdir/emergency.service.d/10-limiquantix.conf"
   inst_simple "$moddir/ask-password.conf" \
     "$systemdsystemunitdir/systemd-ask-password-console.service.d/10-limiquantix.conf"
+  inst_simple "$moddir/coldplug.conf" "$systemdsystemunitdir/systemd-udev-trigger.service.d/10-limiquantix.conf"
+  # These start programs for each event of a disk, for names that nothing here uses.
+  mkdir -p "$initdir/etc/udev/rules.d"
+  ln -sf /dev/null "$initdir/etc/udev/rules.d/55-scsi-sg3_id.rules"
+  ln -sf /dev/null "$initdir/etc/udev/rules.d/58-scsi-sg3_symlink.rules"
   # Where the boot loader adds what it fetched.
   mkdir -p "$initdir/limiquantix"
   local unit
