@@ -16,6 +16,9 @@ import { namesBehind, ROUTER_TABLES, renderRouter } from '../routers/router.rend
 import { createConnectionFlusher } from '../routers/translations/translation.driver.ovs.ts'
 import { POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
 import { createDhcp6Servers } from './ipv6/dhcp6.driver.dnsmasq.ts'
+import { createArrivalFilter } from './migration/arrival.driver.ovs.ts'
+import { writeBindings } from './migration/binding.driver.ovn.ts'
+import { bindingsOf, isArriving } from './migration/binding.rules.ts'
 import { meshMtu, mtuOf } from './mtu.rules.ts'
 import { createNamePublisher } from './names.driver.dnsmasq.ts'
 import type { OverlayDriver, OverlayState } from './overlay.driver.ts'
@@ -62,6 +65,11 @@ const namesByNetwork = (state: OverlayState) =>
     }),
   )
 
+const arrivingIn = ({ networks, policy, isHere }: OverlayState): string[] =>
+  [...networks, ...(policy?.segments ?? [])].flatMap(({ ports }) =>
+    ports.flatMap(port => (isArriving(port, isHere) ? port.id : [])),
+  )
+
 /** The value of `ovn-bridge-mappings`. */
 function bridgeMappings({ policy, routers = [] }: OverlayState): string {
   const bridges = new Set([...(policy?.segments ?? []).map(({ bridge }) => bridge), ...gatesOf(routers)])
@@ -101,7 +109,7 @@ export async function writeDatabases(
   await write(south, planChassis(await read(south, ['Chassis']), hosts))
   const unrouted = networks.filter(({ id }) => routerOf(state, id) === undefined)
   const overlays = [
-    ...renderNorthbound(unrouted, isHere),
+    ...renderNorthbound(unrouted, { chassis, isHere }),
     ...routers.flatMap(router => renderRouter(router, { chassis, isHere })),
   ]
   const rows = [...overlays, ...(policy === undefined ? [] : renderPolicy(policy, overlays))]
@@ -110,6 +118,7 @@ export async function writeDatabases(
   const known = last?.identity === identity ? last.rows : knownRowsOf(await read(north, tables))
   const { operations, after } = planRows(known, rows, randomUUID)
   await write(north, operations)
+  await writeBindings(transact, bindingsOf(networks, isHere), chassis)
   return { identity, rows: after }
 }
 
@@ -128,6 +137,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   const meshFile = join(meshDir, 'wireguard.conf')
   const publishNames = createNamePublisher(dhcpDir)
   const serveDhcp6 = createDhcp6Servers(runDir)
+  const filterArrivals = createArrivalFilter(databases)
   const flushObsolete = createConnectionFlusher(runDir, () => appliesChanges(databases, APPLY_MS))
   /** Undefined until it is known: an earlier process of this service may have started it. */
   let isPresent: boolean | undefined
@@ -265,6 +275,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
           isFull ? undefined : northbound,
         )
       written = text
+      await filterArrivals(arrivingIn(state))
       await ovs.transact(gates.removals)
       // After the databases are filled: with empty ones it would remove the flows of running VMs.
       if (isFull) await systemctl.startUnit(CONTROLLER, START_MS)

@@ -326,7 +326,8 @@ describe.runIf(possible)('packets of overlay networks', () => {
       const client = databasesAt(join(one.dir, 'ovn.sock'))
       await writeDatabases(client, { ...stateOf(one), networks: [large] })
       const [rows] = await client('OVN_Northbound', [{ op: 'select', table: 'Logical_Switch_Port', where: [] }])
-      expect(rows).toHaveLength(ports.length + 1)
+      // With the gateway and the relay.
+      expect(rows).toHaveLength(ports.length + 2)
     },
     TEST_MS,
   )

@@ -57,6 +57,8 @@ export interface Adapter {
   readonly networkId: string
   readonly vmName: string
   readonly hostId: string
+  /** The host that its VM is being live-migrated to. */
+  readonly targetHostId?: string | undefined
   /** The addresses and subnets that a user has declared. */
   readonly addresses?: readonly string[] | undefined
   /** Declared ones that belong to something else, and so do not count. */

@@ -6,6 +6,7 @@ import { defineRecord } from '../../core/kinds/declarations.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { type FollowOptions, openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
+import { migrationRecord } from '../../vms/migration/migration.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { overlayNetworkKind } from '../network.kind.ts'
 import { routerKind } from '../routers/router.kind.ts'
@@ -36,12 +37,13 @@ export function overlayStore(store: Store) {
   const addresses = openRecords(store, addressRecord)
   const hosts = openRecords(store, hostRecord)
   const members = openRecords(store, memberRecord)
+  const migrations = openRecords(store, migrationRecord)
   const vms = readKind(store, vmKind)
   const keysOf = async (hostId = '') =>
     new Map((await hosts.listReadable(hostId)).map(({ id, value }) => [id, value.publicKey]))
   return {
     async follow(changed: () => void, options: FollowOptions): Promise<void> {
-      for (const records of [vms, members, addresses, hosts]) await records.follow(changed, options)
+      for (const records of [vms, migrations, members, addresses, hosts]) await records.follow(changed, options)
     },
 
     assignments: async (): Promise<Assignment[]> =>
@@ -70,6 +72,8 @@ export function overlayStore(store: Store) {
 
     /** The network adapters of all VMs. `areAll` is false when only a newer version can read one of the VMs. */
     async adapters(): Promise<{ adapters: VmAdapter[]; areAll: boolean }> {
+      // Before the VMs: if a handover comes in between, the port stays bound on the target host.
+      const targets = new Map((await migrations.listReadable()).map(({ id, value }) => [id, value.sentTo]))
       let areAll = true
       const all = await vms.list(() => {
         areAll = false
@@ -95,6 +99,7 @@ export function overlayStore(store: Store) {
           vmName,
           projectId,
           hostId,
+          targetHostId: targets.get(vmId) === hostId ? undefined : targets.get(vmId),
           tags,
         })),
       )

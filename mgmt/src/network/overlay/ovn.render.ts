@@ -6,10 +6,12 @@ import { reverseNameOf } from '../security/address.rules.ts'
 import type { Candidate } from '../security/membership.rules.ts'
 import { dhcp6Rows } from './ipv6/dhcp6.render.ts'
 import { addresses6Of, LINK_LOCAL } from './ipv6/ipv6.rules.ts'
+import { isBoundHere } from './migration/binding.rules.ts'
 import { mtuOf } from './mtu.rules.ts'
 import { type NameClaim, type Named, namesIn } from './names.rules.ts'
 import { type Adapter, addressAt, gatewayNumberOf, meshAddressOf, tunnelKeyOf } from './overlay.rules.ts'
 import type { CurrentRows, Row } from './ovsdb.plan.ts'
+import { adapterPort, broadcastRows, type Place } from './ports.render.ts'
 import { switchPort, switchWith } from './rows.render.ts'
 
 /** A network adapter with its address. */
@@ -86,53 +88,20 @@ function dnsRow({ id: networkId, config }: OverlayNetwork, names: readonly Named
   return { table: 'DNS', key: `dns ${networkId}`, columns: { records: { map: Object.fromEntries(records) }, options } }
 }
 
-/** What the copies of one adapter's broadcasts may take of the tunnels. */
-const BROADCAST_KBPS = 256_000
-/** Leaves room for ARP and DHCP. */
-const MIN_BROADCAST_KBPS = 100
-
-/** OVN tunnels a broadcast once for each remote port, so one guest could fill the links between the hosts. */
-function broadcastLimits(ports: readonly OverlayPort[], isHere: (hostId: string) => boolean): Row[] {
-  const local = ports.filter(({ hostId }) => isHere(hostId))
-  if (local.length === ports.length) return []
-  // In steps, so that a new adapter rarely changes the limits of all others.
-  const copies = 2 ** Math.ceil(Math.log2(ports.length - local.length))
-  const rate = Math.max(MIN_BROADCAST_KBPS, Math.floor(BROADCAST_KBPS / copies))
-  return local.map(({ id }) => ({
-    table: 'QoS',
-    key: `broadcasts ${id}`,
-    columns: {
-      direction: 'from-lport',
-      priority: 1,
-      match: `inport == "${id}" && eth.mcast`,
-      bandwidth: { map: { rate, burst: rate } },
-    },
-  }))
-}
-
-/** Port names are ids of adapters, which the interfaces of VMs have too. Those on other hosts are remote ports. */
-export function adapterRows({ id, config, ports }: OverlayNetwork, isHere: (hostId: string) => boolean): Row[] {
+export function adapterRows(network: OverlayNetwork, place: Place): Row[] {
+  const { id, config, ports } = network
   // Windows and NetworkManager choose link-local addresses that cannot be predicted.
   const linkLocal = config.subnet6 === undefined ? [] : [LINK_LOCAL]
-  const rows = ports.map((port): Row => {
-    const place = [port.mac, ...assignedTo(config, port)].join(' ')
-    const key = { 'requested-tnl-key': String(port.number) }
-    const isLocal = isHere(port.hostId)
-    return {
-      table: 'Logical_Switch_Port',
-      key: `port ${port.id}`,
-      columns: {
-        name: port.id,
-        type: isLocal ? '' : 'remote',
-        addresses: [place],
-        // A guest cannot use the address of another one.
-        port_security: [[place, ...linkLocal, ...(port.addresses ?? [])].join(' ')],
-        dhcpv4_options: isLocal ? [{ ref: `dhcp ${id}` }] : [],
-        options: { map: isLocal ? key : { ...key, 'requested-chassis': port.hostId } },
-      },
-    }
+  const rows = ports.map(port => {
+    const assigned = [port.mac, ...assignedTo(config, port)].join(' ')
+    return adapterPort(port, port.number, place, {
+      addresses: [assigned],
+      // A guest cannot use the address of another one.
+      port_security: [[assigned, ...linkLocal, ...(port.addresses ?? [])].join(' ')],
+      dhcpv4_options: isBoundHere(port, place.isHere) ? [{ ref: `dhcp ${id}` }] : [],
+    })
   })
-  return [...rows, ...broadcastLimits(ports, isHere)]
+  return [...rows, ...broadcastRows(network, place)]
 }
 
 /** The switch of a network with `attached`, and its DHCP and DNS. `foreign` are the names beyond it that VMs can resolve. */
@@ -151,14 +120,14 @@ export function networkRows(
 }
 
 /** Networks without a router, as this host has them in OVN. */
-export function renderNorthbound(networks: readonly OverlayNetwork[], isHere: (hostId: string) => boolean): Row[] {
+export function renderNorthbound(networks: readonly OverlayNetwork[], place: Place): Row[] {
   return networks.flatMap(network => {
     const { id, config } = network
     // On every host, with the same address: each is the gateway of its own VMs.
     const gateway = switchPort(id, 'localport', `${bridgeMac(id)} ${gatewayOf(config)}`, {
       'requested-tnl-key': String(gatewayNumberOf(config)),
     })
-    const ports = [gateway, ...adapterRows(network, isHere)]
+    const ports = [gateway, ...adapterRows(network, place)]
     return [...networkRows(network, ports), ...ports]
   })
 }

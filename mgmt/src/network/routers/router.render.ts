@@ -3,11 +3,12 @@ import { bridgeMac } from '../network.rules.ts'
 import { addressAt, gatewayNumberOf, tunnelKeyOf } from '../overlay/overlay.rules.ts'
 import { adapterRows, namesOf, networkRows, type OverlayNetwork } from '../overlay/ovn.render.ts'
 import type { Row } from '../overlay/ovsdb.plan.ts'
+import type { Place } from '../overlay/ports.render.ts'
 import { link, route, routerWith, setOf, switchPort, switchWith } from '../overlay/rows.render.ts'
 import { isInCidr, overlaps } from '../security/address.rules.ts'
 import { balancerRows, checkAcls } from './balancers/balancer.render.ts'
 import { macOf, TRANSIT, transitAddress } from './devices.rules.ts'
-import { gatewayRows, type Place } from './gateway/gateway.render.ts'
+import { gatewayRows } from './gateway/gateway.render.ts'
 import { networkLink6, onlyPingsAt, routeRows6, transitCidr6 } from './ipv6.render.ts'
 import { LINK_LOCAL4 } from './path.rules.ts'
 import { endpointsOf, ownerOf, type PlannedRouter, subnetsOf } from './routing.plan.ts'
@@ -116,7 +117,7 @@ export function renderRouter(router: PlannedRouter, place: Place): Row[] {
   const inside = networks.flatMap(network => {
     const rows = [
       ...networkLink(router, network),
-      ...adapterRows(withForwarded(router, network), place.isHere),
+      ...adapterRows(withForwarded(router, network), place),
       ...checkAcls(router, network),
       ...hairpinAcls(router, network),
     ]

@@ -5,6 +5,7 @@ import { BALANCED, trackedConnections } from '../../system/network/ovs-conntrack
 import { readPorts } from '../../system/network/ovs-ports.ts'
 import { databasesAt, type OvsdbRow } from '../../system/network/ovsdb.ts'
 import { journalBackwards } from '../../system/systemd/journalctl.ts'
+import { NOT_FROM_GUEST } from '../overlay/migration/arrival.render.ts'
 import { CONTROLLER, SOCKET } from '../overlay/overlay.driver.ovn.ts'
 import { INTEGRATION_BRIDGE } from '../overlay/overlay.rules.ts'
 import { parseAclLog } from './acl-log.parse.ts'
@@ -46,7 +47,8 @@ const adoptHairpins: FilterDriver['adopt'] = async ({ id, networkId, mac }, conn
     )
   // OVN only returns replies after it has seen a packet of the client. The guest ignores this one, which is out of sequence.
   const openers = hairpins.flatMap(({ sent }) => (sent.protocol === 'tcp' ? frameOf(sent, mac) : []))
-  if (openers.length > 0) await ovs.sendFrames(INTEGRATION_BRIDGE, openers, 'resubmit(,0)', Number(tap.ofport))
+  if (openers.length > 0)
+    await ovs.sendFrames(INTEGRATION_BRIDGE, openers, `${NOT_FROM_GUEST},resubmit(,0)`, Number(tap.ofport))
 }
 
 export const createOvnFilter = (): FilterDriver => ({

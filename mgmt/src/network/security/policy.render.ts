@@ -140,13 +140,14 @@ function segmentRows({ id, bridge, vlan, ports }: Segment): Row[] {
       tag: vlan === null ? [] : [vlan],
     }),
     // With the columns of an overlay network's port, which the adapter may have been before.
-    ...ports.map(({ id: name, mac, addresses = [] }) =>
+    ...ports.map(({ id: name, mac, addresses = [], targetHostId }) =>
       port(name, {
         type: '',
         addresses: [mac],
         port_security: [[mac, ...addresses].join(' ')],
         dhcpv4_options: [],
-        options: { map: {} },
+        // A migrating guest may run on its other host, which is behind the `localnet` port.
+        options: { map: targetHostId === undefined ? {} : { pkt_clone_type: 'mc_unknown' } },
       }),
     ),
   ]

@@ -1,4 +1,5 @@
 import type { NetworkConfig } from '../network.schema.ts'
+import { isBoundHere } from '../overlay/migration/binding.rules.ts'
 import type { Adapter } from '../overlay/overlay.rules.ts'
 import { type Candidate, canFilter, decidingOf, type Group, groupsOf } from './membership.rules.ts'
 import type { SecurityGroupConfig } from './security-group.schema.ts'
@@ -59,7 +60,7 @@ export function planPolicy(
   for (const adapter of adapters.filter(({ networkId }) => known.has(networkId))) {
     const own = groupsOf(groups, adapter)
     for (const { id } of own) for (const each of addressesOf(adapter, leasedTo)) planned.get(id)?.addresses.add(each)
-    if (!isHere(adapter.hostId)) continue
+    if (!isBoundHere(adapter, isHere)) continue
     for (const { id } of decidingOf(own)) planned.get(id)?.portIds.push(adapter.id)
     if (own.length > 0 || plugged.has(adapter.id)) filtered.push(adapter)
   }

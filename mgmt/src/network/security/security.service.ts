@@ -8,7 +8,7 @@ import { overlayStore } from '../overlay/overlay.store.ts'
 import type { RoutingPort } from '../routers/router.port.ts'
 import { aclsOf } from './acl.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
-import { MAX_CONNECTIONS } from './connection.schema.ts'
+import { MAX_CONNECTIONS, type OpenConnection } from './connection.schema.ts'
 import type { FilterDriver } from './filter.driver.ts'
 import { canFilter, groupsOf } from './membership.rules.ts'
 import { addressesOf } from './policy.rules.ts'
@@ -32,6 +32,9 @@ export interface SecurityService extends ConnectionPort {
     withState: (all: NetworkAdapter[], ids: string[]) => Promise<NetworkAdapter[]>,
   ): Promise<NetworkTrace>
 }
+
+const tupleOf = ({ protocol, source, sourcePort, destination, port }: OpenConnection) =>
+  [protocol, source, sourcePort, destination, port].join(' ')
 
 export function createSecurityService(
   core: Core,
@@ -141,7 +144,12 @@ export function createSecurityService(
     async adopt(connections) {
       const byAdapter = Map.groupBy(connections, ({ adapterId }) => adapterId)
       const adapters = networks.ovn.adapters().filter(({ id }) => byAdapter.has(id))
-      await Promise.all(adapters.map(each => driver.adopt(each, byAdapter.get(each.id) ?? []))).catch(error =>
+      const adoptNew = async (adapter: (typeof adapters)[number]) => {
+        // The guest may already be using the others on this host.
+        const tracked = new Set((await driver.connectionsOf(adapter.id)).map(tupleOf))
+        await driver.adopt(adapter, byAdapter.get(adapter.id)?.filter(each => !tracked.has(tupleOf(each))) ?? [])
+      }
+      await Promise.all(adapters.map(adoptNew)).catch(error =>
         core.log.warn({ err: error }, 'the connections of a migrated VM cannot be tracked'),
       )
     },

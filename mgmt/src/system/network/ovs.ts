@@ -45,8 +45,9 @@ export async function addFlows(bridge: string, flows: readonly string[]): Promis
   await exec('ovs-ofctl', [WAIT, 'add-flows', bridge, '-'], { input: `${flows.join('\n')}\n` })
 }
 
-export async function deleteFlows(bridge: string): Promise<void> {
-  await exec('ovs-ofctl', [WAIT, 'del-flows', bridge])
+/** Without a `match`, all of them. */
+export async function deleteFlows(bridge: string, match?: string): Promise<void> {
+  await exec('ovs-ofctl', [WAIT, 'del-flows', bridge, ...(match === undefined ? [] : [match])])
 }
 
 /** Removes a bridge with its ports; does nothing when it does not exist. */

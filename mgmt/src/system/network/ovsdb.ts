@@ -12,6 +12,12 @@ const TIMEOUT_MS = 30_000
 const Row = z.record(z.string(), z.unknown())
 export type OvsdbRow = z.infer<typeof Row>
 
+/** The rows that a column refers to. A set of one is written as its element. */
+export function uuidsIn(column: unknown): string[] {
+  const [type, value] = Array.isArray(column) ? column : []
+  return type === 'uuid' ? [String(value)] : Array.isArray(value) ? value.flatMap(uuidsIn) : []
+}
+
 const Failure = z.looseObject({ error: z.string().optional(), details: z.string().optional() })
 const Response = z.looseObject({
   /** One result per operation. After a failure, an error follows them, and the others are null. */

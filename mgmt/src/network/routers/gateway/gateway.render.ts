@@ -1,6 +1,7 @@
 import { withoutLength } from '../../overlay/ipv6/ipv6.rules.ts'
 import { gatewayMtu } from '../../overlay/mtu.rules.ts'
 import type { Row } from '../../overlay/ovsdb.plan.ts'
+import type { Place } from '../../overlay/ports.render.ts'
 import {
   inboundAcl,
   link,
@@ -17,13 +18,6 @@ import { externalAddressOf, networkWith, type PlannedRouter, type PlannedUplink,
 import { natRows } from '../translations/nat.render.ts'
 import { routedAddressesOf } from '../translations/routed.rules.ts'
 import { tunnelledBy } from '../vpn/vpn.plan.ts'
-
-/** The host that the rows are for. */
-export interface Place {
-  /** OVN's name for it. */
-  readonly chassis: string
-  isHere(hostId: string): boolean
-}
 
 /** Without the ACLs, any neighbour could send to private addresses through the gateway, or pose as a VM. */
 function uplinkRows(router: PlannedRouter, uplink: PlannedUplink): Row[] {
