@@ -5,6 +5,7 @@ import type { NetworkConfig } from './network.schema.ts'
 import { customMtu } from './overlay/mtu.rules.ts'
 import { INTEGRATION_BRIDGE } from './overlay/overlay.rules.ts'
 import { canFilter, trunkRefusal } from './security/membership.rules.ts'
+import { isTunnelled } from './type.rules.ts'
 import { portVlanOf } from './vlan.rules.ts'
 
 /** Where network adapters are plugged in. Pure. */
@@ -21,13 +22,13 @@ export function attachmentOf(
   managementBridge: string,
   group: string | undefined,
 ): Attachment {
-  if (group === undefined || config.type === 'overlay') {
+  if (group === undefined || isTunnelled(config)) {
     const vlan = config.type === 'bridged' ? portVlanOf(config) : null
     return {
       name,
       bridge: switchOf(id, config, managementBridge),
       vlan,
-      ...(config.type === 'overlay' && customMtu(config)),
+      ...(isTunnelled(config) && customMtu(config)),
     }
   }
   if (!canFilter(config)) throw new ApiError('illegal_state', trunkRefusal(group, name))

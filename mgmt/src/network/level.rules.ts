@@ -9,6 +9,7 @@ export function requireLevelFor(config: NetworkConfig, level: Pick<Level, 'requi
   if (config.type === 'bridged' && config.trunk !== undefined && config.trunk !== 'all')
     level.require(2, 'A trunk of selected VLANs')
   if ('subnet' in config && hasDhcpOptions(config)) level.require(3, 'A domain or boot file in DHCP')
+  if (config.type === 'layer2') level.require(3, 'A layer-2 overlay')
   if (config.type !== 'overlay') return
   if (config.mtu !== undefined) level.require(2, 'The MTU of an overlay network')
   if (config.subnet6 !== undefined) level.require(2, 'IPv6 in an overlay network')

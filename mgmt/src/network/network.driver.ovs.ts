@@ -147,6 +147,8 @@ export function createOvsNetworks(options: OvsNetworkOptions = {}): NetworkDrive
     async observe(spec) {
       const nat = natOf(spec.config)
       if (nat !== undefined) return await observeNat(spec, nat)
+      // The host has no interface in it, and OVN is checked separately.
+      if (spec.config.type === 'layer2') return { up: true, problem: null, gateway: null }
       const uplink = spec.config.type === 'bridged' ? spec.config.uplink : undefined
       if (await ip.exists(bridgeOfUplink(uplink, uplinkBridge))) return { up: true, problem: null, gateway: null }
       if (uplink !== undefined) return down(`The uplink "${uplink}" is missing on this host.`)

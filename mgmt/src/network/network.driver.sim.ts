@@ -4,6 +4,7 @@ import type { Infrastructure } from './guard/guard.render.ts'
 import { gatewayOf, natOf } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import type { Lease } from './network.schema.ts'
+import { hasSubnet } from './type.rules.ts'
 
 /** A network adapter of a running VM. */
 export interface SimAdapter {
@@ -96,7 +97,7 @@ export function createSimNetworks(options: SimNetworkOptions = {}): SimNetworks 
     },
 
     async observe({ id, config }) {
-      if (config.type === 'bridged') return { up: true, problem: null, gateway: null }
+      if (!hasSubnet(config)) return { up: true, problem: null, gateway: null }
       if (!applied.has(id)) return { up: false, problem: 'The bridge is missing.', gateway: null }
       const problem = filtered.has(id) ? null : 'The packet filter rules are missing.'
       return { up: true, problem, gateway: gatewayOf(config) }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { defineKind } from '../core/kinds/declarations.ts'
-import { NetworkConfig, OverlayConfig } from './network.schema.ts'
+import { Layer2Config, NetworkConfig, OverlayConfig } from './network.schema.ts'
 
 const common = {
   name: 'networks',
@@ -29,6 +29,6 @@ export const networkKind = defineKind({
 export const overlayNetworkKind = defineKind({
   ...common,
   scope: 'shared',
-  config: OverlayConfig,
+  config: z.discriminatedUnion('type', [OverlayConfig, Layer2Config]),
   key: 'settings/overlay-network-',
 })

@@ -8,6 +8,7 @@ import { paginate, paginateAll } from '../core/api/page.ts'
 import { withOtherHosts } from './network.rules.ts'
 import { LeaseList, Network, NetworkCreate, NetworkList, NetworkUpdate } from './network.schema.ts'
 import type { NetworkService } from './network.service.ts'
+import { isTunnelled } from './type.rules.ts'
 
 const tags = ['networks']
 
@@ -72,7 +73,7 @@ export function networkRoutes(networks: NetworkService): Routes {
       async (request, reply) => {
         const record = await networks.get(request.params.id)
         reply.header('etag', etagOf(record.revision))
-        const isShared = record.config.network.type === 'overlay'
+        const isShared = isTunnelled(record.config.network)
         const others = isShared ? await fromOtherHosts<Network>(request, 'networks') : []
         return withOtherHosts(networks.view(record), others)
       },

@@ -6,6 +6,7 @@ import type { HostLinkState } from './host-networks/host-network.schema.ts'
 import { configProblem, gatewayOf, type NatConfig, natOf, type UsedSubnet } from './nat.rules.ts'
 import type { Network, NetworkConfig } from './network.schema.ts'
 import { mtuOf } from './overlay/mtu.rules.ts'
+import { hasSubnet, isTunnelled } from './type.rules.ts'
 import { isSameVlans } from './vlan.rules.ts'
 
 /** Validation of networks. Pure. */
@@ -37,7 +38,7 @@ export function checkConfig(config: NetworkConfig, used: readonly UsedSubnet[]):
 
 /** The problem when the host got an address in the subnet of an existing network; null without one. */
 export function overlapProblem(config: NetworkConfig, hostSubnets: readonly string[]): string | null {
-  if (config.type === 'bridged') return null
+  if (!hasSubnet(config)) return null
   const other = hostSubnets.find(subnet => overlap(parseSubnet(config.subnet), parseSubnet(subnet)))
   if (other === undefined) return null
   return `Its subnet overlaps with the host's address ${other}: give this network another subnet.`
@@ -65,7 +66,7 @@ export function uplinkTrouble(uplink: HostLinkState | undefined) {
 
 /** An overlay network is only as healthy as on its worst host. `others` are the networks as other hosts see them. */
 export function withOtherHosts(network: Network, others: readonly Network[]): Network {
-  if (network.config.type !== 'overlay' || network.state.status !== 'active') return network
+  if (!isTunnelled(network.config) || network.state.status !== 'active') return network
   const unwell = others.find(({ id, state }) => id === network.id && state.status !== 'active')
   if (unwell === undefined) return network
   const problem = `Another host reports: ${unwell.state.problem}`
@@ -78,13 +79,13 @@ export function checkChange(name: string, before: NetworkConfig, after: NetworkC
     throw new ApiError('illegal_state', `The type of "${name}" cannot be changed. Create another network.`)
   }
   // Snapshots with memory and routers depend on it, also while no adapter is connected.
-  if (before.type === 'overlay' && after.type === 'overlay' && mtuOf(before) !== mtuOf(after))
+  if (isTunnelled(before) && isTunnelled(after) && mtuOf(before) !== mtuOf(after))
     throw new ApiError('illegal_state', `The MTU of "${name}" must stay ${mtuOf(before)}. Create another network.`)
   if (usedBy === 0) return
   if (before.type === 'bridged' && after.type === 'bridged' && !isSameName(before.uplink, after.uplink))
     throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its uplink.`)
   const moves =
-    (before.type !== 'bridged' && after.type !== 'bridged' && before.subnet !== after.subnet) ||
+    (hasSubnet(before) && hasSubnet(after) && before.subnet !== after.subnet) ||
     (before.type === 'bridged' && after.type === 'bridged' && !isSameVlans(before, after))
   if (!moves && before.type === 'overlay' && after.type === 'overlay' && gatewayOf(before) !== gatewayOf(after))
     throw new ApiError('in_use', `${usedBy} network adapters use "${name}": remove them to change its gateway.`)

@@ -4,7 +4,7 @@ import { Description, Id, listOf, Name, shownProject, Timestamp, wantedProject }
 import { adminOnly, open } from '../core/api/field-marks.ts'
 import { dhcpOptionFields } from './dhcp/options.schema.ts'
 import { normalSubnet6 } from './overlay/ipv6/ipv6.rules.ts'
-import { GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
+import { ETHERNET_MTU, GUEST_MTU, MTU_RANGE } from './overlay/mtu.rules.ts'
 import { parseTrunk, parseVlan } from './vlan.rules.ts'
 
 const Ipv4 = z.ipv4()
@@ -87,7 +87,14 @@ export const OverlayConfig = z.strictObject({
   }),
 })
 
-export const NetworkConfig = z.discriminatedUnion('type', [BridgedConfig, NatConfig, OverlayConfig])
+/** A switch on all hosts of the cluster, without a gateway, DHCP or address checks. Requires level 3. */
+export const Layer2Config = z.strictObject({
+  type: adminOnly(z.literal('layer2')),
+  description: Description,
+  mtu: adminOnly(z.number().int().min(MTU_RANGE.min).max(MTU_RANGE.max)).meta({ description: 'cannot be changed' }),
+})
+
+export const NetworkConfig = z.discriminatedUnion('type', [BridgedConfig, NatConfig, OverlayConfig, Layer2Config])
 export type NetworkConfig = z.infer<typeof NetworkConfig>
 
 const NetworkInput = z.discriminatedUnion('type', [
@@ -99,6 +106,11 @@ const NetworkInput = z.discriminatedUnion('type', [
   OverlayConfig.extend({
     description: open(Description).default(''),
     dnsServers: OverlayConfig.shape.dnsServers.default([]),
+  }),
+  Layer2Config.extend({
+    description: adminOnly(Description).default(''),
+    // Without DHCP, nothing tells every guest of a smaller one.
+    mtu: Layer2Config.shape.mtu.default(ETHERNET_MTU),
   }),
 ])
 

@@ -28,6 +28,7 @@ import { createOverlayService, type OverlayService } from './overlay/overlay.ser
 import type { RoutingPort } from './routers/router.port.ts'
 import { groupsOf } from './security/membership.rules.ts'
 import { policyStore } from './security/policy.store.ts'
+import { isTunnelled } from './type.rules.ts'
 
 export interface NetworkService extends Service, NetworkPort {
   infrastructure(): Infrastructure
@@ -81,7 +82,7 @@ export function createNetworkService(
       routing: () => ports.routing,
       networks: async () =>
         (await records.list()).flatMap(({ id, name, projectId, config: { network } }) =>
-          network.type === 'overlay' ? [{ id, name, projectId, config: network }] : [],
+          isTunnelled(network) ? [{ id, name, projectId, config: network }] : [],
         ),
       allNetworks: async () =>
         (await readySpecs()).map(({ id, config }) => ({
@@ -136,22 +137,22 @@ export function createNetworkService(
   }
   const undo = async (spec: NetworkSpec) => {
     // Other hosts remove an overlay network when its record is gone, and so does this one after a crash.
-    if (spec.config.type === 'overlay') await records.delete(spec.id)
+    if (isTunnelled(spec.config)) await records.delete(spec.id)
     await removeHere(spec)
-    if (spec.config.type === 'overlay') await overlay.sync()
+    if (isTunnelled(spec.config)) await overlay.sync()
     else await records.delete(spec.id)
   }
 
   const make = async (name: string, network: NetworkConfig, builtIn: boolean, projectId?: string) => {
     checkConfig(network, await used(network.type))
     const [id, hostId, config] = [newId(), core.hostId, { network, builtIn }]
-    if (network.type === 'overlay') await overlay.checkKey(id)
+    if (isTunnelled(network)) await overlay.checkKey(id)
     const record = await records.create({ id, name, projectId, config, phase: 'creating', hostId })
     try {
-      if (network.type === 'overlay') await overlay.sync(true)
+      if (isTunnelled(network)) await overlay.sync(true)
       await driver.filter([...(await readySpecs()), specOf(record)])
       await watch.apply(specOf(record))
-      if (network.type === 'overlay') await overlay.checkHealth()
+      if (isTunnelled(network)) await overlay.checkHealth()
       const ready = await records.update(record.id, { phase: 'ready' })
       changed(record.id, 'created')
       return ready
@@ -196,7 +197,7 @@ export function createNetworkService(
 
   const converge = async () => await watch.converge(await readySpecs())
   const checkOverlays = async () => {
-    const isWell = ({ id, config }: NetworkSpec) => config.type !== 'overlay' || watch.observed(id).up
+    const isWell = ({ id, config }: NetworkSpec) => !isTunnelled(config) || watch.observed(id).up
     await overlay.sync(!(await readySpecs()).every(isWell))
   }
   /** The overlay networks that this host has set up. */
@@ -204,7 +205,7 @@ export function createNetworkService(
   /** Sets up those that another host has created or changed, and removes those that it has deleted. */
   const followOverlays = async () => {
     const specs = await readySpecs()
-    const current = specs.filter(({ config }) => config.type === 'overlay')
+    const current = specs.filter(({ config }) => isTunnelled(config))
     const gone = overlays.filter(({ id }) => !current.some(each => each.id === id))
     overlays = [...current, ...gone]
     await overlay.sync().catch(overlay.checkHealth)
@@ -265,7 +266,7 @@ export function createNetworkService(
     const { network, builtIn } = record.config
     const uplink = network.type === 'bridged' ? network.uplink : undefined
     const ofUplink = uplink === undefined ? undefined : uplinkTrouble(ports.hostNetworks?.uplinkState(uplink))
-    const trouble = network.type === 'overlay' ? overlay.troubleOf(record.id) : ofUplink
+    const trouble = isTunnelled(network) ? overlay.troubleOf(record.id) : ofUplink
     const isUnguarded = network.type !== 'bridged' && !guard.isInPlace()
     const ofFilter = overlay.carries(record.id) ? overlay.policyTrouble() : undefined
     const problem =
@@ -332,7 +333,7 @@ export function createNetworkService(
         const after = await records.update(id, { name, config: { ...before.config, network } }, revision)
         try {
           if (config !== undefined) {
-            if (config.type === 'overlay') await overlay.sync()
+            if (isTunnelled(config)) await overlay.sync()
             await driver.filter(await readySpecs())
             await watch.apply(specOf(after))
           }

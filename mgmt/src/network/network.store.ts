@@ -5,6 +5,7 @@ import { type KindStore, openKind, type RecordKeeper } from '../core/kinds/kind-
 import { networkKind, overlayNetworkKind } from './network.kind.ts'
 import { routerKind } from './routers/router.kind.ts'
 import { checkRoutedChange } from './routers/validation.rules.ts'
+import { isTunnelled } from './type.rules.ts'
 
 type Config = z.infer<typeof networkKind.config>
 type Overlay = Resource<z.infer<typeof overlayNetworkKind.config>>
@@ -39,7 +40,7 @@ export function networkRecords(core: RecordKeeper & { readonly hostId: string })
     list: async () => [...(await others.list()), ...(await overlays.list()).map(asNetwork)],
     async create(record) {
       const { id, name, projectId, config } = record
-      if (config.network.type !== 'overlay') return await others.create(record)
+      if (!isTunnelled(config.network)) return await others.create(record)
       return asNetwork(await overlays.create({ ...(id && { id }), name, projectId, config: config.network }))
     },
     async update(id, change, ifRevision, options) {

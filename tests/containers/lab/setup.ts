@@ -51,6 +51,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
     await fetchClientTools()
     await buildGuest('ignition')
   }
+  if (files.some(file => uses(file, /scripts\/keepalived\.sh/))) await unpacked('keepalived.sh')
   fetchStrace()
   await fetchIdentityServers()
   await unpacked('prometheus.sh')

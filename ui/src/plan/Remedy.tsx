@@ -133,7 +133,7 @@ function ChangeNetwork(props: Props) {
   const networks = useQuery(queries.networks()).data
   if (networks === undefined) return null
   const choices = networks
-    .filter(({ config }) => config.type === 'bridged' || config.type === 'overlay')
+    .filter(({ config }) => config.type !== 'nat')
     .sort(byName)
     .map(({ id, name }) => ({
       label: `Connect to ${name}…`,

@@ -50,7 +50,7 @@ function refusePhysicalNetworks(request: FastifyRequest, body: Fields, subject: 
   if (configs.some(config => config !== undefined && config.type !== 'overlay'))
     throw new ApiError(
       'forbidden',
-      'Only administrators of the installation can manage bridged and NAT networks. Use an overlay network.',
+      'Only administrators of the installation can manage bridged, NAT and layer-2 networks. Use an overlay network.',
     )
 }
 

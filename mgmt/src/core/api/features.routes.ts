@@ -68,6 +68,8 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'declared-subnets': 3,
   'host-health': 1,
   'host-self-test': 1,
+  'layer2-overlays': 3,
+  'virtual-addresses': 3,
   'held-resource-quotas': 3,
   'ip-protocol-rules': 3,
   'deny-rules': 3,

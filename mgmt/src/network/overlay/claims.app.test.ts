@@ -80,7 +80,6 @@ describe('addresses in overlay networks', () => {
     ['10.90.1.2', '169.254.7.7', 'port=80', /^blocked.*link-local/],
     ['10.90.3.2', '198.51.100.9', 'port=2049', /^blocked.*storage ports/],
     ['10.90.1.2', '10.90.2.50', 'port=22', /^passes/],
-    ['10.90.1.50', '10.90.2.2', 'port=22', /^blocked.*Several network adapters declare/],
     ['172.20.0.1', '10.90.2.2', 'port=22', /^blocked.*no static route leads to it/],
     ['10.90.1.2', '192.168.50.9', 'port=22', /^passes.*leads to tunnel/],
     ['10.90.1.2', '192.168.50.9', 'port=23', /^blocked.*No rule of ssh allows TCP 23/],

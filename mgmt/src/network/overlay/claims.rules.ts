@@ -32,12 +32,15 @@ function neighbourWith(claim: string, adapter: Claimant, vm: ClaimingVm, network
     )
   })
   if (other) return `"${other.vmName}"`
-  // The route would pass to the VM. Only the network's own project may replace a next hop.
-  const held = own ? [...assignedTo(config, own), ...(own.addresses ?? [])] : []
-  const route = routerOfNetwork(plan, network.id)?.config.routes.find(
-    ({ nextHop }) => isClaimed(nextHop) && !held.some(each => isInCidr(nextHop, each)),
-  )
-  return route && !isSameProject(network, vm) ? `the route to ${route.destination}` : undefined
+  // A route or a floating IP would pass to the VM. Only the network's own project may replace their targets.
+  if (isSameProject(network, vm)) return undefined
+  const declared = ports.flatMap(port => (port === own || isSameProject(port, vm) ? (port.addresses ?? []) : []))
+  const held = [...(own ? assignedTo(config, own) : []), ...declared]
+  const isTakenOver = (address: string) => isClaimed(address) && !held.some(each => isInCidr(address, each))
+  const { routes = [], floatingIps = [] } = routerOfNetwork(plan, network.id)?.config ?? {}
+  const route = routes.find(({ nextHop }) => isTakenOver(nextHop))
+  const floating = floatingIps.find(({ targetAddress }) => targetAddress && isTakenOver(targetAddress))
+  return route ? `the route to ${route.destination}` : floating && `the floating IP ${floating.address}`
 }
 
 /** `network` is undefined unless the adapter is in an overlay. */

@@ -16,6 +16,7 @@ import { namesBehind, ROUTER_TABLES, renderRouter } from '../routers/router.rend
 import { createConnectionFlusher } from '../routers/translations/translation.driver.ovs.ts'
 import { POLICY_TABLES, renderPolicy } from '../security/policy.render.ts'
 import { createDhcp6Servers } from './ipv6/dhcp6.driver.dnsmasq.ts'
+import { renderLayer2 } from './layer2/layer2.render.ts'
 import { createArrivalFilter } from './migration/arrival.driver.ovs.ts'
 import { writeBindings } from './migration/binding.driver.ovn.ts'
 import { bindingsOf, isArriving } from './migration/binding.rules.ts'
@@ -26,6 +27,7 @@ import { INTEGRATION_BRIDGE, MESH, MESH_PORT, meshAddressOf } from './overlay.ru
 import { appliesChanges, awaitFlows, chassisName, tunnelError } from './ovn.probes.ts'
 import { NORTHBOUND_TABLES, planChassis, publishedIn, renderNorthbound } from './ovn.render.ts'
 import { type KnownRows, knownRowsOf, planRows } from './ovsdb.plan.ts'
+import { createOvnAnnouncements } from './virtual/virtual.driver.ovn.ts'
 
 export interface OvnOptions {
   /** For the key of this host. */
@@ -65,9 +67,11 @@ const namesByNetwork = (state: OverlayState) =>
     }),
   )
 
-const arrivingIn = ({ networks, policy, isHere }: OverlayState): string[] =>
-  [...networks, ...(policy?.segments ?? [])].flatMap(({ ports }) =>
-    ports.flatMap(port => (isArriving(port, isHere) ? port.id : [])),
+const tunnelledIn = ({ networks, layer2 = [] }: OverlayState) => [...networks, ...layer2]
+
+const arrivingIn = (state: OverlayState): string[] =>
+  [...tunnelledIn(state), ...(state.policy?.segments ?? [])].flatMap(({ ports }) =>
+    ports.flatMap(port => (isArriving(port, state.isHere) ? port.id : [])),
   )
 
 /** The value of `ovn-bridge-mappings`. */
@@ -92,7 +96,7 @@ export async function writeDatabases(
   chassis = state.hostId,
   last?: Northbound,
 ): Promise<Northbound> {
-  const { networks, peers, policy, routers = [], isHere } = state
+  const { networks, layer2 = [], peers, policy, routers = [], isHere } = state
   const read = async (database: string, tables: readonly string[]) => {
     const rows = await transact(
       database,
@@ -110,6 +114,7 @@ export async function writeDatabases(
   const unrouted = networks.filter(({ id }) => routerOf(state, id) === undefined)
   const overlays = [
     ...renderNorthbound(unrouted, { chassis, isHere }),
+    ...layer2.flatMap(network => renderLayer2(network, { chassis, isHere })),
     ...routers.flatMap(router => renderRouter(router, { chassis, isHere })),
   ]
   const rows = [...overlays, ...(policy === undefined ? [] : renderPolicy(policy, overlays))]
@@ -118,7 +123,7 @@ export async function writeDatabases(
   const known = last?.identity === identity ? last.rows : knownRowsOf(await read(north, tables))
   const { operations, after } = planRows(known, rows, randomUUID)
   await write(north, operations)
-  await writeBindings(transact, bindingsOf(networks, isHere), chassis)
+  await writeBindings(transact, bindingsOf(tunnelledIn(state), isHere), chassis)
   return { identity, rows: after }
 }
 
@@ -166,7 +171,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
     return keys
   }
 
-  const connect = async ({ hostId, peers, networks }: OverlayState, isCheck: boolean) => {
+  const connect = async ({ hostId, peers, networks, layer2 }: OverlayState, isCheck: boolean) => {
     const { privateKey } = await readKeys()
     const known = peers.flatMap(({ hostId: id, publicKey, address }) =>
       publicKey === undefined || address === undefined
@@ -180,7 +185,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
           ],
     )
     const next = known.length === 0 ? '' : renderWireguard(privateKey, MESH_PORT, known)
-    const mtu = meshMtu(networks)
+    const mtu = meshMtu(networks, layer2)
     if (next === mesh?.config && mtu === mesh.mtu && !isCheck) return
     if (next === '') {
       await removeWireguard(MESH)
@@ -249,9 +254,10 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   }
 
   return {
+    ...createOvnAnnouncements(databases, switchDatabase),
     publicKey: async () => (await readKeys()).publicKey,
     async apply(state, isCheck) {
-      if (state.networks.length === 0 && state.policy === undefined) {
+      if (tunnelledIn(state).length === 0 && state.policy === undefined) {
         if (await runs()) await stop()
         return await publishNames(new Map())
       }

@@ -1,6 +1,8 @@
 import type { PlannedRouter } from '../routers/routing.plan.ts'
 import type { Policy } from '../security/policy.rules.ts'
+import type { Layer2Network } from './layer2/layer2.rules.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
+import type { Standby } from './virtual/virtual.rules.ts'
 
 /** Another host of the cluster. */
 export interface OverlayPeer {
@@ -15,6 +17,7 @@ export interface OverlayPeer {
 export interface OverlayState {
   readonly hostId: string
   readonly networks: readonly OverlayNetwork[]
+  readonly layer2?: readonly Layer2Network[]
   readonly peers: readonly OverlayPeer[]
   readonly policy?: Policy | undefined
   readonly routers?: readonly PlannedRouter[]
@@ -29,8 +32,16 @@ export interface OverlayFindings {
   readonly unreachable: readonly string[]
 }
 
+/** Notices when a guest on this host takes over a virtual address. */
+export interface AnnouncementDriver {
+  /** By the `port` of a standby, the adapter that has announced its address. Empty when none does within `timeoutMs`. */
+  awaitAnnouncements(timeoutMs: number): Promise<ReadonlyMap<string, string>>
+  /** Asks the guests by ARP whether they have these addresses. A reply counts as an announcement. */
+  askFor(standbys: readonly Standby[]): Promise<void>
+}
+
 /** Overlay networks on this host: switches that span all hosts, and encrypted tunnels between them. */
-export interface OverlayDriver {
+export interface OverlayDriver extends AnnouncementDriver {
   /** The key by which the other hosts recognise this one. It is created the first time. */
   publicKey(): Promise<string>
   /**

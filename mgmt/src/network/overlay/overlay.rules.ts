@@ -126,11 +126,14 @@ export function withPorts<C extends Addressing, A extends Adapter>(
 }
 
 /** The numbers that an address or a subnet has within `subnet`. */
-function numbersIn(subnet: string, claim: string): number[] {
+export function numbersIn(subnet: string, claim: string, limit = Number.POSITIVE_INFINITY): number[] {
   if (claim.includes(':')) return []
   const [outer, inner] = [parseSubnet(subnet), parseSubnet(claim)]
   const [first, last] = [Math.max(outer.first, inner.first), Math.min(outer.last, inner.last)]
-  return Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first - outer.first + index)
+  return Array.from(
+    { length: Math.min(limit, Math.max(0, last - first + 1)) },
+    (_, index) => first - outer.first + index,
+  )
 }
 
 export interface Reservations {

@@ -8,19 +8,23 @@ import type { PlannedRouter } from '../routers/routing.plan.ts'
 import { type Candidate, type Group, groupsOf } from '../security/membership.rules.ts'
 import { type Policy, planPolicy, type Surroundings, type VmAdapter } from '../security/policy.rules.ts'
 import { policyStore } from '../security/policy.store.ts'
+import { ofType } from '../type.rules.ts'
 import { type Claimant, type ClaimingVm, checkClaims } from './claims.rules.ts'
 import { EMPTY_PLAN } from './foreign.rules.ts'
+import { type Layer2Config, type Layer2Network, layer2Networks, PORT_NUMBERS } from './layer2/layer2.rules.ts'
 import type { OverlayDriver } from './overlay.driver.ts'
 import { createOverlayHealth, type OverlayTrouble } from './overlay.health.ts'
 import { type Adapter, planAssignments, tunnelKeyOf, withPorts } from './overlay.rules.ts'
 import { overlayStore } from './overlay.store.ts'
 import { assignedTo, type OverlayNetwork } from './ovn.render.ts'
+import { watchTakeovers } from './virtual/takeovers.ts'
+import { virtualAddressIn, withVirtualAddresses } from './virtual/virtual.rules.ts'
 
 /** The record of an overlay network. */
 export interface OverlayRecord extends InProject {
   readonly id: string
   readonly name: string
-  readonly config: OverlayConfig
+  readonly config: OverlayConfig | Layer2Config
 }
 
 export interface OverlayService {
@@ -96,10 +100,14 @@ export function createOverlayService(
   const policies = policyStore(core.store)
   let addresses = new Map<string, string[]>()
   let shown: readonly OverlayNetwork[] = []
+  let layer2: readonly Layer2Network[] = []
   let full: readonly string[] = []
   let hasFailed = false
   /** Why the current sync could not store something. It configures the host anyway. */
   let commitError: unknown
+  const noteCommitError = (error: unknown) => {
+    commitError = error
+  }
   let groups: readonly Group[] = []
   let policy: Policy | undefined
   let routers: readonly PlannedRouter[] | undefined
@@ -111,11 +119,15 @@ export function createOverlayService(
   const memberListeners: (() => void)[] = []
   const isHere = (hostId: string) => core.owns({ hostId })
   const isOverlay = (networkId: string) => shown.some(({ id }) => id === networkId)
+  const tunnelled = () => [...shown, ...layer2]
+  const followTakeovers = watchTakeovers(core, driver)
   const leasedTo = (adapter: Adapter) =>
     isOverlay(adapter.networkId) ? [...(addresses.get(adapter.mac) ?? [])] : natLeases(adapter)
 
   /** Assigns and releases addresses. Without quorum, the current ones are kept. */
-  const assign = async (records: readonly OverlayRecord[]) => {
+  const assign = async (all: readonly OverlayRecord[]) => {
+    const records = ofType(all, 'overlay')
+    const numbered = ofType(all, 'layer2').map(({ id }) => ({ id, subnet: PORT_NUMBERS }))
     // Before the VMs: an address is only assigned to an adapter that is recorded already.
     const current = await store.assignments()
     const { adapters, areAll } = await store.adapters()
@@ -123,9 +135,10 @@ export function createOverlayService(
     addressPlan = await store.addressPlan()
     const configs = addressPlan.routers.map(({ config }) => config)
     const nextHops = configs.flatMap(({ routes }) => routes.map(({ nextHop }) => nextHop))
-    const plan = planAssignments(subnets, adapters, current, core.owns, {
+    const targets = configs.flatMap(({ floatingIps }) => floatingIps.flatMap(each => each.targetAddress ?? []))
+    const plan = planAssignments([...subnets, ...numbered], adapters, current, core.owns, {
       reserved: configs.flatMap(({ loadBalancers }) => loadBalancers.map(({ address }) => address)),
-      withheld: nextHops,
+      withheld: [...nextHops, ...targets],
       referenced: [
         ...records.flatMap(({ config }) => config.dnsServers.concat(config.bootServer ?? [])),
         ...(await policies.namedAddresses()),
@@ -139,17 +152,26 @@ export function createOverlayService(
       commitError = error
     }
     const hasChanged = plan.assign.length + plan.release.length > 0
-    return { adapters, assignments: hasChanged ? await store.assignments() : current }
+    return { adapters, areAll, assignments: hasChanged ? await store.assignments() : current }
   }
 
   /** `adapters` is undefined when they were not needed. */
-  const read = async (): Promise<{ current: OverlayNetwork[]; adapters?: VmAdapter[] }> => {
+  const read = async (): Promise<{ current: OverlayNetwork[]; plain?: Layer2Network[]; adapters?: VmAdapter[] }> => {
     if (core.roles.isWitness(core.hostId)) return { current: [] }
+    // Before the networks and VMs, so that the holder of a new virtual address does not look obsolete.
+    const holders = await store.holders.list()
     const records = await networks()
     if (records.length === 0) addressPlan = EMPTY_PLAN
-    if (records.length === 0 && (await store.assignments()).length === 0) return { current: [] }
-    const { adapters, assignments } = await assign(records)
-    return { current: withPorts(records, adapters, assignments), adapters }
+    if (records.length + holders.length === 0 && (await store.assignments()).length === 0) return { current: [] }
+    const { adapters, areAll, assignments } = await assign(records)
+    const current = withPorts(ofType(records, 'overlay'), adapters, assignments).map(each =>
+      withVirtualAddresses(each, holders),
+    )
+    const obsolete = holders.filter(
+      ({ address, adapterId }) => virtualAddressIn(current, address)?.holderId !== adapterId,
+    )
+    if (areAll) await Promise.all(obsolete.map(store.holders.delete)).catch(noteCommitError)
+    return { current, plain: layer2Networks(ofType(records, 'layer2'), adapters, assignments), adapters }
   }
 
   const readPolicy = async (known: readonly VmAdapter[] | undefined) => {
@@ -169,14 +191,12 @@ export function createOverlayService(
   }
 
   const change = async (isCheck: boolean) => {
-    const { current, adapters } = await read()
-    const peers = current.length === 0 ? [] : await store.peers(core.hostId)
-    if (peers.length > 0) {
-      await store.publish(core.hostId, await driver.publicKey()).catch(error => {
-        commitError = error
-      })
-    }
+    const { current, plain = [], adapters } = await read()
+    const needsTunnels = current.length + plain.length > 0
+    const peers = needsTunnels ? await store.peers(core.hostId) : []
+    if (peers.length > 0) await store.publish(core.hostId, await driver.publicKey()).catch(noteCommitError)
     shown = current
+    layer2 = plain
     addresses = new Map()
     for (const { config, ports } of current) {
       for (const port of ports)
@@ -184,8 +204,9 @@ export function createOverlayService(
     }
     policy = await readPolicy(adapters)
     routers = (await routing()?.plan(current)) ?? []
-    if (current.length > 0) await requireGuard()
-    await driver.apply({ hostId: core.hostId, networks: current, peers, policy, routers, isHere }, isCheck)
+    if (needsTunnels) await requireGuard()
+    await driver.apply({ hostId: core.hostId, networks: current, layer2, peers, policy, routers, isHere }, isCheck)
+    followTakeovers(routers.flatMap(router => router.networks))
   }
 
   let isCheckDue = false
@@ -223,13 +244,14 @@ export function createOverlayService(
     {
       driver,
       cluster,
-      isInUse: () => shown.length > 0 || policy !== undefined,
-      hasOverlays: () => shown.length > 0,
+      isInUse: () => tunnelled().length > 0 || policy !== undefined,
+      hasOverlays: () => tunnelled().length > 0,
       hasFailed: () => hasFailed,
       idle: async () => void (await applying),
       repair: () => sync(true),
       onChange() {
-        for (const { id } of [...shown, ...(policy?.segments ?? [])]) core.events.resource('networks', id, 'updated')
+        for (const { id } of [...tunnelled(), ...(policy?.segments ?? [])])
+          core.events.resource('networks', id, 'updated')
       },
     },
     checkEveryMs,
@@ -275,7 +297,9 @@ export function createOverlayService(
 
     async awaitConnected(adapters) {
       if (health.trouble()?.status === 'down') return
-      const awaited = adapters.filter(({ id, networkId }) => isOverlay(networkId) || filtered.has(id))
+      const awaited = adapters.filter(
+        ({ id, networkId }) => tunnelled().some(each => each.id === networkId) || filtered.has(id),
+      )
       await Promise.all(
         awaited.map(async ({ id }) => {
           const isConnected = await driver.awaitPort(id, CONNECT_MS).catch(() => false)

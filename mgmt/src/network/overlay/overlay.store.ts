@@ -12,10 +12,13 @@ import { overlayNetworkKind } from '../network.kind.ts'
 import { routerKind } from '../routers/router.kind.ts'
 import { vpnKind } from '../routers/vpn/vpn.kind.ts'
 import type { VmAdapter } from '../security/policy.rules.ts'
+import { ofType } from '../type.rules.ts'
 import { type AddressPlan, EMPTY_PLAN, withoutForeign } from './foreign.rules.ts'
 import type { OverlayPeer } from './overlay.driver.ts'
 import { type Assignment, withPorts } from './overlay.rules.ts'
 import type { OverlayNetwork } from './ovn.render.ts'
+import { holderStore } from './virtual/holder.store.ts'
+import { withVirtualAddresses } from './virtual/virtual.rules.ts'
 
 /** The ids are `<network>-<number>`, with five digits, so that the records of a network are sorted. */
 const addressRecord = defineRecord({
@@ -38,12 +41,19 @@ export function overlayStore(store: Store) {
   const hosts = openRecords(store, hostRecord)
   const members = openRecords(store, memberRecord)
   const migrations = openRecords(store, migrationRecord)
+  const holders = holderStore(store)
+  const overlays = async () => ofType(await readKind(store, overlayNetworkKind).list(), 'overlay')
   const vms = readKind(store, vmKind)
   const keysOf = async (hostId = '') =>
     new Map((await hosts.listReadable(hostId)).map(({ id, value }) => [id, value.publicKey]))
   return {
+    holders,
+    /** The records of the overlay networks that have a subnet. */
+    overlays,
+
     async follow(changed: () => void, options: FollowOptions): Promise<void> {
-      for (const records of [vms, migrations, members, addresses, hosts]) await records.follow(changed, options)
+      for (const records of [vms, migrations, members, addresses, hosts, holders])
+        await records.follow(changed, options)
     },
 
     assignments: async (): Promise<Assignment[]> =>
@@ -65,7 +75,7 @@ export function overlayStore(store: Store) {
     },
 
     addressPlan: async (): Promise<AddressPlan> => ({
-      overlays: await readKind(store, overlayNetworkKind).list(),
+      overlays: await overlays(),
       routers: await readKind(store, routerKind).list(),
       vpns: await readKind(store, vpnKind).list(),
     }),
@@ -107,8 +117,9 @@ export function overlayStore(store: Store) {
     },
 
     async networks(): Promise<OverlayNetwork[]> {
-      const records = await readKind(store, overlayNetworkKind).list()
-      return withPorts(records, (await this.adapters()).adapters, await this.assignments())
+      const networks = withPorts(await overlays(), (await this.adapters()).adapters, await this.assignments())
+      const held = await holders.list()
+      return networks.map(network => withVirtualAddresses(network, held))
     },
 
     /** The other hosts of the cluster, except witnesses. */

@@ -13,6 +13,7 @@ import { type Adapter, addressAt, gatewayNumberOf, meshAddressOf, tunnelKeyOf } 
 import type { CurrentRows, Row } from './ovsdb.plan.ts'
 import { adapterPort, broadcastRows, type Place } from './ports.render.ts'
 import { switchPort, switchWith } from './rows.render.ts'
+import type { VirtualAddress } from './virtual/virtual.rules.ts'
 
 /** A network adapter with its address. */
 export interface OverlayPort extends Adapter, Candidate {
@@ -26,6 +27,7 @@ export interface OverlayNetwork extends InProject {
   readonly id: string
   readonly config: OverlayConfig
   readonly ports: readonly OverlayPort[]
+  readonly virtualAddresses?: readonly VirtualAddress[]
 }
 
 /** The domain of the VMs' names; reserved for private networks. */

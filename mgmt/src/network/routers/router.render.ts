@@ -5,6 +5,8 @@ import { adapterRows, namesOf, networkRows, type OverlayNetwork } from '../overl
 import type { Row } from '../overlay/ovsdb.plan.ts'
 import type { Place } from '../overlay/ports.render.ts'
 import { link, route, routerWith, setOf, switchPort, switchWith } from '../overlay/rows.render.ts'
+import { standbyPort } from '../overlay/virtual/virtual.render.ts'
+import { standbysIn } from '../overlay/virtual/virtual.rules.ts'
 import { isInCidr, overlaps } from '../security/address.rules.ts'
 import { balancerRows, checkAcls } from './balancers/balancer.render.ts'
 import { macOf, TRANSIT, transitAddress } from './devices.rules.ts'
@@ -69,6 +71,12 @@ function routeRows({ id, networks, routes }: PlannedRouter): Row[] {
         .filter(each => overlaps(each, subnet) && ownerOf(endpoints, each))
         .map(each => route(id, each, address)),
     ),
+    ...networks
+      .flatMap(({ virtualAddresses = [] }) => virtualAddresses)
+      .flatMap(({ address, holderId }) => {
+        const holder = endpoints.find(({ adapterId }) => adapterId === holderId)
+        return holder ? route(id, address, holder.address) : []
+      }),
   ]
 }
 
@@ -118,6 +126,7 @@ export function renderRouter(router: PlannedRouter, place: Place): Row[] {
     const rows = [
       ...networkLink(router, network),
       ...adapterRows(withForwarded(router, network), place),
+      ...standbysIn(network, place.isHere).map(standbyPort),
       ...checkAcls(router, network),
       ...hairpinAcls(router, network),
     ]

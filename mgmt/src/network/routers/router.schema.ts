@@ -58,7 +58,14 @@ export const RouterUplink = z.strictObject({
 export type RouterUplink = z.infer<typeof RouterUplink>
 
 /** An external address that belongs to one VM, in both directions. */
-export const FloatingIp = z.strictObject({ id: Id, address: Address, vmId: Target.nullable() })
+export const FloatingIp = z.strictObject({
+  id: Id,
+  address: Address,
+  vmId: Target.nullable(),
+  targetAddress: Address.optional().meta({
+    description: 'instead of `vmId`: an address that adapters declare, such as a virtual address of keepalived',
+  }),
+})
 
 /** A port or a range of ports of the router's external address that leads to a VM. */
 export const PortForward = z.strictObject({
@@ -135,6 +142,13 @@ export const LoadBalancerBackend = z.strictObject({
   healthy: z.boolean(),
 })
 
+/** An address that several adapters declare. The router delivers to the VM that has announced it last. */
+export const RouterVirtualAddress = z.strictObject({
+  address: z.string(),
+  vmIds: z.array(Id),
+  activeVmId: Id.nullable().meta({ description: 'null until one of the VMs announces it' }),
+})
+
 /** Connects overlay networks with each other, and with a physical network. */
 export const Router = z.strictObject({
   id: Id,
@@ -147,6 +161,7 @@ export const Router = z.strictObject({
     problem: z.string().nullable(),
     activeHostId: Id.nullable().meta({ description: 'the host that carries the traffic of the uplink' }),
     backends: z.array(LoadBalancerBackend),
+    virtualAddresses: z.array(RouterVirtualAddress).optional().meta({ description: 'absent when there are none' }),
   }),
   createdAt: Timestamp,
   updatedAt: Timestamp,

@@ -3,7 +3,6 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
-import { overlayNetworkKind } from '../network.kind.ts'
 import type { NetworkService } from '../network.service.ts'
 import { networkRecords } from '../network.store.ts'
 import { tunnelKeyOf } from '../overlay/overlay.rules.ts'
@@ -20,8 +19,9 @@ import { checkVpnOnRouter } from './vpn/vpn.rules.ts'
 /** Each one with an uplink is a bridge on every host, and a process every two seconds on one of them. */
 const LIMIT = { max: 32, advice: 'Delete one, or connect more networks to each.' }
 
-function requireLevelFor({ uplink, portForwards, loadBalancers }: RouterConfig, { level }: Core): void {
+function requireLevelFor({ uplink, floatingIps, portForwards, loadBalancers }: RouterConfig, { level }: Core): void {
   if (uplink?.nat !== undefined) level.require(3, 'The NAT setting of an uplink')
+  if (floatingIps.some(({ targetAddress }) => targetAddress)) level.require(3, 'A floating IP for a virtual address')
   if (portForwards.some(({ lastPort }) => lastPort !== undefined)) level.require(3, 'A forward of a range of ports')
   if (loadBalancers.some(({ sessionAffinity }) => sessionAffinity !== undefined)) level.require(3, 'Session affinity')
 }
@@ -51,7 +51,7 @@ export function createRouterService(
         hosts: (await ports.cluster.get()).members.map(host => ({ ...host, isWitness: host.role === 'witness' })),
       })
       const vpn = (await readKind(core.store, vpnKind).list()).find(({ config }) => config.routerId === next.id)
-      if (vpn) checkVpnOnRouter(vpn, next.config, await readKind(core.store, overlayNetworkKind).list())
+      if (vpn) checkVpnOnRouter(vpn, next.config, await overlay.overlays())
       return routers
     },
 

@@ -4,6 +4,7 @@ import { bridgeOfUplink } from '../network.rules.ts'
 import type { NetworkConfig } from '../network.schema.ts'
 import { addressAt } from '../overlay/overlay.rules.ts'
 import type { OverlayNetwork } from '../overlay/ovn.render.ts'
+import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
 import { isInCidr, overlaps } from '../security/address.rules.ts'
 import type { Candidate } from '../security/membership.rules.ts'
 import { isBackend } from './balancers/backend.rules.ts'
@@ -99,12 +100,18 @@ export const endpointsOf = (networks: readonly OverlayNetwork[]): Endpoint[] =>
     }),
   )
 
-/** Undefined also for an address that several adapters declare: which of them has it now is not known. */
+/** Undefined also for an address that several adapters declare. */
 export function ownerOf(endpoints: readonly Endpoint[], address: string): Endpoint | undefined {
   const [owner, another] = endpoints.filter(
     each => each.address === address || each.declared.some(one => overlaps(one, address)),
   )
   return another === undefined ? owner : undefined
+}
+
+/** The adapter that packets for an address go to: its only owner, or the current holder of a virtual address. */
+function holderOf(networks: readonly OverlayNetwork[], endpoints: readonly Endpoint[], address: string) {
+  const holderId = virtualAddressIn(networks, address)?.holderId
+  return endpoints.find(({ adapterId }) => adapterId === holderId) ?? ownerOf(endpoints, address)
 }
 
 /** When no backend is healthy, the check is as likely to be wrong as all of them, and trying them loses nothing. */
@@ -126,6 +133,11 @@ export function planRouter(record: RouterRecord, situation: Situation): PlannedR
   const endpoints = endpointsOf(networks)
   const vms = new Map<string | null, Endpoint>()
   for (const each of endpoints) if (!vms.has(each.vmId)) vms.set(each.vmId, each)
+  const targetAt = (address: string) => {
+    const holder = holderOf(networks, endpoints, address)
+    // As the assigned address of a VM, it could get a second floating IP.
+    return holder === undefined || holder.address === address ? undefined : { ...holder, address }
+  }
   const { inside = [], outside = [] } = Object.groupBy(config.routes, ({ nextHop }) =>
     networkWith(networks, nextHop) ? 'inside' : 'outside',
   )
@@ -135,9 +147,12 @@ export function planRouter(record: RouterRecord, situation: Situation): PlannedR
     networks,
     uplink: planUplink(record, situation),
     vpn: situation.vpnOf(id),
-    floatingIps: config.floatingIps.map(each => ({ ...each, target: vms.get(each.vmId) })),
+    floatingIps: config.floatingIps.map(each => ({
+      ...each,
+      target: each.targetAddress === undefined ? vms.get(each.vmId) : targetAt(each.targetAddress),
+    })),
     portForwards: config.portForwards.map(each => ({ ...each, target: vms.get(each.vmId) })),
-    routes: inside.map(each => ({ ...each, target: ownerOf(endpoints, each.nextHop) })),
+    routes: inside.map(each => ({ ...each, target: holderOf(networks, endpoints, each.nextHop) })),
     uplinkRoutes: outside.sort((a, b) => parseSubnet(b.destination).prefix - parseSubnet(a.destination).prefix),
     loadBalancers: config.loadBalancers.map(balancer => ({
       ...balancer,

@@ -1,3 +1,4 @@
+import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
 import type { Router } from './router.schema.ts'
 import type { PlannedBalancer, PlannedRouter } from './routing.plan.ts'
 import { rangeText } from './translations/ranges.rules.ts'
@@ -31,13 +32,36 @@ function balancerProblem({ name, backends }: PlannedBalancer): string[] {
   ]
 }
 
-function targetProblems({ floatingIps, portForwards, routes }: PlannedRouter): string[] {
+function targetProblems({ networks, floatingIps, portForwards, routes }: PlannedRouter): string[] {
   const isLost = ({ target }: { target: unknown }) => target === undefined
   return [
     ...floatingIps.filter(each => isLost(each) && each.vmId !== null).map(each => `floating IP ${each.address}`),
     ...portForwards.filter(isLost).map(each => `forward of ${each.protocol.toUpperCase()} port ${rangeText(each)}`),
-    ...routes.filter(isLost).map(({ destination }) => `route to ${destination}`),
+    ...routes.filter(each => isLost(each) && !virtualAddressIn(networks, each.nextHop)).map(({ destination }) => `route to ${destination}`),
   ].map(what => `The ${what} leads to a VM that is no longer in the router's networks. Edit or delete it.`)
+}
+
+function virtualAddressProblems({ networks, floatingIps, routes }: PlannedRouter): string[] {
+  const vacant = [
+    ...floatingIps.flatMap(({ target, targetAddress }) => (target ? [] : (targetAddress ?? []))),
+    ...routes.flatMap(({ target, nextHop }) => (!target && virtualAddressIn(networks, nextHop) ? nextHop : [])),
+  ]
+  return [...new Set(vacant)].map(address =>
+    virtualAddressIn(networks, address)
+      ? `No VM has announced the virtual address ${address}. Check the guests that share it.`
+      : `A floating IP leads to ${address}, which no network adapter declares. Edit or delete it.`,
+  )
+}
+
+function virtualAddressesOf({ networks }: PlannedRouter): Pick<Router['state'], 'virtualAddresses'> {
+  const all = networks.flatMap(({ ports, virtualAddresses = [] }) =>
+    virtualAddresses.map(({ address, adapterIds, holderId }) => ({
+      address,
+      vmIds: [...new Set(ports.flatMap(({ id, vmId }) => (adapterIds.includes(id) ? vmId : [])))],
+      activeVmId: ports.find(({ id }) => id === holderId)?.vmId ?? null,
+    })),
+  )
+  return all.length === 0 ? {} : { virtualAddresses: all }
 }
 
 export function stateOf(router: PlannedRouter, { isNew, networkProblem }: Circumstances): Router['state'] {
@@ -45,14 +69,16 @@ export function stateOf(router: PlannedRouter, { isNew, networkProblem }: Circum
   const backends = loadBalancers.flatMap(({ id, backends: own }) =>
     own.map(({ vmId, vmName, address, healthy }) => ({ loadBalancerId: id, vmId, vmName, address, healthy })),
   )
+  const lists = { backends, ...virtualAddressesOf(router) }
   if (uplink?.isUp === false)
-    return { status: isNew ? 'starting' : 'down', problem: isNew ? null : NO_GATEWAY, activeHostId: null, backends }
+    return { status: isNew ? 'starting' : 'down', problem: isNew ? null : NO_GATEWAY, activeHostId: null, ...lists }
   const problems = [
     networkProblem ?? [],
     (vpn && vpnProblem(vpn)) ?? [],
     targetProblems(router),
+    virtualAddressProblems(router),
     loadBalancers.flatMap(balancerProblem),
   ].flat()
   const problem = problems.slice(0, 3).join(' ') || null
-  return { status: problem === null ? 'active' : 'degraded', problem, activeHostId: uplink?.hostId ?? null, backends }
+  return { status: problem === null ? 'active' : 'degraded', problem, activeHostId: uplink?.hostId ?? null, ...lists }
 }

@@ -6,6 +6,7 @@ import { LINK_LOCAL, subnets6Of, withoutLength } from '../overlay/ipv6/ipv6.rule
 import { mtuOf } from '../overlay/mtu.rules.ts'
 import type { Adapter } from '../overlay/overlay.rules.ts'
 import type { OverlayNetwork } from '../overlay/ovn.render.ts'
+import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
 import { isInCidr, normalCidr } from '../security/address.rules.ts'
 import { TRANSIT } from './devices.rules.ts'
 import type { PortForward, RouterConfig } from './router.schema.ts'
@@ -54,6 +55,11 @@ function checkNetworks({ networkIds, uplink }: RouterConfig, { networks, routers
   const connected: Connected[] = [{ subnet: TRANSIT.subnet, by: "the router's internal link" }]
   let first: { name: string; mtu: number } | undefined
   for (const { id, name, config } of networkIds.map(each => find('networkIds', each))) {
+    if (config.type === 'layer2')
+      throw invalid(
+        'networkIds',
+        `"${name}" is a layer-2 overlay, which has no subnet to route. Use a VM as its gateway.`,
+      )
     if (config.type !== 'overlay') throw invalid('networkIds', `"${name}" is not an overlay network.`)
     first ??= { name, mtu: mtuOf(config) }
     if (first.mtu !== mtuOf(config))
@@ -191,6 +197,30 @@ function checkTargets(config: RouterConfig, before: RouterConfig | undefined, in
       throw inUse(`floatingIps.${index}.vmId`, 'This VM already has a floating IP address.')
 }
 
+function checkTargetAddresses(
+  { floatingIps }: RouterConfig,
+  before: RouterConfig | undefined,
+  inside: readonly OverlayNetwork[],
+): void {
+  const endpoints = endpointsOf(inside)
+  for (const [index, { vmId, targetAddress: target }] of floatingIps.entries()) {
+    if (target === undefined) continue
+    const path = `floatingIps.${index}.targetAddress`
+    const hasTarget = ({ targetAddress }: (typeof floatingIps)[number]) => targetAddress === target
+    if (vmId !== null) throw invalid(path, 'Set either vmId or targetAddress, not both.')
+    if (floatingIps.slice(0, index).some(hasTarget)) throw inUse(path, `${target} already has a floating IP address.`)
+    if (before?.floatingIps.some(hasTarget) || virtualAddressIn(inside, target)) continue
+    const owner = ownerOf(endpoints, target)
+    if (owner?.address === target)
+      throw invalid(path, `${target} is assigned to "${owner.vmName}". Choose that VM instead.`)
+    if (owner === undefined || !isHostIn(owner.subnet, target))
+      throw invalid(
+        path,
+        `Enter an address in the router's networks that is declared for the network adapters of its VMs.`,
+      )
+  }
+}
+
 function checkRoutes(
   { routes, uplink }: RouterConfig,
   before: RouterConfig | undefined,
@@ -214,8 +244,9 @@ function checkRoutes(
     const path = `routes.${index}.nextHop`
     if (!inside.some(({ config }) => isHostIn(config.subnet, nextHop)))
       throw invalid(path, `The next hop ${nextHop} is neither in the router's networks nor in its uplink's subnet.`)
+    if (virtualAddressIn(inside, nextHop)) continue
     if (!ownerOf(endpoints, nextHop) && !before?.routes.some(each => each.nextHop === nextHop))
-      throw invalid(path, `The next hop ${nextHop} must be the address of exactly one VM.`)
+      throw invalid(path, `The next hop ${nextHop} must be the address of exactly one VM, or a virtual address.`)
   }
 }
 
@@ -228,6 +259,7 @@ export function checkRouter(config: RouterConfig, before: RouterConfig | undefin
   checkIpv6(config, inventory, inside)
   checkServices(config)
   checkTargets(config, before, inside)
+  checkTargetAddresses(config, before, inside)
   const { preferredHostId: hostId } = config
   if (hostId === null || hostId === before?.preferredHostId) return
   if (!inventory.hosts.some(({ id, isWitness }) => id === hostId && !isWitness))

@@ -1,6 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { NetworkConfig } from '../network.schema.ts'
+import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
 import type { PlannedRouter } from '../routers/routing.plan.ts'
+import { hasSubnet } from '../type.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
 import { isInCidr, versionOf } from './address.rules.ts'
 import type { Group } from './membership.rules.ts'
@@ -52,9 +54,9 @@ export const step = (title: string, verdict: NetworkTraceStep['verdict'], text: 
 export const hasAddress = ({ addresses }: Pick<NetworkAdapter, 'addresses'>, address: string | undefined): boolean =>
   address !== undefined && addresses.some(each => isInCidr(address, each))
 
-/** False for a bridged network, whose subnets are not known. */
+/** False for a bridged or layer-2 network, whose subnets are not known. */
 export function isInNetwork(address: string | undefined, network: TracedNetwork | undefined): boolean {
-  if (address === undefined || network === undefined || network.config.type === 'bridged') return false
+  if (address === undefined || network === undefined || !hasSubnet(network.config)) return false
   const { config } = network
   return [config.subnet, config.type === 'overlay' && config.subnet6].some(each => each && isInCidr(address, each))
 }
@@ -75,13 +77,24 @@ export function endAt(scene: Scene, adapter: NetworkAdapter, address: string | u
   }
 }
 
+/** Undefined unless a router follows this address in the network of the adapter. */
+export const virtualAddressOf = ({ routers }: Scene, { networkId }: NetworkAdapter, address: string | undefined) =>
+  virtualAddressIn(
+    routers.flatMap(({ networks }) => networks.filter(({ id }) => id === networkId)),
+    address,
+  )
+
+/** Whether another adapter has this virtual address now. */
+export const isStandby = (scene: Scene, adapter: NetworkAdapter, address: string | undefined): boolean =>
+  (virtualAddressOf(scene, adapter, address)?.holderId ?? adapter.id) !== adapter.id
+
 /** Several adapters can share a declared address. Subnets can repeat, so `near` is the network of the other end. */
 function endsWith(scene: Scene, address: string, near: TracedNetwork | undefined, mayBeAnywhere: boolean): End[] {
   const nextHopIn = (routers: readonly (PlannedRouter | undefined)[]) => {
     const [nextHop] = routers.flatMap(router => nextHopTo(address, router) ?? [])
     return scene.adapters.filter(({ id }) => id === nextHop?.adapterId)
   }
-  const owners = scene.adapters.filter(each => hasAddress(each, address))
+  const owners = scene.adapters.filter(each => hasAddress(each, address) && !isStandby(scene, each, address))
   const neighbours = owners.filter(({ networkId }) => networkId === near?.id)
   const isLocal = isInNetwork(address, near)
   const candidates = [

@@ -1,6 +1,7 @@
 import type { NetworkConfig } from '../network.schema.ts'
 import { isBoundHere } from '../overlay/migration/binding.rules.ts'
 import type { Adapter } from '../overlay/overlay.rules.ts'
+import { isTunnelled } from '../type.rules.ts'
 import { type Candidate, canFilter, decidingOf, type Group, groupsOf } from './membership.rules.ts'
 import type { SecurityGroupConfig } from './security-group.schema.ts'
 
@@ -66,7 +67,7 @@ export function planPolicy(
   }
   const segments = networks.flatMap(({ id, bridge, config }): Segment[] => {
     const ports = filtered.filter(({ networkId }) => networkId === id)
-    if (config.type === 'overlay' || !canFilter(config) || ports.length === 0) return []
+    if (isTunnelled(config) || !canFilter(config) || ports.length === 0) return []
     return [{ id, bridge, vlan: config.type === 'bridged' ? config.vlan : null, ports }]
   })
   if (groups.length === 0 && segments.length === 0) return undefined

@@ -1,9 +1,10 @@
 import { gatewayOf, natOf, STORAGE_PORTS, servesDns, subnet6Of } from '../nat.rules.ts'
 import { gateway6Of } from '../overlay/ipv6/ipv6.rules.ts'
 import { departureOf, entryOf, type Hop, LINK_LOCAL4 } from '../routers/path.rules.ts'
+import { hasSubnet, isTunnelled } from '../type.rules.ts'
 import { isSameVlans } from '../vlan.rules.ts'
 import { isInCidr, versionOf } from './address.rules.ts'
-import { type End, hasAddress, isInNetwork, routerOf, type Scene } from './ends.rules.ts'
+import { type End, hasAddress, isInNetwork, routerOf, type Scene, virtualAddressOf } from './ends.rules.ts'
 import type { Packet, Peer } from './verdict.rules.ts'
 
 /** What the networks between the ends of a trace do with a new connection. Pure. */
@@ -11,7 +12,7 @@ import type { Packet, Peer } from './verdict.rules.ts'
 const DNS_PORT = 53
 
 const hop = (verdict: Hop['verdict'], text: string): Hop => ({ title: 'Network', verdict, text })
-const isPrivate = ({ network }: End) => network !== undefined && network.config.type !== 'bridged'
+const isPrivate = ({ network }: End) => network !== undefined && hasSubnet(network.config)
 export const sideOf = ({ network, address }: End) => ({ networkId: network?.id, address })
 
 function isSameSegment(from: End, to: End): boolean {
@@ -36,6 +37,9 @@ export function unroutedHop(scene: Scene, end: End): Hop | undefined {
   if (isStray(end)) return hop('blocked', `${address} is outside ${network?.name}, and no static route leads to it.`)
   const sharing = scene.adapters.filter(each => each.networkId === network?.id && hasAddress(each, address))
   if (adapter === undefined || end.isForwarded || sharing.length < 2 || !routerOf(scene, network)) return undefined
+  const virtual = virtualAddressOf(scene, adapter, address)
+  if (virtual)
+    return virtual.holderId ? undefined : hop('blocked', `No VM has announced the virtual address ${address}.`)
   return hop('blocked', `Several network adapters declare ${address}, so it only works within ${network?.name}.`)
 }
 
@@ -48,6 +52,25 @@ function segmentHop(from: End, to: End): Hop {
   const isPhysical = from.network?.config.type === 'bridged' && from.adapter?.hostId !== to.adapter?.hostId
   const note = isPhysical ? ' Their hosts are connected by your switches, which must carry it.' : ''
   return hop('passes', `Both ends are in ${from.network?.name}.${note}`)
+}
+
+/** For a connection between a layer-2 overlay and anything else, which only a guest can forward. */
+function layer2Hop({ adapters }: Scene, from: End, to: End): Hop | undefined {
+  const [inside, other] = from.network?.config.type === 'layer2' ? [from, to] : [to, from]
+  if (inside.network?.config.type !== 'layer2') return undefined
+  const { id, name } = inside.network
+  const outside = new Set(adapters.flatMap(({ networkId, vmId }) => (networkId === id ? [] : vmId)))
+  const gateways = adapters.filter(
+    each => each.networkId === id && each.id !== inside.adapter?.id && outside.has(each.vmId),
+  )
+  if (gateways[0])
+    return hop(
+      'unknown',
+      `Only a VM, such as ${gateways[0].vmName}, can connect ${name} with other networks. What it forwards is not checked.`,
+    )
+  if (other.network === undefined)
+    return hop('unknown', `No VM connects ${name} with other networks, but a guest in it may have ${other.address}.`)
+  return hop('blocked', `No VM connects the layer-2 overlay ${name} with other networks.`)
 }
 
 /** Why the host does not let a connection out of a private network. */
@@ -74,6 +97,8 @@ export interface Path {
 
 export function pathOf(scene: Scene, from: End, to: End, packet: Packet): Path {
   if (isSameSegment(from, to)) return { path: segmentHop(from, to) }
+  const viaGuest = layer2Hop(scene, from, to)
+  if (viaGuest) return { path: viaGuest }
   const isUnrouted = (end: End) => isPrivate(end) && routerOf(scene, end.network) === undefined
   // Hosts do not forward IPv6, whatever the router of the other end does.
   const isStranded = versionOf(to.address ?? from.address ?? '') === 6 && [from, to].some(isUnrouted)
@@ -124,7 +149,7 @@ export function vacantHop(scene: Scene, { network, address }: End, packet: Packe
 /** `departure` and `arrival` are the hosts whose gateways the connection passes, if any. */
 export function tunnelHop(scene: Scene, from: End, to: End, departure?: string, arrival?: string): Hop | undefined {
   const [source, destination] = [from, to].map(end =>
-    end.network?.config.type === 'overlay' ? end.adapter?.hostId : undefined,
+    end.network && isTunnelled(end.network.config) ? end.adapter?.hostId : undefined,
   )
   const legs =
     departure || arrival

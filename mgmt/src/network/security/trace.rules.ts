@@ -1,7 +1,7 @@
 import { type Arrival, arrivalsAt, type Hop } from '../routers/path.rules.ts'
 import type { NetworkAdapter } from './adapter.schema.ts'
 import { versionOf } from './address.rules.ts'
-import { type End, endAt, endsOf, hasAddress, invalid, type Scene, step } from './ends.rules.ts'
+import { type End, endAt, endsOf, hasAddress, invalid, isStandby, type Scene, step } from './ends.rules.ts'
 import { hasPorts } from './protocols.rules.ts'
 import type { NetworkTrace, NetworkTraceQuery, NetworkTraceStep } from './trace.schema.ts'
 import { type Path, pathOf, sideOf, tunnelHop, unroutedHop, vacantHop } from './trace-path.rules.ts'
@@ -26,9 +26,12 @@ function adapterStep(scene: Scene, adapter: NetworkAdapter, { network, address, 
   if (!running) return step(vmName, 'blocked', 'It is not running.')
   if (!connected) return step(vmName, 'blocked', 'Its network adapter is disconnected.')
   if (isForwarded) return step(vmName, 'passes', `It is running. Whether it forwards for ${address} is not checked.`)
+  if (isStandby(scene, adapter, address))
+    return step(vmName, 'blocked', `Another VM has the virtual address ${address} now.`)
+  const isUnchecked = status === 'open' || network?.config.type === 'layer2'
   const isOverlay = network?.config.type === 'overlay'
   if (isOverlay && address === undefined) return step(vmName, 'blocked', `It has no such address in ${network.name}.`)
-  const addresses = isOverlay ? adapter.addresses : status === 'open' ? [] : [...(scene.declared.get(id) ?? [])]
+  const addresses = isOverlay ? adapter.addresses : isUnchecked ? [] : [...(scene.declared.get(id) ?? [])]
   if (address !== undefined && (isOverlay || addresses.length > 0) && !hasAddress({ addresses }, address))
     return step(
       vmName,

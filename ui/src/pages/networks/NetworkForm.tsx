@@ -1,4 +1,4 @@
-import { GUEST_MTU, OVERHEAD } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
+import { ETHERNET_MTU, GUEST_MTU, OVERHEAD } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import { useMayEverywhere } from '../../api/can.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input, TextArea } from '../../ui/Input.tsx'
@@ -64,10 +64,16 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
                 'A private network that spans all hosts of the cluster. VMs keep their addresses when they are ' +
                 'migrated.',
             },
+            {
+              value: 'layer2',
+              label: 'Layer-2 overlay',
+              description:
+                'A plain switch that spans all hosts. A VM of yours, such as a firewall, provides the gateway and DHCP.',
+            },
           ]}
         />
       )}
-      {draft.type === 'bridged' ? (
+      {draft.type === 'bridged' && (
         <>
           <UplinkField value={draft.uplink} error={errors.uplink} onChange={uplink => onChange({ uplink })} />
           <Switch
@@ -90,7 +96,8 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
             </Field>
           )}
         </>
-      ) : (
+      )}
+      {(draft.type === 'nat' || draft.type === 'overlay') && (
         <>
           <Field
             label="Subnet"
@@ -157,6 +164,15 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
           hint={`Enter 1500 if a router will connect it to an uplink. For full speed, the network between the hosts needs ${OVERHEAD} bytes more. It cannot be changed later.`}
         >
           <Input inputMode="numeric" placeholder={String(GUEST_MTU)} {...text('mtu')} />
+        </Field>
+      )}
+      {draft.type === 'layer2' && !fixedType && (
+        <Field
+          label="MTU"
+          error={errors.mtu}
+          hint={`For full speed, the network between the hosts needs ${OVERHEAD} bytes more. It cannot be changed later.`}
+        >
+          <Input inputMode="numeric" placeholder={String(ETHERNET_MTU)} {...text('mtu')} />
         </Field>
       )}
       <Field label="Description">

@@ -4,6 +4,7 @@ import { Pencil, Trash2 } from 'lucide-react'
 import { useState } from 'react'
 import type { DhcpOptions } from '../../../../mgmt/src/network/dhcp/options.rules.ts'
 import { mtuOf } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
+import { hasSubnet, isTunnelled } from '../../../../mgmt/src/network/type.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
@@ -115,7 +116,7 @@ function NetworkView({ network, title }: { network: Tagged<Network>; title: stri
             items={[
               config.type === 'bridged'
                 ? { label: 'VLAN', value: config.trunk ? segmentOf(network) : (config.vlan ?? 'None (untagged only)') }
-                : { label: 'Subnet', value: config.subnet },
+                : { label: 'Subnet', value: hasSubnet(config) ? config.subnet : 'Set by the guests' },
               config.type === 'overlay' ? { label: 'IPv6 prefix', value: config.subnet6 ?? 'None' } : null,
               config.type === 'bridged' ? { label: 'Uplink', value: config.uplink ?? 'Management uplink' } : null,
               { label: 'Bridge', value: <span className="font-mono text-xs">{state.bridge}</span> },
@@ -124,13 +125,13 @@ function NetworkView({ network, title }: { network: Tagged<Network>; title: stri
                 ? { label: 'Router', value: <TextLink href={paths.router(router.id)}>{router.name}</TextLink> }
                 : null,
               config.type === 'nat' ? { label: 'DHCP range', value: rangeOf(network) ?? 'Off' } : null,
-              config.type !== 'bridged'
+              hasSubnet(config)
                 ? {
                     label: 'DNS servers',
                     value: config.dnsServers.length > 0 ? config.dnsServers.join(', ') : 'The host itself',
                   }
                 : null,
-              config.type === 'overlay' ? { label: 'MTU', value: String(mtuOf(config)) } : null,
+              isTunnelled(config) ? { label: 'MTU', value: String(mtuOf(config)) } : null,
               ...('subnet' in config ? dhcpProperties(config) : []),
               title === network.name ? null : { label: 'Name in the API', value: network.name },
               { label: 'Created by', value: state.builtIn ? 'System' : 'User' },

@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
+import { hasSubnet } from '../../../../mgmt/src/network/type.rules.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import { useMayEverywhere } from '../../api/can.ts'
 import { projectStore } from '../../api/chosen-project.ts'
@@ -92,7 +93,7 @@ function Panel({ existing, networks, onClose }: PanelProps) {
   }
   const addressesChange =
     existing !== undefined &&
-    existing.config.type !== 'bridged' &&
+    hasSubnet(existing.config) &&
     existing.state.usedBy > 0 &&
     existing.config.subnet !== draft.subnet.trim()
   return (

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Network as NetworkIcon, Plus, TriangleAlert, Workflow } from 'lucide-react'
 import { useMemo, useState } from 'react'
+import { hasSubnet } from '../../../../mgmt/src/network/type.rules.ts'
 import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import type { Host, Network } from '../../api/types.ts'
@@ -78,7 +79,7 @@ const COLUMNS: readonly Column<Network>[] = [
     align: 'right',
     from: 'lg',
     search: false,
-    value: network => (network.config.type === 'bridged' ? null : network.state.leases),
+    value: network => (hasSubnet(network.config) ? network.state.leases : null),
   },
   {
     id: 'used',

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Cable, KeyRound, Network as NetworkIcon, Router as RouterIcon, Shield, ShieldCheck } from 'lucide-react'
 import type { ReactNode } from 'react'
+import { hasSubnet } from '../../../../mgmt/src/network/type.rules.ts'
 import { vpnQueries } from '../../api/router-queries.ts'
 import type { Host, HostNetworkOverview, Network, Router, Vm } from '../../api/types.ts'
 import { Link, TextLink } from '../../components/Link.tsx'
@@ -93,7 +94,7 @@ function NetworkBranch({ network, vms, hosts, isRouted }: NetworkNode<Network, V
   const { id, name, config, state } = network
   const host = hosts.length > 1 ? hosts.find(each => each.id === state.hostId) : undefined
   return (
-    <Branch isDotted={config.type !== 'bridged' && !isRouted}>
+    <Branch isDotted={hasSubnet(config) && !isRouted}>
       <Box icon={<NetworkIcon aria-hidden />} name={name} href={paths.network(id)} status={STATUS_VIEWS[state.status]}>
         <p>{[TYPE_LABELS[config.type], segmentOf(network), host?.name].filter(Boolean).join(' · ')}</p>
         {state.problem && <p>{state.problem}</p>}
@@ -174,13 +175,19 @@ function RouterBranch({ router, via, networks, hosts }: RouterNode<Network, Vm, 
 type Props = UplinkNode<Network, Vm, Router> & Hosts & { links: HostNetworkOverview['hosts'] | undefined }
 
 /** An uplink with its routers, networks and their VMs, as nested lists that are drawn as a tree. */
-export function TopologyTree({ name, networks, routers, hosts, links }: Props) {
+export function TopologyTree({ name, isIsolated, networks, routers, hosts, links }: Props) {
   const isUsed = networks.length + routers.length > 0
   const title = name ?? MANAGEMENT_UPLINK
   const status = links && (name === null ? managementSummaryOf(links) : summaryOf(links, 'uplinks', name))
   return (
     <section aria-label={title} className="flex max-lg:flex-col lg:items-start lg:overflow-x-auto">
-      <Box icon={<Cable aria-hidden />} name={title} href={paths.hostNetworks()} status={status}>
+      <Box
+        icon={<Cable aria-hidden />}
+        name={title}
+        href={isIsolated ? paths.networks() : paths.hostNetworks()}
+        status={isIsolated ? undefined : status}
+      >
+        {isIsolated && <p>Only VMs connect these networks with others</p>}
         {!isUsed && <p>No VM network uses it</p>}
       </Box>
       {isUsed && (

@@ -10,7 +10,8 @@ import {
 } from '../../../../mgmt/src/core/lib/ipv4.ts'
 import { configProblem, subnet6Of, type UsedSubnet } from '../../../../mgmt/src/network/nat.rules.ts'
 import { normalSubnet6 } from '../../../../mgmt/src/network/overlay/ipv6/ipv6.rules.ts'
-import { MTU_RANGE } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
+import { ETHERNET_MTU, MTU_RANGE } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
+import { hasSubnet } from '../../../../mgmt/src/network/type.rules.ts'
 import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.rules.ts'
 import { withApiName } from '../../api/shown-names.ts'
 import type { Network, NetworkConfig } from '../../api/types.ts'
@@ -48,7 +49,7 @@ export type NetworkIssues = Partial<Record<keyof NetworkDraft, string>>
 /** Whether a router leads to an overlay network is left to the service to check. */
 const subnetsOf = (networks: readonly Network[]): UsedSubnet[] =>
   networks.flatMap(({ name, config }) =>
-    config.type !== 'bridged'
+    hasSubnet(config)
       ? [
           {
             subnet: config.subnet,
@@ -83,6 +84,7 @@ export function networkDraft(existing: Network | undefined, all: readonly Networ
   if (!existing) return blank
   const { config } = existing
   const common = { ...blank, name: existing.name, type: config.type, description: config.description }
+  if (config.type === 'layer2') return { ...common, mtu: String(config.mtu) }
   if (config.type === 'bridged') {
     const { vlan, trunk, uplink = '' } = config
     if (trunk === undefined) return { ...common, uplink, vlan: String(vlan ?? '') }
@@ -171,10 +173,11 @@ export function networkIssues(draft: NetworkDraft, others: readonly Network[]): 
   const issues: NetworkIssues = name ? { name } : {}
   const { min, max } = MTU_RANGE
   const { mtu = min } = mtuIn(draft)
-  if (draft.type === 'overlay' && !(Number.isInteger(mtu) && mtu >= min && mtu <= max))
+  if (['overlay', 'layer2'].includes(draft.type) && !(Number.isInteger(mtu) && mtu >= min && mtu <= max))
     issues.mtu = `Enter a number from ${min} to ${max}.`
   if (draft.type === 'overlay' && draft.subnet6.trim() !== '' && normalSubnet6(draft.subnet6) === undefined)
     issues.subnet6 = 'Enter a global or unique local /64 prefix, such as fd12:3456:789a:1::/64.'
+  if (draft.type === 'layer2') return issues
   if (draft.type !== 'bridged') return { ...issues, ...subnetIssues(draft, others) }
   const vlans = vlansOf(draft)
   if ('problem' in vlans) issues[draft.isTrunk ? 'trunk' : 'vlan'] = vlans.problem
@@ -184,6 +187,8 @@ export function networkIssues(draft: NetworkDraft, others: readonly Network[]): 
 /** The API request for a valid form. */
 export function networkRequest(draft: NetworkDraft): Pick<Network, 'name' | 'config'> {
   const { name, description } = draft
+  if (draft.type === 'layer2')
+    return { name, config: { type: 'layer2', description, mtu: ETHERNET_MTU, ...mtuIn(draft) } }
   if (draft.type === 'bridged') {
     const vlans = vlansOf(draft)
     if ('problem' in vlans) throw new Error(vlans.problem)

@@ -2,7 +2,7 @@ import { ALL } from '../../../../mgmt/src/network/vlan.rules.ts'
 import type { Network } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
-export const TYPE_LABELS = { bridged: 'Bridged', nat: 'NAT', overlay: 'Overlay' } as const
+export const TYPE_LABELS = { bridged: 'Bridged', nat: 'NAT', overlay: 'Overlay', layer2: 'Layer-2 overlay' } as const
 
 /** Colour and label of each status. */
 export const STATUS_VIEWS: Record<Network['state']['status'], { tone: Tone; label: string }> = {
@@ -16,6 +16,7 @@ export const trunkText = (trunk: string): string =>
 
 /** The VLAN or subnet, which distinguishes networks of the same type. */
 export function segmentOf({ config }: Pick<Network, 'config'>): string {
+  if (config.type === 'layer2') return 'No subnet'
   if (config.type !== 'bridged') return config.subnet
   if (config.trunk !== undefined) return `Trunk of ${trunkText(config.trunk)}`
   return config.vlan === null ? 'No VLAN' : `VLAN ${config.vlan}`

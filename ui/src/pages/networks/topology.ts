@@ -31,6 +31,8 @@ export interface RouterNode<N, V, R> {
 export interface UplinkNode<N, V, R> {
   /** Null for the management uplink, which also carries the outbound traffic of NAT and overlay networks. */
   name: string | null
+  /** It stands for no uplink, and has the layer-2 overlays. */
+  isIsolated?: true
   routers: RouterNode<N, V, R>[]
   /** Those without a router. */
   networks: NetworkNode<N, V>[]
@@ -83,10 +85,13 @@ export function topologyOf<N extends NetworkLike, V extends VmLike, R extends Ro
       networks: shown.filter(({ network }) => router.config.networkIds.includes(network.id)),
     }))
     .filter(({ networks }) => networks.length > 0)
-  const direct = shown.filter(node => !routers.some(({ networks }) => networks.includes(node)))
+  const isolated = shown.filter(({ network }) => network.config.type === 'layer2')
+  const direct = shown.filter(
+    node => !isolated.includes(node) && !routers.some(({ networks }) => networks.includes(node)),
+  )
   // Also those that only networks name: the list of uplinks may be missing.
   const names = [null, ...all.uplinks, ...all.networks.flatMap(({ config }) => config.uplink ?? [])]
-  return names
+  const trees = names
     .filter((name, index) => index === names.findIndex(other => isSameName(other, name)))
     .map(name => ({
       name,
@@ -94,4 +99,7 @@ export function topologyOf<N extends NetworkLike, V extends VmLike, R extends Ro
       networks: direct.filter(({ network }) => isSameName(network.config.uplink, name)),
     }))
     .filter(tree => tree.networks.length + tree.routers.length > 0 || (text === '' && choice.group === ALL_VMS))
+  return isolated.length === 0
+    ? trees
+    : [...trees, { name: 'No uplink', isIsolated: true, routers: [], networks: isolated }]
 }

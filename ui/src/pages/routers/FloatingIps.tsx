@@ -4,6 +4,7 @@ import type { Router } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
+import { Switch } from '../../ui/Switch.tsx'
 import { EntryCard } from './EntryCard.tsx'
 import { type EntryProps, useEntryForm } from './entries.ts'
 import { VmChoice, VmLink } from './RoutedVms.tsx'
@@ -13,19 +14,43 @@ function FloatingIpDialog(props: EntryProps<'floatingIps'>) {
   const { router, entry } = props
   const [address, setAddress] = useState(entry?.address ?? '')
   const [vmId, setVmId] = useState(entry?.vmId ?? null)
-  const { dialog, errorOf } = useEntryForm('floatingIps', props, { address, vmId })
+  const [isVirtual, setVirtual] = useState(entry?.targetAddress !== undefined)
+  const [targetAddress, setTargetAddress] = useState(
+    entry?.targetAddress ?? router.state.virtualAddresses?.[0]?.address ?? '',
+  )
+  const { dialog, errorOf } = useEntryForm('floatingIps', props, {
+    address,
+    ...(isVirtual ? { targetAddress } : { vmId }),
+  })
   return (
     <FormDialog {...dialog} reason={address.trim() ? null : 'Enter an address'}>
       <Field label="Address" required hint={`A free address in ${uplinkSubnet(router)}.`} error={errorOf('address')}>
         <Input mono value={address} onChange={event => setAddress(event.target.value)} />
       </Field>
-      <Field
-        label="Virtual machine"
-        hint="All its ports become reachable, unless it is in a security group. Without a VM, the address is only reserved."
-        error={errorOf('vmId')}
-      >
-        <VmChoice router={router} value={vmId} onChange={setVmId} />
-      </Field>
+      <Switch
+        label="Follow a failover"
+        hint="For VMs that share an address, as with keepalived."
+        checked={isVirtual}
+        onChange={setVirtual}
+      />
+      {isVirtual ? (
+        <Field
+          label="Virtual address"
+          required
+          hint="Declare it first for the network adapter of each VM."
+          error={errorOf('targetAddress')}
+        >
+          <Input mono value={targetAddress} onChange={event => setTargetAddress(event.target.value)} />
+        </Field>
+      ) : (
+        <Field
+          label="Virtual machine"
+          hint="All its ports become reachable, unless it is in a security group. Without a VM, the address is only reserved."
+          error={errorOf('vmId')}
+        >
+          <VmChoice router={router} value={vmId} onChange={setVmId} />
+        </Field>
+      )}
     </FormDialog>
   )
 }
@@ -40,7 +65,9 @@ export const FloatingIps = ({ router }: { router: Tagged<Router> }) => (
     needsUplink
     head={['Address', 'Virtual machine']}
     nameOf={({ address }) => address}
-    cellsOf={({ vmId }) => [<VmLink key="vm" vmId={vmId} />]}
+    cellsOf={({ vmId, targetAddress }) => [
+      targetAddress ? `The VM that has ${targetAddress}` : <VmLink key="vm" vmId={vmId} />,
+    ]}
     Dialog={FloatingIpDialog}
   />
 )

@@ -27,6 +27,7 @@ import { RouterDialog } from './RouterDialog.tsx'
 import { routerApi } from './router-api.ts'
 import { ROUTER_STATUS } from './router-view.ts'
 import { StaticRoutes } from './StaticRoutes.tsx'
+import { VirtualAddresses } from './VirtualAddresses.tsx'
 import { VpnCards } from './vpn/VpnCards.tsx'
 
 type Props = { router: Tagged<Router> }
@@ -123,6 +124,7 @@ function RouterView({ router }: Props) {
         <Properties router={router} />
         <LoadBalancers router={router} />
         <FloatingIps router={router} />
+        <VirtualAddresses router={router} />
         <PortForwards router={router} />
         <StaticRoutes router={router} />
         <VpnCards router={router} />

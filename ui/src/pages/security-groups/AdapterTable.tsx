@@ -68,7 +68,7 @@ export function AdapterTable({ label, adapters, vms, first, empty }: Props) {
         <AddressesDialog
           vm={vm}
           nic={nic}
-          isOverlay={networkOf(edited)?.config.type === 'overlay'}
+          networkType={networkOf(edited)?.config.type}
           onClose={() => setEdited(null)}
         />
       )}

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { Vm } from '../../api/types.ts'
+import type { NetworkConfig, Vm } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -8,10 +8,11 @@ import { Input } from '../../ui/Input.tsx'
 import { type VmNic, vmApi } from '../vms/vm-api.ts'
 import { entriesOf } from './security-view.ts'
 
-type Props = { vm: Vm; nic: VmNic; isOverlay: boolean; onClose: () => void }
+type Props = { vm: Vm; nic: VmNic; networkType: NetworkConfig['type'] | undefined; onClose: () => void }
 
 /** Declares the addresses of a network adapter. What the guest reports is only a suggestion: it could claim any. */
-export function AddressesDialog({ vm, nic, isOverlay, onClose }: Props) {
+export function AddressesDialog({ vm, nic, networkType, onClose }: Props) {
+  const isOverlay = networkType === 'overlay'
   const [text, setText] = useState(nic.addresses?.join(', ') ?? '')
   const [fixed, setFixed] = useState(nic.fixedAddress ?? '')
   const addresses = entriesOf(text)
@@ -23,9 +24,10 @@ export function AddressesDialog({ vm, nic, isOverlay, onClose }: Props) {
     quiet: true,
   })
   const suggested = isOverlay ? [] : vm.state.addresses.filter(each => !addresses.includes(each))
+  const restriction = networkType === 'layer2' ? '' : ' While it is in a group, the adapter can use no others.'
   const hint = isOverlay
-    ? 'The adapter may use these beside its assigned address. A subnet such as 10.244.1.0/24 allows all its addresses.'
-    : 'Rules that name a group of this VM match these addresses. While it is in a group, the adapter can use no others.'
+    ? 'The adapter may use these beside its assigned address. A subnet such as 10.244.1.0/24 allows all its addresses. Enter a virtual address for each VM that shares it.'
+    : `Rules that name a group of this VM match these addresses.${restriction}`
   return (
     <FormDialog
       title="Declare addresses"

@@ -2,7 +2,7 @@ import type { Core } from '../../../core/api/ports.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { createResourceService, type ResourceService } from '../../../core/kinds/resource.service.ts'
-import { overlayNetworkKind } from '../../network.kind.ts'
+import { overlayStore } from '../../overlay/overlay.store.ts'
 import { policyStore } from '../../security/policy.store.ts'
 import { routerKind } from '../router.kind.ts'
 import type { RoutingPort } from '../router.port.ts'
@@ -29,7 +29,7 @@ export function createVpnService(
       const others = (await readKind(core.store, vpnKind).list()).filter(({ id }) => id !== next.id)
       const rival = others.find(({ config }) => config.routerId === routerId)
       if (rival) throw inUse('routerId', `"${router.name}" already has the VPN "${rival.name}". Add peers to that one.`)
-      checkVpnOnRouter(next, router.config, await readKind(core.store, overlayNetworkKind).list())
+      checkVpnOnRouter(next, router.config, await overlayStore(core.store).overlays())
       checkVpn(next.config)
       if (next.config.keys.preshared !== undefined) core.level.require(3, 'A preshared key')
       if (next.config.peers.some(({ endpoint }) => hostNameOf(endpoint)))
