@@ -90,6 +90,7 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     pauses: { routed: [], plain: [] },
     overlaps: 0,
     ended: 0,
+    duplicates: 0,
     lost: {},
     load: 0,
   }
@@ -127,6 +128,7 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
       await taskDone(hosts.api, await hosts.api.post(`/api/v1/vms/${vm}/actions/migrate`, move), BUSY_MS)
       await responds()
     })
+    results.duplicates += output.match(/DUP!/g)?.length ?? 0
     const times = [...output.matchAll(/^\[([\d.]+)\].* ttl=/gm)].map(([, time]) => Number(time))
     return Math.max(...times.map((time, index) => time - (times[index - 1] ?? time)))
   }

@@ -15,6 +15,8 @@ export interface NetworkResults {
   pauses: { routed: number[]; plain: number[] }
   /** Idle TCP connections that have not survived a migration. */
   ended: number
+  /** Pings that a migrating guest has answered twice. */
+  duplicates: number
   /** Samples with two open gates. */
   overlaps: number
   /** Pings, by what happened meanwhile. */
@@ -33,6 +35,7 @@ export function networkFigures({
   loadedMB,
   overlaps,
   ended,
+  duplicates,
   lost,
   load,
   pauses,
@@ -60,9 +63,9 @@ export function networkFigures({
       'pause',
       'Added pause of a live migration',
       routed - plain,
-      200,
+      150,
       'ms',
-      `gap in pings, median of ${pauses.routed.length}: ${routed} ms with a group behind a router, ${plain} ms bridged without one`,
+      `gap in pings, median of ${pauses.routed.length}: ${routed} ms with a group behind a router, ${plain} ms bridged without one; ${duplicates} duplicates`,
     ),
     atMost(
       'ended',

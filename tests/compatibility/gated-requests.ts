@@ -83,7 +83,10 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch('/security-groups/old-web', { rules: [{ direction: 'inbound', action: 'deny' }] }),
     patch('/security-groups/old-web', { rules: [{ direction: 'inbound', protocol: 'vrrp' }] }),
     patch(`/vms/old-app/nics/${nic?.id}`, { addresses: ['10.244.1.0/24'] }),
-    { ...patch('/routers/old-edge', { floatingIps: [{ address: '203.0.113.99', targetAddress: '10.244.1.1' }] }), onlyRefused: true },
+    {
+      ...patch('/routers/old-edge', { floatingIps: [{ address: '203.0.113.99', targetAddress: '10.244.1.1' }] }),
+      onlyRefused: true,
+    },
     post('/networks', { name: 'plain', config: { type: 'layer2' } }),
     { ...patch('/vpns/old-office', { peers: [{ ...site, endpoint: 'branch.invalid:51820' }] }), onlyRefused: true },
     patch('/vpns/old-office', { peers: [{ ...site, presharedKey: Buffer.alloc(32, 8).toString('base64') }] }),

@@ -1809,6 +1809,8 @@ export type FloatingIp = {
   id: string
   address: string
   vmId: string | null
+  /** instead of `vmId`: an address that adapters declare, such as a virtual address of keepalived */
+  targetAddress?: string | undefined
 }
 
 export type Folder = {
@@ -3339,6 +3341,13 @@ export type LastUpdate = {
   reason: string | null
 }
 
+export type Layer2Config = {
+  type: 'layer2'
+  description: string
+  /** cannot be changed */
+  mtu: number
+}
+
 export type LdapSettings = {
   enabled: boolean
   /** Users are found by sAMAccountName and userPrincipalName, or by uid */
@@ -3823,7 +3832,7 @@ export type NetworkBoot = {
   state: PxeState
 }
 
-export type NetworkConfig = BridgedConfig | NatConfig | OverlayConfig
+export type NetworkConfig = BridgedConfig | NatConfig | OverlayConfig | Layer2Config
 
 export type NetworkCreate = {
   name: string
@@ -3877,6 +3886,11 @@ export type NetworkCreate = {
     /** the TFTP server that has `bootFile` */
     bootServer?: string | undefined
     /** 1342 when absent; cannot be changed */
+    mtu?: number | undefined
+  } | {
+    type: 'layer2'
+    description?: string | undefined
+    /** cannot be changed */
     mtu?: number | undefined
   }
 }
@@ -3951,6 +3965,11 @@ export type NetworkUpdate = {
     /** the TFTP server that has `bootFile` */
     bootServer?: string | undefined
     /** 1342 when absent; cannot be changed */
+    mtu?: number | undefined
+  } | {
+    type: 'layer2'
+    description?: string | undefined
+    /** cannot be changed */
     mtu?: number | undefined
   } | undefined
 }
@@ -5166,6 +5185,8 @@ export type Router = {
     /** the host that carries the traffic of the uplink */
     activeHostId: string | null
     backends: LoadBalancerBackend[]
+    /** absent when there are none */
+    virtualAddresses?: RouterVirtualAddress[] | undefined
   }
   createdAt: string
   updatedAt: string
@@ -5198,6 +5219,8 @@ export type RouterCreate = {
     id?: string | undefined
     address: string
     vmId?: string | null | undefined
+    /** instead of `vmId`: an address that adapters declare, such as a virtual address of keepalived */
+    targetAddress?: string | undefined
   }> | undefined
   portForwards?: Array<{
     /** Resource identifier (UUID) */
@@ -5258,6 +5281,8 @@ export type RouterUpdate = {
     id?: string | undefined
     address: string
     vmId?: string | null | undefined
+    /** instead of `vmId`: an address that adapters declare, such as a virtual address of keepalived */
+    targetAddress?: string | undefined
   }> | undefined
   portForwards?: Array<{
     /** Resource identifier (UUID) */
@@ -5315,6 +5340,13 @@ export type RouterUplink = {
     /** in the same subnet, or link-local */
     gateway: string
   } | undefined
+}
+
+export type RouterVirtualAddress = {
+  address: string
+  vmIds: string[]
+  /** null until one of the VMs announces it */
+  activeVmId: string | null
 }
 
 export type S3BackupAccess = {

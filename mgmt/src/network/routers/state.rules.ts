@@ -37,7 +37,9 @@ function targetProblems({ networks, floatingIps, portForwards, routes }: Planned
   return [
     ...floatingIps.filter(each => isLost(each) && each.vmId !== null).map(each => `floating IP ${each.address}`),
     ...portForwards.filter(isLost).map(each => `forward of ${each.protocol.toUpperCase()} port ${rangeText(each)}`),
-    ...routes.filter(each => isLost(each) && !virtualAddressIn(networks, each.nextHop)).map(({ destination }) => `route to ${destination}`),
+    ...routes
+      .filter(each => isLost(each) && !virtualAddressIn(networks, each.nextHop))
+      .map(({ destination }) => `route to ${destination}`),
   ].map(what => `The ${what} leads to a VM that is no longer in the router's networks. Edit or delete it.`)
 }
 

@@ -61,6 +61,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     pages: [
       'networks',
       'overlay-networks',
+      'layer-2-overlays',
       'routers',
       'load-balancers',
       'vpn',
