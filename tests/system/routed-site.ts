@@ -90,7 +90,8 @@ export function routedSite(hosts: ThreeHosts, { isStandalone = false, mtu = GUES
     pings: async (name: string, target: string) =>
       (await inGuest(name, `ping -c 1 -W 2 ${target}`)).includes('1 packets received'),
     /** What a port says to a guest. */
-    dial: (name: string, address: string, port: number) => inGuest(name, `nc -w 2 ${address} ${port} </dev/null 2>&-`),
+    dial: (name: string, address: string, port: number) =>
+      inGuest(name, `nc -w 2 ${address} ${port} </dev/null 2>/dev/null`),
     dialFromOutside: (address: string, port: number) => outside(`cat </dev/tcp/${address}/${port}`),
     getFromOutside: (address: string, port: number, path: string) => outside(httpGet(address, port, path)),
     /** Has `app` serve some hundred packets, and waits until they have arrived outside. */

@@ -41,7 +41,9 @@ export function layer2Stage(hosts: ContainerHosts, site: RoutedSite): void {
     await site.inGuest('app', `printf '${DHCP_SERVER.join('\\n')}\\n' >/tmp/dhcp.conf; touch /tmp/leases`)
     await site.inGuest('app', `ip address add ${LAN.app}/24 dev eth1; udhcpd /tmp/dhcp.conf`)
     await site.inGuest('web', `ip link set eth1 address ${NESTED_MAC}`)
-    await eventually(() => site.inGuest('web', 'udhcpc -i eth1 -s /dhcp.sh -n -q')).toContain(`ADDRESS ${LAN.web}`)
+    await eventually(() => site.inGuest('web', 'udhcpc -i eth1 -s /dhcp.sh -n -q')).toContain(
+      `lease of ${LAN.web} obtained`,
+    )
     await eventually(() => site.dial('app', LAN.web, 22)).toBe('web')
     for (const host of hosts.all)
       await eventually(async () => (await host.sh(southboundRows('FDB'))).output).toContain(NESTED_MAC)

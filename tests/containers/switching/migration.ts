@@ -4,6 +4,7 @@ import { HOST_NAME } from '../../system/context.ts'
 import { APP, eventually, LONG, OUTSIDE, type RoutedSite, WEB } from '../../system/routed-site.ts'
 import { BRAVO, BUSY_MS } from '../../system/three-hosts.ts'
 import type { ContainerHosts } from '../lab/container-hosts.ts'
+import { tolerate } from '../lab/health.ts'
 import { connectGuests, LAN, southboundRows, TAGGED } from './layer2.ts'
 
 const RULES = [
@@ -12,6 +13,7 @@ const RULES = [
   { direction: 'inbound', protocol: 'tcp', ports: 7000 },
 ]
 const ARRIVAL_FLOWS = 'ovs-ofctl --no-names dump-flows br-int | grep -c priority=65535,reg10=0/0x8000000'
+const ARRIVED = 'ovs-ofctl --no-names dump-flows br-int table=240 | grep -c cookie'
 const DOUBLE_BINDINGS = `${southboundRows('Port_Binding', ['additional_chassis', '!=', ['set', []]])} | grep -c logical_port`
 const BRIDGED = { app: '192.168.60.1', web: '192.168.60.2' }
 
@@ -55,6 +57,7 @@ export function migrationStage(hosts: ContainerHosts, site: RoutedSite): void {
     for (const address of [WEB, LAN.web, TAGGED.web]) await eventually(() => site.dial('app', address, 22)).toBe('')
     const { taskId } = await beginMigration(BRAVO.name)
     await expectReachable()
+    tolerate(/canceled by client|migration successfully aborted/)
     await hosts.api.post(`/api/v1/tasks/${taskId}/actions/cancel`)
     expect((await taskEnd(hosts.api, taskId, BUSY_MS)).status).toBe('cancelled')
     await expectOneBinding()
@@ -67,15 +70,16 @@ export function migrationStage(hosts: ContainerHosts, site: RoutedSite): void {
     // The uplink is on the source host of the first migration, and on the target host of the second.
     for (const host of [BRAVO.name, HOST_NAME]) {
       const task = await beginMigration(host)
-      const ping = `echo $$ >/run/ping.pid; exec ping -D -n -i 0.05 -w 600 ${OUTSIDE.floating}`
+      const ping = `echo $$ >/run/ping.pid; exec ping -n -i 0.05 -w 600 ${OUTSIDE.floating}`
       const pinging = hosts.first.sh(ping, 2 * BUSY_MS)
       await expectReachable()
+      // Nothing has been sent in the name of the guest on its target host.
+      expect(await onAllHosts(ARRIVED)).toEqual([0, 0])
       await setBandwidth(0)
       await taskDone(hosts.api, task, BUSY_MS)
       await expectOneBinding()
       await site.context.run('kill -INT $(cat /run/ping.pid)')
       const { output } = await pinging
-      console.log(output.slice(-200)) // DEBUG
       expect(output).toMatch(/ [1-9]\d+ received/)
       expect(output.match(/.*DUP!/g)).toBeNull()
       await eventually(ticks).toBeGreaterThan(await ticks())

@@ -5,6 +5,7 @@ import { newId } from '../../core/lib/id.ts'
 import type { ChangeExecutor, ChangePort } from '../../host/changes/change.port.ts'
 import type { Change } from '../../host/changes/change.schema.ts'
 import type { HostPort, HostStatePort } from '../../host/overview/host.port.ts'
+import { hasSubnet } from '../type.rules.ts'
 import { allHosts, type OwnHosts } from './all-hosts.ts'
 import { diagnose } from './diagnosis.rules.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
@@ -108,7 +109,7 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
         uplinkInUse(value.config, config, guests) ?? lastPathInUse(ofHosts(value.config, hosts.ids()), config, states)
       if (inUse !== undefined) throw new ApiError('in_use', inUse)
       const guestSubnets = guests.flatMap(({ name, config: guest }) =>
-        guest.type === 'bridged' ? [] : [{ name, subnet: guest.subnet }],
+        hasSubnet(guest) ? [{ name, subnet: guest.subnet }] : [],
       )
       const issues = configIssues(config, { before: value.config, hosts: states, guestSubnets })
       if (issues.length > 0) throw invalid(issues.map(({ path, message }) => ({ path: `config.${path}`, message })))

@@ -123,6 +123,12 @@ const addressSetRows = ({ id, addresses }: PolicyGroup): Row[] =>
     columns: { name: addressSetOf(id, version), addresses: addresses.filter(each => versionOf(each) === version) },
   }))
 
+/**
+ * The guest may run on its other host. So its packets also go to the physical network, and OVN must not announce its MAC
+ * address there, which would draw its traffic to this host.
+ */
+const WHILE_MIGRATING = { pkt_clone_type: 'mc_unknown', disable_garp_rarp: 'true' }
+
 /** Everything but this host's filtered adapters is behind the `localnet` port, which OVN patches to the bridge. */
 function segmentRows({ id, bridge, vlan, ports }: Segment): Row[] {
   const port = (name: string, columns: Row['columns']): Row => ({
@@ -146,8 +152,7 @@ function segmentRows({ id, bridge, vlan, ports }: Segment): Row[] {
         addresses: [mac],
         port_security: [[mac, ...addresses].join(' ')],
         dhcpv4_options: [],
-        // A migrating guest may run on its other host, which is behind the `localnet` port.
-        options: { map: targetHostId === undefined ? {} : { pkt_clone_type: 'mc_unknown' } },
+        options: { map: targetHostId === undefined ? {} : WHILE_MIGRATING },
       }),
     ),
   ]
