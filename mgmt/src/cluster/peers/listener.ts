@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 import { CALLER_HEADER, type ForwardedBy, markForwarded } from '../../core/http/forwarded.ts'
 import { limitConnections, markAuthenticated } from '../../core/http/limits.ts'
+import { passUpgrade } from '../../core/http/upgrades.ts'
 import { pemBlocks } from '../../core/lib/pem.parse.ts'
 import type { PeerStream } from '../cluster.port.ts'
 import type { Members } from '../membership/members.ts'
@@ -130,7 +131,7 @@ export async function listenForMembers(
     const hostId = connections.get(socket as TLSSocket)?.hostId
     if (request.headers.upgrade === STREAM && hostId !== undefined)
       return streams(acceptStream(socket, head), { hostId, path: request.url ?? '' })
-    whenReady(() => upgrades.emit('upgrade', request, socket, head))
+    whenReady(() => passUpgrade(upgrades, request, socket as TLSSocket, head))
   })
 
   await new Promise<void>((resolve, reject) => {

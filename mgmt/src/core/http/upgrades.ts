@@ -17,22 +17,29 @@ function isBusy(request: IncomingMessage, socket: Socket): boolean {
   }
 }
 
-/**
- * Gives `@fastify/websocket` the upgrade requests of `server`; the returned server never listens. An upgrade during an
- * earlier response is cut off here: the plugin would log it with a stack trace and leave the connection open.
- */
+/** An upgrade during an earlier response is cut off: the plugin would log it with a stack trace and leave the connection open. */
+export function passUpgrade(
+  upgrades: Pick<Server, 'emit'>,
+  request: IncomingMessage,
+  socket: Socket,
+  head: Buffer,
+): void {
+  // Node removes its error listener before it emits `upgrade`.
+  socket.on('error', () => undefined)
+  const pass = (pollsLeft: number) => {
+    if (socket.destroyed) return
+    if (!isBusy(request, socket)) upgrades.emit('upgrade', request, socket, head)
+    else if (pollsLeft > 0) setTimeout(pass, POLL_MS, pollsLeft - 1)
+    else socket.destroy()
+  }
+  pass(FINISH_POLLS)
+}
+
+/** Gives `@fastify/websocket` the upgrade requests of `server`; the returned server never listens. */
 export function webSocketUpgrades(server: Server): Server {
   const upgrades = createServer()
-  server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-    // Node removes its error listener before it emits `upgrade`.
-    socket.on('error', () => undefined)
-    const pass = (pollsLeft: number) => {
-      if (socket.destroyed) return
-      if (!isBusy(request, socket)) upgrades.emit('upgrade', request, socket, head)
-      else if (pollsLeft > 0) setTimeout(pass, POLL_MS, pollsLeft - 1)
-      else socket.destroy()
-    }
-    pass(FINISH_POLLS)
-  })
+  server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) =>
+    passUpgrade(upgrades, request, socket, head),
+  )
   return upgrades
 }
