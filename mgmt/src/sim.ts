@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { memberStore } from './cluster/membership/member.store.ts'
 import type { Config } from './config.ts'
 import type { Core } from './core/api/ports.ts'
 import type { ApiEvent } from './core/events/event.schema.ts'
@@ -120,6 +121,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
     volumeGroups,
     hostName,
     hosts: simHosts,
+    members: memberStore(store).list,
   })
 
   /** Network adapters of running VMs, for the simulated DHCP. */

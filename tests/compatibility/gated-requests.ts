@@ -115,6 +115,7 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
       put('/hosts/alpha/kernel', { config: { arguments: ['nomodeset'] } }),
       put('/hosts/alpha/interface-tuning', { config: { interfaces: [] } }),
       post('/import-waves', { name: 'wave', vmwareSourceId: '00000000-0000-7000-8000-000000000000', vms: ['web'] }),
+      post('/pools', { name: 'mirror', source: { type: 'ceph', disks: ['a', 'b', 'c', 'd'], copies: 4 } }),
       post('/vmware-sources', {
         name: 'vc',
         address: 'vc.invalid',

@@ -37,6 +37,8 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
       store: core.store,
       log: core.log,
       workers: core.workers,
+      roles: core.roles,
+      level: core.level,
       extensions: () => ports.extensions,
       addresses,
       peers,

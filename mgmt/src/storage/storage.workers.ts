@@ -16,6 +16,7 @@ const UPKEEP_MS = 30_000
 const HOUR_MS = 3_600_000
 /** How long startup waits for the recovery of pools other than the host's own. */
 const OTHER_POOLS_MS = 20_000
+const SIDES_MS = 2_000
 const DOWNLOADS_MS = 5_000
 
 interface Parts {
@@ -92,6 +93,19 @@ export function storageWorkers(context: StorageContext, parts: Parts) {
         retryMs: UPKEEP_MS,
         mayHang: true,
         run: () => parts.poolTypes.ceph?.reconcile?.(),
+      })
+      workers.add('ceph-sides', {
+        title: 'Watching both sides of Ceph pools with a witness',
+        everyMs: UPKEEP_MS,
+        on: ['pools'],
+        atOnce: true,
+        maxRetryMs: SIDES_MS,
+        mayHang: true,
+        when: () => pools.ids().length > 1,
+        async run({ again }) {
+          const watched = await together(pools.ids().map(async id => await parts.poolTypes.ceph?.watch?.(id)))
+          if (watched.includes(true)) again(SIDES_MS)
+        },
       })
       workers.recover('image-firmware', {
         title: 'Detecting the boot firmware of images',

@@ -1064,6 +1064,7 @@ export type CephCluster = {
   health: 'good' | 'warning' | 'critical'
   problems: CephProblem[]
   copies: number
+  tolerates?: CephTolerance | undefined
   /** share of the data that is fully replicated and correctly placed */
   completePercent: number
   disks: CephClusterDisk[]
@@ -1137,7 +1138,7 @@ export type CephSource = {
     hostId: string
     disks: string[]
   }> | undefined
-  /** number of copies of all data; by default 3, or the number of disks if there are fewer */
+  /** number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones */
   copies?: number | undefined
   failureDomain?: FailureDomain | undefined
   /** addresses of the monitors of an existing cluster, instead of disks */
@@ -1158,7 +1159,7 @@ export type CephSourceInput = {
     hostId: string
     disks: string[]
   }> | undefined
-  /** number of copies of all data; by default 3, or the number of disks if there are fewer */
+  /** number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones */
   copies?: number | undefined
   failureDomain?: FailureDomain | undefined
   /** addresses of the monitors of an existing cluster, instead of disks */
@@ -1168,6 +1169,9 @@ export type CephSourceInput = {
   /** replicated pool of an existing cluster */
   pool?: string | undefined
 }
+
+/** the largest part of a healthy pool that can fail while VMs keep writing */
+export type CephTolerance = 'none' | 'disk' | 'host' | 'zone'
 
 export type Certificate = {
   /** Empty for a certificate that has names only */

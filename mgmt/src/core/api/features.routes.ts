@@ -65,6 +65,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'backup-passphrase-change': 3,
   'backup-salvage': 1,
   'backup-verification-status': 3,
+  'ceph-witness': 3,
   'declared-subnets': 3,
   'host-health': 1,
   'host-self-test': 1,

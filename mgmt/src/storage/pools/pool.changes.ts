@@ -139,6 +139,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
   const announce = (input: PoolCreate): Promise<StoredPool> => {
     const { name, description, source } = input
     refuseMismatch(source, input.passphrase, input.unlockAutomatically)
+    if (source.type === 'ceph' && source.copies === 4) core.level.check(3, 'A pool with four copies')
     const otherIds = source.type === 'ceph' ? (source.otherHosts ?? []).map(({ hostId }) => hostId) : []
     const witnessId = [core.hostId, ...otherIds].find(core.roles.isWitness)
     if (witnessId !== undefined) throw refusedOnWitness(peers?.hostName(witnessId))

@@ -86,7 +86,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
   const usedHere = async () => (core.roles.isWitness(core.hostId) ? [] : await records.pools.list())
   /** Pools on managed Ceph clusters, as opposed to external ones. */
   const managed = async () =>
-    (await usedHere()).flatMap(pool => {
+    (await records.pools.list()).flatMap(pool => {
       const { source, type } = sourceOf(types, pool)
       const isOwn = source !== undefined && !('monitors' in source && source.monitors !== undefined)
       return isOwn && type?.cluster !== undefined && pool.phase === 'ready' ? [{ pool, source, type }] : []
@@ -108,6 +108,8 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
 
     async copies() {
       const found = (await managed()).map(async ({ pool, source, type }) => {
+        // A witness matters only to a pool that it runs a monitor for.
+        if (core.roles.isWitness(core.hostId) && !(await type.whyNeeded?.(pool, source))) return {}
         const problem = `The status of the pool "${pool.name}" is unknown: it is not responding.`
         const state = await type.cluster?.(pool, source).catch(() => null)
         if (state === undefined) return { obstacle: undefined, warning: undefined }
@@ -126,6 +128,7 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
     },
 
     async raiseCopies(id, copies, requestor) {
+      if (copies === 4) core.level.check(3, 'A pool with four copies')
       const pool = await open(id)
       const { name, type, record, source } = pool
       refuseCopies(name, await type.cluster(record, source), copies)

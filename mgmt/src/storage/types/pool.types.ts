@@ -87,6 +87,8 @@ export interface PoolType<Source> {
   setPlannedDowntime?(pool: PoolRef, isAbsent: boolean): Promise<void>
   /** Completes on this host what was started on another; called regularly. */
   reconcile?(): Promise<void>
+  /** Reacts to the loss of one side of a pool. Called every few seconds, for as long as it resolves with true. */
+  watch?(poolId: string): Promise<boolean>
   /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */
   raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
   /** Removes a disk by its number, when all data is safe without it. Returns the new source of the pool. */
@@ -114,7 +116,8 @@ export interface PoolType<Source> {
 export type PoolTypes = { [Type in PoolSource['type']]?: PoolType<Extract<PoolSource, { type: Type }>> }
 
 /** The parts of the host that types of pools use. */
-export interface PoolTypeOptions extends Partial<RegistrationPort> {
+export interface PoolTypeOptions extends Partial<RegistrationPort>, Pick<Core, 'roles'> {
+  level: Pick<Core['level'], 'current'>
   hostId: string
   store: Store
   log: Pick<Core['log'], 'warn'>

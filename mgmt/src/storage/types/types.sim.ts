@@ -18,6 +18,13 @@ export interface SimTypesOptions extends Pick<SimTypeOptions<unknown>, 'root' | 
   hostName: string
   /** The hosts of this simulation. One that was switched off does not respond. */
   hosts(): Promise<SimPoolHost[]>
+  members(): Promise<SimMember[]>
+}
+
+export interface SimMember {
+  id: string
+  isWitness?: boolean | undefined
+  zone?: string | undefined
 }
 
 export interface SimPoolHost {
@@ -27,13 +34,20 @@ export interface SimPoolHost {
 }
 
 /** Every type of pool, simulated. One line per type, as in `pool.types.ts`. */
-export function simPoolTypes({ disks, volumeGroups, hostName, hosts, ...options }: SimTypesOptions): PoolTypes {
+export function simPoolTypes({
+  disks,
+  volumeGroups,
+  hostName,
+  hosts,
+  members,
+  ...options
+}: SimTypesOptions): PoolTypes {
   const encryption = {
     driver: createSimEncryption(disks, join(options.root, 'headers.json')),
     keys: hostKeysIn(join(options.root, 'keys')),
   }
   return {
-    ceph: createSimCephType(disks, options, hosts),
+    ceph: createSimCephType(disks, options, hosts, members),
     disk: withEncryption(createSimDiskType(disks, options), encryption),
     'lvm-thin': withEncryption(createSimLvmThinType(disks, volumeGroups, options), encryption),
     nfs: createSimNfsType(hostName, options),

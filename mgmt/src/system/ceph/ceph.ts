@@ -156,6 +156,8 @@ export interface OsdUse {
   id: number
   /** The host in the cluster's map. */
   host: string | undefined
+  /** The zone of that host in the map. */
+  zone?: string | undefined
   isUp: boolean
   /** It has, or receives, data. */
   isIn: boolean
@@ -186,6 +188,8 @@ export const osdsByMonitors = async (at: Administration): Promise<OsdUse[]> =>
 
 export function osdsIn(reply: unknown): OsdUse[] {
   const { nodes } = Use.parse(reply)
+  const parentOf = (type: string, id: number | undefined) =>
+    nodes.find(node => node.type === type && node.children?.some(child => child === id))
   return nodes
     .filter(({ type }) => type === 'osd')
     .map(({ id, status: current, reweight = 0, kb, kb_used, crush_weight }) => ({
@@ -195,7 +199,8 @@ export function osdsIn(reply: unknown): OsdUse[] {
       sizeBytes: kb * 1024,
       usedBytes: kb_used * 1024,
       weightBytes: crush_weight * 1024 ** 4,
-      host: nodes.find(node => node.type === 'host' && node.children?.includes(id))?.name,
+      host: parentOf('host', id)?.name,
+      zone: parentOf('zone', parentOf('host', id)?.id)?.name,
     }))
 }
 

@@ -7,6 +7,7 @@ import { nameOfHost } from './ceph.rules.ts'
  * hosts are not affected.
  */
 export async function setPlannedDowntime(hostId: string, isAbsent: boolean): Promise<void> {
+  if (!(await daemons.daemonsHere()).some(each => each.startsWith('osd.'))) return
   const prefix = isAbsent ? 'osd set-group' : 'osd unset-group'
   await ceph.command({ configFile: daemons.CONFIG }, { prefix, flags: 'noout', who: [nameOfHost(hostId)] })
 }

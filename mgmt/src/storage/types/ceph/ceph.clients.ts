@@ -1,13 +1,39 @@
+import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import * as daemons from '../../../system/ceph/daemons.ts'
+import { isErasureCoded } from '../../../system/ceph/df.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
-import { clientSettings } from './ceph.rules.ts'
+import { explainAccess } from './ceph.images.ts'
+import { clientSettings, erasureCoded } from './ceph.rules.ts'
 import type { CephAccess, CephStore } from './ceph.store.ts'
 import { keyring } from './config.rules.ts'
 
-export async function writeClient(id: string, { monitors, user, key }: CephAccess): Promise<void> {
+async function writeClient(id: string, { monitors, user, key }: CephAccess): Promise<void> {
   const keys = keyring([{ name: `client.${user}`, key }])
   await daemons.writeClient(id, clientSettings({ monitors }, daemons.clientKeyring(id)), keys)
+}
+
+/** For pools that this host does not use, or not yet. */
+export const asUser = async (access: CephAccess, work: (at: rbd.RbdPool) => Promise<void>) => {
+  const id = `check-${randomUUID()}`
+  try {
+    await writeClient(id, access)
+    await work({ configFile: daemons.clientConfig(id), user: access.user, pool: access.pool })
+  } catch (error) {
+    throw explainAccess(error)
+  } finally {
+    await daemons.removeClient(id)
+  }
+}
+
+/** Tries the operations that a pool needs. */
+export const tryImages = async (at: rbd.RbdPool) => {
+  const image = `check-${randomUUID()}`
+  await rbd.createImage(at, image, 1024 ** 2).catch(async error => {
+    const isCoded = !rbd.isSilent(error) && (await isErasureCoded(at).catch(() => false))
+    throw isCoded ? erasureCoded(at.pool, error) : error
+  })
+  await rbd.removeImage(at, image)
 }
 
 /** The configuration and keyrings that Ceph clients on this host use. */

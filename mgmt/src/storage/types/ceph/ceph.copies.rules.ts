@@ -4,7 +4,7 @@ import type { CephCluster } from './cluster.schema.ts'
 /** Health checks that forbid taking another host with disks down. */
 const SERIOUS = new Set([
   ...['PG_DEGRADED', 'PG_AVAILABILITY', 'PG_DAMAGED', 'OBJECT_UNFOUND', 'PG_BACKFILL_FULL'],
-  ...['OSD_DOWN', 'OSD_HOST_DOWN', 'OSD_FULL', 'POOL_FULL', 'MON_DOWN'],
+  ...['OSD_DOWN', 'OSD_HOST_DOWN', 'OSD_FULL', 'POOL_FULL', 'MON_DOWN', 'NO_MONITOR_QUORUM'],
 ])
 
 /** Why a host with disks of the pool must not go down now; undefined when all data has all of its copies. */
@@ -32,10 +32,10 @@ export function refuseCopies(name: string, cluster: CephCluster, wanted: number)
   if (incomplete !== undefined) throw new ApiError('illegal_state', `${incomplete} Try again when it is healthy.`)
 }
 
-/** The effect on VMs when a single host is off: each copy is on another host only if there are three. */
-export function outageWarning(name: string, { disks }: CephCluster): string | undefined {
+/** The effect on VMs when a single host is off. */
+export function outageWarning(name: string, { disks, tolerates }: CephCluster): string | undefined {
   const hosts = new Set(disks.map(({ hostId }) => hostId)).size
-  if (disks.length === 0 || hosts > 2) return undefined
+  if (disks.length === 0 || hosts > 2 || tolerates === 'host') return undefined
   const where = hosts === 1 ? 'one host' : 'two hosts'
   return `VMs with disks in the pool "${name}" may stall while a host reboots, because the pool is on only ${where}.`
 }

@@ -15,7 +15,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   ],
   OSD_FLAGS: [
     'The disks of a host are temporarily offline.',
-    'No action is needed: if the host does not return after its reboot, Ceph rebuilds the copies on other disks.',
+    'They come back online when the host has rebooted, and reaches the other hosts.',
   ],
   PG_DEGRADED: ['Some data has fewer copies than configured.', COPIES],
   PG_AVAILABILITY: [
@@ -58,10 +58,25 @@ const WORDS: Readonly<Record<string, Words>> = {
 /** Ceph does not check this itself. */
 export const UNSPREAD: CephProblem = {
   code: 'COPIES_ON_ONE_HOST',
-  problem: 'All copies of some data may be on the same host.',
+  problem: 'All copies of some data may be on the same host, or in the same zone.',
   advice:
-    'This is corrected automatically once the pool is healthy and each host has space for its copies. If it persists, add disks to the smaller host.',
+    'This is corrected automatically once the pool is healthy and each host has space for its copies. If it persists, add disks to the smaller host or zone.',
   severity: 'warning',
+}
+
+export const NO_WITNESS: CephProblem = {
+  code: 'NO_WITNESS_MONITOR',
+  problem: 'The witness has no monitor for this pool yet.',
+  advice:
+    'It gets one within minutes. If it does not, check that it is online, and that the Ceph ports are open to it.',
+  severity: 'warning',
+}
+
+export const NO_QUORUM: CephProblem = {
+  code: 'NO_MONITOR_QUORUM',
+  problem: 'The monitors have no quorum: all VMs in the pool stall.',
+  advice: 'Start one of the missing hosts. If they are permanently lost, remove them under "Hosts" below.',
+  severity: 'critical',
 }
 
 /** Not useful for users, or reported better elsewhere. */

@@ -1,13 +1,17 @@
 import { z } from 'zod'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
+import { monitorsWithoutQuorum, readMonitorView, tiebreakerCommands } from '../../../system/ceph/quorum.ts'
 import { readText } from '../../../system/files/files.ts'
 import type { PoolRef } from '../pool.types.ts'
 import { type NewCluster, writeHostSettings } from './ceph.cluster.ts'
+import { memberNamed, type Topology } from './ceph.members.ts'
 import { poll } from './ceph.poll.ts'
-import { isSpareMonitor, nameOfHost, wantsMonitor } from './ceph.rules.ts'
+import { nameOfHost } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { addressIn, keyring, monitorsIn, withAddress, withMonitors } from './config.rules.ts'
+import { sidesOf, spareMonitor, wantedMonitors } from './monitors.rules.ts'
+import { hostsOf } from './placement.rules.ts'
 import { spreadCopies } from './placement.ts'
 
 /** Additional hosts of a Ceph cluster: each runs OSDs on its own disks, and some run monitors. */
@@ -56,6 +60,7 @@ export async function moveHost(hostId: string, address: string, { monitors }: Ow
   await daemons.restartAll()
 }
 
+const ASKS_MS = 20_000
 const JOINS_MS = 2 * 60_000
 
 /**
@@ -64,39 +69,78 @@ const JOINS_MS = 2 * 60_000
 async function untilMonitor(name: string): Promise<void> {
   // The cluster does not respond during the monitor election.
   const known = async () => (await ceph.monitorMap(administration).catch(() => undefined))?.monitors ?? []
-  await poll(async () => (await known()).includes(name), JOINS_MS)
+  const hasJoined = async () => (await known()).includes(name)
+  if (await poll(hasJoined, ASKS_MS)) return
+  // The request to join can go unanswered for good when an earlier monitor had the same address.
+  const [address, probed] = [await localAddress(), await monitorsWithoutQuorum(name).catch(() => undefined)]
+  if (address !== undefined && probed?.includes(name) === false)
+    await ceph.command(administration, {
+      prefix: 'mon add',
+      name,
+      addr: address.includes(':') ? `[${address}]` : address,
+    })
+  await poll(hasJoined, JOINS_MS)
 }
 
 const Key = z.array(z.object({ key: z.string() })).min(1)
 
-/**
- * Adds a monitor and a manager to this host where the cluster needs more of them, or removes its monitor. Resolves with
- * the names of the hosts that have disks.
- */
-export async function reconcileMonitor(hostId: string, { own }: OwnAccess): Promise<string[]> {
-  const name = nameOfHost(hostId)
-  const osds = await ceph.osdsByMonitors(administration)
-  const hosts = [...new Set(osds.flatMap(({ host }) => host ?? []))].sort()
-  const { monitors } = await ceph.monitorMap(administration)
-  if (isSpareMonitor(name, hosts, monitors)) {
-    await ceph.command(administration, { prefix: 'mon remove', name })
-    await daemons.removeDaemon(`mon.${name}`)
-  }
-  const up = osds.flatMap(({ host, isUp }) => (isUp && host !== undefined ? host : []))
-  if (!wantsMonitor(name, hosts, monitors, up)) return hosts
+async function addManager(name: string): Promise<void> {
   const caps = ['mon', 'allow profile mgr', 'osd', 'allow *', 'mds', 'allow *']
   const made = await ceph.command(administration, { prefix: 'auth get-or-create', entity: `mgr.${name}`, caps })
   const [manager] = Key.parse(made)
   await daemons.makeManager(name, keyring([{ name: `mgr.${name}`, key: manager?.key ?? '' }]))
+  await daemons.startDaemon(`mgr.${name}`)
+}
+
+async function addMonitor(name: string, { own }: OwnAccess): Promise<void> {
   const map = await ceph.saveMonitorMap(administration)
   const keys = keyring([{ name: 'mon.', key: own.monitorKey, capabilities: { mon: 'allow *' } }])
   // One whose creation was interrupted never joins.
   await daemons.removeDaemon(`mon.${name}`)
   await daemons.makeMonitor(name, map, keys)
   await daemons.startDaemon(`mon.${name}`)
-  await daemons.startDaemon(`mgr.${name}`)
   await untilMonitor(name)
-  return hosts
+}
+
+/**
+ * Adds a monitor to this host where the cluster needs one, or removes it. A witness gets its monitor first, because it
+ * may be unable to. Resolves with the sides that need a witness, if the hosts have one.
+ */
+export async function reconcileMonitor(
+  hostId: string,
+  access: OwnAccess,
+  topology: Topology,
+): Promise<string[][] | undefined> {
+  const [name, witnesses] = [nameOfHost(hostId), topology.witnesses()]
+  const view = await readMonitorView(administration)
+  const { osds, monitors, quorum } = view
+  const tiebreaker = witnesses.find(each => monitors.includes(each))
+  const isWitness = witnesses.includes(name)
+  const wanted = wantedMonitors(osds, monitors, tiebreaker ?? (isWitness ? name : undefined))
+  const isGone = (each: string) => ![...quorum, ...hostsOf(osds)].includes(each) && !memberNamed(topology, each)
+  const changes = [
+    ...tiebreakerCommands(view, tiebreaker),
+    ...monitors.filter(isGone).map(each => ({ prefix: 'mon remove', name: each })),
+  ]
+  if (changes.length > 0) await ceph.commands(administration, changes)
+  if (spareMonitor(wanted, view) === name) {
+    await ceph.command(administration, { prefix: 'mon remove', name })
+    await daemons.removeDaemon(`mon.${name}`)
+  } else if (wanted.includes(name) && !monitors.includes(name)) {
+    if (!isWitness) await addManager(name)
+    await addMonitor(name, access)
+  } else if (!monitors.includes(name) && (await daemons.daemonsHere()).includes(`mon.${name}`)) {
+    // Another host has continued with its monitor alone.
+    await daemons.removeDaemon(`mon.${name}`)
+  }
+  return witnesses.length > 0 ? sidesOf(osds) : undefined
+}
+
+/** Whether the witness and both sides have their monitors. */
+export async function hasTiebreaker(topology: Topology): Promise<boolean> {
+  const { osds, monitors, quorum, disallowedLeaders } = await readMonitorView(administration)
+  const witness = topology.witnesses().find(name => disallowedLeaders.includes(name))
+  return witness !== undefined && wantedMonitors(osds, monitors, witness).every(name => quorum.includes(name))
 }
 
 /**
@@ -114,8 +158,14 @@ export async function leaveHost(hostId: string, note: (monitors: string[]) => Pr
 }
 
 /** Completes `joinHost`, once an OSD of this host is up. */
-export async function completeJoin(hostId: string, access: OwnAccess, copies: number): Promise<void> {
-  await spreadCopies(copies, (await reconcileMonitor(hostId, access)).length)
+export async function completeJoin(
+  hostId: string,
+  access: OwnAccess,
+  copies: number,
+  topology: Topology,
+): Promise<void> {
+  await spreadCopies(copies, topology.withZones(await ceph.osdsByMonitors(administration)))
+  await reconcileMonitor(hostId, access, topology)
   await daemons.noteJoined()
 }
 

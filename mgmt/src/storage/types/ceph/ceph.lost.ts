@@ -5,8 +5,8 @@ import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolPeers } from '../../pools/pool.peers.ts'
 import type { PoolTask } from '../pool.types.ts'
 import { isOnlyMissing, isUndecided } from './ceph.lost.rules.ts'
+import type { Members } from './ceph.members.ts'
 import { nameOfHost } from './ceph.rules.ts'
-import type { Members } from './ceph.state.ts'
 import type { CephHostRemoval } from './cluster.schema.ts'
 import { spreadCopies } from './placement.ts'
 
@@ -23,7 +23,7 @@ export interface LostHost {
   label: string
   copies: number
   acceptLoss: boolean
-  /** Timeout for commands, which hang without monitor quorum. */
+  /** Restores the quorum of the monitors. */
   continueAlone(): Promise<void>
 }
 
@@ -68,7 +68,7 @@ async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise
 }
 
 /**
- * Restores quorum with the monitor of this host alone, when all other monitor hosts are lost. The user has already
+ * Restores quorum with the monitor of this host alone, when most monitor hosts are lost. The user has already
  * recovered the host cluster in the same way: no task starts without quorum there.
  */
 export async function continueAlone(hostId: string, { hostIds, responds }: Members): Promise<void> {
@@ -79,12 +79,16 @@ export async function continueAlone(hostId: string, { hostIds, responds }: Membe
       'The monitors of the pool have no quorum. Start another host that runs a monitor, or do this on the page of such a host.',
     )
   await daemons.keepOnlyMonitor(name, async others => {
-    for (const id of hostIds().filter(each => others.includes(nameOfHost(each))))
-      if (await responds(id))
-        throw new ApiError(
-          'unavailable',
-          'The monitors of the pool have no quorum, but a host that runs one of the missing monitors is online. Reboot it.',
-        )
+    const replies = await Promise.all(
+      hostIds()
+        .filter(id => others.includes(nameOfHost(id)))
+        .map(responds),
+    )
+    if (2 * (replies.filter(Boolean).length + 1) > others.length + 1)
+      throw new ApiError(
+        'unavailable',
+        'The monitors of the pool have no quorum, but a host that runs one of the missing monitors is online. Reboot it.',
+      )
   })
 }
 
@@ -99,14 +103,20 @@ export async function removeLostHost(
 ): Promise<void> {
   const { name, label, copies, acceptLoss } = lost
   const query = () => Promise.all([ceph.osdsByMonitors(at), ceph.statusAndMonitors(at)])
+  let wasForced = false
   const [osds, { monitors, quorum_names: responding }] = await query().catch(async error => {
     if (!ceph.isSilent(error)) throw error
     log('Monitor quorum is lost: continuing with the monitor of this host')
     await lost.continueAlone()
+    wasForced = true
+    // Without quorum, Ceph could not record that the disks are gone. One that still runs comes up again.
+    const ids = (await ceph.osdsByMonitors(at)).flatMap(({ id, host, isUp }) => (host === name && isUp ? `${id}` : []))
+    if (ids.length > 0) await ceph.command(at, { prefix: 'osd down', ids })
     return await query()
   })
   const own = osds.filter(({ host }) => host === name)
   const isMonitor = monitors.includes(name)
+  if (own.length === 0 && wasForced) return
   if (own.length === 0 && !isMonitor) throw notFound('host', name)
   if (own.some(({ isUp }) => isUp) || responding.includes(name))
     throw new ApiError(
@@ -136,10 +146,9 @@ export async function removeLostHost(
     { prefix: 'osd crush rm', name },
     { prefix: 'auth rm', entity: `mgr.${name}` },
   ])
-  const hosts = new Set(osds.flatMap(({ host }) => (host === name ? [] : (host ?? []))))
-  await spreadCopies(copies, hosts.size, at)
-  // Another missing disk may still return with the data.
   const others = osds.filter(({ host }) => host !== name)
+  await spreadCopies(copies, others, at)
+  // Another missing disk may still return with the data.
   if (groups.length > 0 && others.every(({ isUp }) => isUp)) await createEmpty(at, { signal, log })
   if (!isMonitor) return
   log('Removing its monitor')

@@ -5,7 +5,7 @@ import type { PoolRef, PoolTask } from '../pool.types.ts'
 import type { OtherHosts } from './ceph.cluster.ts'
 import { copiesOf, placesOf } from './ceph.rules.ts'
 import type { CephStore } from './ceph.store.ts'
-import { ruleFor } from './placement.rules.ts'
+import { type PlacedDisk, ruleFor } from './placement.rules.ts'
 import { spreadCopies } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
 
@@ -47,6 +47,7 @@ export async function checkOtherHosts(
 export function otherHostsOf(
   pool: PoolRef,
   source: CephSource,
+  planned: readonly PlacedDisk[],
   peers: PoolPeers,
   task: PoolTask,
 ): OtherHosts | undefined {
@@ -54,7 +55,7 @@ export function otherHostsOf(
   if (otherHosts.length === 0) return undefined
   return {
     disks: placesOf({ ...source, disks: [] }).disks,
-    rule: ruleFor(copiesOf(source), placesOf(source).hosts).name,
+    rule: ruleFor(copiesOf(source), planned).name,
     async add() {
       for (const { hostId, disks } of otherHosts) {
         const host = peers.hostName(hostId)
@@ -62,7 +63,7 @@ export function otherHostsOf(
         await peers.addDisks(hostId, pool.id, disks, { ...task, log: line => task.log(`${host}: ${line}`) })
       }
       // A host with an earlier version may not know the rule.
-      await spreadCopies(copiesOf(source), placesOf(source).hosts)
+      await spreadCopies(copiesOf(source), planned)
     },
   }
 }

@@ -4,7 +4,7 @@ import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
 import { localDisks, purgeOsd, removeDisk } from './ceph.disks.ts'
 import { poll } from './ceph.poll.ts'
-import { fits } from './placement.rules.ts'
+import { fits, hostsOf, lacksPairs, NEEDS_PAIRS } from './placement.rules.ts'
 import { spreadCopies } from './placement.ts'
 
 const administration = { configFile: daemons.CONFIG }
@@ -20,6 +20,7 @@ export function refuseRemoval(osds: readonly ceph.OsdUse[], ids: readonly number
       'illegal_state',
       `The pool keeps ${copies} copies, each on a different disk: without ${these}, only ${others.length} would remain. Add ${one} first.`,
     )
+  if (lacksPairs(copies, others)) throw new ApiError('illegal_state', `${NEEDS_PAIRS} Add ${one} first.`)
   const used = osds.reduce((sum, { usedBytes }) => sum + usedBytes, 0)
   const capacity = others.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   // The total can suffice while one host is too small for its copies.
@@ -49,17 +50,31 @@ export async function drainDisks(pool: PoolRef, ids: readonly number[], copies: 
   const current = osds.filter(({ id }) => ids.includes(id)).map(({ id }) => String(id))
   if (current.length > 0) {
     refuseRemoval(osds, ids, copies)
-    const hostsOf = (some: readonly ceph.OsdUse[]) => new Set(some.flatMap(({ host }) => host ?? [])).size
-    const left = hostsOf(osds.filter(({ id }) => !ids.includes(id)))
-    const isLast = left < hostsOf(osds)
+    const left = osds.filter(({ id }) => !ids.includes(id))
+    const isLast = hostsOf(left).length < hostsOf(osds).length
     if (isLast) await spreadCopies(copies, left)
+    // A rule that chooses hosts first keeps choosing one whose disks are all out, unless it has no weight.
+    // The added byte makes the weight a fraction in JSON, which is the type that the command declares.
+    const weigh = (bytesOf: (osd: ceph.OsdUse) => number) =>
+      ceph.commands(
+        administration,
+        osds
+          .filter(({ id }) => ids.includes(id))
+          .map(osd => ({
+            prefix: 'osd crush reweight',
+            name: `osd.${osd.id}`,
+            weight: (bytesOf(osd) + 1) / 1024 ** 4,
+          })),
+      )
     task.log(`Copying ${ids.length === 1 ? 'its' : 'their'} data to the other disks`)
     await ceph.command(administration, { prefix: 'osd out', ids: current })
     try {
+      if (isLast) await weigh(() => 0)
       await untilSafe(current, task)
     } catch (error) {
       await ceph.command(administration, { prefix: 'osd in', ids: current })
-      if (isLast) await spreadCopies(copies, hostsOf(osds))
+      if (isLast) await weigh(({ weightBytes, sizeBytes }) => weightBytes || sizeBytes)
+      if (isLast) await spreadCopies(copies, osds)
       throw error
     }
   }

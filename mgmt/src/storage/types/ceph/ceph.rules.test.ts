@@ -6,9 +6,7 @@ import {
   clientSettings,
   firstRedundancy,
   hostSettings,
-  isSpareMonitor,
   memoryPerDisk,
-  minCopies,
   minDownReporters,
   poolOf,
   redundancyOf,
@@ -16,7 +14,6 @@ import {
   sourceAfterCreation,
   spaceCacheLifetime,
   spacePollInterval,
-  wantsMonitor,
 } from './ceph.rules.ts'
 import { keyring, withMonitors } from './config.rules.ts'
 import type { CephSource } from './source.schema.ts'
@@ -30,7 +27,6 @@ describe('a cluster', () => {
     expect(() => redundancyOf({ type: 'ceph', copies: 2, failureDomain: 'host' }, 4, 1)).toThrow(
       /2 hosts .* is only one/,
     )
-    expect([1, 2, 3].map(minCopies)).toEqual([1, 1, 2])
   })
 
   it('is created on disks of several hosts, which it then finds by their content', () => {
@@ -43,24 +39,6 @@ describe('a cluster', () => {
     expect(sourceAfterCreation(source)).toEqual({ type: 'ceph', disks: ['a'], copies: 3 })
     expect(() => firstRedundancy({ ...source, disks: [] })).toThrow('at least one disk')
     expect([1, 2, 3].map(minDownReporters)).toEqual([1, 1, 2])
-  })
-
-  it('has one monitor or three', () => {
-    expect(wantsMonitor('b', ['a', 'b'], ['a'])).toBe(false)
-    expect(wantsMonitor('b', ['a', 'b', 'c'], ['a'])).toBe(true)
-    expect(wantsMonitor('d', ['a', 'b', 'c', 'd'], ['a', 'b', 'c'])).toBe(false)
-    expect(['a', 'b'].map(name => isSpareMonitor(name, ['a', 'b'], ['b', 'a']))).toEqual([false, true])
-    expect(isSpareMonitor('b', ['a', 'b', 'c'], ['a', 'b'])).toBe(false)
-    // One of four was lost: exactly one of the others gets its monitor, and not one that does not respond.
-    const [hosts, left] = [
-      ['a', 'b', 'd', 'e'],
-      ['a', 'b'],
-    ]
-    expect(hosts.filter(name => wantsMonitor(name, hosts, left))).toEqual(['d'])
-    expect(hosts.filter(name => wantsMonitor(name, hosts, left, ['a', 'b', 'e']))).toEqual(['e'])
-    // The only monitor is on a host without disks.
-    expect(wantsMonitor('b', ['b'], ['a'])).toBe(true)
-    expect(['a', 'b'].map(name => isSpareMonitor(name, ['b'], ['a', 'b']))).toEqual([true, false])
   })
 
   it('limits the memory of its disks to what the host has', () => {

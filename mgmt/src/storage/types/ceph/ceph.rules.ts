@@ -2,6 +2,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import type { PoolSource } from '../source.schema.ts'
 import type { CephAccess, OwnAccess } from './ceph.store.ts'
 import { type KeyOf, settings } from './config.rules.ts'
+import { minCopies, type PlacedDisk } from './placement.rules.ts'
 import type { CephSource, FailureDomain } from './source.schema.ts'
 
 /** How clusters are set up. Pure. */
@@ -65,6 +66,10 @@ export const placesOf = ({ disks = [], otherHosts = [] }: CephSource) => ({
   hosts: otherHosts.length + 1,
 })
 
+/** The disks that a pool is created on by this host. */
+export const plannedDisks = (hostId: string, { disks = [], otherHosts = [] }: CephSource): PlacedDisk[] =>
+  [{ hostId, disks }, ...otherHosts].flatMap(own => own.disks.map(() => ({ host: nameOfHost(own.hostId), isIn: true })))
+
 /** Throws `invalid_request` when there are too few disks or hosts for the request. */
 export function firstRedundancy(source: CephSource): Redundancy {
   if (source.disks?.length === 0)
@@ -82,32 +87,6 @@ export function sourceAfterCreation(source: CephSource): CephSource {
   return source.disks === undefined ? source : { ...own, copies: copiesOf(source) }
 }
 
-/**
- * Whether a host should run a monitor. Quorum needs a majority, so two are worse than one: there is one monitor until a
- * third host has disks, and then three. `up` are the hosts with online disks: each decides independently, and together
- * they must not create too many.
- */
-export function wantsMonitor(
-  name: string,
-  hosts: readonly string[],
-  monitors: readonly string[],
-  up: readonly string[] = hosts,
-): boolean {
-  const current = monitors.filter(each => hosts.includes(each))
-  const candidates = [...new Set(up)].filter(each => !monitors.includes(each)).sort()
-  const rank = candidates.indexOf(name)
-  return rank >= 0 && rank < (hosts.length < 3 ? 1 : 3) - current.length
-}
-
-/**
- * Whether a monitor must be removed because the third host left: with two, quorum needs both. A host without disks may
- * have had the only one.
- */
-export const isSpareMonitor = (name: string, hosts: readonly string[], monitors: readonly string[]): boolean =>
-  hosts.length < 3 &&
-  monitors.length === 2 &&
-  name === (monitors.find(each => !hosts.includes(each)) ?? monitors.toSorted()[1])
-
 /** Why a host that holds part of a pool cannot leave the cluster, and what to do. */
 export const whyNeeded = (pool: string, hasDisks: boolean): string =>
   hasDisks
@@ -119,9 +98,6 @@ export const whyNeeded = (pool: string, hasDisks: boolean): string =>
  * VMs would stall for 15 minutes.
  */
 export const minDownReporters = (hosts: number): number => (hosts < 3 ? 1 : 2)
-
-/** Ceph's `min_size`: writes continue while this many copies are available. */
-export const minCopies = (copies: number): number => Math.max(1, copies - 1)
 
 /** Memory target of each OSD: together they get a fifth of the host's memory. */
 export const memoryPerDisk = (hostBytes: number, disks: number): number =>

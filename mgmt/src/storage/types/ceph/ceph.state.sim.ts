@@ -1,7 +1,8 @@
-import type { SimPoolHost } from '../types.sim.ts'
+import type { SimMember, SimPoolHost } from '../types.sim.ts'
 import { problemsIn } from './ceph.health.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephCluster } from './cluster.schema.ts'
+import { toleranceOf, wantedMonitors } from './monitors.rules.ts'
 
 interface SimDisk {
   hostId: string
@@ -10,11 +11,21 @@ interface SimDisk {
 }
 
 /** The state of a simulated cluster. The disks of hosts that are off are missing. */
-export function simClusterState(disks: readonly SimDisk[], copies: number, hosts: readonly SimPoolHost[]): CephCluster {
-  const ids = [...new Set(disks.map(({ hostId }) => hostId))].sort()
+export function simClusterState(
+  disks: readonly SimDisk[],
+  copies: number,
+  hosts: readonly SimPoolHost[],
+  members: readonly SimMember[],
+): CephCluster {
+  const placed = disks.map(({ hostId: host }) => ({
+    host,
+    zone: members.find(({ id }) => id === host)?.zone,
+    isIn: true,
+  }))
+  const monitors = wantedMonitors(placed, [], members.find(({ isWitness }) => isWitness)?.id)
+  const ids = [...new Set([...disks.map(({ hostId }) => hostId), ...monitors])].sort()
   // Hosts of other simulations respond.
   const working = new Set(ids.filter(hostId => hosts.find(({ id }) => id === hostId)?.responds !== false))
-  const monitors = ids.length < 3 ? 1 : 3
   const missing = disks.filter(({ hostId }) => !working.has(hostId)).length
   const check = { summary: { message: '' } }
   const problems = missing === 0 ? [] : problemsIn({ OSD_HOST_DOWN: check, PG_DEGRADED: check })
@@ -22,6 +33,7 @@ export function simClusterState(disks: readonly SimDisk[], copies: number, hosts
     health: missing === 0 ? 'good' : 'warning',
     problems,
     copies: Math.min(copies, disks.length),
+    tolerates: toleranceOf(copies, placed, monitors),
     completePercent: missing === 0 ? 100 : 66,
     disks: disks.map(({ hostId, device, sizeBytes }, number) => ({
       number,
@@ -31,13 +43,13 @@ export function simClusterState(disks: readonly SimDisk[], copies: number, hosts
       usedBytes: Math.round(sizeBytes * 0.12),
       status: working.has(hostId) ? 'working' : 'missing',
     })),
-    hosts: ids.map((hostId, index) => ({
+    hosts: ids.map(hostId => ({
       name: nameOfHost(hostId),
       hostId,
-      hasMonitor: index < monitors,
+      hasMonitor: monitors.includes(hostId),
       status: working.has(hostId) ? 'working' : 'missing',
     })),
     onlyMissingPercent: copies === 1 ? Math.ceil((missing / disks.length) * 100) : 0,
-    monitors: { total: monitors, responding: ids.slice(0, monitors).filter(id => working.has(id)).length },
+    monitors: { total: monitors.length, responding: monitors.filter(id => working.has(id)).length },
   }
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
@@ -13,6 +14,8 @@ const Access = z.strictObject({
   pool: z.string(),
   /** Set for a cluster that was created here. */
   own: z.strictObject({ fsid: z.string(), adminKey: z.string(), monitorKey: z.string() }).optional(),
+  /** The hosts of the two sides that a witness decides between, by their names in Ceph. Since feature level 3. */
+  sides: z.array(z.array(z.string())).optional(),
   /** The cluster was removed: its hosts erase their part when they see this. */
   isRemoved: z.boolean().optional(),
 })
@@ -35,6 +38,14 @@ export function cephStore(store: Store) {
     },
     async put(poolId: string, access: CephAccess): Promise<void> {
       await records.put(poolId, access)
+    },
+    /** Stores what a host has read from Ceph for all hosts, unless the pool was removed in the meantime. */
+    async publish(poolId: string, change: Pick<CephAccess, 'monitors' | 'sides'>): Promise<void> {
+      const now = (await records.get(poolId))?.value
+      if (now === undefined || now.isRemoved === true) return
+      const { sides, ...others } = { ...now, ...change }
+      const next = { ...others, ...(sides && { sides }) }
+      if (!isDeepStrictEqual(now, next)) await records.put(poolId, next)
     },
     /** Other hosts have to learn that they can erase their part. */
     async remove(poolId: string): Promise<void> {

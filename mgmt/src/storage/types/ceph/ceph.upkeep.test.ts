@@ -12,6 +12,9 @@ const host = vi.hoisted(() => ({
   groups: [] as object[],
   isUp: true,
   repairs: 0,
+  withDisks: [] as string[],
+  witnesses: [] as string[],
+  silent: '',
 }))
 
 vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.config }))
@@ -38,12 +41,24 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   removeAll: async () => void host.done.push('left'),
 }))
 vi.mock('./placement.ts', () => ({
-  spreadCopies: async (copies: number, hosts: number) => void host.done.push(`${copies} copies on ${hosts} hosts`),
+  spreadCopies: async (copies: number, disks: unknown[]) =>
+    void host.done.push(`${copies} copies on ${disks.length} hosts`),
   repairPlacement: async () => void host.repairs++,
 }))
+vi.mock('../../../system/ceph/quorum.ts', () => ({
+  tiebreakerCommands: () => [],
+  readMonitorView: async () => ({
+    monitors: host.monitors,
+    quorum: host.monitors.filter(name => name !== host.silent),
+    osds: host.withDisks.map(name => ({ host: name, isUp: true, isIn: true })),
+  }),
+}))
 vi.mock('../../../system/ceph/ceph.ts', () => ({
+  commands: async (_at: unknown, all: { prefix: string; name: string }[]) =>
+    host.done.push(...all.map(({ prefix, name }) => `${prefix} ${name}`)),
   async command(_at: unknown, { prefix, name }: { prefix: string; name?: string }) {
     if (name !== undefined) host.done.push(`${prefix} ${name}`)
+    if (prefix === 'mon remove' && host.monitors.length === 2) host.monitors = ['b']
     return { osds: [{ osd: 0, uuid: '1' }] }
   },
   osdsByMonitors: async () => ['host-a', 'b'].map((name, id) => ({ id, host: name, isUp: host.isUp, isIn: true })),
@@ -57,13 +72,20 @@ const upkeep = () =>
   cephUpkeep({
     hostId: 'host-a',
     addresses: () => host.addresses,
-    keepMonitors: async (_pool, monitors) => void kept.push(monitors),
+    topology: {
+      hostIds: () => ['host-a', 'b', 'c'],
+      responds: async () => true,
+      witnesses: () => host.witnesses,
+      withZones: disks => [...disks],
+    },
+    publish: async (_pool, { monitors }) => void kept.push(monitors),
   })
 
 beforeEach(() => {
   const config = 'mon host = 192.0.2.1\npublic addr = 192.0.2.1\n'
   Object.assign(host, { config, daemons: ['osd.0', 'mon.host-a'], done: [], monitors: ['host-a'] })
   Object.assign(host, { addresses: ['192.0.2.1'], joining: undefined, groups: [], isUp: true })
+  Object.assign(host, { withDisks: ['host-a', 'b'], witnesses: [], silent: '' })
   kept.length = 0
 })
 
@@ -76,12 +98,13 @@ it('the only monitor follows a new address of its host, once that lasts', async 
   await keepUp('p', accessTo('192.0.2.1'))
   expect(host.done).toEqual(['moved to 192.0.2.9', 'restarted'])
   expect(host.config).toBe('mon host = 192.0.2.9\npublic addr = 192.0.2.9\n')
-  expect(kept).toEqual([['192.0.2.9']])
+  expect(kept.at(-1)).toEqual(['192.0.2.9'])
 })
 
 it('one of three monitors is created again at the new address', async () => {
   const all = ['192.0.2.1', '192.0.2.2', '192.0.2.3']
   host.monitors = ['host-a', 'b', 'c']
+  host.withDisks = host.monitors
   host.addresses = ['192.0.2.9']
   const keepUp = upkeep()
   await keepUp('p', accessTo(...all))
@@ -91,13 +114,29 @@ it('one of three monitors is created again at the new address', async () => {
 })
 
 it('a host without disks gives up its monitor as soon as another one has one', async () => {
-  host.daemons = ['mon.host-a']
+  Object.assign(host, { daemons: ['mon.host-a'], withDisks: ['b'] })
   const keepUp = upkeep()
   await keepUp('p', accessTo('192.0.2.1'))
   expect(host.done).toEqual([])
   host.monitors = ['host-a', 'b']
   await keepUp('p', accessTo('192.0.2.1', '192.0.2.2'))
-  expect(host.done).toEqual(['mon remove host-a', 'osd crush rm host-a', 'left'])
+  expect(host.done).toEqual(['mon remove host-a', 'removed mon.host-a', 'osd crush rm host-a', 'left'])
+})
+
+it('a witness keeps its monitor without disks', async () => {
+  Object.assign(host, { daemons: ['mon.host-a'], monitors: ['host-a', 'b', 'c'], withDisks: ['b', 'c'] })
+  host.witnesses = ['host-a']
+  await upkeep()('p', accessTo('192.0.2.1'))
+  expect(host.done).toEqual([])
+})
+
+it.each([
+  ['c', []],
+  ['former', ['mon remove former']],
+])('a silent monitor without disks is removed only when its host is no member: %s', async (silent, done) => {
+  Object.assign(host, { monitors: ['host-a', 'b', silent], silent })
+  await upkeep()('p', accessTo('192.0.2.1'))
+  expect(host.done).toEqual(done)
 })
 
 it('daemons learn that the only monitor of another host has a new address', async () => {

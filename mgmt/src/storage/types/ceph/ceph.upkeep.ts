@@ -11,10 +11,12 @@ import {
   moveHost,
   reconcileMonitor,
 } from './ceph.hosts.ts'
+import type { Topology } from './ceph.members.ts'
 import { cleanUpAfterRemoval } from './ceph.returned.ts'
 import { nameOfHost } from './ceph.rules.ts'
-import type { OwnAccess } from './ceph.store.ts'
+import type { CephStore, OwnAccess } from './ceph.store.ts'
 import { repairPlacement } from './placement.ts'
+import { releaseAll } from './split.ts'
 
 /** Interval at which a host checks whether the cluster needs another monitor. */
 const MONITORS_MS = 60_000
@@ -26,12 +28,12 @@ export const preferredAddress = (all: readonly string[]): string | undefined => 
 interface UpkeepOptions {
   hostId: string
   addresses(): readonly string[]
-  /** Stores the addresses of the monitors for all hosts. */
-  keepMonitors(poolId: string, monitors: string[]): Promise<void>
+  topology: Topology
+  publish: CephStore['publish']
 }
 
 /** Periodic maintenance of this host's Ceph daemons. The returned function is never called concurrently. */
-export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
+export function cephUpkeep({ hostId, addresses, topology, publish }: UpkeepOptions) {
   /** Other hosts may have removed this one while it was offline. Its daemons then keep exiting. */
   let isKnownThere = false
   const leaveIfRemoved = async (poolId: string) => {
@@ -56,19 +58,14 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
   /** When this host last checked whether it needs a monitor, and which ones existed. */
   let checked = { at: 0, monitors: '' }
   const checkMonitors = async (poolId: string, access: OwnAccess, hasMoved: boolean) => {
-    const monitors = access.monitors.join()
+    const monitors = [access.monitors, topology.witnesses()].join()
     if (!hasMoved && checked.monitors === monitors && Date.now() - checked.at < MONITORS_MS) return
     checked = { at: Date.now(), monitors }
-    const here = await daemons.daemonsHere()
-    const has = (kind: string) => here.some(each => each.startsWith(`${kind}.`))
-    // This host had the only monitor when its last disk was removed.
-    if (!has('osd')) return has('mon') ? await leaveHost(hostId, next => keepMonitors(poolId, next)) : undefined
-    const address = await localAddress()
-    const isKnown = access.monitors.some(each => each.replace(/^\[|\]$/g, '') === address)
-    // There should be one or three monitors: of two, one is missing or superfluous.
-    if (isKnown && has('mon') && access.monitors.length !== 2) return
-    await reconcileMonitor(hostId, access)
-    await keepMonitors(poolId, await monitorAddresses())
+    const sides = await reconcileMonitor(hostId, access, topology)
+    if ((await daemons.daemonsHere()).every(each => each.startsWith('mgr.')))
+      return await leaveHost(hostId, next => publish(poolId, { monitors: next }))
+    if (sides === undefined && access.sides !== undefined) await releaseAll({ configFile: daemons.CONFIG })
+    await publish(poolId, { monitors: await monitorAddresses(), sides })
   }
 
   /** Completes the addition of this host's first disks after an interruption, or undoes it when none was added. */
@@ -78,15 +75,15 @@ export function cephUpkeep({ hostId, addresses, keepMonitors }: UpkeepOptions) {
     if ((await daemons.daemonsHere()).length === 0) return await daemons.removeAll()
     const osds = await ceph.osdsByMonitors({ configFile: daemons.CONFIG })
     if (!osds.some(({ host, isUp }) => isUp && host === nameOfHost(hostId))) return
-    await completeJoin(hostId, access, copies)
-    await keepMonitors(poolId, await monitorAddresses())
+    await completeJoin(hostId, access, copies, topology)
+    await publish(poolId, { monitors: await monitorAddresses() })
   }
 
   let repairedAt = 0
   const repair = async () => {
     if (Date.now() - repairedAt < REPAIR_MS) return
     repairedAt = Date.now()
-    await repairPlacement()
+    await repairPlacement(topology)
   }
 
   return async (poolId: string, access: OwnAccess): Promise<void> => {

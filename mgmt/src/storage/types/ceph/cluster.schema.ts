@@ -31,11 +31,17 @@ export const CephClusterHost = z.strictObject({
 })
 export type CephClusterHost = z.infer<typeof CephClusterHost>
 
+export const CephTolerance = z.enum(['none', 'disk', 'host', 'zone']).meta({
+  description: 'the largest part of a healthy pool that can fail while VMs keep writing',
+})
+export type CephTolerance = z.infer<typeof CephTolerance>
+
 /** The state of a Ceph cluster that LimiQuantix has created. */
 export const CephCluster = z.strictObject({
   health: z.enum(['good', 'warning', 'critical']),
   problems: z.array(CephProblem),
   copies: z.number().int(),
+  tolerates: CephTolerance.optional(),
   completePercent: z.number().meta({ description: 'share of the data that is fully replicated and correctly placed' }),
   disks: z.array(CephClusterDisk),
   hosts: z.array(CephClusterHost),
@@ -51,7 +57,7 @@ export const CephDiskRemoval = z.strictObject({
 })
 
 export const CephCopies = z.strictObject({
-  copies: z.number().int().min(2).max(3).meta({ description: 'must exceed the current number of copies' }),
+  copies: z.number().int().min(2).max(4).meta({ description: 'must exceed the current number of copies' }),
 })
 
 export const CephHostRemoval = z.strictObject({

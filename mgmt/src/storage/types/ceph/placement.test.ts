@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { OsdUse } from '../../../system/ceph/ceph.ts'
 import { refuseRemoval } from './ceph.removal.ts'
-import { ruleFor, spaceIn, spaceOf, usableCapacity } from './placement.rules.ts'
-import { raiseCopies, repairPlacement } from './placement.ts'
+import { minCopies, type PlacedDisk, ruleFor, spaceIn, spaceOf, usableCapacity } from './placement.rules.ts'
+import { raiseCopies, refuseNewHost, repairPlacement } from './placement.ts'
 
 const cluster = vi.hoisted(() => ({
   pool: { name: 'vms', copies: 3, minCopies: 2, rule: 'by-disk' },
@@ -41,6 +41,12 @@ const disksOf = (hosts: number[][], used = 0.1): OsdUse[] =>
       weightBytes: disk.sizeBytes,
       usedBytes: disk.sizeBytes * used,
     }))
+/** The zones of the hosts, in their order. */
+const inZones = (...zones: string[]) => ({
+  withZones: <Disk extends PlacedDisk>(disks: readonly Disk[]) =>
+    disks.map(disk => ({ ...disk, zone: zones[Number(disk.host?.slice(1))] })),
+})
+const onHosts = (count: number) => disksOf(Array.from({ length: count }, () => [300]))
 const EQUAL = [
   [300, 300],
   [300, 300],
@@ -53,13 +59,13 @@ beforeEach(() => {
 })
 
 it('the copies are spread over as many hosts as there are', () => {
-  expect([1, 2, 3].map(hosts => ruleFor(3, hosts).name)).toEqual(['by-disk', 'two-hosts', 'by-host'])
-  expect([ruleFor(2, 2).name, ruleFor(1, 3).name]).toEqual(['by-host', 'by-disk'])
+  expect([1, 2, 3].map(hosts => ruleFor(3, onHosts(hosts)).name)).toEqual(['by-disk', 'two-hosts', 'by-host'])
+  expect([ruleFor(2, onHosts(2)).name, ruleFor(1, onHosts(3)).name]).toEqual(['by-host', 'by-disk'])
 })
 
 describe('a pool on two hosts that ignores them', () => {
   it('gets the rule for two hosts', async () => {
-    await repairPlacement()
+    await repairPlacement(inZones())
     expect(cluster.pool.rule).toBe('two-hosts')
   })
 
@@ -69,8 +75,53 @@ describe('a pool on two hosts that ignores them', () => {
     ['the smaller host cannot hold a copy', () => ({ disks: disksOf(UNEQUAL, 0.3) })],
   ])('keeps its rule while %s', async (_, change) => {
     Object.assign(cluster, change())
-    await repairPlacement()
+    await repairPlacement(inZones())
     expect(cluster.pool.rule).toBe('by-disk')
+  })
+})
+
+describe('four copies', () => {
+  const zoned = inZones('east', 'east', 'west', 'west')
+
+  it('take writes with two, and hold what the smaller side can hold twice', () => {
+    expect([1, 2, 3, 4].map(minCopies)).toEqual([1, 1, 2, 2])
+    expect(usableCapacity('two-hosts', 4, disksOf(EQUAL))).toBe(300)
+    expect(
+      usableCapacity(
+        'two-hosts',
+        4,
+        disksOf([
+          [900, 100],
+          [500, 500],
+        ]),
+      ),
+    ).toBe(100)
+    expect(usableCapacity('two-zones', 4, zoned.withZones(disksOf([[400], [100, 100], [900], [900]])))).toBe(200)
+  })
+
+  it('need two disks on each side', async () => {
+    cluster.disks = disksOf([[300, 300, 300], [900]])
+    await expect(raiseCopies({ configFile: '' }, 4)).rejects.toThrow('two disks in each')
+    expect(() =>
+      refuseRemoval(
+        disksOf([
+          [300, 300, 300],
+          [300, 300],
+        ]),
+        [4],
+        4,
+      ),
+    ).toThrow('two disks in each')
+    expect(() => refuseNewHost(4, disksOf(EQUAL), onHosts(3).slice(2))).toThrow('Select two disks')
+  })
+
+  it('move into zones once every host has one, and stay there', async () => {
+    Object.assign(cluster, { disks: onHosts(4), pool: { ...cluster.pool, copies: 4, rule: 'by-host' } })
+    await repairPlacement(inZones('east', 'east', 'west'))
+    expect(cluster.pool.rule).toBe('by-host')
+    await repairPlacement(zoned)
+    expect(cluster.pool.rule).toBe('two-zones')
+    expect(() => refuseNewHost(4, zoned.withZones(onHosts(4)), onHosts(5).slice(4))).toThrow('a zone first')
   })
 })
 
@@ -80,10 +131,10 @@ describe('more copies', () => {
   it('are required for writes only when they exist', async () => {
     await raiseCopies({ configFile: '' }, 3)
     cluster.state = 'active+undersized+degraded'
-    await repairPlacement()
+    await repairPlacement(inZones())
     expect(cluster.pool).toMatchObject({ copies: 3, minCopies: 1, rule: 'two-hosts' })
     cluster.state = 'active+clean'
-    await repairPlacement()
+    await repairPlacement(inZones())
     expect(cluster.pool.minCopies).toBe(2)
   })
 

@@ -2,8 +2,18 @@ import { ApiError } from '../../../core/api/errors.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as crush from '../../../system/ceph/crush.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import { minCopies, minDownReporters } from './ceph.rules.ts'
-import { byHost, fits, ruleFor, TWO_HOSTS } from './placement.rules.ts'
+import type { Topology } from './ceph.members.ts'
+import { minDownReporters } from './ceph.rules.ts'
+import {
+  fits,
+  hostsOf,
+  lacksPairs,
+  minCopies,
+  NEEDS_PAIRS,
+  type PlacedDisk,
+  ruleFor,
+  zonesOf,
+} from './placement.rules.ts'
 
 /** The number of copies in a managed cluster, and the CRUSH rule that keeps them apart. */
 
@@ -20,46 +30,77 @@ const storedOn = (disks: readonly ceph.OsdUse[], copies: number) =>
 const copiesIn = (pools: readonly crush.PoolPlacement[], recorded = 1) =>
   Math.max(recorded, ...pools.map(({ copies }) => copies))
 
-/** Spreads the copies over this number of hosts. */
-export async function spreadCopies(copies: number, hosts: number, at = administration): Promise<void> {
-  const pools = await crush.readPools(at)
-  const rule = ruleFor(copiesIn(pools, copies), hosts)
-  const { name } = rule
-  // Neither has an effect when the rule exists.
-  if ('steps' in rule) await crush.addRule(at, name, rule.steps)
-  else await ceph.command(at, { prefix: 'osd crush rule create-replicated', name, root: 'default', type: rule.domain })
-  const value = String(minDownReporters(hosts))
-  const witnesses = { prefix: 'config set', who: 'mon', name: 'mon_osd_min_down_reporters', value }
-  await ceph.commands(at, [witnesses, ...setting(pools, 'crush_rule', name)])
+/** The commands that put hosts into the zones of their `wanted` disks, or take them out of zones that do not count. */
+function zoneMoves(current: readonly PlacedDisk[], wanted: readonly PlacedDisk[]): ceph.Command[] {
+  const zoneIn = (disks: readonly PlacedDisk[], name: string) => disks.find(({ host }) => host === name)?.zone
+  const hasZones = zonesOf(wanted).length > 0
+  return hostsOf(wanted).flatMap(name => {
+    const zone = hasZones ? zoneIn(wanted, name) : undefined
+    if (zone === zoneIn(current, name)) return []
+    return { prefix: 'osd crush move', name, args: ['root=default', ...(zone ? [`zone=${zone}`] : [])] }
+  })
 }
 
-/** Whether a pool on two hosts has a rule that can put all copies of some data on one of them. */
-export const isUnspread = (pools: readonly crush.PoolPlacement[], disks: readonly ceph.OsdUse[]): boolean =>
-  disks.every(({ isIn }) => isIn) &&
-  pools.some(({ copies, rule }) => ruleFor(copies, byHost(disks).length) === TWO_HOSTS && rule !== TWO_HOSTS.name)
+/** Spreads the copies over the hosts and zones of these disks. */
+export async function spreadCopies(copies: number, disks: readonly PlacedDisk[], at = administration): Promise<void> {
+  const pools = await crush.readPools(at)
+  const { name, domain, steps } = ruleFor(copiesIn(pools, copies), disks)
+  // Neither has an effect when the rule exists.
+  if (steps !== undefined) await crush.addRule(at, name, steps)
+  else await ceph.command(at, { prefix: 'osd crush rule create-replicated', name, root: 'default', type: domain })
+  const value = String(minDownReporters(hostsOf(disks).length))
+  const reporters = { prefix: 'config set', who: 'mon', name: 'mon_osd_min_down_reporters', value }
+  const [moves, rules] = [zoneMoves(await ceph.osdsByMonitors(at), disks), setting(pools, 'crush_rule', name)]
+  // A rule for zones finds no disks while there are no zones.
+  await ceph.commands(at, [reporters, ...(domain === 'zone' ? [...moves, ...rules] : [...rules, ...moves])])
+}
+
+/** Whether the copies are not as far apart as two hosts, or the zones of the `wanted` disks, allow. */
+export function isUnspread(
+  pools: readonly crush.PoolPlacement[],
+  current: readonly PlacedDisk[],
+  wanted: readonly PlacedDisk[],
+): boolean {
+  const hasOtherRule = ({ copies, rule }: crush.PoolPlacement) => {
+    const { name, domain, steps } = ruleFor(copies, wanted)
+    return rule !== name && (steps !== undefined || domain === 'zone')
+  }
+  return current.every(({ isIn }) => isIn) && (pools.some(hasOtherRule) || zoneMoves(current, wanted).length > 0)
+}
 
 /**
- * Corrects the rule that an earlier version created for a pool on two hosts, if the data fits. Raises `min_size` after
- * the number of copies was increased. Both wait until the pool is clean.
+ * Follows the zones of the hosts, and corrects the rule that an earlier version created for two hosts, if the data fits.
+ * Raises `min_size` after the number of copies was increased. All of that waits until the pool is clean.
  */
-export async function repairPlacement(at = administration): Promise<void> {
+export async function repairPlacement({ withZones }: Pick<Topology, 'withZones'>, at = administration): Promise<void> {
   const pools = await crush.readPools(at)
   const copies = copiesIn(pools)
   const lax = pools.filter(pool => pool.minCopies < minCopies(pool.copies))
-  if (lax.length === 0 && !isUnspread(pools, await ceph.osdsByMonitors(at))) return
+  const needsSpreading = (disks: readonly ceph.OsdUse[]) => isUnspread(pools, disks, withZones(disks))
+  if (lax.length === 0 && !needsSpreading(await ceph.osdsByMonitors(at))) return
   const [disks, { pgmap }] = [await ceph.osds(at), await ceph.status(at)]
   const isClean = pgmap.pgs_by_state.every(({ state_name }) => state_name.startsWith('active+clean'))
   if (!isClean || pgmap.num_pgs === 0 || !disks.every(({ isUp, isIn }) => isUp && isIn)) return
   if (lax.length > 0) await ceph.commands(at, setting(lax, 'min_size', minCopies(copies)))
-  if (isUnspread(pools, disks) && fits(storedOn(disks, copies), copies, disks)) await spreadCopies(copies, 2, at)
+  const wanted = withZones(disks)
+  if (needsSpreading(disks) && fits(storedOn(disks, copies), copies, wanted)) await spreadCopies(copies, wanted, at)
+}
+
+/** Throws when the first disks of a host would cost the pool its zones, or some of its copies. */
+export function refuseNewHost(copies: number, current: readonly PlacedDisk[], added: readonly PlacedDisk[]): void {
+  if (zonesOf(current).length > 0 && added.some(({ zone }) => zone === undefined))
+    throw new ApiError('illegal_state', 'The pool keeps its copies in several zones. Give this host a zone first.')
+  if (!lacksPairs(copies, current) && lacksPairs(copies, [...current, ...added]))
+    throw new ApiError('invalid_request', `${NEEDS_PAIRS} Select two disks.`)
 }
 
 /** Increases the number of copies while VMs run. Idempotent. */
 export async function raiseCopies(at: ceph.Administration, copies: number): Promise<void> {
   const [pools, disks] = [await crush.readPools(at), await ceph.osds(at)]
+  if (lacksPairs(copies, disks)) throw new ApiError('illegal_state', `${NEEDS_PAIRS} Add disks first.`)
   if (!fits(storedOn(disks, copiesIn(pools)), copies, disks))
     throw new ApiError('no_space', `The disks do not have enough space for ${copies} copies. Add disks first.`)
-  await spreadCopies(copies, byHost(disks).length, at)
+  await spreadCopies(copies, disks, at)
   // Ceph resets the minimum with the size. VMs would wait for copies that do not exist yet: `repairPlacement` raises it.
   const resized = pools.flatMap(pool => [
     ...setting([pool], 'size', copies),

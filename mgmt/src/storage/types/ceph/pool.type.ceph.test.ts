@@ -1,4 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest'
+import { NO_WITNESSES } from '../../../core/api/roles.ts'
 import { newId } from '../../../core/lib/id.ts'
 import type { Entry, Store } from '../../../core/store/store.ts'
 import type { HostDisk } from '../../../host/disks/disk.schema.ts'
@@ -62,6 +63,11 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
   osdsByMonitors: async () => host.osds,
   completeness: () => 1,
   command: async () => ({ osds: [] }),
+}))
+vi.mock('../../../system/ceph/quorum.ts', () => ({
+  tiebreakerCommands: () => [],
+  monitorsWithoutQuorum: async () => undefined,
+  readMonitorView: async () => ({ monitors: host.monitors, quorum: host.monitors, osds: host.osds }),
 }))
 vi.mock('../../../system/ceph/crush.ts', () => ({ readPools: async () => [] }))
 vi.mock('../../../system/ceph/df.ts', () => ({ isErasureCoded: async ({ pool }: { pool: string }) => pool === 'ec' }))
@@ -137,7 +143,16 @@ function typeOn(values = new Map<string, unknown>(), peers: Partial<PoolPeers> =
     responds: async () => false,
   }
   const addresses = () => ['192.0.2.1']
-  return cephType({ hostId: HOST, log: console, store, extensions, addresses, peers: { ...alone, ...peers } })
+  return cephType({
+    hostId: HOST,
+    log: console,
+    roles: NO_WITNESSES,
+    level: { current: () => 3 },
+    store,
+    extensions,
+    addresses,
+    peers: { ...alone, ...peers },
+  })
 }
 
 beforeEach(() => {

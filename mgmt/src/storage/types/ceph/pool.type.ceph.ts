@@ -1,13 +1,9 @@
-import { randomUUID } from 'node:crypto'
-import { isDeepStrictEqual } from 'node:util'
-import { inspectDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError, notFound } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
-import { diskWithId, type PoolOnDisks, requireBlank } from '../../../host/disks/disk.rules.ts'
-import { monitorMap } from '../../../system/ceph/ceph.ts'
+import { monitorMap, osdsByMonitors } from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import { isErasureCoded, readUsage } from '../../../system/ceph/df.ts'
+import { readUsage } from '../../../system/ceph/df.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
 import type { Space } from '../../storage.driver.ts'
 import { poolKind, volumeKind } from '../../storage.kind.ts'
@@ -16,24 +12,28 @@ import type { PoolRef, PoolTask, PoolType, PoolTypeOptions } from '../pool.types
 import { setPlannedDowntime } from './ceph.absence.ts'
 import { cephAdministrator } from './ceph.admin.ts'
 import { cephClaims } from './ceph.claim.ts'
-import { cephClients, writeClient } from './ceph.clients.ts'
+import { asUser, cephClients, tryImages } from './ceph.clients.ts'
 import { createCluster, newAccess, removeCluster } from './ceph.cluster.ts'
 import { createReleases } from './ceph.devices.ts'
+import { blankDisks, disksToAdd, idOfDisk } from './ceph.disk-ids.ts'
 import { localDisks, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
 import { cephFence } from './ceph.fence.ts'
 import { completeJoin, joinHost, leaveHost, monitorAddresses } from './ceph.hosts.ts'
 import { explainAccess, imagesIn } from './ceph.images.ts'
 import { continueAlone, removeLostHost, requireLost } from './ceph.lost.ts'
+import { cephTopology } from './ceph.members.ts'
 import { checkOtherHosts, otherHostsOf } from './ceph.others.ts'
 import { drainDisks, localOsdIds } from './ceph.removal.ts'
 import * as rules from './ceph.rules.ts'
 import { spaceCache } from './ceph.space.ts'
-import { clusterState, type Members } from './ceph.state.ts'
+import { clusterState, stateWithoutQuorum } from './ceph.state.ts'
 import { type CephAccess, cephStore } from './ceph.store.ts'
 import { cephUpkeep, preferredAddress } from './ceph.upkeep.ts'
-import { spaceOf } from './placement.rules.ts'
-import { raiseCopies } from './placement.ts'
+import { cephWitness } from './ceph.witness.ts'
+import { lacksPairs, NEEDS_PAIRS, spaceOf } from './placement.rules.ts'
+import { raiseCopies, refuseNewHost } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
+import { splitWatch } from './split.ts'
 import { writePastCache } from './write-outside.ts'
 
 const placeOf = ({ id }: Pick<PoolRef, 'id'>, { user = rules.USER, pool }: CephSource): rbd.RbdPool => ({
@@ -41,26 +41,6 @@ const placeOf = ({ id }: Pick<PoolRef, 'id'>, { user = rules.USER, pool }: CephS
   user,
   pool: pool ?? rules.poolOf(id),
 })
-
-const blankDisks = async (ids: readonly string[], others: readonly PoolOnDisks[] = []) => {
-  const { disks } = await inspectDisks()
-  return ids.map(id => requireBlank(disks, id, others).path)
-}
-
-/** The paths of those disks that the pool lacks: an interrupted attempt may have added the others. */
-async function disksToAdd(pool: PoolRef, ids: readonly string[]): Promise<string[]> {
-  const used = (await localDisks(pool)).flatMap(({ osd, group }) => (osd === undefined ? [] : group.disks))
-  const { disks } = await inspectDisks()
-  const isUsed = (id: string) => used.some(({ path }) => path === diskWithId(disks, id)?.path)
-  return ids.filter(id => !isUsed(id)).map(id => requireBlank(disks, id).path)
-}
-
-/** The one of these ids by which the pool knows a disk of the cluster. */
-async function idOfDisk(pool: PoolRef, osd: number, ids: readonly string[]): Promise<string | undefined> {
-  const paths = (await localDisks(pool)).find(disk => disk.osd === osd)?.group.disks.map(({ path }) => path) ?? []
-  const { disks } = await inspectDisks()
-  return ids.find(id => paths.includes(diskWithId(disks, id)?.path ?? ''))
-}
 
 /** Ceph storage, which every host of a cluster uses. Its software is a system extension. */
 export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
@@ -74,18 +54,19 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
   const clients = cephClients(keys)
   const seen = spaceCache()
   const asAdministrator = cephAdministrator(keys, extensions)
-  const members: Members = {
-    hostIds: () => peers.hostIds(),
-    responds: async id => id === hostId || (await peers.responds(id)),
-  }
+  const members = cephTopology(options)
+  const splits = splitWatch({ ...options, members, keys, asAdministrator })
+  const planned = (source: CephSource) => members.withZones(rules.plannedDisks(hostId, source))
 
-  const space = (pool: PoolRef, source: CephSource): Promise<Space> =>
-    seen(pool.id, async () => {
+  const space = async (pool: PoolRef, source: CephSource): Promise<Space> => {
+    splits.refuseCutOff(pool.id)
+    return await seen(pool.id, async () => {
       const usage = await readUsage(placeOf(pool, source)).catch(error => {
         throw explainAccess(error)
       })
       return spaceOf(usage, source.disks !== undefined)
     })
+  }
 
   const ownAddress = (): string => {
     const address = preferredAddress(addresses())
@@ -93,27 +74,6 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
     throw new ApiError('unavailable', 'This host has no IP address yet. Check its network.')
   }
 
-  /** For pools that this host does not use, or not yet. */
-  const asUser = async (access: CephAccess, work: (at: rbd.RbdPool) => Promise<void>) => {
-    const id = `check-${randomUUID()}`
-    try {
-      await writeClient(id, access)
-      await work({ configFile: daemons.clientConfig(id), user: access.user, pool: access.pool })
-    } catch (error) {
-      throw explainAccess(error)
-    } finally {
-      await daemons.removeClient(id)
-    }
-  }
-  /** Tries the operations that a pool needs. */
-  const tryImages = async (at: rbd.RbdPool) => {
-    const image = `check-${randomUUID()}`
-    await rbd.createImage(at, image, 1024 ** 2).catch(async error => {
-      const isCoded = !rbd.isSilent(error) && (await isErasureCoded(at).catch(() => false))
-      throw isCoded ? rules.erasureCoded(at.pool, error) : error
-    })
-    await rbd.removeImage(at, image)
-  }
   const tryAccess = (access: CephAccess) =>
     asUser(access, async at => {
       await tryImages(at)
@@ -137,24 +97,20 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
   /** Serialises changes to the daemons and disks of this host. */
   const inTurn = inTurns()
   let isTidying = false
-  /** Stores the addresses of the monitors for all hosts. */
-  const keepMonitors = async (poolId: string, monitors: string[]) => {
-    // The previous steps took a while: another host may have removed the pool.
-    const now = await keys.get(poolId)
-    if (now === undefined || now.isRemoved === true || isDeepStrictEqual(now.monitors, monitors)) return
-    await keys.put(poolId, { ...now, monitors })
-  }
+  const keepMonitors = (poolId: string, monitors: string[]) => keys.publish(poolId, { monitors })
   /** Drains the given disks of this host, or all of them. A host without disks needs no daemons. */
   const drain = (pool: PoolRef, source: CephSource, task: PoolTask, ids?: readonly number[]) =>
     inTurn(async () => {
       await drainDisks(pool, ids ?? (await localOsdIds(pool)), rules.copiesOf(source), task)
       if ((await localDisks(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
     })
-  const keepUp = cephUpkeep({ hostId, addresses, keepMonitors })
+  const keepUp = cephUpkeep({ hostId, addresses, topology: members, publish: keys.publish })
+  const witness = cephWitness({ ...options, keys, topology: members, ownAddress })
   const reconcileHere = async () => {
     const owner = await daemons.ownerHere()
-    const access = owner === undefined ? undefined : await keys.get(owner)
-    if (owner === undefined || access === undefined) return
+    if (owner === undefined) return await witness.join()
+    const access = await keys.get(owner)
+    if (access === undefined) return (await witness.hasLeft()) ? await daemons.removeAll().then(deactivate) : undefined
     const { own, isRemoved } = access
     if (isRemoved === true) {
       await removeCluster({ id: owner })
@@ -197,7 +153,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       }
       if (new Set(source.disks).size < source.disks.length)
         throw new ApiError('invalid_request', 'Specify each disk only once.')
-      rules.firstRedundancy(source)
+      const { copies } = rules.firstRedundancy(source)
+      if (lacksPairs(copies, planned(source))) throw new ApiError('invalid_request', NEEDS_PAIRS)
       await blankDisks(source.disks, others)
       await checkOtherHosts(source, { hostId, peers, keys })
       const owner = await daemons.ownerHere()
@@ -223,7 +180,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       await refuseOther(pool)
       const redundancy = rules.firstRedundancy(source)
       const cluster = { ...redundancy, hostId, address, access, disks }
-      await inTurn(() => createCluster(pool, cluster, task, otherHostsOf(pool, source, peers, task)))
+      await inTurn(() => createCluster(pool, cluster, task, otherHostsOf(pool, source, planned(source), peers, task)))
+      await witness.invite(pool, planned(source), task)
     },
 
     sourceAfterCreation: rules.sourceAfterCreation,
@@ -237,6 +195,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       // Needs the monitors, which may still be starting: retried until the pool is online.
       if (!isTidying && (await daemons.ownerHere()) === pool.id) tidy(pool)
       if (claimed.has(pool.id)) return
+      splits.refuseCutOff(pool.id)
       await claims.claim(placeOf(pool, source), pool).catch(error => {
         throw explainAccess(error)
       })
@@ -290,6 +249,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       await inTurn(reconcileHere)
     },
 
+    watch: splits.check,
+
     async whyNeeded(pool) {
       if ((await daemons.ownerHere()) !== pool.id) return undefined
       return rules.whyNeeded(pool.name, (await localDisks(pool)).length > 0)
@@ -314,6 +275,12 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       await inTurn(async () => {
         await refuseOther(pool)
         const isNew = (await daemons.ownerHere()) !== pool.id
+        if (isNew && pool.phase === 'ready')
+          refuseNewHost(
+            copies,
+            members.withZones(await asAdministrator(pool, osdsByMonitors)),
+            planned({ type: 'ceph', disks: paths }),
+          )
         const how = { copies, failureDomain: 'disk' } as const
         try {
           if (isNew) await joinHost(pool, { ...how, hostId, address: ownAddress(), access: own, disks: paths })
@@ -327,14 +294,19 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
         await untilUsed(pool, task)
         if ((await daemons.joiningWith()) === undefined) return
         task.log('Distributing the copies across the hosts')
-        await completeJoin(hostId, own, copies)
+        await completeJoin(hostId, own, copies, members)
         await keepMonitors(pool.id, await monitorAddresses())
       })
       // The disks of other hosts are found by their content.
       return pool.hostId === hostId ? { ...source, disks: [...new Set([...source.disks, ...ids])] } : source
     },
 
-    cluster: (pool, source) => asAdministrator(pool, at => clusterState(at, members, rules.copiesOf(source))),
+    async cluster(pool, source) {
+      const copies = rules.copiesOf(source)
+      const isHere = (await daemons.ownerHere()) === pool.id
+      const stalled = isHere ? await stateWithoutQuorum(hostId, members, copies) : undefined
+      return stalled ?? (await asAdministrator(pool, at => clusterState(at, members, copies)))
+    },
 
     async raiseCopies(pool, source, copies) {
       await asAdministrator(pool, at => raiseCopies(at, copies))

@@ -7,7 +7,7 @@ import type { SimulatedDisks } from '../disk/pool.type.sim.ts'
 import { withoutFiles } from '../lvm-thin/pool.type.sim.ts'
 import { createSimType, type SimTypeOptions } from '../pool.type.sim.ts'
 import type { PoolRef, PoolTask, PoolType } from '../pool.types.ts'
-import type { SimPoolHost } from '../types.sim.ts'
+import type { SimMember, SimPoolHost } from '../types.sim.ts'
 import { copiesOf, firstRedundancy, nameOfHost, sourceAfterCreation, whyNeeded } from './ceph.rules.ts'
 import { simClusterState } from './ceph.state.sim.ts'
 import { spaceIn } from './placement.rules.ts'
@@ -20,6 +20,7 @@ export function createSimCephType(
   disks: SimulatedDisks,
   options: Pick<SimTypeOptions<CephSource>, 'root' | 'stepMs' | 'nameOf'>,
   hosts: () => Promise<SimPoolHost[]>,
+  members: () => Promise<SimMember[]>,
 ): PoolType<CephSource> {
   const fill = (ids: readonly string[] = [], isTaken: boolean) => {
     for (const id of ids) disks.fill(id, isTaken ? 'LVM2_member' : null)
@@ -98,6 +99,7 @@ export function createSimCephType(
         ids.map(id => ({ hostId: hostOf(pool, id), device: id, sizeBytes: sizeOf(id) })),
         copies,
         await hosts(),
+        await members(),
       ),
     async whyNeeded(pool, { disks: ids = [] }) {
       const here = await hosts()

@@ -36,8 +36,9 @@ const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, 
           .max(63)
           .optional()
           .meta({ description: 'additional hosts with blank disks, to create the pool on several hosts' }),
-        copies: z.number().int().min(1).max(3).optional().meta({
-          description: 'number of copies of all data; by default 3, or the number of disks if there are fewer',
+        copies: z.number().int().min(1).max(4).optional().meta({
+          description:
+            'number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones',
         }),
         failureDomain: FailureDomain.optional(),
         monitors: Monitors.optional().meta({
