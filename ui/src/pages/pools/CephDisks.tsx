@@ -28,10 +28,7 @@ export function CephDisks({ chosen, onChange }: Props) {
         />
       ))}
       {others.length > 0 && (
-        <Field
-          label="More hosts"
-          hint="With disks in at least as many hosts as there are copies, the pool survives a host failure."
-        >
+        <Field label="More hosts" hint="To survive a host failure, a pool needs three hosts, or two and a witness.">
           <Select
             placeholder="Add disks of another host"
             options={others.map(({ id, name }) => ({ value: id, label: name }))}

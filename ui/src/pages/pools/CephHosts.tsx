@@ -7,6 +7,7 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { hostsWarning } from './ceph-warnings.ts'
 import { poolApi } from './pool-api.ts'
+import { useCephWitness } from './useCephWitness.ts'
 
 type CephHost = CephCluster['hosts'][number]
 type Removal = { host: CephHost; name: string; acceptLoss: boolean }
@@ -16,11 +17,28 @@ const isLost = ({ hostId, status }: CephHost) => hostId === null || status === '
 
 const RETURNS = 'If the host comes back, it is no longer part of the pool. Erase its disks before you reuse them.'
 
+function consequenceOf(host: CephHost, { monitors, disks, onlyMissingPercent }: CephCluster): string {
+  if (!isLost(host))
+    return 'The data on its disks is copied to the other hosts first, which can take hours. Then the disks are erased.'
+  if (monitors.responding === 0)
+    return 'The pool continues with the monitor and the data that remain. If the missing hosts kept running without this one, all that VMs wrote in that time is lost. Power them off, and reinstall them before you connect them again.'
+  if (disks.every(({ hostId }) => hostId !== host.hostId)) return 'It has no data. Its monitor is removed.'
+  return onlyMissingPercent > 0
+    ? `Data will be lost: ${onlyMissingPercent} % of the pool is current only on disks that are not responding. Almost every volume has data there, which will be outdated or read as zeros. ${RETURNS}`
+    : `The host is not responding. Remove it only if it is permanently lost: its data is rebuilt on the other disks. ${RETURNS}`
+}
+
 type Props = { pool: Pool; cluster: CephCluster; nameOf: (host: CephHost) => string; denied: string | null }
 
 /** The hosts of a Ceph pool, and removing one, even if it is lost. */
 export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
   const { hosts, disks, onlyMissingPercent } = cluster
+  const witness = useCephWitness()
+  const isWitness = ({ hostId }: CephHost) => hostId === witness?.id
+  const whyKept = (host: CephHost) => {
+    if (isWitness(host) && !isLost(host)) return 'A witness keeps its monitor until it leaves the cluster'
+    return hosts.length === 1 ? 'It is the only host. Remove the pool instead' : undefined
+  }
   const remove = useAction({
     title: ({ name }: Removal) => `Remove ${name}`,
     run: ({ host, name, acceptLoss }: Removal) =>
@@ -33,14 +51,13 @@ export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
   const ask = async (host: CephHost) => {
     const name = nameOf(host)
     const acceptLoss = isLost(host) && onlyMissingPercent > 0
-    const message = !isLost(host)
-      ? 'The data on its disks is copied to the other hosts first, which can take hours. Then the disks are erased.'
-      : acceptLoss
-        ? `Data will be lost: ${onlyMissingPercent} % of the pool exists only on disks that are not responding. Almost every volume has data there, which will read as zeros. ${RETURNS}`
-        : `The host is not responding. Remove it only if it is permanently lost: its data is rebuilt on the other disks. ${RETURNS}`
+    const left = new Set(disks.map(({ hostId }) => hostId).filter(id => id !== host.hostId)).size
+    const keepsWitness = witness !== undefined && !isWitness(host)
     const yes = await confirm({
       title: isLost(host) ? `Force removal of ${name}?` : `Remove all disks of ${name}?`,
-      message: [message, hostsWarning(hosts.length - 1, cluster.copies)].filter(Boolean).join(' '),
+      message: [consequenceOf(host, cluster), hostsWarning(left, cluster.copies, keepsWitness)]
+        .filter(Boolean)
+        .join(' '),
       action: 'Remove',
       ...(isLost(host) && { typeName: name }),
     })
@@ -55,7 +72,7 @@ export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
           key: host.name,
           cells: [
             nameOf(host),
-            disks.filter(({ hostId }) => hostId === host.hostId).length,
+            isWitness(host) ? 'Witness' : disks.filter(({ hostId }) => hostId === host.hostId).length || '–',
             host.hasMonitor ? 'Yes' : 'No',
             host.status === 'working' ? (
               <StateBadge key="s" tone="ok" label="Online" />
@@ -65,9 +82,7 @@ export function CephHosts({ pool, cluster, nameOf, denied }: Props) {
             <Button
               key="r"
               aria-label={`Remove ${nameOf(host)}…`}
-              disabledReason={
-                denied ?? (hosts.length === 1 ? 'It is the only host. Remove the pool instead' : undefined)
-              }
+              disabledReason={denied ?? whyKept(host)}
               onClick={() => void ask(host)}
             >
               Remove…

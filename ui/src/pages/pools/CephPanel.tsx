@@ -16,6 +16,7 @@ import { StateBadge } from '../../ui/StateBadge.tsx'
 import { formatBytes } from '../../util/units.ts'
 import { CephCopies } from './CephCopies.tsx'
 import { CephHosts } from './CephHosts.tsx'
+import { TOLERANCE } from './ceph-choices.ts'
 import { poolApi } from './pool-api.ts'
 import { whyBusy } from './pool-view.ts'
 
@@ -55,7 +56,7 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
     <SidePanel open onClose={onClose} title={`Ceph: ${pool.name}`} size="lg">
       <QueryState query={query} what="the state of Ceph">
         {(cluster: CephCluster) => {
-          const { problems, copies, completePercent, disks, monitors } = cluster
+          const { problems, copies, completePercent, disks, monitors, tolerates } = cluster
           return (
             <div className="flex flex-col gap-4">
               {problems.length === 0 && <StateBadge tone="ok" label="Healthy: all data is fully replicated" />}
@@ -67,9 +68,10 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
               <p className="text-ink-2">
                 {copies === 1 ? 'One copy' : `${copies} copies`} of all data. {monitors.responding} of {monitors.total}{' '}
                 {monitors.total === 1 ? 'monitor' : 'monitors'} in quorum.
+                {tolerates && ` When it is healthy, the pool ${TOLERANCE[tolerates]}.`}
               </p>
               <CephCopies pool={pool} cluster={cluster} denied={denied} />
-              {completePercent < 100 && (
+              {completePercent < 100 && monitors.responding > 0 && (
                 <Meter label="Fully replicated data" value={completePercent / 100} warnAt={2} badAt={2} />
               )}
               <Card title="Disks" padded={false}>
@@ -99,7 +101,7 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
                       </Button>,
                     ],
                   }))}
-                  empty="No disks."
+                  empty="No disks are reported."
                 />
               </Card>
               <CephHosts
