@@ -19,11 +19,17 @@ const OUTPUT = join(ROOT, 'build/extensions')
 const BUILD_MS = 1_800_000
 const INPUTS = [`image/extensions/${NAME}/**`, 'image/extensions.ts', 'scripts/extension.sh']
 
+/** Builds the disk image of the extension for the image as it is, unless that is cached. Returns its path. */
+export async function buildExtensionImage(): Promise<string> {
+  const { root } = partitionsOf(await program('sfdisk', ['--json', IMAGE]))
+  return (await program(join(ROOT, 'scripts/extension.sh'), [NAME, String(root.start * SECTOR)], BUILD_MS)).trim()
+}
+
 /** Builds the image, and the extension for it, if they are out of date. Returns the extension's path. */
 export async function ensureExtension(): Promise<string> {
   await ensureImage()
   await using _ = await buildLock('extensions')
-  const { esp, root } = partitionsOf(await program('sfdisk', ['--json', IMAGE]))
+  const { esp } = partitionsOf(await program('sfdisk', ['--json', IMAGE]))
   const version = await imageVersionOf(IMAGE, esp)
   const output = join(ROOT, `build/limiquantix-${NAME}-${version}.lqxextension`)
   const stamp = join(OUTPUT, `${NAME}.stamp`)
@@ -33,8 +39,7 @@ export async function ensureExtension(): Promise<string> {
     return output
   }
   console.log(`==> building the extension ${NAME} (progress in build/extensions/${NAME}.log)`)
-  const offset = String(root.start * SECTOR)
-  const image = (await program(join(ROOT, 'scripts/extension.sh'), [NAME, offset], BUILD_MS)).trim()
+  const image = await buildExtensionImage()
   const { size: bytes } = await stat(image)
   const head = encodeExtensionHead({ name: NAME, version, bytes, sha256: await sha256(image) }, updateSigner())
   await writeFile(`${output}.new`, head)

@@ -23,7 +23,7 @@ const stampOf = (directory: string) =>
   existsSync(`${directory}.stamp`) ? readFileSync(`${directory}.stamp`, 'utf8') : undefined
 
 /** Has `make` fill a directory, unless that was made from the same `sources`. */
-function refresh(directory: string, sources: string, make: (into: string) => void): void {
+export function refresh(directory: string, sources: string, make: (into: string) => void): void {
   const [stamp, next] = [`${directory}.stamp`, `${directory}.new`]
   if (stampOf(directory) === sources) return
   for (const path of [stamp, next, directory]) rmSync(path, { recursive: true, force: true })

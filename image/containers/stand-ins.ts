@@ -26,7 +26,7 @@ export const WATCHDOG_SECONDS = 10
 export const SHARE = { server: '10.0.2.2', port: 2049, path: '/vms' }
 
 const UNITS = 'etc/systemd/system'
-const script = (text: string) => `#!/bin/sh\nset -eu\n${text.trim()}\n`
+export const script = (text: string) => `#!/bin/sh\nset -eu\n${text.trim()}\n`
 /** A unit that succeeds without doing its work. */
 const idle = (unit: string) => ({ [`${UNITS}/${unit}.d/lab.conf`]: '[Service]\nExecStart=\nExecStart=/usr/bin/true\n' })
 
@@ -182,6 +182,10 @@ export const STAND_INS: readonly StandIn[] = [
       'lab/watchdogs/watchdog0/timeout': `${WATCHDOG_SECONDS}\n`,
     },
     atBoot: 'ln -s /lab/host/watchdog /dev/watchdog0',
+  },
+  {
+    what: 'No device mapper or RBD client. Tests of Ceph add a layer (ceph.ts) in which disks are files, and write through librados.',
+    coveredBy: ['ceph', 'ceph-hosts'],
   },
   {
     what: 'No NFS client: an export is a directory that all hosts share, which keeps working when a cable is pulled.',

@@ -26,6 +26,7 @@ import { writeMeasurement } from './readme.ts'
 import { IS_BRIEF } from './scale.ts'
 import { benchStore } from './store.ts'
 import { benchTerraform } from './terraform.ts'
+import { benchTwoHosts } from './two-hosts.ts'
 import { benchUi } from './ui.ts'
 import { benchVsphere } from './vsphere.ts'
 import { benchWrites } from './writes.ts'
@@ -55,6 +56,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   backups: benchBackups,
   vsphere: benchVsphere,
   ceph: benchCeph,
+  'two-hosts': benchTwoHosts,
   lifecycle: benchLifecycle,
   fencing: benchFencing,
   failover: benchFailover,

@@ -7,9 +7,11 @@ import { startNfs } from './nfs.ts'
 /** Up to five hosts in containers. */
 export class ContainerHosts extends ThreeHosts<Container> {
   private readonly name: string
+  private readonly layers: readonly string[]
 
-  constructor(name: string) {
+  constructor(name: string, layers: readonly string[] = []) {
     super()
+    this.layers = layers
     this.name = name
   }
 
@@ -18,15 +20,20 @@ export class ContainerHosts extends ThreeHosts<Container> {
   }
 
   async start(): Promise<void> {
-    this.machine = new Container(`${this.name}-alpha`, FIRST_ADDRESS)
+    this.machine = new Container(`${this.name}-alpha`, FIRST_ADDRESS, this.layers)
     await setUp(await this.machine.boot())
     await this.logIn()
   }
 
   async boot({ name, address }: Other): Promise<Container> {
-    const host = this.others.get(name) ?? new Container(`${this.name}-${name}`, address)
+    const host = this.others.get(name) ?? new Container(`${this.name}-${name}`, address, this.layers)
     this.others.set(name, host)
     return await host.boot()
+  }
+
+  /** Puts a new computer, which is off, in the place of one that is off. */
+  replace(other: Other): void {
+    this.others.set(other.name, new Container(`${this.machineOf(other).name}-new`, other.address, this.layers))
   }
 
   private async restarted(host: Container, boots: number, deadlineMs = BUSY_MS): Promise<void> {

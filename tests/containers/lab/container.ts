@@ -27,8 +27,14 @@ export class Container extends ContainerHost implements Machine {
   private shown = ''
 
   /** A host with empty disks, which is off. `address` is one that the lab's DHCP server has for hosts. */
-  constructor(name: string, address: string) {
-    super({ name, address, layers: LAYERS, poolSize: '40G', nspawnArguments: [`--bind-ro=${ROOT}:/lab/repository`] })
+  constructor(name: string, address: string, layers: readonly string[] = []) {
+    super({
+      name,
+      address,
+      layers: [...layers, ...LAYERS],
+      poolSize: '40G',
+      nspawnArguments: [`--bind-ro=${ROOT}:/lab/repository`],
+    })
   }
 
   protected override onOutput(text: string): void {

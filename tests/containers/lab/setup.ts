@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TestProject } from 'vitest/node'
+import { prepareCephLayer } from '../../../image/containers/ceph.ts'
 import { prepareRoot } from '../../../image/containers/root.ts'
 import { unpacked } from '../../../mgmt/src/testing/debian-tools.ts'
 import { fetchClientTools } from '../../lib/automation/client-tools.ts'
@@ -47,6 +48,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   if (files.some(needsAutomationTools)) await fetchAutomationTools()
   if (files.some(needsVsphereSimulator)) await buildVsphereSimulator()
   if (files.some(file => uses(file, /await fetchMonitoringServers\(/))) await fetchMonitoringServers()
+  if (files.some(file => uses(file, /layers: \[CEPH_LAYER/))) await prepareCephLayer()
   if (files.some(needsClientTools)) {
     await fetchClientTools()
     await buildGuest('ignition')

@@ -64,11 +64,11 @@ export function onContainer({ title, name, stages, tolerated = [], ...options }:
 /** Up to five hosts in containers. The first is set up; tests boot the others. */
 export function onContainers(
   title: string,
-  { name, tolerated = [] }: Options,
+  { name, tolerated = [], layers }: Options & { layers?: readonly string[] },
   define: (hosts: ContainerHosts) => void,
 ): void {
   describe(title, () => {
-    const hosts = new ContainerHosts(name)
+    const hosts = new ContainerHosts(name, layers)
     beforeAll(async () => await hosts.start())
     watchHealth(() => hosts.all, tolerated)
     define(hosts)

@@ -1,0 +1,79 @@
+import { expect, it } from 'vitest'
+import { CEPH_DISKS, CEPH_LAYER } from '../../image/containers/ceph.ts'
+import { nameOfHost } from '../../mgmt/src/storage/types/ceph/ceph.rules.ts'
+import { until } from '../lib/wait.ts'
+import { restartAllHosts } from '../system/stages/rolling-restart.ts'
+import { BRAVO, CHARLIE, DELTA, ECHO } from '../system/three-hosts.ts'
+import { loseEachOther, losePower, type Side } from './ceph/failures.ts'
+import { CEPH_FAULTS, CephSite, LONG, SLOWLY } from './ceph/site.ts'
+import { twoHostsStage } from './ceph/two-hosts.ts'
+import type { Container } from './lab/container.ts'
+import { onContainers } from './lab/suite.ts'
+
+const FULL = process.env.FULL === '1'
+
+onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, layers: [CEPH_LAYER] }, hosts => {
+  const site = new CephSite(hosts)
+  twoHostsStage(site, { allFailures: FULL })
+  if (!FULL) return
+
+  const east = (): Side => [hosts.first, hosts.machineOf(BRAVO)]
+  const west = (): Side => [hosts.machineOf(DELTA), hosts.machineOf(ECHO)]
+  const removeFromCluster = async (host: Container) => {
+    const { id, name } = await site.memberOf(host)
+    await until(`${name} is missed`, async () => (await site.memberOf(host)).status !== 'online', SLOWLY)
+    await site.run(hosts.first, `/cluster/members/${id}/actions/declare-gone`, { confirmName: name })
+  }
+
+  it('take a new witness', LONG, async () => {
+    await hosts.logIn()
+    await removeFromCluster(hosts.machineOf(CHARLIE))
+    expect(await site.whole(1)).toMatchObject({ tolerates: 'disk' })
+    hosts.replace(CHARLIE)
+    await hosts.bootAndJoin(CHARLIE, 'witness')
+    expect(await site.whole(3)).toMatchObject({ tolerates: 'host' })
+  })
+
+  it('restart one after another', LONG, async () => {
+    await restartAllHosts(hosts)
+    await site.whole(3)
+  })
+
+  it('grow to two zones, with two copies and two monitors in each', LONG, async () => {
+    for (const other of [DELTA, ECHO]) await hosts.bootAndJoin(other)
+    for (const [zone, side] of Object.entries({ east: east(), west: west() }))
+      for (const host of side)
+        await hosts.api.call('PATCH', `/api/v1/cluster/members/${(await site.memberOf(host)).id}`, { body: { zone } })
+    for (const host of west()) {
+      await site.untilStatus(host, 'online')
+      const path = `/hosts/${(await site.memberOf(host)).id}/pools/${site.poolId}/actions/add-disks`
+      await site.run(hosts.first, path, { disks: CEPH_DISKS })
+    }
+    expect(await site.whole(5)).toMatchObject({ tolerates: 'zone' })
+  })
+
+  it('continue in one zone when the zones lose each other', LONG, async () => {
+    await loseEachOther(site, east(), west())
+    await site.whole(5)
+  })
+
+  it('keep writing when a zone loses power', LONG, async () => {
+    await losePower(site, west(), hosts.first)
+  })
+
+  it('continue without the witness too, once the administrator has decided that', LONG, async () => {
+    await site.cutPower(hosts.machineOf(CHARLIE))
+    await until('Ceph has no quorum', async () => (await site.state()).monitors.responding === 0, SLOWLY)
+    await until('the cluster has none', async () => (await hosts.cluster()).readOnlyReason, SLOWLY)
+    await site.run(hosts.first, '/cluster/actions/continue-alone', { confirmName: (await hosts.cluster()).name })
+    for (const host of west()) {
+      const { id, name: confirmName } = await site.memberOf(host)
+      await site.run(hosts.first, `/pools/${site.poolId}/actions/remove-lost-host`, {
+        host: nameOfHost(id),
+        confirmName,
+      })
+    }
+    await site.write(hosts.first)
+    await site.expectNothingLost(hosts.first)
+  })
+})
