@@ -81,6 +81,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'clusters',
       'quorum',
       'witness',
+      'two-hosts',
       'high-availability',
       'bmc-fencing',
       'storage-fencing',
