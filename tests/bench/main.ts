@@ -25,6 +25,7 @@ import { benchPermissions } from './permissions.ts'
 import { writeMeasurement } from './readme.ts'
 import { IS_BRIEF } from './scale.ts'
 import { benchStore } from './store.ts'
+import { benchSuccess } from './success.ts'
 import { benchTerraform } from './terraform.ts'
 import { benchTwoHosts } from './two-hosts.ts'
 import { benchUi } from './ui.ts'
@@ -36,6 +37,7 @@ import { benchWrites } from './writes.ts'
  * runs some of the parts below. Results: build/bench.json.
  */
 const PARTS: Record<string, () => Promise<Figure[]>> = {
+  success: benchSuccess,
   idle: benchIdleHost,
   api: benchApi,
   cluster: benchCluster,

@@ -2,6 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { HEADER } from './goals.ts'
 
 export const COMPUTERS = ['| Computer | Parts |', '|---|---|']
+/** The part `success` has a table of its own. */
+export const METRICS = ['| Metric | Result | Goal | Met | Details |', '|---|---|---|---|---|']
 
 /** What a run has measured. */
 export interface Measurement {
@@ -11,6 +13,7 @@ export interface Measurement {
 
 const cellsOf = (row: string) => row.slice(2, -2).split(' | ')
 const partOf = (row: string) => cellsOf(row)[0] ?? ''
+const withoutPart = (row: string) => `| ${cellsOf(row).slice(1).join(' | ')} |`
 
 /** The page with other rows in the table that begins with `header`. */
 function withTable(page: string, [titles = '', rule]: readonly string[], change: (rows: string[]) => string[]): string {
@@ -25,8 +28,10 @@ function withTable(page: string, [titles = '', rule]: readonly string[], change:
 /** The page with the new rows and computer of the parts that were measured. Other parts stay; all follow `order`. */
 export function withMeasurement(page: string, { computer, rows }: Measurement, order: readonly string[]): string {
   const measured = new Set(rows.map(partOf))
-  const withFigures = withTable(page, HEADER, before =>
-    [...before.filter(row => !measured.has(partOf(row))), ...rows].sort(
+  const { metrics, others = [] } = Object.groupBy(rows, row => (partOf(row) === 'success' ? 'metrics' : 'others'))
+  const withMetrics = metrics ? withTable(page, METRICS, () => metrics.map(withoutPart)) : page
+  const withFigures = withTable(withMetrics, HEADER, before =>
+    [...before.filter(row => !measured.has(partOf(row))), ...others].sort(
       (a, b) => order.indexOf(partOf(a)) - order.indexOf(partOf(b)),
     ),
   )

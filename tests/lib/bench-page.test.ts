@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { figure, HEADER, row } from '../bench/goals.ts'
-import { COMPUTERS, withMeasurement } from '../bench/readme.ts'
+import { COMPUTERS, METRICS, withMeasurement } from '../bench/readme.ts'
 
 const ORDER = ['api', 'store', 'ui']
 const measured = (part: string, what: string, value: number) =>
@@ -24,6 +24,15 @@ it('a computer is no longer listed when all its parts have been measured again',
   const before = page([api, store], ['| old | api |', '| new | store |'])
   expect(withMeasurement(before, { computer: 'new', rows: [api] }, ORDER)).toBe(
     page([api, store], ['| new | api, store |']),
+  )
+})
+
+it('the success metrics go into their own table', () => {
+  const metrics = (row: string) => [...METRICS, row, '', ''].join('\n')
+  const before = metrics('| retired | 1 s | ≤ 2 s | yes |  |') + page([api], ['| old | api |'])
+  const rows = [measured('success', 'Failover', 3)]
+  expect(withMeasurement(before, { computer: 'new', rows }, ['success', ...ORDER])).toBe(
+    metrics('| Failover | 3 s | ≤ 2 s | **no** |  |') + page([api], ['| new | success |', '| old | api |']),
   )
 })
 

@@ -72,7 +72,13 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
 
   /** Boots a new host, and adds it to the cluster of the first with the code on its console. */
   async bootAndJoin(other: Other, role?: HostRole): Promise<void> {
-    const { setupCode } = await this.boot(other)
+    await this.boot(other)
+    await this.joinNew(other, role)
+  }
+
+  /** The same for a new host that has booted. */
+  async joinNew(other: Other, role?: HostRole): Promise<void> {
+    const { setupCode } = this.machineOf(other)
     await this.rename(await this.join(other, { state: 'new', code: setupCode }, role), other)
   }
 

@@ -20,8 +20,17 @@ export class ContainerHosts extends ThreeHosts<Container> {
   }
 
   async start(): Promise<void> {
+    await this.bootFirst()
+    await this.setUpFirst()
+  }
+
+  async bootFirst(): Promise<void> {
     this.machine = new Container(`${this.name}-alpha`, FIRST_ADDRESS, this.layers)
-    await setUp(await this.machine.boot())
+    await this.machine.boot()
+  }
+
+  async setUpFirst(): Promise<void> {
+    await setUp(this.first)
     await this.logIn()
   }
 
