@@ -92,12 +92,12 @@ async function lead(
     isSilentFor(id, SILENT_MS) && listed.some(({ hostId, isLearner }) => hostId === id && !isLearner)
   const hosts = members
     .filter(({ state }) => state !== 'joining')
-    .map(({ id, state, isWitness = false }) => {
+    .map(({ id, state, isWitness = false, zone }) => {
       const { responds, since } = contactOf(id)
       const isAway = !responds && since !== null && Date.now() - Date.parse(since) > LOST_MS
       const isLost = isAway || isSilentFor(id, LOST_MS)
       const isLeaving = state === 'leaving'
-      return { hostId: id, isAlive: responds, isSilent: isSilent(id), isLeaving, isLost, isWitness }
+      return { hostId: id, isAlive: responds, isSilent: isSilent(id), isLeaving, isLost, isWitness, zone }
     })
   // etcd may fail to start on a host that is online, so the first candidate rotates every ten minutes.
   const first = Math.floor(Date.now() / LOST_MS) % Math.max(1, hosts.length)

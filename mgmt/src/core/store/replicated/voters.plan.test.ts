@@ -105,6 +105,34 @@ describe('the plan for the voters', () => {
     expect(steps([...hosts, lost], [...'abw'].map(voter)).taken).toEqual(['remove w', 'add c', 'promote c'])
   })
 
+  describe('with zones', () => {
+    const inZones = (...ids: string[]) => [...ids.map(id => host(id, { zone: id[0] })), host('w', { isWitness: true })]
+    const rooms = inZones('a1', 'a2', 'a3', 'b1', 'b2', 'b3')
+    const fair = ['a1', 'a2', 'b1', 'b2', 'w'].map(voter)
+    const without = (lost: RegExp) =>
+      rooms.map(each => (lost.test(each.hostId) ? { ...each, isAlive: false, isLost: true } : each))
+
+    it('passes the third vote of a zone to the other one', () => {
+      expect(steps(rooms, ['a1', 'a2', 'a3', 'b1', 'w'].map(voter), 5).taken).toEqual([
+        'add b2',
+        'promote b2',
+        'remove a1',
+      ])
+    })
+
+    it('replaces a lost voter within its zone, and keeps the seats of a lost zone or witness', () => {
+      expect(steps(without(/b1/), fair, 5).taken).toEqual(['remove b1', 'add b3', 'promote b3'])
+      expect(steps(without(/b/), fair, 5).taken).toEqual([])
+      expect(steps(without(/w/), fair, 5).taken).toEqual([])
+    })
+
+    it('has three votes where five would give a zone the majority', () => {
+      const hosts = inZones('a1', 'a2', 'a3', 'b1')
+      const all = hosts.map(({ hostId }) => voter(hostId))
+      expect(steps(hosts, all, 5).members).toEqual(['a3', 'b1', 'w'].map(voter))
+    })
+  })
+
   it('removes a learner that does not respond', () => {
     const hosts = [host('a'), host('b', { isAlive: false }), host('c')]
     expect(steps(hosts, [voter('a'), learner('b')]).taken).toEqual(['remove b', 'add c', 'promote c'])
@@ -129,7 +157,15 @@ describe('the plan for the voters', () => {
       let members = ids.filter(() => oneIn(2)).map(voter)
       let hosts = ids.map(id => {
         const isSilent = members.some(({ hostId }) => hostId === id) && oneIn(8)
-        return host(id, { isAlive: !oneIn(5), isSilent, isLost: oneIn(8), isLeaving: oneIn(6), isWitness: oneIn(4) })
+        const zone = round % 2 === 0 ? undefined : ['north', 'north', 'south', 'south', 'west'][random(6)]
+        return host(id, {
+          isAlive: !oneIn(5),
+          isSilent,
+          isLost: oneIn(8),
+          isLeaving: oneIn(6),
+          isWitness: oneIn(4),
+          zone,
+        })
       })
       const spare = ids.find(id => !members.some(({ hostId }) => hostId === id))
       if (spare !== undefined && oneIn(4)) members.push(learner(spare))
@@ -154,11 +190,15 @@ describe('the plan for the voters', () => {
       }
       if (!had) continue
       // If all hosts respond, exactly the wanted number of voters is left, and no host that is leaving.
-      hosts = hosts.map(({ hostId, isLeaving = false, isWitness = false }) => host(hostId, { isLeaving, isWitness }))
+      hosts = hosts.map(({ hostId, isLeaving = false, isWitness = false, zone }) =>
+        host(hostId, { isLeaving, isWitness, zone }),
+      )
       const end = steps(hosts, members, atMost).members
       const staying = hosts.filter(({ isLeaving }) => !isLeaving)
       if (staying.length === 0) continue
-      expect(end.length, about).toBe(votersWanted(staying.length, atMost))
+      const zones = [...Map.groupBy(staying, each => each.zone ?? each).values()]
+      const isLopsided = zones.length === 3 && zones.filter(({ length }) => length === 1).length === 2
+      expect(end.length, about).toBe(isLopsided ? 3 : votersWanted(staying.length, atMost))
       expect(
         end.every(({ hostId }) => staying.some(each => each.hostId === hostId)),
         about,
@@ -166,6 +206,8 @@ describe('the plan for the voters', () => {
       const preferred = staying.filter(({ isWitness }) => isWitness === end.length > 1)
       const votes = ({ hostId }: ClusterHost) => end.some(each => each.hostId === hostId)
       expect(preferred.length === 0 || preferred.some(votes), about).toBe(true)
+      const mostVotes = Math.max(...zones.map(zone => zone.filter(votes).length))
+      if (zones.length > 2) expect(2 * mostVotes, about).toBeLessThan(end.length)
     }
   })
 })

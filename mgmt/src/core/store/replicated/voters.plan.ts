@@ -14,6 +14,8 @@ export interface ClusterHost {
   isLost?: boolean
   /** It exists to break ties, so it gets one of several votes, but not the only one. */
   isWitness?: boolean
+  /** Hosts of one zone fail together. */
+  zone?: string | undefined
 }
 
 /** A member of etcd. */
@@ -41,6 +43,22 @@ export function votersWanted(hosts: number, atMost: 3 | 5 = 3): number {
 const majorityOf = (count: number): number => Math.floor(count / 2) + 1
 
 /**
+ * The number of votes, and how many of them one zone may hold: a minority if the other hosts allow that. Lost hosts
+ * count, so that a zone finds its seats free when it returns.
+ */
+function seatsOf(hosts: readonly ClusterHost[], atMost?: 3 | 5): { wanted: number; perZone: number } {
+  const sizes = [...Map.groupBy(hosts, host => host.zone ?? host).values()].map(({ length }) => length)
+  const spread = (wanted: number) => {
+    let perZone = Math.max(1, majorityOf(wanted) - 1)
+    while (perZone < wanted && sizes.reduce((sum, size) => sum + Math.min(size, perZone), 0) < wanted) perZone++
+    return { wanted, perZone }
+  }
+  const most = spread(votersWanted(hosts.length, atMost))
+  // Three votes that survive the loss of any zone are better than five that do not.
+  return most.wanted === 5 && most.perZone > 2 && spread(3).perZone === 1 ? spread(3) : most
+}
+
+/**
  * The next step towards the right voters, or undefined when nothing has to be done, or can be done. Each step preserves
  * quorum, and is idempotent. Call it again after the step. Of the eligible hosts, the first is added.
  */
@@ -59,14 +77,23 @@ export function votersPlan(
 
   const isSound = (id: string) => current.has(id) && current.get(id)?.isLost !== true
   const sound = voters.filter(isSound)
-  const wanted = votersWanted(current.size, atMost)
+  const { wanted, perZone } = seatsOf([...current.values()], atMost)
   const learner = members.find(({ isLearner }) => isLearner)?.hostId
   const isMember = (id: string) => members.some(({ hostId }) => hostId === id)
   // Several voters should include a witness. A single one should not be a witness, whose failure would then end quorum.
   const isPreferred = (id: string) => (current.get(id)?.isWitness === true) === wanted > 1
+  const kept = sound.findLast(id => isPreferred(id) && working.has(id))
+  const zoneOf = (id: string) => current.get(id)?.zone
+  /** The sound voters that are within the share of their zone. The others give their votes away. */
+  const seated: string[] = []
+  const hasSeat = (id: string) =>
+    zoneOf(id) === undefined || seated.filter(other => zoneOf(other) === zoneOf(id)).length < perZone
+  const claimOf = (id: string) => Number(working.has(id)) + Number(id === kept)
+  for (const id of sound.toReversed().sort((a, b) => claimOf(b) - claimOf(a))) if (hasSeat(id)) seated.push(id)
+  const fillsSeat = (id: string) => seated.length < wanted && hasSeat(id) && (sound.length < wanted || working.has(id))
   // A preferred host is added before the one that it replaces is removed, and only while all voters respond.
   const wantsSwap = !sound.some(isPreferred) && voters.length === wanted && responding === wanted
-  const isNeeded = (id: string) => sound.length < wanted || (wantsSwap && isPreferred(id) && working.has(id))
+  const isNeeded = (id: string) => fillsSeat(id) || (wantsSwap && isPreferred(id) && working.has(id))
   const spares = hosts.map(({ hostId }) => hostId).filter(id => isSound(id) && alive.has(id) && !isMember(id))
   const spare = spares.find(isNeeded)
   if (learner !== undefined) {
@@ -89,9 +116,11 @@ export function votersPlan(
   const leaving = voters.filter(id => !current.has(id))
   const lost = sound.length < wanted ? [] : voters.filter(id => current.has(id) && !isSound(id))
   // If there are too many, unresponsive ones are removed: they only make quorum harder to reach.
-  const kept = sound.findLast(id => isPreferred(id) && working.has(id))
   const removable = sound.length > wanted ? sound.filter(id => id !== kept) : []
-  const surplus = removable.toSorted((a, b) => Number(working.has(a)) - Number(working.has(b)))
+  const surplus = removable.toSorted(
+    (a, b) =>
+      Number(seated.includes(a)) - Number(seated.includes(b)) || Number(working.has(a)) - Number(working.has(b)),
+  )
   const next = [...leaving, ...lost, ...surplus].find(canGo)
   return next === undefined ? undefined : { do: 'remove', hostId: next }
 }
