@@ -96,6 +96,7 @@ export const SUBGROUPS: Record<string, string> = {
   'cluster placement-rule': 'Affinity and anti-affinity rules',
   'cluster rolling-restart': 'Update or restart all hosts, one at a time',
   'cluster update-feed': 'Find and install new versions',
+  'cluster zone': 'Rooms or sites whose hosts fail together',
   'host disk': 'Physical disks',
   'host extension': 'System extensions, such as Ceph',
   'host firewall': 'Who can reach the management ports',

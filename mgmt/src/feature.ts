@@ -39,9 +39,16 @@ import type { ConnectionPort } from './network/security/security.port.ts'
 import type { ReportPort } from './notifications/report.port.ts'
 import type { Simulation } from './sim.ts'
 import type { PoolFencePort, RegistrationPort } from './storage/fencing/fence.port.ts'
-import type { CopiesPort, NeededPort, PoolDirectoryPort, PoolSpacePort, StoragePort } from './storage/storage.port.ts'
+import type {
+  CopiesPort,
+  NeededPort,
+  PoolAccessPort,
+  PoolDirectoryPort,
+  PoolSpacePort,
+  StoragePort,
+} from './storage/storage.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
-import type { FailoverPort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
+import type { FailoverPort, LostStoragePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
 import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vms/vm.port.ts'
@@ -85,7 +92,13 @@ export interface Ports {
   readonly neighbours: NeighbourPort
   readonly changes: ChangePort & ChangeStatusPort
   readonly disks: DiskPort
-  readonly storage: StoragePort & NeededPort & CopiesPort & PoolDirectoryPort & PoolSpacePort & PoolFencePort
+  readonly storage: StoragePort &
+    NeededPort &
+    CopiesPort &
+    PoolDirectoryPort &
+    PoolSpacePort &
+    PoolFencePort &
+    PoolAccessPort
   readonly networks: NetworkPort
   readonly routing: RoutingPort
   readonly connections: ConnectionPort
@@ -96,7 +109,7 @@ export interface Ports {
   readonly guests: GuestPort & MeteringPort
   readonly vmBackups: VmBackupPort
   readonly vmMoves: VmMovePort
-  readonly failover: FailoverPort & TakeOverPreviewPort
+  readonly failover: FailoverPort & LostStoragePort & TakeOverPreviewPort
   readonly protection: ProtectionPort & RegistrationPort
   readonly guestShutdown: GuestShutdownPort
   readonly extensions: ExtensionPort

@@ -92,6 +92,10 @@ export interface MonitoringPort {
   updateFeed(): Promise<UpdateFeed>
   /** Why this host cannot fence itself, while high availability is enabled. */
   fencingProblem(): string | undefined
+  /** What happens to the protected VMs of this host, while they have lost their storage. */
+  lostStorage(): string | undefined
+  /** In milliseconds; undefined when the host does not respond. */
+  roundTripTo(hostId: string): Promise<number | undefined>
   /** The management controllers of all hosts; none while high availability is disabled. */
   bmcs(): Promise<Bmc[]>
   storageFencing(): Promise<PoolFencing[]>

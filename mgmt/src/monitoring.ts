@@ -54,6 +54,8 @@ export const monitoringPort = (
   },
   storageFencing: () => features().failover.service.storageFencing.list(),
   fencingProblem: () => features().failover.service.fencingProblem(),
+  lostStorage: () => features().failover.service.storageProblem(),
+  roundTripTo: hostId => features().cluster.service.roundTripTo(hostId),
   certificate: () => features().certificate.service.describe(),
   cluster: async () => await features().cluster.service.get(),
   slowCommits: async () => await features().cluster.service.slowCommits(),

@@ -35,7 +35,7 @@ export async function benchFencing(): Promise<Figure[]> {
     what: 'Simulated runs in which a VM runs twice, or stays off',
     goal: 'none',
     unit: '',
-    note: `${each * failed.length} seeds: partitions, lost storage, crashes and hangs of service and guard, slow and silent BMCs and storage fences, full disks, clock drift and jumps`,
+    note: `${each * failed.length} seeds: partitions, lost zones and pools, crashes and hangs of service and guard, slow and silent BMCs and storage fences, full disks, clock drift and jumps`,
   }
   return [
     figure(

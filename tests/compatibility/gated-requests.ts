@@ -112,6 +112,8 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     put('/settings/security', { trustedProxies: ['192.0.2.1'] }),
     ...[
       patch(`/cluster/members/${hostId}`, { zone: 'north' }),
+      patch('/cluster/high-availability', { enabled: false, lostStorage: 'aggressive' }),
+      post('/cluster/placement-rules', { name: 'rooms', type: 'apart', tags: ['web'], scope: 'zone' }),
       put('/hosts/alpha/kernel', { config: { arguments: ['nomodeset'] } }),
       put('/hosts/alpha/interface-tuning', { config: { interfaces: [] } }),
       post('/import-waves', { name: 'wave', vmwareSourceId: '00000000-0000-7000-8000-000000000000', vms: ['web'] }),

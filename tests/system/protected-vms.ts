@@ -33,7 +33,7 @@ export class ProtectedVms {
     const { hosts } = this
     this.nfs = await hosts.startNfs(name)
     await taskDone(hosts.api, await hosts.api.post('/api/v1/pools', { name: 'nas', source: this.nfs.source }), BUSY_MS)
-    const { length } = (await hosts.cluster()).members
+    const { length } = (await hosts.cluster()).members.filter(({ role }) => role !== 'witness')
     const pool = async () => (await hosts.list<Pool>('pools')).find(({ name }) => name === 'nas')
     const isThere = async () =>
       (await pool())?.state.hosts?.filter(({ status }) => status === 'online').length === length

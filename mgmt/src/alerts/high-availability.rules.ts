@@ -46,6 +46,23 @@ export function capacityProblems({ state: { problem, criticalHost } }: FailoverC
   ]
 }
 
+export function lostStorageProblems({ id, name }: { id: string; name: string }, status: string | undefined): Problem[] {
+  if (status === undefined) return []
+  return [
+    {
+      resource: { kind: 'hosts', id, name },
+      page: '/cluster?tab=availability',
+      kind: 'service',
+      severity: 'critical',
+      subject: `${id} lost storage`,
+      title: `Protected VMs on ${name} are waiting for their storage`,
+      message: status,
+      // Longer than it takes to hand them over when nothing stands in the way.
+      raiseAfter: 30,
+    },
+  ]
+}
+
 export function bmcProblems({ hostId, hostName, problem }: Bmc): Problem[] {
   if (problem === null) return []
   return [

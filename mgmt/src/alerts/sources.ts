@@ -1,4 +1,5 @@
 import type { Cluster } from '../cluster/cluster.schema.ts'
+import { delayTargets } from '../cluster/zones/zone.rules.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { HealthReport } from '../host/health/health.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
@@ -11,6 +12,7 @@ import { hostRules, poolRules, vmRules } from './custom/rule-sources.ts'
 import {
   bmcProblems,
   capacityProblems,
+  lostStorageProblems,
   restartProblems,
   riskProblem,
   storageFencingProblems,
@@ -26,6 +28,7 @@ import { nvmeProblems } from './storage-paths.rules.ts'
 import { feedProblems } from './update-feed.rules.ts'
 import { upsProblems } from './ups.rules.ts'
 import { workerProblems } from './workers.rules.ts'
+import { delayProblems, zoneQuorumProblems } from './zones.rules.ts'
 
 /** A source of problems, which is polled. Users see its name when it keeps failing. */
 export interface Source {
@@ -124,6 +127,19 @@ export function ownSources(
       check: async () => workerProblems(host, (await health()).workers, { now: Date.now(), readOnlyAt }),
     },
     fencing: { kinds: ['service'], every: 0, check: () => problems.fencingProblems(host, port.fencingProblem()) },
+    'lost storage': { kinds: ['service'], every: 0, check: () => lostStorageProblems(host, port.lostStorage()) },
+    'zone latency': {
+      kinds: ['service'],
+      every: MINUTE / 2,
+      async check() {
+        const own = cluster.members.find(({ id }) => id === host.id)
+        if (own === undefined) return []
+        const found = delayTargets(own.id, cluster.members).map(async other =>
+          delayProblems(own, other, await port.roundTripTo(other.id)),
+        )
+        return (await Promise.all(found)).flat()
+      },
+    },
     networks: {
       kinds: ['service'],
       every: 0,
@@ -224,6 +240,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
         return own === undefined ? [] : samlProblems(own, await port.saml(), Date.now())
       },
     },
+    zones: { kinds: ['service'], every: 0, check: () => zoneQuorumProblems(cluster.members) },
     BMCs: { kinds: ['service'], every: MINUTE / 4, check: async () => (await port.bmcs()).flatMap(bmcProblems) },
     'storage fencing': {
       kinds: ['service'],

@@ -40,6 +40,8 @@ import { encryptionUpkeep } from './trust/encryption-upkeep.ts'
 import { keyRoutes, memberKeyRoutes } from './trust/keys.routes.ts'
 import { ownKeys } from './trust/own-keys.ts'
 import { createRotationService, type RotationService } from './trust/rotation.service.ts'
+import { roundTripTo } from './zones/delay.ts'
+import { zoneRoutes } from './zones/zone.routes.ts'
 
 export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
@@ -57,6 +59,7 @@ export function clusterFeature(
       readonly joining: JoinService
       readonly peers: Peers
       readonly keys: RotationService
+      roundTripTo(hostId: string): Promise<number | undefined>
     }
 > {
   const { core, config, version, hostName, setup, levels } = context
@@ -177,7 +180,15 @@ export function clusterFeature(
   const keys = createRotationService(core, own, service, peers)
   const balanced = balancing(context, ports, peers)
   return {
-    service: { ...service, joining, peers, keys, hostsAround, affinity },
+    service: {
+      ...service,
+      joining,
+      peers,
+      keys,
+      hostsAround,
+      affinity,
+      roundTripTo: id => roundTripTo(core.store, id),
+    },
     restorers: [kindRestorer(affinity, { topic: 'affinity-rules', adapt: adaptAffinityRule })],
     routes: [
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
@@ -189,6 +200,7 @@ export function clusterFeature(
       affinityRoutes(affinity),
       balanced.routes,
       mapRoutes(map),
+      zoneRoutes(service, map),
       failoverCapacityRoutes(peers.failoverCapacity),
       placementRoutes(query => previewPlacement(query, core.store, peers.all())),
     ],

@@ -107,6 +107,18 @@ export interface PoolDirectoryPort {
   directoryOf(poolId: string): Promise<string>
 }
 
+/** A shared pool, as of this host's last check. It is `connecting` until the first one has ended. */
+export interface PoolAccess {
+  readonly id: string
+  readonly name: string
+  readonly status: 'online' | 'offline' | 'connecting'
+}
+
+export interface PoolAccessPort {
+  /** From memory. A change emits an event of the pool. */
+  sharedPools(): PoolAccess[]
+}
+
 export interface PoolSpacePort {
   /** The free space of a pool above the reserve for running VMs. */
   spareBytesIn(poolId: string): Promise<number>

@@ -26,7 +26,14 @@ import { createStorageClaims } from './quota/storage-claims.ts'
 import { recoverStorage } from './recovery/storage.recovery.ts'
 import type { StorageContext } from './storage.context.ts'
 import { hasFiles } from './storage.driver.ts'
-import type { CopiesPort, NeededPort, PoolDirectoryPort, PoolSpacePort, StoragePort } from './storage.port.ts'
+import type {
+  CopiesPort,
+  NeededPort,
+  PoolAccessPort,
+  PoolDirectoryPort,
+  PoolSpacePort,
+  StoragePort,
+} from './storage.port.ts'
 import { usableBytesIn } from './storage.rules.ts'
 import { type StoredPool, storageRecords } from './storage.store.ts'
 import { storageOfUnreachableHost } from './storage.unreachable-host.ts'
@@ -46,6 +53,7 @@ export interface StorageService
     CopiesPort,
     PoolDirectoryPort,
     PoolSpacePort,
+    PoolAccessPort,
     PoolFencePort {
   readonly pools: PoolService
   readonly poolChanges: PoolChanges
@@ -149,6 +157,7 @@ export function createStorageService(
       return driver.rootPath()
     },
     ...poolFences(core.store, drivers.poolTypes),
+    sharedPools: pools.sharedPools,
     poolsOnDisks: pools.onDisks,
     whyNeeded: poolClusters.whyNeeded,
     copies: poolClusters.copies,

@@ -204,7 +204,13 @@ export function createVmService(
   })
   const failover = createVmFailover(
     { ...context, ...gateContext, schedules, autostart },
-    { power, migrate: vm => migration.relocate(vm, BY_THE_SERVICE), finishMerges: snapshots.finishMerges },
+    {
+      power,
+      migrate: vm => migration.relocate(vm, BY_THE_SERVICE),
+      liveMigrate: (id, reason) =>
+        migration.migrate(id, { live: true, start: false, shutDown: false, reason }, BY_THE_SERVICE),
+      finishMerges: snapshots.finishMerges,
+    },
     options.failoverTimes,
   )
   const guests = createGuestService(context, agentOf)

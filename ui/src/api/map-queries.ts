@@ -22,3 +22,12 @@ export const failurePreview = (hostId: string) =>
     refetchInterval: 2 * INTERVAL_MS,
     gcTime: 0,
   })
+
+export const zoneFailurePreview = (name: string) =>
+  queryOptions({
+    ...read(['members', 'zone', name, 'failure-preview'], '/cluster/zones/{name}/failure-preview', {
+      params: { name },
+    }),
+    refetchInterval: 2 * INTERVAL_MS,
+    gcTime: 0,
+  })

@@ -1704,11 +1704,13 @@ export type FailoverCapacityUpdate = {
 export type FailoverSettings = {
   /** Restart the VMs of a failed host on other hosts */
   enabled: boolean
+  lostStorage?: LostStorageResponse | undefined
 }
 
 export type FailoverState = {
   /** Restart the VMs of a failed host on other hosts */
   enabled: boolean
+  lostStorage?: LostStorageResponse | undefined
   hosts: Array<{
     /** Resource identifier (UUID) */
     id: string
@@ -3453,6 +3455,10 @@ export type ListPoolsResponse = {
   nextPage?: string | undefined
 }
 
+export type ListZonesResponse = {
+  items: Zone[]
+}
+
 export type LoadBalancer = {
   /** Resource identifier (UUID) */
   id: string
@@ -3522,6 +3528,9 @@ export type LoginRequest = {
   /** After an error with `details.newPasswordRequired` */
   newPassword?: string | undefined
 }
+
+/** For VMs whose host has lost a shared pool that another host reaches. `conservative` (the default) restarts them there, and resets their host for that only if it has no working VMs left. `aggressive` also resets a host that has. */
+export type LostStorageResponse = 'conservative' | 'aggressive' | 'disabled'
 
 export type LvmThinSource = {
   type: 'lvm-thin'
@@ -4443,6 +4452,10 @@ export type PlacementRuleConfig = {
   tags: string[]
   /** only for the type `hosts` */
   hostIds: string[]
+  /** only for the type `hosts`: also allows all hosts of these zones */
+  zones?: string[] | undefined
+  /** zone: `apart` and `together` apply to zones instead of hosts */
+  scope?: 'host' | 'zone' | undefined
 }
 
 export type PlacementRuleCreate = {
@@ -4457,6 +4470,10 @@ export type PlacementRuleCreate = {
   tags?: string[] | undefined
   /** only for the type `hosts` */
   hostIds?: string[] | undefined
+  /** only for the type `hosts`: also allows all hosts of these zones */
+  zones?: string[] | undefined
+  /** zone: `apart` and `together` apply to zones instead of hosts */
+  scope?: 'host' | 'zone' | undefined
 }
 
 export type PlacementRuleList = {
@@ -4486,6 +4503,10 @@ export type PlacementRuleUpdate = {
   tags?: string[] | undefined
   /** only for the type `hosts` */
   hostIds?: string[] | undefined
+  /** only for the type `hosts`: also allows all hosts of these zones */
+  zones?: string[] | undefined
+  /** zone: `apart` and `together` apply to zones instead of hosts */
+  scope?: 'host' | 'zone' | undefined
 }
 
 export type Pool = {
@@ -8275,6 +8296,24 @@ export type WorkerState = {
   raisesAlert: boolean
 }
 
+export type Zone = {
+  name: string
+  /** the names of its hosts */
+  hosts: string[]
+  votes: number
+  /** the other hosts have too few votes to survive its loss */
+  neededForQuorum: boolean
+}
+
+export type ZoneFailurePreview = {
+  zone: string
+  hostIds: string[]
+  /** Null for a standalone host */
+  keepsQuorum: boolean | null
+  /** Those that restart are in start order */
+  vms: AffectedVm[]
+}
+
 /** By method, and by path below `/api/v1`. */
 export interface Operations {
   GET: {
@@ -8662,6 +8701,18 @@ export interface Operations {
     '/cluster/update-feed': {
       request: unknown
       response: UpdateFeed
+    }
+    '/cluster/zones': {
+      request: unknown
+      response: ListZonesResponse
+    }
+    '/cluster/zones/{name}/failure-preview': {
+      request: {
+        params: {
+          name: string
+        }
+      }
+      response: ZoneFailurePreview
     }
     '/effective-access': {
       request: {

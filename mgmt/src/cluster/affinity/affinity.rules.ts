@@ -1,3 +1,4 @@
+import { isSameZone } from '../zones/zone.rules.ts'
 import type { PlacementRuleConfig, PlacementRuleProblem } from './affinity.schema.ts'
 
 /** Evaluates affinity rules for VMs and hosts. Pure. */
@@ -6,7 +7,20 @@ export interface Rule {
   readonly id: string
   readonly name: string
   readonly config: PlacementRuleConfig
+  /** For a rule with the scope `zone`: the zones by host id. */
+  readonly zoneByHost?: ReadonlyMap<string, string>
 }
+
+/** A stored rule as it applies while the hosts have these zones. */
+export function withZones(rule: Rule, zoneByHost: ReadonlyMap<string, string>): Rule {
+  const { type, scope, zones = [], hostIds } = rule.config
+  if (type !== 'hosts') return scope === 'zone' ? { ...rule, zoneByHost } : rule
+  const inZones = [...zoneByHost].flatMap(([id, zone]) => (zones.some(each => isSameZone(each, zone)) ? [id] : []))
+  return { ...rule, config: { ...rule.config, hostIds: [...new Set([...hostIds, ...inZones])] } }
+}
+
+/** What a rule keeps VMs apart or together in: a host, or its zone. A host without a zone counts as one of its own. */
+export const placeOf = ({ zoneByHost }: Rule, hostId: string): string => zoneByHost?.get(hostId) ?? hostId
 
 /** A VM with the host that it is on. */
 export interface LocatedVm {
@@ -41,23 +55,29 @@ export interface Verdict {
  * another VM starting.
  */
 function breach(
-  { name, config }: Rule,
+  rule: Rule,
   vm: Candidate,
   hostId: string,
   peers: readonly LocatedVm[],
 ): { text: string; isNow: boolean } | undefined {
+  const { name, config } = rule
   if (config.type === 'hosts')
     return config.hostIds.includes(hostId) ? undefined : { text: `is not allowed by the rule "${name}"`, isNow: true }
+  const isWith = (peer: LocatedVm, id = '') => placeOf(rule, peer.hostId) === placeOf(rule, id)
+  const where = rule.zoneByHost?.has(hostId) ? ' in its zone' : ''
   const onFirst = peers.toSorted((a, b) => Number(b.isOn) - Number(a.isOn))
   if (config.type === 'apart') {
-    const other = onFirst.find(peer => peer.hostId === hostId)
-    return other && { text: `has "${other.name}", and the rule "${name}" keeps them apart`, isNow: other.isOn }
+    const other = onFirst.find(peer => isWith(peer, hostId))
+    return other && { text: `has "${other.name}"${where}, and the rule "${name}" keeps them apart`, isNow: other.isOn }
   }
   // The VMs on its current host can be migrated after it.
-  const others = onFirst.filter(peer => !peer.isLeaving && (peer.hostId === hostId || peer.hostId !== vm.hostId))
+  const others = onFirst.filter(peer => !peer.isLeaving && (isWith(peer, hostId) || !isWith(peer, vm.hostId)))
   const [first] = others
-  if (first === undefined || others.some(peer => peer.hostId === hostId && peer.isOn === first.isOn)) return undefined
-  return { text: `does not have "${first.name}", and the rule "${name}" keeps them together`, isNow: first.isOn }
+  if (first === undefined || others.some(peer => isWith(peer, hostId) && peer.isOn === first.isOn)) return undefined
+  return {
+    text: `does not have "${first.name}"${where}, and the rule "${name}" keeps them together`,
+    isNow: first.isOn,
+  }
 }
 
 /** Evaluates the rules for a VM on this host. `vms` may contain the VM itself. */
@@ -79,21 +99,16 @@ const quoted = (names: readonly string[], most = 5): string => {
 }
 const namesOf = (vms: readonly LocatedVm[]): string => quoted(vms.map(({ name }) => name).sort())
 
-/** The VMs that are on, by host. */
-const byHost = (vms: readonly LocatedVm[]): [string, LocatedVm[]][] => {
-  const hosts = new Map<string, LocatedVm[]>()
-  for (const vm of vms) if (vm.isOn) hosts.set(vm.hostId, [...(hosts.get(vm.hostId) ?? []), vm])
-  return [...hosts]
-}
-
 /** Rules that conflict for the same VMs. */
 function contradictions(rule: Rule, rules: readonly Rule[], own: readonly LocatedVm[]): PlacementRuleProblem[] {
   return rules.flatMap(other => {
     const common = own.filter(vm => concerns(other, vm))
     const types = [rule.config.type, other.config.type]
+    // VMs can be on different hosts of one zone.
+    const [apart, together] = rule.config.type === 'apart' ? [rule, other] : [other, rule]
     const isOpposite =
       types.includes('apart') && types.includes('together')
-        ? common.length > 1
+        ? common.length > 1 && (apart.config.scope === 'zone' || together.config.scope !== 'zone')
         : types.every(type => type === 'hosts') &&
           common.length > 0 &&
           !other.config.hostIds.some(id => rule.config.hostIds.includes(id))
@@ -113,22 +128,29 @@ export function problemsOf(
   const { config } = rule
   if (!config.enabled) return []
   const own = vms.filter(vm => concerns(rule, vm))
-  const places = byHost(own)
-  const nameOf = (id: string) => hosts.get(id) ?? 'a removed host'
+  const places = [
+    ...Map.groupBy(
+      own.filter(({ isOn }) => isOn),
+      ({ hostId }) => placeOf(rule, hostId),
+    ),
+  ]
+  const names = new Map([...hosts].map(([id, name]) => [placeOf(rule, id), rule.zoneByHost?.get(id) ?? name]))
+  const nameOf = (id: string) => names.get(id) ?? 'a removed host'
+  const [noun, on] = config.scope === 'zone' ? ['zone', 'in'] : ['host', 'on']
   const found = contradictions(rule, rules, own)
   if (config.type === 'apart') {
-    const isTooFew = own.filter(({ isOn }) => isOn).length > hosts.size
+    const isTooFew = own.filter(({ isOn }) => isOn).length > names.size
     const advice = isTooFew
-      ? `The cluster has only ${hosts.size} hosts. Add a host, or remove VMs from the rule.`
-      : 'Migrate them to different hosts.'
+      ? `The cluster has only ${names.size} ${noun}s. Add a ${noun}, or remove VMs from the rule.`
+      : `Migrate them to different ${noun}s.`
     for (const [id, each] of places)
-      if (each.length > 1) found.push({ reason: `${namesOf(each)} are on the same host: ${nameOf(id)}.`, advice })
+      if (each.length > 1) found.push({ reason: `${namesOf(each)} are ${on} the same ${noun}: ${nameOf(id)}.`, advice })
   }
   if (config.type === 'together' && places.length > 1) {
-    const parts = places.map(([id, each]) => `${namesOf(each)} on ${nameOf(id)}`).sort()
+    const parts = places.map(([id, each]) => `${namesOf(each)} ${on} ${nameOf(id)}`).sort()
     found.push({
-      reason: `They are on different hosts: ${parts.join('; ')}.`,
-      advice: 'Migrate them to the same host.',
+      reason: `They are ${on} different ${noun}s: ${parts.join('; ')}.`,
+      advice: `Migrate them to the same ${noun}.`,
     })
   }
   if (config.type === 'hosts') {

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import { TagsInput } from '../../vms/vm.schema.ts'
 
@@ -32,6 +32,15 @@ const settings = {
     .max(LIMITS.tags.max)
     .meta({ description: 'the rule also applies to VMs with any of these tags' }),
   hostIds: z.array(Id).max(RULE_LIMITS.hosts).meta({ description: 'only for the type `hosts`' }),
+  zones: z
+    .array(Name)
+    .max(RULE_LIMITS.hosts)
+    .optional()
+    .meta({ description: 'only for the type `hosts`: also allows all hosts of these zones' }),
+  scope: z
+    .enum(['host', 'zone'])
+    .optional()
+    .meta({ description: 'zone: `apart` and `together` apply to zones instead of hosts' }),
 }
 
 export const PlacementRuleConfig = z.strictObject(settings)
@@ -67,6 +76,8 @@ export const PlacementRuleCreate = z.strictObject({
   vmIds: settings.vmIds.default([]),
   tags: RuleTags.default([]),
   hostIds: settings.hostIds.default([]),
+  zones: settings.zones,
+  scope: settings.scope,
 })
 export type PlacementRuleCreate = z.infer<typeof PlacementRuleCreate>
 
@@ -78,5 +89,7 @@ export const PlacementRuleUpdate = z.strictObject({
   vmIds: settings.vmIds.optional(),
   tags: RuleTags.optional(),
   hostIds: settings.hostIds.optional(),
+  zones: settings.zones,
+  scope: settings.scope,
 })
 export type PlacementRuleUpdate = z.infer<typeof PlacementRuleUpdate>

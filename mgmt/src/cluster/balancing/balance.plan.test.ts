@@ -243,3 +243,12 @@ describe('in any cluster', () => {
     }
   })
 })
+
+it('a VM only leaves its zone for a rule, not for load', () => {
+  const zoneByHost = new Map(Object.entries({ a: 'north', b: 'south', c: 'north' }))
+  const hosts = [...zoneByHost].map(([id, zone]) => host(id, { zone }))
+  const targets = (given: Situation) => planMoves(given).map(({ toId }) => toId)
+  expect(targets(situation(hosts, [vm('one', 'a', 7), vm('two', 'a', 7)]))).toEqual(['c'])
+  const web = ['a', 'c'].map(id => vm(`on-${id}`, id, 1, { tags: ['web'] }))
+  expect(targets(situation(hosts, web, { rules: [{ ...rule('apart'), zoneByHost }] }))).toEqual(['b'])
+})

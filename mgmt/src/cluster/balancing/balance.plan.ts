@@ -8,6 +8,8 @@ import { type Violations, violationsOf } from './violations.rules.ts'
 export interface LoadedHost {
   readonly id: string
   readonly name: string
+  /** Load is only balanced within a zone. */
+  readonly zone?: string | undefined
   readonly threads: number
   readonly memoryMiB: number
   /** Threads that are busy. */
@@ -92,9 +94,10 @@ export function busyHosts(
   share = 1,
 ): readonly LoadedHost[] {
   const { busy, apart } = THRESHOLDS[threshold]
-  const least = Math.min(...hosts.filter(({ accepts }) => accepts).map(pressureOf))
+  const leastBeside = (host: LoadedHost) =>
+    Math.min(...hosts.filter(({ accepts, zone }) => accepts && zone === host.zone).map(pressureOf))
   return hosts
-    .filter(host => pressureOf(host) >= busy && pressureOf(host) - least >= share * apart)
+    .filter(host => pressureOf(host) >= busy && pressureOf(host) - leastBeside(host) >= share * apart)
     .toSorted((a, b) => pressureOf(b) - pressureOf(a) || (a.id < b.id ? -1 : 1))
 }
 
@@ -181,7 +184,9 @@ function nextForLoad(draft: Draft, threshold: BalancingThreshold, share: number)
     const own = [...draft.vms.values()].filter(vm => vm.hostId === from.id)
     const before = pressureOf(from)
     const found = best(
-      own.flatMap(vm => [...draft.movesOf(vm)]).filter(({ rules, after }) => rules <= 0 && after <= before - GAIN),
+      own
+        .flatMap(vm => [...draft.movesOf(vm)])
+        .filter(({ to, rules, after }) => to.zone === from.zone && rules <= 0 && after <= before - GAIN),
     )
     if (found !== undefined) return found
   }

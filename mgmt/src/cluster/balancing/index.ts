@@ -1,6 +1,5 @@
-import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
-import { affinityRuleKind } from '../affinity/affinity.kind.ts'
+import { currentRules } from '../affinity/affinity.store.ts'
 import type { Peers } from '../peers/index.ts'
 import { balancingRoutes } from './balancing.routes.ts'
 import { type BalancingService, createBalancingService } from './balancing.service.ts'
@@ -13,8 +12,9 @@ const SIM_LIMITS = { sampleMs: 500, samples: 3, restMs: 60_000 }
 export function balancing({ core, sim }: FeatureContext, ports: Ports, peers: Peers) {
   const limits = sim === undefined ? PLANNER_LIMITS : SIM_LIMITS
   const mover = createMover(core, peers, () => ports.vmMoves)
-  const planner = createPlanner(peers.all, readKind(core.store, affinityRuleKind).list, mover, {
+  const planner = createPlanner(peers.all, () => currentRules(core.store), mover, {
     ...limits,
+    zoneOf: core.roles.zoneOf,
     log: core.log,
   })
   /**

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino'
+import type { HostRoles } from '../../core/api/roles.ts'
 import type { Rule } from '../affinity/affinity.rules.ts'
 import type { AllHosts } from '../placement/placement.ts'
 import { moveKey, type PlannedMove, planMoves } from './balance.plan.ts'
@@ -27,7 +28,7 @@ export function createPlanner(
   all: () => AllHosts,
   rules: () => Promise<readonly Rule[]>,
   mover: Pick<Mover, 'whyNot'>,
-  { samples, restMs, log }: PlannerLimits & { log: Pick<Logger, 'debug'> },
+  { samples, restMs, zoneOf, log }: PlannerLimits & Pick<HostRoles, 'zoneOf'> & { log: Pick<Logger, 'debug'> },
 ) {
   const measuring = createLoadAverages({ most: samples, restMs })
   /** Impossible moves, with the time until which they are not considered. */
@@ -63,7 +64,7 @@ export function createPlanner(
       for (const [key, until] of barred) if (until < now) barred.delete(key)
       const rests = (id: string) => now < Date.parse(moved[id] ?? '') + restMs
       const situation = {
-        hosts: measured.hosts,
+        hosts: measured.hosts.map(host => ({ ...host, zone: zoneOf(host.id) })),
         rules: await rules(),
         threshold,
         most: MOST,

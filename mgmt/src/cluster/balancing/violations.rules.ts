@@ -1,12 +1,12 @@
-import { concerns, type LocatedVm, type Rule } from '../affinity/affinity.rules.ts'
+import { concerns, type LocatedVm, placeOf, type Rule } from '../affinity/affinity.rules.ts'
 
 /** A score for violations of affinity rules, which each migration changes by a known amount. Pure. */
 
 /** A "must" rule outweighs any number of "should" rules. */
 const weightOf = ({ config }: Rule): number => (config.strength === 'must' ? 1_000 : 1)
 
-const costOf = ({ config }: Rule, perHost: ReadonlyMap<string, number>): number => {
-  const counts = [...perHost]
+const costOf = ({ config }: Rule, perPlace: ReadonlyMap<string, number>): number => {
+  const counts = [...perPlace]
   const total = counts.reduce((sum, [, count]) => sum + count, 0)
   switch (config.type) {
     case 'apart':
@@ -34,23 +34,27 @@ export function violationsOf(rules: readonly Rule[], vms: readonly LocatedVm[]):
     .filter(({ config }) => config.enabled)
     .map(rule => {
       const members = vms.filter(vm => concerns(rule, vm))
-      const perHost = new Map<string, number>()
-      for (const { hostId } of members) perHost.set(hostId, (perHost.get(hostId) ?? 0) + 1)
-      return { rule, ids: new Set(members.map(({ id }) => id)), perHost }
+      const perPlace = new Map<string, number>()
+      for (const place of members.map(({ hostId }) => placeOf(rule, hostId)))
+        perPlace.set(place, (perPlace.get(place) ?? 0) + 1)
+      return { rule, ids: new Set(members.map(({ id }) => id)), perPlace }
     })
-  const moved = (perHost: ReadonlyMap<string, number>, from: string, to: string) =>
-    new Map(perHost).set(from, (perHost.get(from) ?? 0) - 1).set(to, (perHost.get(to) ?? 0) + 1)
+  const moved = (rule: Rule, perPlace: ReadonlyMap<string, number>, fromId: string, toId: string) => {
+    const [from, to] = [placeOf(rule, fromId), placeOf(rule, toId)]
+    const next = new Map(perPlace).set(from, (perPlace.get(from) ?? 0) - 1)
+    return next.set(to, (next.get(to) ?? 0) + 1)
+  }
   const changes = ({ id, hostId: from }: LocatedVm, to: string) =>
     from === to
       ? []
       : groups
           .filter(({ ids }) => ids.has(id))
-          .map(({ rule, perHost }) => ({
+          .map(({ rule, perPlace }) => ({
             rule,
-            change: weightOf(rule) * (costOf(rule, moved(perHost, from, to)) - costOf(rule, perHost)),
+            change: weightOf(rule) * (costOf(rule, moved(rule, perPlace, from, to)) - costOf(rule, perPlace)),
           }))
   return {
-    total: () => groups.reduce((sum, { rule, perHost }) => sum + weightOf(rule) * costOf(rule, perHost), 0),
+    total: () => groups.reduce((sum, { rule, perPlace }) => sum + weightOf(rule) * costOf(rule, perPlace), 0),
     change: (vm, hostId) => changes(vm, hostId).reduce((sum, { change }) => sum + change, 0),
     helped: (vm, hostId) =>
       changes(vm, hostId)
@@ -58,7 +62,8 @@ export function violationsOf(rules: readonly Rule[], vms: readonly LocatedVm[]):
         .find(({ change }) => change < 0)?.rule,
     move(vm, hostId) {
       if (vm.hostId === hostId) return
-      for (const group of groups) if (group.ids.has(vm.id)) group.perHost = moved(group.perHost, vm.hostId, hostId)
+      for (const group of groups)
+        if (group.ids.has(vm.id)) group.perPlace = moved(group.rule, group.perPlace, vm.hostId, hostId)
     },
   }
 }

@@ -28,6 +28,19 @@ export interface Times {
     /** Another host revokes its access. */
     revokeMs: number
   }
+  /** For a host that has lost a shared pool. */
+  lostPool: {
+    /** The pool has to be offline for this long. */
+    offlineMs: number
+    /** Another host has to offer to run a VM for at least this long. */
+    offerMs: number
+    /** The guard has this long to kill the VMs. */
+    evictMs: number
+    /** Between attempts, while the VMs wait for their storage. */
+    retryMs: number
+    /** An aggressive response waits this long for the live migration of the other VMs. */
+    evacuateMs: number
+  }
   /** Hosts of earlier versions, which renew the lease in the service and do not mark the leases of others. */
   earlier: {
     /** They have forced their VMs off after this time. */
@@ -47,6 +60,7 @@ export const TIMES: Times = {
   marginMs: 5_000,
   abandonMs: 60_000,
   storage: { pauseMs: 7_000, revokeMs: 8_000 },
+  lostPool: { offlineMs: 15_000, offerMs: 10_000, evictMs: 4_000, retryMs: 30_000, evacuateMs: 120_000 },
   earlier: { endMs: 40_000, takeOverMs: 130_000 },
 }
 /** Simulated hosts share a computer with tests, so they may be slow, but have no watchdog to wait for. */
@@ -57,6 +71,7 @@ export const SIM_TIMES: Times = {
   reviewMs: 1_000,
   startMs: 8_000,
   pauseMs: 15_000,
+  lostPool: { ...TIMES.lostPool, offlineMs: 6_000, offerMs: 2_000 },
   earlier: { endMs: 10_000, takeOverMs: 20_000 },
 }
 
@@ -104,12 +119,12 @@ export function watchLeases(before: Watch, observer: Observer, leases: readonly 
   const turnOf = (hostId: string) => before.get(hostId)?.lease.turn
   const own = leases.find(({ hostId }) => hostId === observer.hostId)
   const startsAnew = !isContinuous && own?.turn !== turnOf(observer.hostId)
-  return new Map(
-    leases.map(lease => {
-      const known = startsAnew || lease.turn !== turnOf(lease.hostId) ? undefined : before.get(lease.hostId)
-      return [lease.hostId, { lease, since: known?.since ?? observer.now }]
-    }),
-  )
+  const watch = new Map<string, { lease: SeenLease; since: number }>()
+  for (const lease of leases) {
+    const known = startsAnew ? undefined : before.get(lease.hostId)
+    watch.set(lease.hostId, { lease, since: known?.lease.turn === lease.turn ? known.since : observer.now })
+  }
+  return watch
 }
 
 /** For how long a host has not renewed its lease, as far as this one knows; for ever without a lease. */
@@ -126,12 +141,13 @@ export const takeOverDelayOf = ({ guard }: Pick<Lease, 'guard'>, times: Times): 
  */
 export function failedHosts(watch: Watch, { hostId, now }: Observer, times: Times): string[] {
   const all = [...watch.values()]
+  const failed = all.filter(({ lease, since }) => lease.fenced || now - since >= takeOverDelayOf(lease, times))
+  if (failed.length === 0) return []
   const [coordinator] = all
     .filter(({ lease: { guard }, since }) => now - since < (guard === undefined ? times.earlier.endMs : times.pauseMs))
-    .flatMap(({ lease }) => (lease.guard?.isUnattended || lease.fenced ? [] : [lease.hostId]))
+    .filter(({ lease }) => !lease.guard?.isUnattended && !lease.fenced)
+    .map(({ lease }) => lease.hostId)
     .sort()
   if (coordinator !== hostId || silenceOf(watch, hostId, now) >= times.pauseMs) return []
-  return all.flatMap(({ lease, since }) =>
-    lease.fenced || now - since >= takeOverDelayOf(lease, times) ? [lease.hostId] : [],
-  )
+  return failed.map(({ lease }) => lease.hostId)
 }

@@ -1,9 +1,16 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 
+export const LostStorageResponse = z.enum(['conservative', 'aggressive', 'disabled']).meta({
+  description:
+    'For VMs whose host has lost a shared pool that another host reaches. `conservative` (the default) restarts them there, and resets their host for that only if it has no working VMs left. `aggressive` also resets a host that has.',
+})
+export type LostStorageResponse = z.infer<typeof LostStorageResponse>
+
 /** The setting of the cluster. */
 export const FailoverSettings = z.strictObject({
   enabled: z.boolean().meta({ description: 'Restart the VMs of a failed host on other hosts' }),
+  lostStorage: LostStorageResponse.optional(),
 })
 export type FailoverSettings = z.infer<typeof FailoverSettings>
 

@@ -7,7 +7,7 @@ import type { Revised } from '../../core/kinds/record-store.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import type { Worker } from '../../core/workers/workers.ts'
 import type { RegistrationPort } from '../../storage/fencing/fence.port.ts'
-import type { FailoverPort } from '../../vms/failover/failover.port.ts'
+import type { PoolAccessPort } from '../../storage/storage.port.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import { type Member, memberStore } from '../membership/member.store.ts'
 import type { BmcDriver } from './bmc/bmc.driver.ts'
@@ -17,6 +17,8 @@ import { failedHosts, type Times, type Watch, watchLeases } from './failover.rul
 import type { FailoverSettings, FailoverState, Lease } from './failover.schema.ts'
 import { failoverStore, type StoredLease } from './failover.store.ts'
 import type { GuardDriver } from './guard/guard.driver.ts'
+import type { LostStorageParts } from './lost-storage/lost-storage.context.ts'
+import { createLostStorage } from './lost-storage/lost-storage.ts'
 import { createPlannedDowntime, type DowntimePorts } from './planned-downtime.ts'
 import type { ProtectionPort } from './protection.port.ts'
 import { createProtections } from './protection.ts'
@@ -39,6 +41,8 @@ export interface FailoverService extends Service, ProtectionPort, RegistrationPo
   get(): Promise<FailoverState>
   /** Why this host cannot fence itself, while high availability is enabled. */
   fencingProblem(): string | undefined
+  /** What happens to the protected VMs of this host, while they have lost their storage. */
+  storageProblem(): string | undefined
   /** Throws `illegal_state` on a host without a cluster. */
   set(settings: FailoverSettings): Promise<FailoverState>
 }
@@ -49,11 +53,11 @@ export function createFailoverService(
   options: DowntimePorts & {
     guard: GuardDriver
     bmc: BmcDriver
-    storage: FencedStorage
+    storage: FencedStorage & PoolAccessPort
     /** Whether the service of another host responds before `signal` is aborted. */
     responds(hostId: string, signal: AbortSignal): Promise<boolean>
     times: Times
-    vms(): FailoverPort
+    vms: LostStorageParts['vms']
     generation(): number | undefined
     etcdCluster(): string | undefined
     isHostStopping(): Promise<boolean>
@@ -93,6 +97,7 @@ export function createFailoverService(
 
   /** Undefined until it was read. */
   let enabled: boolean | undefined
+  let response: FailoverSettings['lostStorage']
   const isOn = () => enabled !== false && isMember()
   /** Otherwise the workers wait until a setting changes. */
   const isNeeded = () => enabled !== false || isMember()
@@ -125,6 +130,17 @@ export function createFailoverService(
   const powerFencing = createPowerFencing({ ...context, driver: options.bmc })
   const revocation = createRevocation(context)
   const registrations = createRegistrations(context)
+  const lostStorage = createLostStorage({
+    ...parts,
+    guard,
+    fencing,
+    protections,
+    storage: options.storage,
+    response: () => (enabled && isMember() && core.level.current() >= 3 ? (response ?? 'conservative') : 'disabled'),
+    members: () => members,
+    watch: () => watch,
+  })
+  const storageProblem = () => lostStorage.statusOf(core.hostId)
 
   const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
     if (found === undefined) leases.delete(hostId)
@@ -159,7 +175,10 @@ export function createFailoverService(
   const review = async (): Promise<number> => {
     // A reservation also applies while high availability is disabled.
     const hasPools = await registrations.check()
-    if (isOn()) return await fencing.review().then(() => times.reviewMs)
+    lostStorage.check()
+    // VMs that were killed for their storage are recovered under the lease.
+    if (isOn() || (isMember() && storageProblem() !== undefined))
+      return await fencing.review().then(() => times.reviewMs)
     protections.forget()
     if (!(await fencing.withdraw())) return times.renewMs / 2
     return hasPools || isNeeded() ? times.reviewMs : Number.POSITIVE_INFINITY
@@ -203,21 +222,26 @@ export function createFailoverService(
   }
 
   const get = async (): Promise<FailoverState> => {
-    const { enabled } = await store.settings()
-    if (!enabled) return { enabled, hosts: [] }
-    const leases = (await store.leases()).map(({ lease }) => lease)
+    const settings = await store.settings()
+    if (!settings.enabled) return { ...settings, hosts: [] }
+    const leases = (await store.leases()).map(({ lease }) => ({
+      ...lease,
+      problem: lease.problem ?? lostStorage.statusOf(lease.hostId) ?? null,
+    }))
     const { members } = await options.cluster()
     const countOn = (hostId: string, vmIds: readonly string[]) => vms().stillOn(hostId, vmIds).length
-    return { enabled, hosts: hostReports(members, leases, countOn, times, powerFencing.bmcOf) }
+    return { ...settings, hosts: hostReports(members, leases, countOn, times, powerFencing.bmcOf) }
   }
 
   return {
     get,
+    storageProblem,
     register: registrations.register,
     fencingProblem: () => (isOn() && !core.roles.isWitness(core.hostId) ? fencing.guardProblem() : undefined),
     async set(settings) {
+      if (settings.lostStorage !== undefined) core.level.check(3, 'A response to lost storage')
       if (!isMember()) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')
-      await store.put(settings)
+      await store.put({ ...(await store.settings()), ...settings })
       return await get()
     },
 
@@ -227,6 +251,8 @@ export function createFailoverService(
       return reason === undefined ? undefined : { protected: reason === null, reason }
     },
     async whyNotHere(vmId) {
+      if (await lostStorage.isEvicted(vmId))
+        return 'Its host has lost access to its storage, so high availability is restarting it on another host.'
       const isOnlyHere = typeof protections.of(vmId) === 'string'
       if (!isOn() || (isOnlyHere && !(await fencing.covers(vmId)))) return undefined
       if (!fencing.holdsLease())
@@ -239,11 +265,13 @@ export function createFailoverService(
     async start() {
       const note = (settings: FailoverSettings) => {
         enabled = settings.enabled
+        response = settings.lostStorage
         ticker?.wake()
         reviewNow()
       }
       enabled = (await store.settings()).enabled
       await store.followSettings(note, { signal, log: core.log })
+      await lostStorage.start()
       await store.followLeases(noteLease, { signal, log: core.log })
       await downtime.watch(reviewNow, signal)
       await powerFencing.start(reviewNow)

@@ -58,7 +58,7 @@ export function failoverFeature(
   const service = createFailoverService(core, {
     guard: sim ? simGuard(context, ports) : guardUnit(context, clusterPaths),
     bmc: driver,
-    storage,
+    storage: { ...storage, sharedPools: () => ports.storage.sharedPools() },
     responds: (hostId, signal) => respondsBefore(ports.peers, hostId, clusterPaths(hostId), signal),
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
@@ -83,7 +83,10 @@ export function failoverFeature(
         scope: 'cluster',
         schema: FailoverSettings,
         caution: 'Enter the BMCs of the hosts again.',
-        read: async () => ((await service.get()).enabled ? { enabled: true } : undefined),
+        async read() {
+          const { hosts: _, ...settings } = await service.get()
+          return settings.enabled ? settings : undefined
+        },
         write: saved => service.set(saved),
       }),
     ],

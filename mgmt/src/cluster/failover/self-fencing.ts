@@ -7,7 +7,15 @@ import { hasQuorumWithout, type Times } from './failover.rules.ts'
 import type { Lease } from './failover.schema.ts'
 import type { FailoverStore } from './failover.store.ts'
 import type { GuardDriver } from './guard/guard.driver.ts'
-import { type Draft, type Instruction, isMarked, onlyNarrows, union } from './guard/guard.rules.ts'
+import {
+  type Draft,
+  type Eviction,
+  evictionOf,
+  type Instruction,
+  isMarked,
+  onlyNarrows,
+  union,
+} from './guard/guard.rules.ts'
 import type { Protections } from './protection.ts'
 
 /**
@@ -25,6 +33,11 @@ export interface SelfFencing {
   holdsLease(): boolean
   /** Whether other hosts may restart this VM when this host goes silent. */
   covers(vmId: string): Promise<boolean>
+  /** Keeps these VMs in the lease, and off. Those that the next call leaves out are recovered. */
+  keepOff(vmIds: readonly string[]): void
+  evict(eviction: Eviction): void
+  /** The VMs of this host, as the hypervisor reported them last. */
+  ownVms(): readonly OwnVm[] | undefined
   /** Whether the set of running VMs differs from the one that the guard knows. */
   isOutdated(): boolean
   /** Why this host has no guard, as of the last review. */
@@ -58,6 +71,7 @@ export function createSelfFencing(options: {
   let held: { yields: boolean; at: number } | undefined
   /** VMs that ran here before the host failed, or was fenced. */
   const toResume = new Set<string>()
+  let keptOff: readonly string[] = []
   let restoring: Promise<void> | undefined
   let wasMember = false
   let guardProblem: string | undefined
@@ -106,14 +120,15 @@ export function createSelfFencing(options: {
 
   /** After a renewal, this host knows which VMs others have taken over. */
   const resume = () => {
-    if (toResume.size === 0 || isResuming) return
+    const ids = [...toResume].filter(id => !keptOff.includes(id))
+    if (ids.length === 0 || isResuming) return
     isResuming = true
-    const [ids, before] = [[...toResume], fencingId]
+    const before = { fencingId, keptOff }
     vms()
       .resume(ids)
       .then(
         () => {
-          if (fencingId === before) for (const id of ids) toResume.delete(id)
+          if (fencingId === before.fencingId && keptOff === before.keptOff) for (const id of ids) toResume.delete(id)
         },
         error => log.warn({ err: error }, 'VMs that were running before this host failed cannot be restarted yet'),
       )
@@ -177,8 +192,9 @@ export function createSelfFencing(options: {
       throw new ApiError('unavailable', 'This host is still loading the cluster configuration.')
     return { action: 'renew', lease, cluster, afterFencing: noteFencing() }
   }
-  const give = (instruction: Instruction) => {
+  const give = (wanted: Instruction, eviction = evictionOf(guard.order())) => {
     const order = guard.order()
+    const instruction = eviction && wanted.action === 'renew' ? { ...wanted, eviction } : wanted
     if (!isSameValue(order, { ...instruction, id: order?.id })) guard.setOrder({ ...instruction, id: newId() })
   }
 
@@ -209,6 +225,18 @@ export function createSelfFencing(options: {
     holdsLease,
     guardProblem: () => guardProblem,
     covers: async vmId => (await leased()).includes(vmId),
+
+    ownVms,
+
+    keepOff(vmIds) {
+      keptOff = vmIds
+      for (const id of vmIds) toResume.add(id)
+    },
+
+    evict(eviction) {
+      const order = guard.order()
+      if (order !== undefined) give(order, eviction)
+    },
 
     isOutdated() {
       const [ids, known] = [runningProtected(), ordered()]

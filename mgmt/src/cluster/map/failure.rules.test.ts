@@ -23,7 +23,7 @@ const cluster: Situation = {
   ],
 }
 const summary = (situation: Partial<Situation>) => {
-  const { others, ...rest } = judgeFailure('a', { ...cluster, ...situation })
+  const { others, ...rest } = judgeFailure(['a'], { ...cluster, ...situation })
   return { ...rest, others: others.map(({ id, outcome, reason }) => `${id} ${outcome}: ${reason}`) }
 }
 

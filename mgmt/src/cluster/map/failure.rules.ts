@@ -23,28 +23,33 @@ export interface Failure {
   others: AffectedVm[]
 }
 
-/** What the failure of a host does, apart from where its protected VMs go. It follows the leases, as a failover does. */
-export function judgeFailure(hostId: string, { members, leases, vms }: Situation): Failure {
-  const after = members?.map(member => (member.id === hostId ? { ...member, status: 'unreachable' as const } : member))
+/** What the failure of hosts does, apart from where their protected VMs go. It follows the leases, as a failover does. */
+export function judgeFailure(hostIds: readonly string[], { members, leases, vms }: Situation): Failure {
+  const after = members?.map(member =>
+    hostIds.includes(member.id) ? { ...member, status: 'unreachable' as const } : member,
+  )
   const keepsQuorum = after === undefined ? null : spareVotes(after) >= 0
   const running = vms.filter(({ state }) => !['off', 'crashed', 'unknown'].includes(state.power))
-  const own = running.filter(({ state }) => state.hostId === hostId)
-  const lease = leases?.find(each => each.hostId === hostId)
-  const restarting = keepsQuorum && lease?.yields ? lease.vmIds.filter(id => own.some(vm => vm.id === id)) : []
+  const own = running.filter(({ state }) => hostIds.includes(state.hostId))
+  const failed = leases?.filter(each => hostIds.includes(each.hostId)) ?? []
+  const restarting = failed.flatMap(({ hostId, yields, vmIds }) =>
+    keepsQuorum && yields ? vmIds.filter(id => own.some(vm => vm.id === id && vm.state.hostId === hostId)) : [],
+  )
 
-  const whyNot = ({ highAvailability }: Situation['vms'][number]['state']): string => {
+  const whyNot = ({ hostId, highAvailability }: Situation['vms'][number]['state']): string => {
     if (members === undefined) return 'The host is not in a cluster.'
     if (leases === undefined) return 'High availability is disabled.'
     if (!keepsQuorum) return 'There is no failover without quorum.'
+    const lease = failed.find(each => each.hostId === hostId)
     return highAvailability?.reason ?? lease?.problem ?? 'High availability is not active for it yet.'
   }
   const stopped = own
     .filter(({ id }) => !restarting.includes(id))
     .map(({ id, name, state }): AffectedVm => {
-      return { id, name, hostId, outcome: 'stops', targetId: null, reason: whyNot(state) }
+      return { id, name, hostId: state.hostId, outcome: 'stops', targetId: null, reason: whyNot(state) }
     })
 
-  const fencing = keepsQuorum === false ? (leases ?? []).filter(each => each.hostId !== hostId && each.yields) : []
+  const fencing = keepsQuorum === false ? (leases ?? []).filter(each => !failed.includes(each) && each.yields) : []
   const fenced = new Map(fencing.map(each => [each.hostId, new Set(each.vmIds)]))
   const paused = running
     .filter(({ id, state }) => fenced.get(state.hostId)?.has(id))

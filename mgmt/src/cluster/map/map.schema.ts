@@ -56,3 +56,11 @@ export const FailurePreview = z.strictObject({
   vms: z.array(AffectedVm).meta({ description: 'Those that restart are in start order' }),
 })
 export type FailurePreview = z.infer<typeof FailurePreview>
+
+/** What would happen if all hosts of a zone failed now. */
+export const ZoneFailurePreview = z.strictObject({
+  zone: z.string(),
+  hostIds: z.array(Id),
+  ...FailurePreview.pick({ keepsQuorum: true, vms: true }).shape,
+})
+export type ZoneFailurePreview = z.infer<typeof ZoneFailurePreview>

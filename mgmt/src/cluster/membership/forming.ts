@@ -23,7 +23,7 @@ const SYNC_MS = 60_000
 const POLL_MS = 100
 
 /** A host's information about itself. */
-export type Self = Omit<MemberRecord, 'format' | 'state' | 'voter' | 'isWitness' | 'joinedAt'>
+export type Self = Omit<MemberRecord, 'format' | 'state' | 'voter' | 'isWitness' | 'zone' | 'joinedAt'>
 
 /** Resolves when this member of etcd, the only one so far, accepts changes. */
 async function untilLeader(endpoint: Endpoint, { ca, cert, key }: LocalMember['files']): Promise<void> {
@@ -63,8 +63,8 @@ async function begin(local: LocalMember, self: Self, clusterId: string, generati
     const { entries, revision } = current === undefined ? await readShared(lone) : await readAll(lone)
     const before = entries.find(({ key }) => key === memberKey(hostId))
     const record: MemberRecord = { format: 1, ...self, state: 'active', voter: true, joinedAt }
-    const { joinedAt: since = joinedAt, isWitness } = (before?.value as MemberRecord | undefined) ?? {}
-    const kept = { joinedAt: since, ...(isWitness && { isWitness }) }
+    const { joinedAt: since = joinedAt, isWitness, zone } = (before?.value as MemberRecord | undefined) ?? {}
+    const kept = { joinedAt: since, ...(isWitness && { isWitness }), ...(zone && { zone }) }
     const value = withUnknownFields(memberRecord.schema, before?.value, { ...record, ...kept })
     const member: Entry = { key: memberKey(hostId), value, revision: 0, createRevision: 0 }
     const others = entries.flatMap(entry => {

@@ -25,6 +25,11 @@ export function memberStore(store: Store) {
       return found && { member: { ...found.value, id: hostId }, revision: found.revision }
     },
     list: async (): Promise<Member[]> => (await records.list()).map(({ id, value }) => ({ ...value, id })),
+    /** The zone of each host that has one and runs VMs, by host id. */
+    zones: async (): Promise<Map<string, string>> =>
+      new Map(
+        (await records.list()).flatMap(({ id, value }) => (value.zone && !value.isWitness ? [[id, value.zone]] : [])),
+      ),
     /** False when the record is no longer at `revision` (0: does not exist). */
     put: async (hostId: string, record: MemberRecord, revision: number): Promise<boolean> =>
       (await records.put(hostId, record, revision)) !== undefined,

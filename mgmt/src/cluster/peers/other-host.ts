@@ -131,6 +131,7 @@ async function capacitiesFor(
   const isTooOld = (hostId: string) => ((vm.snapshots ?? []).length > 0 || isSent) && hasOlderTransfer(hostId)
   const isMigration = hosts.some(({ id, state }) => id === vm.hostId && state.status !== 'offline')
   const whyReserved = await judgeReservations(store, vm, { capacities: ofAll, vms, incoming }, { isMigration })
+  const zones = await memberStore(store).zones()
   const candidates = capacities.map(candidate => {
     const pool = away.get(candidate.id)
     const host = others.find(({ id }) => id === candidate.id)
@@ -145,7 +146,8 @@ async function capacitiesFor(
       (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
       whyReserved(candidate.id) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, lists) ?? null) : null)
-    return { ...withIncoming(candidate, incoming, vms), problem, copies }
+    const isInOtherZone = zones.has(vm.hostId) && zones.get(vm.hostId) !== zones.get(candidate.id)
+    return { ...withIncoming(candidate, incoming, vms), problem, copies, isInOtherZone }
   })
   return await withRules(store, vm, { capacities: candidates, vms, incoming })
 }
@@ -195,7 +197,7 @@ const needsOf = ({ config }: MovingVm) => ({
  */
 export async function chooseOtherHost(
   vm: MovingVm,
-  { hostId, poolId }: MoveTo,
+  { hostId, poolId, downIds = [] }: MoveTo,
   incoming: readonly IncomingVm[],
   cluster: Cluster,
 ): ReturnType<PlacementPort['otherHost']> {
@@ -220,7 +222,7 @@ export async function chooseOtherHost(
     throw refuse(`its snapshots cannot be copied to the pool "${pool?.name}". Choose a pool that stores files.`)
   const candidates = (
     await capacitiesFor(vm, [...references, ...othersOf(vm)], incoming, { store, lists, isSent: onlyId !== undefined })
-  ).filter(({ id }) => (hostId ?? onlyId ?? id) === id)
+  ).filter(({ id }) => (hostId ?? onlyId ?? id) === id && !downIds.includes(id))
   if (candidates.length === 0)
     throw refuse(hostId === undefined ? 'there is no other host.' : 'there is no such other host.')
   const placement = placeVm(needsOf(vm), candidates, 'spread')

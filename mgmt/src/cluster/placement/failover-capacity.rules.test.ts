@@ -78,3 +78,15 @@ it('admits a start that does not worsen a shortage', () => {
   expect(whyNotAdmitted(alone([4], 0), alone([4], 8), 1)).toBeUndefined()
   expect(whyNotAdmitted(alone([4], 0), alone([4, 1], 0), 1)).toBeDefined()
 })
+
+it('reserves a whole zone, as long as another one responds', () => {
+  const zones = new Map(Object.entries({ a: 'north', b: 'north', c: 'south', d: 'south' }))
+  const host = (...protectedVms: number[]) => ({ size: 32, protectedVms })
+  const load = loadOf({ a: host(20), b: host(20), c: host(20), d: host() })
+  expect(judgeCapacity(load, 1).problem).toBeNull()
+  expect(judgeCapacity({ ...load, zones }, 1)).toMatchObject({
+    reservedMiB: 64 * GIB,
+    problem: expect.stringMatching(/^If the zone north failed, 1 protected VM/),
+  })
+  expect(judgeCapacity({ ...loadOf({ a: host(20), b: host() }), zones }, 1).problem).toBeNull()
+})

@@ -11,10 +11,14 @@ export interface ProtectedVm extends Needs {
 export interface Load {
   readonly hosts: readonly HostCapacity[]
   readonly vms: readonly ProtectedVm[]
+  /** By host id. */
+  readonly zones?: ReadonlyMap<string, string>
 }
 
 /** The protected VMs that no host could restart if these hosts failed. */
 interface Shortfall {
+  /** Set when the hosts are a whole zone. */
+  readonly zone?: string
   readonly hosts: readonly HostCapacity[]
   readonly vms: readonly ProtectedVm[]
 }
@@ -44,18 +48,31 @@ function strandedBy(failed: readonly HostCapacity[], { hosts, vms }: Load): Prot
   return stranded
 }
 
-/** The worst outcome when any host fails together with the costliest others. Undefined when all VMs can restart. */
+/** The zones whose loss has to be tolerated. There are none while only one responds. */
+function zonesAtRisk({ hosts, zones }: Load): { zone: string; hosts: HostCapacity[] }[] {
+  const groups = [...Map.groupBy(hosts, ({ id }) => zones?.get(id))]
+  const named = groups.flatMap(([zone, hosts]) => (zone === undefined ? [] : [{ zone, hosts }]))
+  return named.length > 1 ? named : []
+}
+
+/**
+ * The worst outcome when a zone fails, or any host together with the costliest others. Undefined when all VMs can
+ * restart.
+ */
 function worstShortfall(load: Load, failures: number): Shortfall | undefined {
   const ranked = byCostOfFailure(load).map(({ host }) => host)
   const outcomes = ranked.map(host => {
     const hosts = [host, ...ranked.filter(other => other !== host).slice(0, failures - 1)]
     return { hosts, vms: strandedBy(hosts, load) }
   })
-  return outcomes.filter(({ vms }) => vms.length > 0).sort((a, b) => memoryOf(b.vms) - memoryOf(a.vms))[0]
+  const ofZones = zonesAtRisk(load).map(each => ({ ...each, vms: strandedBy(each.hosts, load) }))
+  return [...outcomes, ...ofZones]
+    .filter(({ vms }) => vms.length > 0)
+    .sort((a, b) => memoryOf(b.vms) - memoryOf(a.vms))[0]
 }
 
-function describe({ hosts, vms }: Shortfall): string {
-  const names = list.format(hosts.map(({ name }) => name))
+function describe({ zone, hosts, vms }: Shortfall): string {
+  const names = zone ? `the zone ${zone}` : list.format(hosts.map(({ name }) => name))
   const count = `${vms.length} protected ${vms.length === 1 ? 'VM' : 'VMs'}`
   return `${names} failed, ${count} with ${formatSize(memoryOf(vms) * 1024 ** 2)} of memory could not restart`
 }
@@ -64,8 +81,10 @@ export function judgeCapacity(load: Load, failures: number): FailoverCapacity['s
   const usable = load.hosts.filter(({ problem }) => problem === null)
   const usedMiB = sum(usable.map(({ givenMemoryMiB }) => givenMemoryMiB))
   const totalMiB = Math.floor(usedMiB + sum(usable.map(freeMiB)))
-  const costliest = byCostOfFailure(load).slice(0, failures)
-  const reservedMiB = Math.floor(sum(costliest.map(({ cost }) => cost)))
+  const costs = byCostOfFailure(load)
+  const ofZones = zonesAtRisk(load).map(({ hosts }) => costs.filter(({ host }) => hosts.includes(host)))
+  const totals = [costs.slice(0, failures), ...ofZones].map(failed => sum(failed.map(({ cost }) => cost)))
+  const reservedMiB = Math.floor(Math.max(...totals))
   const shortfall = worstShortfall(load, failures)
   const [critical] = shortfall?.hosts ?? []
   return {

@@ -5,6 +5,7 @@ import type { Store } from '../../core/store/store.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
+import { memberStore } from '../membership/member.store.ts'
 import { judgeCapacity, type Load, whyNotAdmitted } from './failover-capacity.rules.ts'
 import {
   type FailoverCapacity,
@@ -31,7 +32,9 @@ export interface FailoverCapacityService extends Pick<PlacementPort, 'whyNotAdmi
 
 const positionOf = ({ config }: Vm) => config.startOrder?.position ?? Number.MAX_SAFE_INTEGER
 
-function loadOf(hosts: readonly Host[], all: readonly Vm[], starting: readonly StartingVm[] = []): Load {
+type Lists = readonly [hosts: readonly Host[], vms: readonly Vm[], zones: ReadonlyMap<string, string>]
+
+function loadOf([hosts, all, zones]: Lists, starting: readonly StartingVm[] = []): Load {
   const vms = all.map((vm): Vm => {
     const start = starting.find(({ id }) => id === vm.id)
     if (start === undefined) return vm
@@ -44,6 +47,7 @@ function loadOf(hosts: readonly Host[], all: readonly Vm[], starting: readonly S
   )
   return {
     hosts: capacitiesOf(responding, vms, []),
+    zones,
     vms: running
       .sort((a, b) => positionOf(a) - positionOf(b))
       .map(({ config, state: { hostId } }) => {
@@ -60,13 +64,12 @@ export function createFailoverCapacity(
 ): FailoverCapacityService {
   const settings = openSingleton(store, configRecord)
   const read = async () => (await settings.get()) ?? { value: DEFAULTS, revision: 0 }
-  const lists = () => Promise.all([all().hosts(), all().vms()])
+  const lists = () => Promise.all([all().hosts(), all().vms(), memberStore(store).zones()])
 
   return {
     async get() {
       const { value: config, revision } = await read()
-      const [hosts, vms] = await lists()
-      return { capacity: { config, state: judgeCapacity(loadOf(hosts, vms), config.hostFailures) }, revision }
+      return { capacity: { config, state: judgeCapacity(loadOf(await lists()), config.hostFailures) }, revision }
     },
 
     async update(change, revision) {
@@ -78,8 +81,8 @@ export function createFailoverCapacity(
     async whyNotAdmitted(vm, others) {
       const { hostFailures, admissionControl } = (await read()).value
       if (!admissionControl) return undefined
-      const [hosts, vms] = await lists()
-      return whyNotAdmitted(loadOf(hosts, vms, others), loadOf(hosts, vms, [...others, vm]), hostFailures)
+      const current = await lists()
+      return whyNotAdmitted(loadOf(current, others), loadOf(current, [...others, vm]), hostFailures)
     },
   }
 }

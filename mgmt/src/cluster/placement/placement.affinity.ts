@@ -1,8 +1,7 @@
-import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
-import { affinityRuleKind } from '../affinity/affinity.kind.ts'
 import { type Candidate, concerns, judgeHost, type LocatedVm, type Verdict } from '../affinity/affinity.rules.ts'
+import { currentRules } from '../affinity/affinity.store.ts'
 import { locatedVms } from '../affinity/located-vms.ts'
 import type { IncomingVm, MovingVm } from './placement.port.ts'
 import type { HostCapacity } from './placement.rules.ts'
@@ -23,7 +22,7 @@ export async function verdictsFor(
   vm: Candidate,
   lists: () => Promise<{ vms: readonly Vm[]; incoming: readonly IncomingVm[] }>,
 ): Promise<((hostId: string) => Verdict) | undefined> {
-  const rules = (await readKind(store, affinityRuleKind).list()).filter(rule => concerns(rule, vm))
+  const rules = (await currentRules(store)).filter(rule => concerns(rule, vm))
   if (rules.length === 0) return undefined
   const { vms: views, incoming } = await lists()
   const vms = withMigrations(await locatedVms(store, views), incoming)

@@ -31,6 +31,8 @@ export interface MoveTo {
   readonly hostId?: string | undefined
   /** The target pool for disks on local storage. Without it, such disks prevent the migration. */
   readonly poolId?: string | undefined
+  /** For a preview: hosts that count as failed. */
+  readonly downIds?: readonly string[] | undefined
 }
 
 /** A possible target host. */

@@ -35,6 +35,8 @@ export interface HostCapacity {
   readonly copies?: number
   /** Score of the affinity rules that the VM would violate there. */
   readonly broken?: number
+  /** An existing VM would leave its zone. */
+  readonly isInOtherZone?: boolean
 }
 
 /** `spread` uses all hosts evenly, `pack` as few as possible. */
@@ -103,6 +105,7 @@ export function placeVm(needs: Needs, hosts: readonly HostCapacity[], strategy: 
     fitting.toSorted(
       (a, b) =>
         (a.host.broken ?? 0) - (b.host.broken ?? 0) ||
+        Number(a.host.isInOtherZone ?? false) - Number(b.host.isInOtherZone ?? false) ||
         sign * (a.full - b.full) + costOf(a.host) - costOf(b.host) ||
         sign * (a.host.vms - b.host.vms) ||
         (a.host.name < b.host.name ? -1 : 1),
@@ -114,15 +117,12 @@ export function placeVm(needs: Needs, hosts: readonly HostCapacity[], strategy: 
   const [bound] = needs.only
   if (bound !== undefined) return { hostId: id, because: `Placed on ${name}, which has ${bound.what}.` }
   const left = `${gib(freeMiB(best.host))} of memory and ${Math.floor(best.host.freePoolGiB)} GiB of storage were free`
-  const why =
-    fitting.length === 1
-      ? 'the only suitable host'
-      : fitting.some(({ host }) => host.broken !== best.host.broken)
-        ? 'which best satisfies the affinity rules'
-        : best !== bestOf(() => 0)
-          ? 'which already has the images'
-          : strategy === 'spread'
-            ? `the least loaded of ${fitting.length} suitable hosts`
-            : `the most loaded of ${fitting.length} suitable hosts`
-  return { hostId: id, because: `Placed on ${name}, ${why}: ${left}.` }
+  const why = () => {
+    if (fitting.length === 1) return 'the only suitable host'
+    if (fitting.some(({ host }) => host.broken !== best.host.broken)) return 'which best satisfies the affinity rules'
+    if (fitting.some(({ host }) => host.isInOtherZone !== best.host.isInOtherZone)) return 'which is in the same zone'
+    if (best !== bestOf(() => 0)) return 'which already has the images'
+    return `the ${strategy === 'spread' ? 'least' : 'most'} loaded of ${fitting.length} suitable hosts`
+  }
+  return { hostId: id, because: `Placed on ${name}, ${why()}: ${left}.` }
 }

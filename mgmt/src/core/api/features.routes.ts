@@ -83,6 +83,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'host-network-routes': 3,
   ups: 3,
   zones: 3,
+  'lost-storage-failover': 3,
   'windows-setup': 3,
   'update-feed': 3,
   'vmware-sources': 3,

@@ -80,4 +80,5 @@ export function withUnknownFields<V>(schema: z.ZodType<V>, stored: unknown, next
 }
 
 /** Whether both values are stored as the same JSON. */
-export const isSameValue = (a: unknown, b: unknown): boolean => isDeepStrictEqual(asJson(a), asJson(b))
+export const isSameValue = (a: unknown, b: unknown): boolean =>
+  JSON.stringify(a) === JSON.stringify(b) || isDeepStrictEqual(asJson(a), asJson(b))

@@ -2,8 +2,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
-import { Availability, guarded } from '../driver/pool.guard.ts'
+import { Availability, ConnectingError, guarded } from '../driver/pool.guard.ts'
 import type { PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
+import type { PoolAccess } from '../storage.port.ts'
 import type { PoolRef, PoolType } from '../types/pool.types.ts'
 import type { PoolSource } from '../types/source.schema.ts'
 
@@ -21,6 +22,7 @@ export const GROW_RETRY_MS = 60_000
 export interface PoolConnection {
   /** Never waits for the pool while that is offline; `space` returns the last known value. */
   readonly driver: VolumeDriver | PoolDriver
+  status(): PoolAccess['status']
   /** Checks the pool once, and connects it when it is offline. One check at a time. True when something changed. */
   check(): Promise<boolean>
   /**
@@ -106,6 +108,10 @@ export function connectPool(
   })
   return {
     driver,
+    status() {
+      if (presence.problem === undefined) return 'online'
+      return presence.problem instanceof ConnectingError ? 'connecting' : 'offline'
+    },
     check: () => checking ?? inTurn(checkOnce),
     async follow(next, isInUse) {
       if (type.isCurrent === undefined || isFollowing || isDeepStrictEqual(next, followed)) return

@@ -50,6 +50,11 @@ export function createOpenPools(core: Pick<Core, 'log' | 'events' | 'workers'>, 
   return {
     ids: () => [...opened.keys()],
 
+    sharedPools: () =>
+      [...opened.values()].flatMap(({ pool: { id, name, config }, connection }) =>
+        config.shared && connection ? [{ id, name, status: connection.status() }] : [],
+      ),
+
     /** Throws `not_found` for an unknown pool, `unavailable` for one that cannot be opened. */
     need(id: string): Opened {
       const found = opened.get(id)

@@ -11,7 +11,7 @@ import { keysOf } from '../encryption/pool-keys.ts'
 import { refOf } from '../storage.context.ts'
 import { hasFiles, type PoolDriver, type VolumeDriver } from '../storage.driver.ts'
 import { poolKind } from '../storage.kind.ts'
-import type { PoolPort } from '../storage.port.ts'
+import type { PoolAccessPort, PoolPort } from '../storage.port.ts'
 import { poolProblem, refuseThick } from '../storage.rules.ts'
 import type { Pool } from '../storage.schema.ts'
 import type { StorageRecords, StoredPool } from '../storage.store.ts'
@@ -20,7 +20,7 @@ import { PoolSource } from '../types/source.schema.ts'
 import { createOpenPools, type Opened, type PoolDrivers } from './pool.opened.ts'
 import { disksOf, poolConfig } from './pool.view.ts'
 
-export interface PoolService {
+export interface PoolService extends PoolAccessPort {
   /** Creates the record of the host's own pool if necessary, and opens all pools. */
   start(): Promise<void>
   /** Id of this host's own pool, the default for requests. */
@@ -252,6 +252,7 @@ export function createPoolService(
     },
     check: async () => void (await need(localId()).driver.space()),
     ids: opened.ids,
+    sharedPools: opened.sharedPools,
     async refresh(poolId) {
       await followRecords()
       await opened.check(poolId)

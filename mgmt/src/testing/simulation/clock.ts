@@ -1,4 +1,4 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers/promises'
 
@@ -17,7 +17,18 @@ export interface Life {
 }
 const lives = new AsyncLocalStorage<Life | undefined>()
 export const currentLife = (): Life | undefined => lives.getStore()
-export const within = <T>(life: Life | undefined, work: () => T): T => lives.run(life, work)
+/** Entering a scope that exists costs much less than `lives.run`. */
+const scopes = new WeakMap<Life, AsyncResource>()
+const outside = new AsyncResource('world')
+export function within<T>(life: Life | undefined, work: () => T): T {
+  if (life === undefined) return outside.runInAsyncScope(work)
+  if (!scopes.has(life))
+    scopes.set(
+      life,
+      lives.run(life, () => new AsyncResource('life')),
+    )
+  return (scopes.get(life) ?? outside).runInAsyncScope(work)
+}
 
 interface Timer {
   at: number
@@ -41,14 +52,10 @@ const isLater = (a: Timer, b: Timer) => a.at > b.at || (a.at === b.at && a.order
 
 /** The next timer is the last one of the queue. */
 function enqueue(timer: Timer): void {
-  let [low, high] = [0, queue.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const other = queue[middle]
-    if (other !== undefined && isLater(other, timer)) low = middle + 1
-    else high = middle
-  }
-  queue.splice(low, 0, timer)
+  let index = queue.length
+  for (let other = queue.at(-1); other !== undefined && isLater(timer, other); other = queue[--index - 1])
+    queue[index] = other
+  queue[index] = timer
 }
 
 function start(run: () => void, ms = 0, life = currentLife()): Timer {
@@ -65,22 +72,31 @@ export function jumpDate(ms: number): void {
   dateOffset += ms
 }
 
-/** Lets time pass. */
-export async function advance(ms: number): Promise<void> {
-  const end = now + ms
-  for (;;) {
-    // Completes everything that is possible at this moment.
-    do await new Promise(resolve => endOfTurn(resolve))
-    while (immediates > 0)
-    const next = queue.at(-1)
-    if (next === undefined || next.at > end) break
+/** Runs the next timer that is due by `end`. False when there is none. */
+function runNext(end: number): boolean {
+  for (let next = queue.at(-1); next !== undefined && next.at <= end; next = queue.at(-1)) {
     queue.pop()
     now = next.at
     if (next.isDone || next.life?.isOver) continue
     next.at = next.life?.hangsUntil ?? now
-    if (next.at > now) enqueue(next)
-    else within(next.life, next.run)
+    if (next.at <= now) {
+      within(next.life, next.run)
+      return true
+    }
+    enqueue(next)
   }
+  return false
+}
+
+/** Lets time pass. */
+export async function advance(ms: number): Promise<void> {
+  const end = now + ms
+  await new Promise(resolve => endOfTurn(resolve))
+  do {
+    // Completes everything that is possible at this moment: the next tick follows all pending promises.
+    await new Promise(resolve => process.nextTick(resolve))
+    while (immediates > 0) await new Promise(resolve => endOfTurn(resolve))
+  } while (runNext(end))
   now = end
 }
 

@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import { type CallOptions, type Endpoint, type EtcdClient, EtcdError } from '../../system/etcd/client.ts'
 import { currentLife } from './clock.ts'
 import { isRunning, shown } from './etcd.group.ts'
-import { serve } from './etcd.requests.ts'
+import { type Limit, serve } from './etcd.requests.ts'
 import { areConnected, change, type Machine, world } from './machines.ts'
 
 /** Replaces `system/etcd/client.ts` (`replace.ts`): the same interface, over the simulated network. */
@@ -23,9 +23,9 @@ function ends({ url }: Endpoint): { caller: Machine; called: Machine } {
 }
 
 /** A message in transit. Between disconnected machines it waits, as with TCP. */
-async function travel(from: Machine, to: Machine, signal: AbortSignal): Promise<void> {
-  await delay(1 + world.random.below(from === to ? 1 : 4), undefined, { signal })
-  while (!areConnected(from, to)) await change(signal)
+async function travel(from: Machine, to: Machine, limit: Limit): Promise<void> {
+  await delay(1 + world.random.below(from === to ? 1 : 4))
+  while (!areConnected(from, to)) await change(limit.signal)
 }
 
 async function call<T>(
@@ -36,20 +36,29 @@ async function call<T>(
   { signal, timeoutMs = TIMEOUT_MS }: CallOptions = {},
 ): Promise<T> {
   const { caller, called } = ends(endpoint)
-  const timeout = AbortSignal.timeout(timeoutMs)
-  const limit = signal === undefined ? timeout : AbortSignal.any([signal, timeout])
-  const late = new Promise<never>((_, reject) => {
-    limit.addEventListener('abort', () => reject(limit.reason), { once: true })
-  })
+  const limit = new AbortController()
+  const { promise, resolve, reject } = Promise.withResolvers<T>()
+  const abort = () => {
+    const error = broken(signal?.reason ?? 'timeout')
+    limit.abort(error)
+    reject(error)
+  }
   const exchange = async () => {
+    signal?.throwIfAborted()
     await travel(caller, called, limit)
     const response = await serve(called, path, body, limit)
     await travel(called, caller, limit)
     return schema.parse(response)
   }
-  return await Promise.race([exchange(), late]).catch(error => {
-    throw broken(error)
-  })
+  const timer = setTimeout(abort, timeoutMs)
+  signal?.addEventListener('abort', abort)
+  exchange().then(resolve, error => reject(broken(error)))
+  try {
+    return await promise
+  } finally {
+    clearTimeout(timer)
+    signal?.removeEventListener('abort', abort)
+  }
 }
 
 async function* stream<T>(
@@ -61,7 +70,8 @@ async function* stream<T>(
 ): AsyncGenerator<T> {
   try {
     const { caller, called } = ends(endpoint)
-    await travel(caller, called, signal)
+    await travel(caller, called, { signal })
+    signal.throwIfAborted()
     const member = called.etcd
     if (member === undefined || !isRunning(member)) throw new EtcdError('connection refused', 'unreachable')
     const { group } = member
@@ -77,7 +87,8 @@ async function* stream<T>(
       const events = []
       for (; next <= member.applied; next++)
         for (const { type, ...version } of group.history.get(next) ?? []) events.push({ type, kv: shown(version) })
-      await travel(called, caller, signal)
+      await travel(called, caller, { signal })
+      signal.throwIfAborted()
       if (events.length > 0) yield schema.parse({ header: header(), events })
     }
   } catch (error) {

@@ -61,6 +61,8 @@ export class EtcdGroup {
   readonly history = new Map<number, EtcdEvent[]>()
   /** The token of its cluster; it begins with the id. */
   readonly token: string
+  /** Some commits get no response. */
+  dropsRequests = true
   private readonly keys = new Map<string, Version>()
   private leading: EtcdMember | undefined
   private electionAt: number | undefined
@@ -90,6 +92,10 @@ export class EtcdGroup {
   leader(): EtcdMember | undefined {
     const voters = this.voters()
     const running = voters.filter(isRunning)
+    const { leading } = this
+    if (leading !== undefined && running.includes(leading))
+      if (running.filter(other => areConnected(leading.machine, other.machine)).length * 2 > voters.length)
+        return leading
     const reached = (one: EtcdMember) => running.filter(other => areConnected(one.machine, other.machine))
     const majority = running.map(reached).find(({ length }) => length * 2 > voters.length)
     if (majority === undefined) {
@@ -176,8 +182,8 @@ export function catchUp(member: EtcdMember): void {
     member.name = machine.id
     while (member.applied < group.revision) {
       member.applied += 1
-      for (const { type, ...version } of group.history.get(member.applied) ?? [])
-        if (type === 'PUT') member.keys.set(version.key, version)
+      for (const version of group.history.get(member.applied) ?? [])
+        if (version.type === 'PUT') member.keys.set(version.key, version)
         else member.keys.delete(version.key)
     }
   }

@@ -11,6 +11,9 @@ interface Request extends Txn {
   ID?: string
 }
 
+/** Ends a request. A controller only creates its costly signal when that is read, so only requests that wait do. */
+export type Limit = Pick<AbortController, 'signal'>
+
 const refuse = (message: string): never => {
   throw new EtcdError(message, 'refused')
 }
@@ -21,8 +24,8 @@ const header = (member: EtcdMember) => ({
 })
 
 /** Waits until there is a leader, as requests do. */
-async function decided(member: EtcdMember, signal: AbortSignal): Promise<void> {
-  while (member.group.leaderFor(member) === undefined) await change(signal)
+async function decided(member: EtcdMember, limit: Limit): Promise<void> {
+  while (member.group.leaderFor(member) === undefined) await change(limit.signal)
   if (member.isLearner) refuse('etcdserver: rpc not supported for learner')
 }
 
@@ -61,7 +64,7 @@ function changeMembers(member: EtcdMember, verb: string, { peerURLs: [peerUrl = 
 }
 
 /** The response of etcd on a machine. */
-export async function serve(machine: Machine, path: string, body: object, signal: AbortSignal): Promise<unknown> {
+export async function serve(machine: Machine, path: string, body: object, limit: Limit): Promise<unknown> {
   const member = machine.etcd
   if (member === undefined || !isRunning(member)) throw new EtcdError('connection refused', 'unreachable')
   const { group } = member
@@ -71,14 +74,14 @@ export async function serve(machine: Machine, path: string, body: object, signal
     return { header: header(member), version: '3.5.16', leader, isLearner: member.isLearner }
   }
   if (path === 'kv/range' && request.serializable) return range(member, request)
-  await decided(member, signal)
+  await decided(member, limit)
   if (path === 'kv/range') {
     catchUp(member)
     return range(member, request)
   }
   if (path === 'kv/txn') {
     // Without a response, it may have been committed, or be committed much later, or never.
-    if (!world.random.oneIn(60)) return group.transact(request)
+    if (!group.dropsRequests || !world.random.oneIn(60)) return group.transact(request)
     later(world.random.below(8_000), () => void (group.leaderFor(member) && group.transact(request)))
     return await new Promise(() => {})
   }

@@ -11,6 +11,8 @@ export interface Machine {
   isOn: boolean
   /** Machines on the same side are connected. */
   side: number
+  /** Machines on its side to which its link is down, while both still reach the others. */
+  cutFrom?: readonly Machine[]
   /** When it was last switched on, or changed its side. */
   changedAt: number
   /** When its service last ended. */
@@ -32,7 +34,8 @@ export const world: { machines: Machine[]; random: Random } = {
   random: { below: () => 0, oneIn: () => false, pick: ([first]) => first },
 }
 
-export const areConnected = (a: Machine, b: Machine): boolean => a === b || (a.isOn && b.isOn && a.side === b.side)
+export const areConnected = (a: Machine, b: Machine): boolean =>
+  a === b || (a.isOn && b.isOn && a.side === b.side && !a.cutFrom?.includes(b))
 
 /** Whether a service accepts requests of another machine: they need the same CA, and it has to be a member. */
 export function admits({ service }: Machine, other: Machine): boolean {
@@ -47,6 +50,9 @@ export function wake(): void {
   waiting = []
   for (const each of woken) each()
 }
+
+/** Calls `listener` at the next `wake`. */
+export const onWake = (listener: () => void): void => void waiting.push(listener)
 
 /** Resolves when something may have changed; rejects when `signal` is aborted. */
 export async function change(signal?: AbortSignal): Promise<void> {

@@ -1,10 +1,16 @@
 /** Random runs of simulated clusters: `node main.child.ts FIRST-SEED COUNT`. With TRACE=1 it prints all events. */
 import './clock.ts'
 import './disk.ts'
-import './replace.ts'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { replaceModules } from './replace.ts'
+
+replaceModules({
+  '/core/store/database.ts': 'database.ts',
+  '/system/etcd/client.ts': 'etcd.client.ts',
+  '/system/openssl.ts': 'openssl.ts',
+})
 
 const { randomRun } = await import('./random-run.ts')
 const [first = 1, count = 1] = process.argv.slice(2).map(Number)

@@ -43,6 +43,14 @@ export interface FailoverPort {
   takeOver(vmId: string, failed: { id: string; name: string }, fence: Condition): Promise<string | undefined>
 }
 
+/** For the VMs of a host that has lost a shared pool. */
+export interface LostStoragePort {
+  /** Whether a VM is known to be off, without a task that could start it or write to its disks. */
+  isIdle(vmId: string): boolean
+  /** Live migrates a VM to any other host. Rejects with the reason when that fails. */
+  evacuate(vmId: string): Promise<void>
+}
+
 /** The host that would take a VM over, or why there is none. */
 export interface PreviewedVm {
   readonly id: string
@@ -52,6 +60,6 @@ export interface PreviewedVm {
 }
 
 export interface TakeOverPreviewPort {
-  /** Where `takeOver` would restart these VMs, one after the other, if their host failed now. */
-  previewTakeOver(vmIds: readonly string[], failed: { id: string; name: string }): Promise<PreviewedVm[]>
+  /** Where `takeOver` would restart these VMs, one after the other, if their hosts failed now, and all in `downIds`. */
+  previewTakeOver(vmIds: readonly string[], downIds?: readonly string[]): Promise<PreviewedVm[]>
 }

@@ -16,7 +16,7 @@ import {
   protectedRecord,
   restartRecord,
 } from './failover.kind.ts'
-import type { FailoverPort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
+import type { FailoverPort, LostStoragePort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
 import { createFailover } from './failover.ts'
 import { createFirmwareStates } from './firmware-states.ts'
 import { createLeftovers } from './leftovers.ts'
@@ -28,7 +28,7 @@ import { createRestarter } from './restarts.ts'
 import { FAILOVER_TIMES } from './start.ts'
 import { takeOverPreview } from './takeover-preview.ts'
 
-export interface VmFailover extends FailoverPort, TakeOverPreviewPort {
+export interface VmFailover extends FailoverPort, LostStoragePort, TakeOverPreviewPort {
   readonly recovery: VmRecoveryService
   /** For alerts. */
   atRisk(): Promise<VmAtRisk[]>
@@ -39,7 +39,12 @@ export interface VmFailover extends FailoverPort, TakeOverPreviewPort {
 /** The part of high availability that works on VMs. */
 export function createVmFailover(
   context: FailoverContext,
-  parts: { power: PowerStates; migrate(vm: StoredVm): Promise<Task>; finishMerges(vmId: string): void },
+  parts: {
+    power: PowerStates
+    migrate(vm: StoredVm): Promise<Task>
+    liveMigrate(vmId: string, reason: string): Promise<Task>
+    finishMerges(vmId: string): void
+  },
   times = FAILOVER_TIMES,
 ): VmFailover {
   const { core, records, observer } = context
@@ -91,6 +96,14 @@ export function createVmFailover(
     ...createFailover(context, { reassignment, leftovers, restarter }),
     previewTakeOver: takeOverPreview(context, reassignment),
     recovery: createVmRecovery(context, { reassignment, leftovers }),
+
+    isIdle: vmId => observer.known && isOff(observer.get(vmId)) && !core.tasks.isLocked(vmId),
+
+    async evacuate(vmId) {
+      const task = await parts.liveMigrate(vmId, 'Its host has lost a shared pool, and has to be reset.')
+      const { status, error } = await core.tasks.wait(task.id, core.workers.signal)
+      if (status !== 'succeeded') throw new Error(error?.message ?? 'The migration was cancelled.')
+    },
 
     async atRisk() {
       const unprotected = own(await marks.ids()).flatMap(({ id, name, config }): VmAtRisk[] => {

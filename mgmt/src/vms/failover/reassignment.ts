@@ -1,4 +1,4 @@
-import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
+import type { IncomingVm, MoveTo } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Step } from '../../core/kinds/transaction.ts'
@@ -30,10 +30,13 @@ export interface Wanted {
   config?: VmConfig | undefined
 }
 
+/** What decides on the new host. A preview takes the hosts in `downIds` for failed. */
+type Choice = Omit<Wanted, 'failed'> & Pick<MoveTo, 'downIds'>
+
 /** Gives the VMs of a failed host to other hosts. The caller makes sure that they are not running there. */
 export interface Reassignment {
   /** Throws `illegal_state` with the reason when no host can take it. */
-  targetOf(vm: StoredVm, wanted: Wanted, planned: readonly IncomingVm[]): Promise<NamedHost>
+  targetOf(vm: StoredVm, wanted: Choice, planned: readonly IncomingVm[]): Promise<NamedHost>
   /** One commit with `steps`, on the condition that the VM is unchanged. VMs that start must come in start order. */
   reassign(vm: StoredVm, wanted: Wanted, steps: readonly Step[]): Promise<NamedHost>
 }
@@ -64,13 +67,13 @@ export function createReassignment(context: FailoverContext, firmware: Pick<Firm
     )
   }
 
-  const choose = async (vm: StoredVm, wanted: Wanted, planned: readonly IncomingVm[], migration?: Recorded) => {
+  const choose = async (vm: StoredVm, wanted: Choice, planned: readonly IncomingVm[], migration?: Recorded) => {
     if (migration?.phase === 'sending') return await targetOfMigration(vm, migration)
-    const { config = vm.config, start, hostId } = wanted
+    const { config = vm.config, start, hostId, downIds } = wanted
     // A VM that stays off needs no memory.
     const needs = toMove({ ...vm, config: start ? config : { ...config, memoryMiB: 0 } }, context.snapshotsOf(vm.id))
     const incoming = [...[...arriving].map(each => each.incoming), ...planned]
-    return await context.placement.otherHost(needs, { hostId }, incoming)
+    return await context.placement.otherHost(needs, { hostId, downIds }, incoming)
   }
 
   const reassign: Reassignment['reassign'] = async (vm, wanted, steps) => {

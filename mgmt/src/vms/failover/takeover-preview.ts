@@ -11,13 +11,13 @@ export const takeOverPreview =
     { records }: Pick<FailoverContext, 'records'>,
     reassignment: Pick<Reassignment, 'targetOf'>,
   ): TakeOverPreviewPort['previewTakeOver'] =>
-  async (vmIds, failed) => {
+  async (vmIds, downIds) => {
     const planned: IncomingVm[] = []
     const results: PreviewedVm[] = []
     for (const vm of vmIds.flatMap(id => records.find(id) ?? [])) {
       const { id, name } = vm
       try {
-        const target = await reassignment.targetOf(vm, { failed, start: true }, planned)
+        const target = await reassignment.targetOf(vm, { start: true, downIds }, planned)
         planned.push(incomingOf(vm, target.id, true))
         results.push({ id, name, targetId: target.id, reason: null })
       } catch (error) {

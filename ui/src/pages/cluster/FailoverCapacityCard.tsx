@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { zonesOf } from '../../../../mgmt/src/cluster/zones/zone.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { failoverCapacity, highAvailability } from '../../api/failover-queries.ts'
@@ -57,6 +58,7 @@ export function FailoverCapacityCard({ cluster }: { cluster: Cluster }) {
   })
   if (!enabled || data === undefined) return null
   const { hostFailures, admissionControl } = { ...data.config, ...(save.isPending ? save.variables : {}) }
+  const hasZones = zonesOf(cluster.members.filter(runsVms)).length > 1
   const length = Math.max(hostFailures, Math.min(MAX_FAILURES, cluster.members.filter(runsVms).length - 1))
   return (
     <Card title="Failover capacity">
@@ -67,7 +69,10 @@ export function FailoverCapacityCard({ cluster }: { cluster: Cluster }) {
           </Notice>
         )}
         <Memory state={data.state} />
-        <Field label="Host failures to tolerate" hint="The cluster also has to keep its quorum.">
+        <Field
+          label="Host failures to tolerate"
+          hint={`The cluster also has to keep its quorum.${hasZones ? ' Memory is also reserved for the loss of a whole zone.' : ''}`}
+        >
           <Select
             className="max-w-32"
             options={Array.from({ length }, (_, index) => ({ value: String(index + 1), label: String(index + 1) }))}

@@ -10,6 +10,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { Switch } from '../../ui/Switch.tsx'
 import { EnableFailoverDialog } from './EnableFailoverDialog.tsx'
+import { LostStorageField } from './LostStorageField.tsx'
 
 /** The only voting host: without it, there is no quorum. */
 const onlyVoter = ({ members }: Cluster): string | undefined => {
@@ -72,6 +73,12 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
           disabled={denied !== null || cluster.readOnlyReason !== null || disable.isPending}
           onChange={on => (on ? setAsking(true) : disable.mutate())}
         />
+        {enabled && cluster.level.current >= 3 && (
+          <LostStorageField
+            value={state.lostStorage ?? 'conservative'}
+            disabled={denied !== null || cluster.readOnlyReason !== null}
+          />
+        )}
         {state.enabled && warning && <Notice tone="warn">{warning}</Notice>}
         {withSoftdog.length > 0 && (
           <Notice tone="info">

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { QUORUM_ADVICE, zonesNeededForQuorum } from '../../../../mgmt/src/cluster/zones/zone.rules.ts'
 import { explainCpuBaselines } from '../../../../mgmt/src/vms/hardware/cluster-cpu.rules.ts'
 import { explainCpuLevel } from '../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { useDenied } from '../../api/can.ts'
@@ -20,6 +21,7 @@ import { failureOf, failureText, MEMBER_TONES, ROLE_LABELS } from './cluster-lab
 import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
 import { RemoveHostDialog } from './RemoveHostDialog.tsx'
 import { RoleDialog } from './RoleDialog.tsx'
+import { ZoneDialog } from './ZoneDialog.tsx'
 
 function Status({ member, isInMaintenance }: { member: ClusterMember; isInMaintenance: boolean }) {
   return (
@@ -42,12 +44,13 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
   const protection = useQuery(highAvailability()).data
   const processors = explainCpuBaselines(cluster.cpuBaselines) ?? explainCpuLevel(cluster.members.filter(runsVms))
   const [changing, setChanging] = useState<ClusterMember>()
+  const [zoning, setZoning] = useState<ClusterMember>()
   const isDegraded = cluster.members.some(({ status }) => status === 'unreachable')
   return (
     <Card title="Members" padded={false}>
       <SimpleTable
         label="Members"
-        head={['Host', 'Status', 'Role', 'Address', 'Version', 'Voting', 'If it fails', '']}
+        head={['Host', 'Status', 'Role', 'Zone', 'Address', 'Version', 'Voting', 'If it fails', '']}
         empty="This host is not in a cluster."
         rows={cluster.members.map(member => ({
           key: member.id,
@@ -61,6 +64,21 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
               isInMaintenance={hosts.find(({ id }) => id === member.id)?.state.maintenance === 'on'}
             />,
             ROLE_LABELS[member.role],
+            cluster.id === null || member.status !== 'online' ? (
+              (member.zone ?? '–')
+            ) : (
+              <Button
+                key="zone"
+                size="sm"
+                variant="ghost"
+                className="-mx-2"
+                aria-label={`Set zone of ${member.name}${member.zone ? `, now ${member.zone}` : ''}`}
+                disabledReason={denied ?? cluster.readOnlyReason}
+                onClick={() => setZoning(member)}
+              >
+                {member.zone ?? 'Set zone'}
+              </Button>
+            ),
             <span key="address" className="num">
               {member.addresses[0] ?? '–'}
             </span>,
@@ -107,6 +125,13 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
       <div className="border-t px-4 py-3 text-pretty text-ink-2">
         {isDegraded ? <Notice tone="warn">{failureText(cluster)}</Notice> : failureText(cluster)}
       </div>
+      {zonesNeededForQuorum(cluster.members).map(({ name }) => (
+        <div key={name} className="border-t px-4 py-3">
+          <Notice tone="warn">
+            If the zone {name} fails, the cluster loses quorum. {QUORUM_ADVICE}
+          </Notice>
+        </div>
+      ))}
       <p className="border-t px-4 py-3 text-pretty text-ink-2">
         Feature level {cluster.level.current}. A host must support it to join.
       </p>
@@ -116,6 +141,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
       )}
       {removing && <RemoveHostDialog cluster={cluster} member={removing} onClose={() => setRemovingId(undefined)} />}
       {changing && <RoleDialog member={changing} onClose={() => setChanging(undefined)} />}
+      {zoning && <ZoneDialog cluster={cluster} member={zoning} onClose={() => setZoning(undefined)} />}
     </Card>
   )
 }

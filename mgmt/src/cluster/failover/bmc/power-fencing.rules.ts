@@ -54,10 +54,11 @@ export function hostToFence(
   times: Times,
 ): string | undefined {
   const { now } = observer
-  const [silent, ...more] = [...watch].flatMap(([id, { lease, since }]) =>
-    !lease.fenced && !isRenewing(watch, id, now) && now - since < takeOverDelayOf(lease, times) ? [id] : [],
+  const allSilent = [...watch.values()].filter(
+    ({ lease, since }) =>
+      !lease.fenced && !isRenewing(watch, lease.hostId, now) && now - since < takeOverDelayOf(lease, times),
   )
-  if (silent === undefined || more.length > 0) return undefined
+  if (allSilent.length !== 1) return undefined
   const down = members.flatMap(({ id }) => (isRenewing(watch, id, now) ? [] : [id]))
-  return losesQuorum(members, down) ? undefined : silent
+  return losesQuorum(members, down) ? undefined : allSilent[0]?.lease.hostId
 }

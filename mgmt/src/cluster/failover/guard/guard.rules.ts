@@ -5,6 +5,18 @@ import type { Lease } from '../failover.schema.ts'
 /** The part of a lease that the service decides. */
 export type Draft = Omit<Lease, 'turn' | 'guard' | 'fenced' | 'revokedBy'>
 
+/**
+ * VMs that the guard kills while the lease stays valid, because they have lost their storage. It only kills one that has
+ * no pending writes. Times are those of its clock.
+ */
+export interface Eviction {
+  readonly vmIds: readonly string[]
+  /** Those that are left at this time resume. It also identifies the eviction. */
+  readonly until: number
+  /** If any is left at this time, the guard gives up the lease, and resets the host if it must. */
+  readonly fenceAt?: number | undefined
+}
+
 export type Instruction =
   | {
       readonly action: 'renew'
@@ -13,6 +25,7 @@ export type Instruction =
       readonly cluster: string
       /** The id of a fencing whose VMs the service is going to recover. */
       readonly afterFencing?: string | undefined
+      readonly eviction?: Eviction | undefined
     }
   /** The host is no longer a member. Unless it has left in order, others restart the VMs of its last lease. */
   | { readonly action: 'end'; readonly hasLeftInOrder: boolean }
@@ -39,6 +52,8 @@ export interface GuardState {
   readonly paused?: readonly string[] | undefined
   /** These VMs must not resume. The guard kills them, and renews again when the service has taken note of that. */
   readonly fencing?: { readonly id: string; readonly vmIds: readonly string[] } | undefined
+  /** The last eviction, with those of its VMs that have no process. */
+  readonly evicted?: Eviction | undefined
   /** The id of the last order that has taken effect. */
   readonly fulfilled?: string | undefined
 }
@@ -51,6 +66,9 @@ export interface FoundLease {
 }
 
 export const union = (...lists: Iterable<string>[]): string[] => [...new Set(lists.flatMap(list => [...list]))]
+
+export const evictionOf = (order: Instruction | undefined): Eviction | undefined =>
+  order?.action === 'renew' ? order.eviction : undefined
 
 /** Whether other hosts may take over VMs because of this lease. */
 export const binds = ({ yields, vmIds }: Draft): boolean => yields && vmIds.length > 0

@@ -5,6 +5,7 @@ import type { Lease } from '../failover.schema.ts'
 import {
   binds,
   type Draft,
+  evictionOf,
   type FoundLease,
   type GuardState,
   isExpired,
@@ -119,15 +120,45 @@ export function createGuard(parts: {
     update({ fencing: { id: randomUUID(), vmIds } })
   }
 
+  /** Returns the VMs that have to stay paused for the current eviction. */
+  const evict = (): readonly string[] => {
+    const eviction = evictionOf(mailbox.order())
+    if (eviction === undefined || host.now() >= eviction.until) return []
+    const { until, fenceAt = until } = eviction
+    const { left = [], gone = [] } = Object.groupBy(eviction.vmIds, id => (host.hasAny([id]) ? 'left' : 'gone'))
+    if (left.length > 0 && state.evicted?.until !== until)
+      log('warning', `killing VMs that have lost their storage: ${left.join(', ')}`)
+    update({ evicted: { until, vmIds: gone }, ...(left.length > 0 && { paused: union(state.paused ?? [], left) }) })
+    // The next guard would not know that it has to resume them.
+    if (!isSaved) return []
+    if (left.length > 0 && state.term !== undefined && host.now() >= fenceAt)
+      fence(state.term, 'this host has lost its storage')
+    host.pause(left)
+    host.kill(left)
+    return left
+  }
+
+  /** While the lease is valid, only VMs that are being evicted stay paused. */
+  const resumeOthers = () => {
+    let evicting: readonly string[] = []
+    try {
+      evicting = evict()
+    } catch (error) {
+      log('warning', `VMs that have lost their storage cannot be killed: ${textOf(error)}`)
+    }
+    const others = state.paused?.filter(id => !evicting.includes(id)) ?? []
+    if (others.length === 0) return
+    host.resume(others)
+    update({ paused: evicting.length > 0 ? evicting : undefined })
+    if (host.hasAny(others)) log('info', 'the lease of this host is valid: its paused VMs may run again')
+  }
+
   /** True when no VM can write that other hosts may have taken over by the time the watchdog fires. */
   const secure = (): boolean => {
     const { term, fencing, paused } = state
     const mustRest = term !== undefined && (fencing !== undefined || isExpired(term, host.now(), times))
     if (term === undefined || !(mustRest || isOverdue(term, host.now(), times))) {
-      if (paused === undefined) return true
-      host.resume(paused)
-      update({ paused: undefined })
-      log('info', 'the lease of this host was renewed: its protected VMs may run again')
+      resumeOthers()
       return true
     }
     if (paused === undefined && fencing === undefined)
@@ -227,6 +258,8 @@ export function createGuard(parts: {
     if (next === undefined) throw new Error('the lease was changed in the meantime')
     if (current !== undefined && mayBeTakenUnmarked(current, host.now(), times) && (await wasTakenOver(current)))
       return fence(current, 'another host has taken over a VM')
+    // An eviction has given up the lease in the meantime.
+    if (state.fencing !== fencing) return
     stored = { cluster, revision: next }
     update({
       term: binds(draft) ? { since: sentAt, vmIds: draft.vmIds, cluster, revision: next, pausesEarly } : undefined,

@@ -38,6 +38,7 @@ export interface Election {
   readonly vmHostIds: readonly string[]
   /** Undefined until the first host has tested its tunnel to the second. */
   reaches(hostId: string, otherId: string): boolean | undefined
+  zoneOf?(hostId: string): string | undefined
   readonly isOnlyHost: boolean
   readonly isStarting: boolean
 }
@@ -60,6 +61,14 @@ function isSafeMove({ ownId, vmHostIds, reaches }: Election, successor: string):
   return proven.length > current.length || current.every(id => proven.includes(id))
 }
 
+/** How well the zone of a host suits a gateway: that of a preferred host comes first, then that with most of its VMs. */
+function zoneScore({ zoneOf, preferredIds, vmHostIds }: Election, hostId: string): number {
+  const zone = zoneOf?.(hostId)
+  if (zone === undefined) return 0
+  const isThere = (id: string | null | undefined) => typeof id === 'string' && zoneOf?.(id) === zone
+  return preferredIds.some(isThere) ? vmHostIds.length + 1 : vmHostIds.filter(isThere).length
+}
+
 /** The claim that this host should write; undefined when it has nothing to change. */
 export function nextClaim(election: Election): Claim | undefined {
   const { ownId, claim, hasExpired, candidates, preferredIds, isOnlyHost, isStarting } = election
@@ -68,7 +77,9 @@ export function nextClaim(election: Election): Claim | undefined {
   const fittest = candidates.filter(each => lostBy(each) === fewest)
   const isFit = (hostId: unknown) => fittest.some(({ id }) => id === hostId)
   const preferred = preferredIds.find(isFit)
-  const best = preferred ?? fittest.toSorted((a, b) => a.gateways - b.gateways || a.id.localeCompare(b.id))[0]?.id
+  const byMerit = (a: Candidate, b: Candidate) =>
+    zoneScore(election, b.id) - zoneScore(election, a.id) || a.gateways - b.gateways || a.id.localeCompare(b.id)
+  const best = preferred ?? fittest.toSorted(byMerit)[0]?.id
   const own = { hostId: ownId, isPermanent: isOnlyHost }
   if (claim?.hostId !== ownId) return best === ownId && (claim === undefined || hasExpired) ? own : undefined
   // A move ends connections, so an even spread is no reason for one.

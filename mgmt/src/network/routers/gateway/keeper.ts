@@ -89,6 +89,7 @@ export function createKeeper(core: Core, { driver, leases, watch, findings, vmHo
       preferredIds: [config.preferredHostId, hosts.onlyVoterId],
       vmHostIds: vmHostsOf(id).filter(hostId => alive.some(host => host.id === hostId)),
       reaches: reachOf(alive),
+      zoneOf: core.roles.zoneOf,
       isOnlyHost: hosts.isOnlyHost,
       isStarting: performance.now() - startedAt < TIMES.startMs,
     })

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { bmcRecord } from '../../../cluster/failover/bmc/bmc.store.ts'
+import type { LostStorageResponse } from '../../../cluster/failover/failover.schema.ts'
 import { memberKey } from '../../../cluster/membership/member.store.ts'
 import { CLUSTER_PORTS } from '../../../cluster/tcp-ports.ts'
 import { ALL_RECORDS, keyOf } from '../../../core/kinds/keys.ts'
 import { ORIGIN } from '../../../core/store/replicated/messages.ts'
+import { type Voter, votersPlan } from '../../../core/store/replicated/voters.plan.ts'
 import { poolFencingRecord } from '../../../storage/fencing/fence.kind.ts'
 import type { FenceMethod } from '../../../storage/fencing/fence.schema.ts'
 import { toBase64 } from '../../../system/etcd/client.ts'
@@ -15,7 +17,8 @@ import { wake, world } from '../machines.ts'
 import { randomFrom } from '../random.ts'
 import { type SimulatedBmc, storedBmcOf } from './bmcs.ts'
 import { Computer, createStorage, type Qemu } from './computer.ts'
-import { POOL_ID, type SimulatedPool } from './fences.ts'
+import type { SimulatedPool } from './fences.ts'
+import { OTHER_VMS, POOL_ID, poolOf } from './pools.ts'
 import { runEarlierService, runService, type Setting, startGuard } from './programs.ts'
 import type { VmRecord } from './vms.ts'
 
@@ -29,11 +32,29 @@ export interface ClusterOptions {
   isMixed?: boolean
   hasBmcs?: boolean
   fence?: FenceMethod | undefined
+  /** The first host is a witness, and the others are in two zones. */
+  hasZones?: boolean
+  /** Each host also has a VM in the other pool. */
+  hasTwoPools?: boolean
+  lostStorage?: LostStorageResponse | undefined
   trace(text: string): void
 }
 
+/** The voters that the product chooses. */
+function votersOf(computers: readonly Computer[]): Computer[] {
+  const hosts = computers.map(({ id, zone, isWitness }) => ({ hostId: id, zone, isWitness, isAlive: true }))
+  let voters: Voter[] = hosts.slice(0, 1).map(({ hostId }) => ({ hostId, isLearner: false }))
+  for (let step = votersPlan(hosts, voters, 5); step !== undefined; step = votersPlan(hosts, voters, 5)) {
+    const { hostId } = step
+    voters = voters.filter(each => each.hostId !== hostId)
+    if (step.do !== 'remove') voters.push({ hostId, isLearner: step.do === 'add' })
+  }
+  return computers.filter(({ id }) => voters.some(({ hostId }) => hostId === id))
+}
+
 /** Hosts with high availability and a protected VM each, and the faults that can happen to them. */
-export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, fence, trace }: ClusterOptions) {
+export function createCluster(options: ClusterOptions) {
+  const { seed, hosts, isMixed, hasBmcs, hasZones, hasTwoPools, lostStorage, fence, trace } = options
   // The programs of the previous run would keep waking up.
   for (const each of world.machines) if (each instanceof Computer) each.powerOff()
   forgetTimers()
@@ -44,14 +65,24 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, f
   const computers = Array.from({ length: hosts }, (_, index) => new Computer(idOf(1, index + 1), index + 1, storage))
   world.machines = computers
   const group = new EtcdGroup('cluster')
-  const voters = computers.slice(0, hosts < 3 ? 1 : 3)
+  // The times that scenarios expect must not depend on luck.
+  group.dropsRequests = false
+  for (const [index, each] of hasZones ? computers.entries() : []) {
+    if (index === 0) each.isWitness = true
+    else each.zone = index < hosts / 2 ? 'north' : 'south'
+  }
+  const voters = votersOf(computers)
   for (const each of voters) each.etcd = group.addMember(each, each.id, false)
-  const owners = computers.slice(isMixed ? 1 : 0)
-  const vmIds = owners.map((_, index) => idOf(2, index + 1))
+  const owners = computers.slice(isMixed || hasZones ? 1 : 0)
+  const vms = (hasTwoPools ? [OTHER_VMS, 2] : [2]).flatMap(kind =>
+    owners.map(({ id: hostId }, index) => ({ id: idOf(kind, index + 1), hostId })),
+  )
+  const vmIds = vms.map(({ id }) => id)
 
   const put = (key: string, value: unknown) =>
     group.transact({ success: [{ request_put: { key: toBase64(key), value: toBase64(JSON.stringify(value)) } }] })
-  const setEnabled = (enabled: boolean) => void put(`${ALL_RECORDS}settings/high-availability`, { enabled })
+  const setEnabled = (enabled: boolean) =>
+    void put(`${ALL_RECORDS}settings/high-availability`, { enabled, lostStorage })
   put(ORIGIN, 0)
   setEnabled(true)
   for (const each of computers) {
@@ -59,8 +90,7 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, f
     const member = { name: each.name, state: 'active', voter: voters.includes(each), joinedAt: '2026-01-01T00:00:00Z' }
     put(memberKey(each.id), { format: 1, version: '1', level: 1, ...network, ...member })
   }
-  for (const [index, { id: hostId }] of owners.entries())
-    put(keyOf(vmKind, vmIds[index]), { hostId, isArriving: true } satisfies VmRecord)
+  for (const { id, hostId } of vms) put(keyOf(vmKind, id), { hostId, isArriving: true } satisfies VmRecord)
   for (const each of hasBmcs ? computers : []) put(keyOf(bmcRecord, each.id), storedBmcOf(each))
 
   const pool: SimulatedPool | undefined = fence && { method: fence, storage, behaviour: 'quick', uncovered: new Set() }
@@ -80,6 +110,8 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, f
     vmIds,
     bmcs,
     pool,
+    level: isMixed ? 1 : 3,
+    witnessId: computers.find(({ isWitness }) => isWitness)?.id,
     copy: copies.get(computer) ?? { entries: new Map(), revision: 1 },
     say: text => say(`${computer.name}: ${text}`),
   })
@@ -141,6 +173,7 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, f
 
   return {
     computers,
+    group,
     vmIds,
     bmcOf: ({ name }: Computer) => bmcs.get(name) ?? assert.fail(`${name} has no BMC`),
     pool,
@@ -151,6 +184,20 @@ export function createCluster({ seed, hosts, isMixed = false, hasBmcs = false, f
     pass,
     until,
     allRun,
+    /** Whether each VM runs on a host that reaches its pool. A host without quorum may still have a paused process. */
+    allWork: () =>
+      vmIds.every(id =>
+        processesOf(id).some(({ state, computer }) => state === 'running' && !computer.lostPools.has(poolOf(id))),
+      ),
+    /** The hosts that fail together with this one. */
+    zoneOf: (computer: Computer) =>
+      computers.filter(each => each === computer || (each.zone && each.zone === computer.zone)),
+    /** Cuts the link between the zones, or repairs it. Both still reach the witness. */
+    setZonesSplit(isSplit: boolean) {
+      for (const each of computers)
+        each.cutFrom = computers.filter(({ zone }) => isSplit && zone && each.zone && zone !== each.zone)
+      wake()
+    },
     processesOf,
     setEnabled,
     powerOn,

@@ -2,6 +2,7 @@ import type { GuardState, Order } from '../../../cluster/failover/guard/guard.ru
 import type { GuardedHost } from '../../../cluster/failover/guard/guard.ts'
 import { elapsed, type Life, later } from '../clock.ts'
 import { type Machine, wake } from '../machines.ts'
+import { POOL_IDS, poolOf } from './pools.ts'
 
 /** The time from the start of QEMU to the first write of its guest. */
 const FIRMWARE_MS = 1_000
@@ -50,6 +51,9 @@ export function createStorage(fail: (problem: string) => void) {
 }
 export type Storage = ReturnType<typeof createStorage>
 
+/** Writes to a lost pool wait for it, as with NFS and Ceph, or fail, as on a disk without paths. */
+export type PoolFault = 'blocks' | 'fails'
+
 /** The files of the guard, which a reboot deletes. */
 interface RunFiles {
   order?: Order | undefined
@@ -67,6 +71,9 @@ export class Computer implements Machine {
   /** Also while its firmware runs, before it is on. */
   hasPower = false
   side = 0
+  cutFrom: readonly Machine[] = []
+  zone: string | undefined
+  isWitness = false
   changedAt = 0
   endedAt = 0
   life: Life | undefined
@@ -86,12 +93,14 @@ export class Computer implements Machine {
   watchdogMs = 10_000
   /** A user keeps trying to start the VMs that are off there. */
   hasImpatientUser = false
+  hasSlowStarts = false
   /** How fast its clock runs. */
   rate = 1
   onReset: () => void = () => {}
   /** libvirt's events. */
   onVmChange: () => void = () => {}
-  isStorageCut = false
+  onPoolChange: () => void = () => {}
+  readonly lostPools = new Map<string, PoolFault>()
   /** Its Ceph clients, by VM. */
   readonly clients = new Map<string, string>()
   private bootedAt = 0
@@ -106,7 +115,8 @@ export class Computer implements Machine {
   }
 
   readonly now = (): number => Math.floor((elapsed() - this.bootedAt) * this.rate)
-  processOf = (vmId: string): Qemu | undefined => this.processesOf([vmId])[0]
+  processOf = (vmId: string): Qemu | undefined =>
+    this.processes.find(each => each.vmId === vmId && each.state !== 'ended')
   private processesOf = (vmIds: readonly string[]) =>
     this.processes.filter(({ vmId, state }) => state !== 'ended' && vmIds.includes(vmId))
 
@@ -139,19 +149,26 @@ export class Computer implements Machine {
 
   writeRun(files: RunFiles): void {
     if (this.isRunFull) throw new Error('ENOSPC')
-    this.run = { ...this.run, ...files }
+    Object.assign(this.run, files)
   }
 
   setStorageCut(isCut: boolean): void {
-    this.isStorageCut = isCut
-    for (const qemu of this.processes) qemu.hasPendingWrites = isCut && (qemu.hasPendingWrites || this.writes(qemu))
+    for (const id of POOL_IDS) this.setPoolFault(id, isCut ? 'blocks' : undefined)
+  }
+
+  setPoolFault(poolId: string, fault: PoolFault | undefined): void {
+    if (fault === undefined) this.lostPools.delete(poolId)
+    else this.lostPools.set(poolId, fault)
+    for (const qemu of this.processes.filter(({ vmId }) => poolOf(vmId) === poolId))
+      qemu.hasPendingWrites = fault === 'blocks' && (qemu.hasPendingWrites || this.writes(qemu))
+    this.onPoolChange()
   }
 
   private writes = (qemu: Qemu) => qemu.state === 'running' && qemu.hasLeftFirmware
   private proceed(qemu: Qemu): void {
     if (!this.writes(qemu)) return
     this.storage.write(qemu)
-    qemu.hasPendingWrites = this.isStorageCut
+    qemu.hasPendingWrites = this.lostPools.get(poolOf(qemu.vmId)) === 'blocks'
   }
 
   startVm(vmId: string, key = this.id): void {

@@ -4,11 +4,11 @@ import type { PoolFence } from '../../../storage/fencing/fence.port.ts'
 import type { FenceMethod } from '../../../storage/fencing/fence.schema.ts'
 import { world } from '../machines.ts'
 import type { Computer, Storage } from './computer.ts'
+import { POOL_ID, poolOf } from './pools.ts'
 
-export const POOL_ID = '00000003-0000-4000-8000-000000000001'
 const LATENCY_MS = { quick: 200, slow: 8_000, failing: 200 }
 
-/** The one pool, in which each VM has a volume with its own id. */
+/** The fence of the first pool. */
 export interface SimulatedPool {
   readonly method: FenceMethod
   readonly storage: Storage
@@ -18,11 +18,14 @@ export interface SimulatedPool {
 }
 
 export function simulatedFences(computer: Computer, pool: SimulatedPool | undefined): FencedStorage {
-  if (pool === undefined) return { fenceOf: async () => undefined, disksOf: async () => [] }
+  const disksOf = async (volumeId: string) =>
+    [poolOf(volumeId), ...(pool?.uncovered.has(volumeId) ? ['nfs'] : [])].map(poolId => ({ volumeId, poolId }))
+  if (pool === undefined) return { fenceOf: async () => undefined, disksOf }
   const { method, storage } = pool
   const send = async <T>(command: () => T): Promise<T> => {
     await delay(world.random.below(LATENCY_MS[pool.behaviour]))
-    if (computer.isStorageCut || pool.behaviour === 'failing') throw new Error('The storage is not responding.')
+    if (computer.lostPools.has(POOL_ID) || pool.behaviour === 'failing')
+      throw new Error('The storage is not responding.')
     const result = command()
     await delay(world.random.below(LATENCY_MS[pool.behaviour]))
     return result
@@ -51,11 +54,7 @@ export function simulatedFences(computer: Computer, pool: SimulatedPool | undefi
             release: () => send(() => storage.admit([...storage.revoked])),
           },
         }
-  return {
-    fenceOf: async () => fence,
-    disksOf: async volumeId =>
-      [POOL_ID, ...(pool.uncovered.has(volumeId) ? ['nfs'] : [])].map(poolId => ({ volumeId, poolId })),
-  }
+  return { fenceOf: async () => fence, disksOf }
 }
 
 /** Maps the image of a VM, unless its device works. */

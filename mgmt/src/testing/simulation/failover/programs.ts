@@ -19,7 +19,8 @@ import type { EtcdGroup } from '../etcd.group.ts'
 import { areConnected, world } from '../machines.ts'
 import { type SimulatedBmc, simulatedBmcDriver } from './bmcs.ts'
 import type { Computer } from './computer.ts'
-import { mapImage, POOL_ID, type SimulatedPool, simulatedFences } from './fences.ts'
+import { mapImage, type SimulatedPool, simulatedFences } from './fences.ts'
+import { POOL_ID, watchPools } from './pools.ts'
 import { type Copy, openStore } from './store.ts'
 import { reassign, simulatedVms } from './vms.ts'
 
@@ -32,6 +33,8 @@ export interface Setting {
   /** By address. */
   readonly bmcs: ReadonlyMap<string, SimulatedBmc>
   readonly pool: SimulatedPool | undefined
+  readonly level: number
+  readonly witnessId: string | undefined
   say(text: string): void
 }
 
@@ -109,10 +112,18 @@ export async function runService(setting: Setting): Promise<void> {
   const write = ({ err }: { err?: unknown }, message: string) => say(`${message}: ${err}`)
   const log = { info() {}, warn: write, error: write } as unknown as Logger
   const { life } = computer
+  const listeners: ((event: object) => void)[] = []
+  const emit = (kind: string) => {
+    if (!life?.isOver) for (const listener of listeners) within(life, () => listener({ type: 'resource', kind }))
+  }
+  const pools = watchPools(computer, () => emit('pools'))
+  computer.onVmChange = () => emit('vms')
+  computer.onPoolChange = () => within(life, pools.check)
+  pools.check()
   const events = {
     resource() {},
     subscribe(_from: unknown, listener: (event: object) => void) {
-      computer.onVmChange = () => within(life, () => listener({ type: 'resource', kind: 'vms' }))
+      listeners.push(listener)
       return () => {}
     },
   } as unknown as Core['events']
@@ -121,7 +132,8 @@ export async function runService(setting: Setting): Promise<void> {
     hostId,
     log,
     owns: (record: { hostId: string }) => record.hostId === hostId,
-    roles: { isWitness: () => false },
+    roles: { isWitness: (id: string) => id === setting.witnessId },
+    level: { current: () => setting.level },
     tasks: simulatedTasks(say),
     events,
     workers: createWorkers(events, log),
@@ -135,7 +147,10 @@ export async function runService(setting: Setting): Promise<void> {
   const service: ReturnType<typeof createFailoverService> = createFailoverService(core, {
     guard: guardDriver(setting),
     bmc: simulatedBmcDriver(computer, setting.bmcs),
-    storage: simulatedFences(computer, setting.pool),
+    storage: {
+      ...simulatedFences(computer, setting.pool),
+      sharedPools: computer.isWitness ? () => [] : pools.sharedPools,
+    },
     async responds(id, signal) {
       const other = world.machines.find(each => each.id === id)
       const isUp = () => other?.service !== undefined && (other.life?.hangsUntil ?? 0) <= elapsed()

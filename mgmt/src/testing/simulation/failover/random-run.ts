@@ -4,38 +4,70 @@ import { world } from '../machines.ts'
 import { LATE_MS } from './bmcs.ts'
 import { createCluster } from './cluster.ts'
 import type { Computer } from './computer.ts'
+import { POOL_ID, POOL_IDS } from './pools.ts'
 
 const STEPS = 10
 /** After the last fault, every VM has to run again within this time. */
 const RECOVERY_MS = 300_000
 const DAY_MS = 86_400_000
 
+type Faults = Record<string, (computer: Computer) => void>
+
 /**
- * Hosts with protected VMs, whose network, storage, disks, clocks, services, guards, BMCs and storage fences
+ * Hosts with protected VMs, whose zones, network, storage, disks, clocks, services, guards, BMCs and storage fences
  * fail. Everything follows from the seed.
  * Rejects when a VM runs twice, resumes after it has run elsewhere, or is still off when all faults are gone.
  */
 export async function randomRun(seed: number, trace: (text: string) => void): Promise<void> {
-  const hosts = [2, 3, 3, 3, 4][seed % 5] ?? 3
-  const isMixed = hosts > 2 && seed % 4 === 0
+  const hasZones = seed % 13 < 6
+  const hosts = (hasZones ? [3, 3, 3, 5, 5] : [2, 3, 3, 3, 4])[seed % 5] ?? 3
+  const isMixed = !hasZones && hosts > 2 && seed % 4 === 0
   // BMCs require a feature level that earlier versions do not have.
   const hasBmcs = !isMixed && seed % 7 < 4
   const fence = isMixed ? undefined : FenceMethod.options[Math.floor((seed % 11) / 3)]
-  const cluster = createCluster({ seed, hosts, isMixed, hasBmcs, fence, trace })
+  const hasTwoPools = seed % 17 < 6
+  const lostStorage = seed % 17 < 3 && !isMixed ? 'aggressive' : undefined
+  const cluster = createCluster({ seed, hosts, isMixed, hasBmcs, hasZones, hasTwoPools, lostStorage, fence, trace })
   const { computers, pool, say } = cluster
   const { random } = world
+  cluster.group.dropsRequests = true
   for (const each of computers) {
     each.rate = 0.98 + random.below(41) / 1000
+    each.hasSlowStarts = true
     each.hasImpatientUser = seed % 3 === 0
     if (random.oneIn(5)) each.watchdogMs = 30_000
   }
   const someTime = () => random.below(random.oneIn(3) ? 60_000 : 9_000)
   const reconnect = () => {
     cluster.connect(() => 0)
+    cluster.setZonesSplit(false)
     for (const each of computers) each.setStorageCut(false)
   }
 
-  const faults: Record<string, (computer: Computer) => void> = {
+  const losePool = (losers: readonly Computer[]) => {
+    const poolId = (hasTwoPools && random.pick(POOL_IDS)) || POOL_ID
+    const fault = random.oneIn(2) ? 'blocks' : 'fails'
+    for (const each of losers) each.setPoolFault(poolId, fault)
+  }
+  const poolFaults: Faults = {
+    'loses a pool': computer => losePool([computer]),
+    'loses a pool, with the link between the zones'(computer) {
+      cluster.setZonesSplit(true)
+      losePool(cluster.zoneOf(computer))
+    },
+  }
+  const zoneFaults: Faults = {
+    'loses its power, with its zone'(computer) {
+      for (const each of cluster.zoneOf(computer)) each.powerOff()
+    },
+    'is cut off, with its zone': computer =>
+      cluster.connect(each => (cluster.zoneOf(computer).includes(each) ? 4 : each.side)),
+  }
+  const faults: Faults = {
+    ...poolFaults,
+    ...(hasZones && zoneFaults),
+    'loses a pool, as all hosts do': () => losePool(computers),
+    'regains its pools': computer => computer.setStorageCut(false),
     'is cut off': computer => cluster.connect(each => (each === computer ? 1 + random.below(2) : each.side)),
     'is cut off, also from its storage'(computer) {
       cluster.connect(each => (each === computer ? 3 : each.side))
@@ -76,7 +108,12 @@ export async function randomRun(seed: number, trace: (text: string) => void): Pr
   await cluster.start()
   // Faults that meet on one host are the dangerous ones.
   let computer = random.pick(computers)
-  if ((hasBmcs || pool !== undefined) && computer !== undefined) {
+  if (!isMixed && computer !== undefined && !computer.isWitness && random.oneIn(2)) {
+    // The next faults meet a host that is giving up its VMs.
+    random.pick(Object.values(poolFaults))?.(computer)
+    await cluster.pass(20_000 + random.below(10_000))
+    if (random.oneIn(3)) computer.setStorageCut(false)
+  } else if ((hasBmcs || pool !== undefined) && computer !== undefined) {
     // Only a host in an otherwise healthy cluster is fenced early, so the next faults would rarely meet a fencing.
     if (hasBmcs) upsetBmc(computer)
     faults[pool !== undefined && random.oneIn(2) ? 'is cut off, also from its storage' : 'is cut off']?.(computer)

@@ -3,6 +3,7 @@ import { BMC_SCENARIOS } from './bmc-scenarios.ts'
 import { type Cluster, type ClusterOptions, createCluster } from './cluster.ts'
 import type { Computer, Qemu } from './computer.ts'
 import { STORAGE_SCENARIOS } from './storage-scenarios.ts'
+import { ZONE_SCENARIOS } from './zone-scenarios.ts'
 
 /** The last host and its VM, in a cluster that has run for a while. */
 export interface Scene extends Cluster {
@@ -12,7 +13,7 @@ export interface Scene extends Cluster {
   runsElsewhere(): boolean
 }
 
-export interface Scenario extends Pick<ClusterOptions, 'isMixed' | 'hasBmcs' | 'fence'> {
+export interface Scenario extends Omit<ClusterOptions, 'seed' | 'hosts' | 'trace'> {
   hosts?: number
   run(scene: Scene): Promise<void>
 }
@@ -76,8 +77,10 @@ const SCENARIOS: Record<string, Scenario> = {
     },
   },
   'a host that cannot restart its VM after a reboot leaves it to the others': {
-    async run({ host, powerOn, setDiskFull, until, runsElsewhere }) {
+    async run({ host, powerOn, setDiskFull, pass, until, runsElsewhere }) {
       host.powerOff()
+      // Its copy of the store falls behind.
+      await pass(5_000)
       powerOn(host)
       setDiskFull(host, true)
       await until('it runs elsewhere', runsElsewhere, 60_000)
@@ -136,22 +139,25 @@ const SCENARIOS: Record<string, Scenario> = {
   },
 }
 
-export const scenarios = Object.entries({ ...SCENARIOS, ...BMC_SCENARIOS, ...STORAGE_SCENARIOS }).map(
-  ([name, { run, ...options }]) => ({
-    name,
-    async run(trace: (text: string) => void): Promise<void> {
-      const cluster = createCluster({ seed: 1, hosts: 3, ...options, trace })
-      await cluster.start()
-      const [vm] = cluster.processesOf(cluster.vmIds.at(-1) ?? '')
-      assert.ok(vm)
-      const host = vm.computer
-      await run({
-        ...cluster,
-        host,
-        vm,
-        cutOff: () => cluster.connect(each => (each === host ? 1 : 0)),
-        runsElsewhere: () => cluster.processesOf(vm.vmId).some(each => each.computer !== host && each.hasLeftFirmware),
-      })
-    },
-  }),
-)
+export const scenarios = Object.entries({
+  ...SCENARIOS,
+  ...BMC_SCENARIOS,
+  ...STORAGE_SCENARIOS,
+  ...ZONE_SCENARIOS,
+}).map(([name, { run, ...options }]) => ({
+  name,
+  async run(trace: (text: string) => void): Promise<void> {
+    const cluster = createCluster({ seed: 1, hosts: 3, ...options, trace })
+    await cluster.start()
+    const [vm] = cluster.processesOf(cluster.vmIds.at(-1) ?? '')
+    assert.ok(vm)
+    const host = vm.computer
+    await run({
+      ...cluster,
+      host,
+      vm,
+      cutOff: () => cluster.connect(each => (each === host ? 1 : 0)),
+      runsElsewhere: () => cluster.processesOf(vm.vmId).some(each => each.computer !== host && each.hasLeftFirmware),
+    })
+  },
+}))

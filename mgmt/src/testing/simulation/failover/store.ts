@@ -3,8 +3,8 @@ import { TxnResponse } from '../../../core/store/replicated/messages.ts'
 import { conflictsOf, toTxn } from '../../../core/store/replicated/transaction.ts'
 import { type Change, CopyBehindError, type Entry, OutcomeUnknownError, type Store } from '../../../core/store/store.ts'
 import { etcdClient } from '../etcd.client.ts'
-import { type EtcdGroup, isRunning } from '../etcd.group.ts'
-import { areConnected, change } from '../machines.ts'
+import { type EtcdGroup, isRunning, type Version } from '../etcd.group.ts'
+import { areConnected, change, onWake } from '../machines.ts'
 import type { Computer } from './computer.ts'
 
 const CATCH_UP_MS = 10_000
@@ -16,6 +16,16 @@ export interface Copy {
   revision: number
 }
 
+const decoded = new WeakMap<Version, Entry>()
+
+/** The same object for all hosts. */
+function entryOf(version: Version): Entry {
+  const { key, value, mod, create } = version
+  const entry = decoded.get(version) ?? { key, value: JSON.parse(value), revision: mod, createRevision: create }
+  decoded.set(version, entry)
+  return entry
+}
+
 /**
  * The store of a service. It behaves like the replicated one, which has random runs of its own and would make these
  * much slower. The copy stalls while the disk is full.
@@ -24,38 +34,49 @@ export function openStore(computer: Computer, group: EtcdGroup, copy: Copy): Sto
   const { entries } = copy
   const client = etcdClient()
   const changes: Change[] = []
-  let advanced = Promise.withResolvers<void>()
+  const watches: { prefix: string; pending: Change[]; wake?: () => void }[] = []
+  const watchesOf = new Map<string, typeof watches>()
+  /** The sorted keys below each prefix, until a key is added or deleted. */
+  const listed = new Map<string, string[]>()
+  const { life } = computer
   const reachable = () => group.members.filter(each => isRunning(each) && areConnected(computer, each.machine))
 
   const pull = () => {
     if (computer.isDiskFull || copy.revision === group.revision) return
-    const newest = Math.max(...reachable().map(({ applied }) => applied))
-    if (newest <= copy.revision) return
+    const newest = reachable().reduce((most, { applied }) => Math.max(most, applied), 0)
     while (copy.revision < newest)
-      for (const { type, key, value, mod, create } of group.history.get(++copy.revision) ?? []) {
+      for (const event of group.history.get(++copy.revision) ?? []) {
+        const { type, key, mod } = event
+        if (type === 'DELETE' || !entries.has(key)) listed.clear()
         if (type === 'DELETE') entries.delete(key)
-        else entries.set(key, { key, value: JSON.parse(value), revision: mod, createRevision: create })
-        changes.push({ type: type === 'PUT' ? 'put' : 'delete', key, revision: mod })
+        else entries.set(key, entryOf(event))
+        const found: Change = { type: type === 'PUT' ? 'put' : 'delete', key, revision: mod }
+        changes.push(found)
+        const concerned = watchesOf.get(key) ?? watches.filter(({ prefix }) => key.startsWith(prefix))
+        watchesOf.set(key, concerned)
+        for (const watch of concerned) {
+          watch.pending.push(found)
+          watch.wake?.()
+        }
       }
-    advanced.resolve()
-    advanced = Promise.withResolvers()
   }
-  const feed = async () => {
-    for (;;) {
-      await change()
-      pull()
-    }
+  const feed = () => {
+    if (life?.isOver) return
+    pull()
+    onWake(feed)
   }
-  void feed()
+  onWake(feed)
 
   return {
     get: async key => entries.get(key),
-    list: async prefix => ({
-      entries: [...entries.values()]
-        .filter(({ key }) => key.startsWith(prefix))
-        .sort((a, b) => (a.key < b.key ? -1 : 1)),
-      revision: copy.revision,
-    }),
+    async list(prefix) {
+      const keys = listed.get(prefix) ?? [...entries.keys()].filter(key => key.startsWith(prefix)).sort()
+      listed.set(prefix, keys)
+      return {
+        entries: keys.map(key => entries.get(key)).filter(entry => entry !== undefined),
+        revision: copy.revision,
+      }
+    },
 
     async commit(operations, conditions = []) {
       const member = reachable().find(each => group.leaderFor(each) !== undefined)
@@ -76,10 +97,14 @@ export function openStore(computer: Computer, group: EtcdGroup, copy: Copy): Sto
     },
 
     async *watch(prefix, from) {
-      for (let next = 0; ; next++) {
-        while (next >= changes.length) await advanced.promise
-        const found = changes[next]
-        if (found !== undefined && found.revision > from && found.key.startsWith(prefix)) yield found
+      const pending = changes.filter(({ key, revision }) => revision > from && key.startsWith(prefix))
+      const watch: (typeof watches)[number] = { prefix, pending }
+      watches.push(watch)
+      watchesOf.clear()
+      for (;;) {
+        const found = pending.shift()
+        if (found !== undefined) yield found
+        else await new Promise<void>(wake => Object.assign(watch, { wake }))
       }
     },
     grantLease: unused,

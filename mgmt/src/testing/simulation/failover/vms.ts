@@ -1,11 +1,13 @@
+import type { LostStorageParts } from '../../../cluster/failover/lost-storage/lost-storage.context.ts'
 import type { ProtectionPort } from '../../../cluster/failover/protection.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { keyOf } from '../../../core/kinds/keys.ts'
 import type { Condition, Store } from '../../../core/store/store.ts'
-import type { FailoverPort, OwnVm } from '../../../vms/failover/failover.port.ts'
+import type { OwnVm } from '../../../vms/failover/failover.port.ts'
 import { vmKind } from '../../../vms/vm.kind.ts'
 import { areConnected, world } from '../machines.ts'
-import type { Computer } from './computer.ts'
+import { Computer } from './computer.ts'
+import { POOL_ID, poolOf } from './pools.ts'
 import type { Copy } from './store.ts'
 
 /** All that is stored of a simulated VM. */
@@ -19,6 +21,13 @@ const LOOK_MS = 1_000
 /** A VM without disks or networks that would tie it to its host. */
 const UNBOUND = { vm: { config: { disks: [], nics: [] } }, bound: undefined }
 
+/** The hosts that `computer` would choose from. */
+const targetsFor = (computer: Computer, vmId: string, fromId: string | undefined) =>
+  world.machines
+    .filter(each => each instanceof Computer)
+    .filter(each => each.id !== fromId && each.service !== undefined && areConnected(computer, each))
+    .filter(each => !each.isWitness && !each.lostPools.has(poolOf(vmId)))
+
 /** Gives a VM to a host whose service runs, on the conditions that the product uses. */
 export async function reassign(
   { computer, store }: { computer: Computer; store: Store },
@@ -28,8 +37,7 @@ export async function reassign(
 ): Promise<string | undefined> {
   const entry = await store.get(keyOf(vmKind, vmId))
   if (entry === undefined || (entry.value as VmRecord).hostId !== failedId) return undefined
-  const responding = world.machines.filter(each => each.service !== undefined && areConnected(computer, each))
-  const target = world.random.pick(responding.filter(({ id }) => id !== failedId))
+  const target = world.random.pick(targetsFor(computer, vmId, failedId))
   if (target === undefined) throw new ApiError('illegal_state', 'No host can run it.')
   const value: VmRecord = { hostId: target.id, isArriving: true }
   const { key, revision } = entry
@@ -49,9 +57,10 @@ export function simulatedVms(parts: {
   connect(vmId: string): Promise<void>
   /** Whether the lease of the host, in its copy, covers a VM. */
   isLeased(vmId: string): Promise<boolean>
-}): FailoverPort {
+}): ReturnType<LostStorageParts['vms']> {
   const { computer, store, copy, vmIds } = parts
-  const entryOf = (vmId: string) => copy.entries.get(keyOf(vmKind, vmId))
+  const keys = new Map(vmIds.map(id => [id, keyOf(vmKind, id)]))
+  const entryOf = (vmId: string) => copy.entries.get(keys.get(vmId) ?? '')
   const recordOf = (vmId: string) => entryOf(vmId)?.value as VmRecord | undefined
   const on = (hostId: string) => vmIds.filter(id => recordOf(id)?.hostId === hostId)
   const arriving = () => on(computer.id).filter(id => recordOf(id)?.isArriving)
@@ -63,12 +72,15 @@ export function simulatedVms(parts: {
   const start = async (vmId: string) => {
     if (computer.processOf(vmId) !== undefined) return
     await refuseElsewhere(vmId)
+    if (computer.lostPools.has(poolOf(vmId))) throw new ApiError('unavailable', 'Its pool is offline.')
     await parts.connect(vmId)
-    const key = computer.clients.get(vmId)
+    const key = poolOf(vmId) === POOL_ID ? computer.clients.get(vmId) : 'unfenced'
     await refuseElsewhere(vmId)
     const { random } = world
     // libvirt completes a start also when the service ends.
-    computer.after(500 + random.below(random.oneIn(10) ? 12_000 : 2_000), () => computer.startVm(vmId, key))
+    computer.after(500 + random.below(computer.hasSlowStarts && random.oneIn(10) ? 12_000 : 2_000), () =>
+      computer.startVm(vmId, key),
+    )
     const end = performance.now() + 15_000
     while (computer.processOf(vmId) === undefined) {
       if (performance.now() > end) throw new ApiError('unavailable', 'It was killed while it started.')
@@ -88,7 +100,7 @@ export function simulatedVms(parts: {
   }
   setInterval(() => {
     const isOff = (id: string) => computer.processOf(id) === undefined
-    const wanted = on(computer.id).filter(id => arriving().includes(id) || (computer.hasImpatientUser && isOff(id)))
+    const wanted = on(computer.id).filter(id => recordOf(id)?.isArriving || (computer.hasImpatientUser && isOff(id)))
     for (const id of wanted.filter(id => !busy.has(id))) {
       busy.add(id)
       receive(id)
@@ -114,6 +126,15 @@ export function simulatedVms(parts: {
       for (const id of ids) if (!own.includes(id)) computer.endVm(id)
       await Promise.all(ids.filter(id => own.includes(id)).map(start))
     },
+    isIdle: vmId => computer.processOf(vmId) === undefined && !busy.has(vmId),
+    evacuate: () => Promise.reject(new Error('live migration is not simulated')),
+    previewTakeOver: async ids =>
+      ids.map(id => ({
+        id,
+        name: id,
+        targetId: targetsFor(computer, id, recordOf(id)?.hostId)[0]?.id ?? null,
+        reason: null,
+      })),
     takeOver: (vmId, failed, fence) => reassign(parts, vmId, failed.id, fence),
   }
 }

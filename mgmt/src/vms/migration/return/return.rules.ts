@@ -1,4 +1,4 @@
-import { concerns, type Rule } from '../../../cluster/affinity/affinity.rules.ts'
+import { concerns, placeOf, type Rule } from '../../../cluster/affinity/affinity.rules.ts'
 import type { VmMoveOptions } from '../migration.schema.ts'
 import { copyTarget } from '../preview.ts'
 
@@ -28,8 +28,9 @@ export function whyNotReturn(
     for (const rule of rules.filter(each => concerns(each, vm))) {
       const { type, hostIds } = rule.config
       if (type === 'hosts' && !hostIds.includes(homeId)) return `The rule "${rule.name}" keeps it on other hosts.`
-      if (type !== 'together') continue
-      const peer = vms.find(other => other.hostId === vm.hostId && concerns(rule, other) && staysAway(other))
+      const place = placeOf(rule, vm.hostId)
+      if (type !== 'together' || place === placeOf(rule, homeId)) continue
+      const peer = vms.find(other => placeOf(rule, other.hostId) === place && concerns(rule, other) && staysAway(other))
       if (peer !== undefined) return `The rule "${rule.name}" keeps it with "${peer.name}".`
     }
     return undefined

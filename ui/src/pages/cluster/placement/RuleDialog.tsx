@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
+import { zonesOf } from '../../../../../mgmt/src/cluster/zones/zone.rules.ts'
 import { api } from '../../../api/client.ts'
 import type { Cluster, PlacementRule } from '../../../api/types.ts'
 import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
@@ -19,12 +20,21 @@ type Props = { cluster: Cluster; rule?: PlacementRule | undefined; onClose: () =
 
 const EMPTY: Config = { type: 'apart', strength: 'should', enabled: true, vmIds: [], tags: [], hostIds: [] }
 
-function missing(name: string, { type, vmIds, tags, hostIds }: Config): string | null {
+function missing(name: string, { type, vmIds, tags, hostIds, zones = [] }: Config): string | null {
   if (name.trim() === '') return 'Enter a name first'
   if (vmIds.length + tags.length === 0) return 'Choose virtual machines or tags first'
-  if (type === 'hosts') return hostIds.length === 0 ? 'Choose a host first' : null
+  if (type === 'hosts') return hostIds.length + zones.length === 0 ? 'Choose a host first' : null
   return vmIds.length < 2 && tags.length === 0 ? 'Choose at least two virtual machines, or a tag' : null
 }
+
+/** Without what was chosen for another type. Fields for zones are only sent when they are in use. */
+const forItsType = (config: Config): Config =>
+  config.type === 'hosts'
+    ? { ...config, ...(config.scope && { scope: 'host' }) }
+    : { ...config, hostIds: [], ...(config.zones && { zones: [] }) }
+
+const toggled = (list: readonly string[], item: string, isOn: boolean) =>
+  isOn ? [...list, item] : list.filter(each => each !== item)
 
 /** Creates or edits an affinity rule. */
 export function RuleDialog({ cluster, rule, onClose }: Props) {
@@ -36,7 +46,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
     title: 'Save the rule',
     quiet: true,
     run: () => {
-      const body = { name, ...config, hostIds: config.type === 'hosts' ? config.hostIds : [] }
+      const body = { name, ...forItsType(config) }
       return rule === undefined
         ? api('POST', '/cluster/placement-rules', { body })
         : edit(body, ifMatch =>
@@ -47,8 +57,8 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
     onSuccess: onClose,
   })
   const reason = missing(name, config)
-  const toggle = (id: string, isOn: boolean) =>
-    change({ hostIds: isOn ? [...config.hostIds, id] : config.hostIds.filter(each => each !== id) })
+  const { zones: chosenZones = [] } = config
+  const zones = [...new Set([...zonesOf(cluster.members.filter(runsVms)), ...chosenZones])]
   return (
     <FormDialog
       onClose={onClose}
@@ -67,6 +77,18 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
         onChange={type => change({ type })}
         cards={(['apart', 'together', 'hosts'] as const).map(value => ({ value, ...RULE_TYPES[value] }))}
       />
+      {config.type !== 'hosts' && (zones.length > 0 || config.scope === 'zone') && (
+        <Switch
+          label="Apply to zones instead of hosts"
+          hint={
+            config.type === 'apart'
+              ? 'Each VM runs in a different zone.'
+              : 'All VMs run in the same zone, on any of its hosts.'
+          }
+          checked={config.scope === 'zone'}
+          onChange={isOn => change({ scope: isOn ? 'zone' : 'host' })}
+        />
+      )}
       <VmPicker value={config.vmIds} onChange={ids => change({ vmIds: [...ids] })} />
       <Field label="Tags" hint="All virtual machines with any of these tags, including those tagged later.">
         <TagInput value={config.tags} onChange={tags => change({ tags: [...tags] })} />
@@ -74,6 +96,14 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
       {config.type === 'hosts' && (
         <fieldset className="flex flex-col gap-1.5">
           <legend className="mb-1.5 text-sm font-medium">Hosts</legend>
+          {zones.map(zone => (
+            <Checkbox
+              key={zone}
+              label={`All hosts of ${zone}`}
+              checked={chosenZones.includes(zone)}
+              onChange={isOn => change({ zones: toggled(chosenZones, zone, isOn) })}
+            />
+          ))}
           {cluster.members
             .filter(member => runsVms(member) || config.hostIds.includes(member.id))
             .map(({ id, name }) => (
@@ -81,7 +111,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
                 key={id}
                 label={name}
                 checked={config.hostIds.includes(id)}
-                onChange={isOn => toggle(id, isOn)}
+                onChange={isOn => change({ hostIds: toggled(config.hostIds, id, isOn) })}
               />
             ))}
         </fieldset>

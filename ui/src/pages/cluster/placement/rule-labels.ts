@@ -21,8 +21,11 @@ export const RULE_TYPES: Record<Config['type'], { label: string; description: st
 /** The VMs, tags and hosts that a rule applies to, in a few words. */
 export function ruleText({ config, state }: PlacementRule, hostName: (id: string) => string | undefined): string {
   const what = plural(state.vms, 'VM')
-  const { type, hostIds, tags } = config
+  const { type, hostIds, tags, zones = [], scope } = config
   const tagged = tags.length === 0 ? '' : ` (tags: ${tags.join(', ')})`
-  const names = hostIds.map(id => hostName(id) ?? 'a removed host').join(', ')
-  return type === 'hosts' ? `${what}${tagged} on ${names}` : `${what}${tagged}`
+  const names = [
+    ...hostIds.map(id => hostName(id) ?? 'a removed host'),
+    ...zones.map(zone => `the hosts of ${zone}`),
+  ].join(', ')
+  return type === 'hosts' ? `${what}${tagged} on ${names}` : `${what}${tagged}${scope === 'zone' ? ', by zone' : ''}`
 }

@@ -10,7 +10,9 @@ import { plural } from '../../../util/units.ts'
 
 const [REASONS, NAMES] = [4, 8]
 
-function sentenceOf({ vms, keepsQuorum }: FailurePreview): string {
+type Outcome = Pick<FailurePreview, 'vms' | 'keepsQuorum'>
+
+function sentenceOf({ vms, keepsQuorum }: Outcome): string {
   const part = (outcome: AffectedVm['outcome'], one: string, several: string) => {
     const count = vms.filter(vm => vm.outcome === outcome).length
     return count === 0 ? [] : [`${plural(count, 'VM')} ${count === 1 ? one : several}`]
@@ -52,10 +54,10 @@ function Reasons({ vms }: Pick<FailurePreview, 'vms'>) {
   )
 }
 
-type Props = { hostName: string; query: UseQueryResult<FailurePreview>; onClose: () => void }
+type Props = { subject: string; query: Pick<UseQueryResult<Outcome>, 'data' | 'error'>; onClose: () => void }
 
 /** The failure that the map previews. It stays in sight while a large map is scrolled. */
-export function FailureSummary({ hostName, query: { data, error }, onClose }: Props) {
+export function FailureSummary({ subject, query: { data, error }, onClose }: Props) {
   return (
     <section
       aria-label="Failure preview"
@@ -64,7 +66,7 @@ export function FailureSummary({ hostName, query: { data, error }, onClose }: Pr
       <Unplug aria-hidden className="mt-0.5 size-4 shrink-0 text-info" />
       <div className="min-w-0 flex-1 wrap-anywhere">
         <p role="status">
-          <span className="font-medium">If {hostName} fails:</span>{' '}
+          <span className="font-medium">If {subject} fails:</span>{' '}
           {error ? toFailure(error).message : data ? sentenceOf(data) : 'Calculating…'}
         </p>
         {data && !error && <Reasons vms={data.vms} />}

@@ -1,7 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { useDeferredValue, useLayoutEffect, useMemo, useRef, useState } from 'react'
+import { zonesOf } from '../../../../../mgmt/src/cluster/zones/zone.rules.ts'
 import { useDenied } from '../../../api/can.ts'
-import { failurePreview } from '../../../api/map-queries.ts'
+import { failurePreview, zoneFailurePreview } from '../../../api/map-queries.ts'
 import { queries } from '../../../api/queries.ts'
 import type { MapHost, MapVm, Recommendation } from '../../../api/types.ts'
 import { useSearchParam } from '../../../components/page.ts'
@@ -15,9 +16,13 @@ import { type Strain, tilesOf } from './tiles.ts'
 import { useVmActions } from './useVmActions.ts'
 import { VmPointer } from './VmPointer.tsx'
 import { Witnesses } from './Witnesses.tsx'
+import { ZoneSection } from './ZoneSection.tsx'
 
 /** The tiles of this many hosts are drawn first. */
 const FIRST_SCREENFUL = 12
+
+/** Stands for a zone where the URL otherwise has the id of a failing host. */
+const zoneId = (zone: string | undefined) => `zone:${zone ?? ''}`
 
 function useWidth() {
   const ref = useRef<HTMLElement>(null)
@@ -58,8 +63,14 @@ export function MapView({ hosts, strains, recommendations }: Props) {
   const { migrate, openMenu } = useVmActions()
   const members = useQuery(queries.cluster()).data?.members ?? []
   const witnesses = members.filter(({ role }) => role === 'witness')
-  const failing = [...hosts, ...witnesses].find(({ id }) => id === failId)
-  const preview = useQuery({ ...failurePreview(failId), enabled: failing !== undefined })
+  const zoneOf = new Map(members.map(({ id, zone }) => [id, zone]))
+  const byZone = Map.groupBy(hosts, ({ id }) => zoneOf.get(id))
+  const zones = zonesOf(members).filter(zone => byZone.has(zone))
+  const failingHost = [...hosts, ...witnesses].find(({ id }) => id === failId)
+  const failingZone = zones.find(zone => zoneId(zone) === failId)
+  const ofHost = useQuery({ ...failurePreview(failId), enabled: failingHost !== undefined })
+  const ofZone = useQuery({ ...zoneFailurePreview(failingZone ?? ''), enabled: failingZone !== undefined })
+  const [failing, preview] = failingZone ? [`the zone ${failingZone}`, ofZone] : [failingHost?.name, ofHost]
   const failure = failing && !preview.isError ? preview.data : undefined
   const colouring = colour === 'protection' ? colour : 'pressure'
   const matches = useMatches(typed)
@@ -68,7 +79,7 @@ export function MapView({ hosts, strains, recommendations }: Props) {
     () => tilesOf(hosts, { colouring, strains, recommendations, failure, matches }),
     [hosts, colouring, strains, recommendations, failure, matches],
   )
-  const layout = layoutOf(width, tiles)
+  const layout = layoutOf(width, tiles, Math.max(0, ...[...byZone.values()].map(({ length }) => length)))
   const mayMigrate = useDenied('vms:write') === null && hosts.length > 1
   const onWhatIf = hosts.length + witnesses.length > 1 ? setFailId : undefined
 
@@ -83,6 +94,23 @@ export function MapView({ hosts, strains, recommendations }: Props) {
     return host && vm && { vm, hostId: host.id, remark }
   }
 
+  const cardsOf = (shown: readonly MapHost[]) => (
+    <div className="grid" style={{ gap: GAP, gridTemplateColumns: `repeat(${layout.columns}, minmax(0, 1fr))` }}>
+      {width > 0 &&
+        shown.map((host, index) => (
+          <HostCard
+            key={host.id}
+            host={host}
+            tiles={index < drawn ? tiles[hosts.indexOf(host)] : undefined}
+            layout={layout}
+            isFailing={failId === host.id || failId === zoneId(zoneOf.get(host.id))}
+            onWhatIf={onWhatIf}
+            onDrop={migrate}
+          />
+        ))}
+    </div>
+  )
+
   return (
     <section ref={ref} aria-label="Map" className="flex flex-col gap-2">
       <MapToolbar
@@ -95,23 +123,27 @@ export function MapView({ hosts, strains, recommendations }: Props) {
         onText={setTyped}
       />
       <VmPointer find={find} onMenu={openMenu} onMigrate={mayMigrate ? migrate : undefined}>
-        <div className="grid" style={{ gap: GAP, gridTemplateColumns: `repeat(${layout.columns}, minmax(0, 1fr))` }}>
-          {width > 0 &&
-            hosts.map((host, index) => (
-              <HostCard
-                key={host.id}
-                host={host}
-                tiles={index < drawn ? tiles[index] : undefined}
-                layout={layout}
-                isFailing={host.id === failId}
-                onWhatIf={onWhatIf}
-                onDrop={migrate}
-              />
-            ))}
-        </div>
+        {zones.length === 0
+          ? cardsOf(hosts)
+          : [...zones, undefined].map(zone => {
+              const [id, own] = [zoneId(zone), byZone.get(zone)]
+              return (
+                own && (
+                  <ZoneSection
+                    key={id}
+                    zone={zone}
+                    hosts={own}
+                    isFailing={id === failId}
+                    onWhatIf={() => setFailId(id === failId ? '' : id)}
+                  >
+                    {cardsOf(own)}
+                  </ZoneSection>
+                )
+              )
+            })}
       </VmPointer>
       <Witnesses witnesses={witnesses} onWhatIf={setFailId} />
-      {failing && <FailureSummary hostName={failing.name} query={preview} onClose={() => setFailId('')} />}
+      {failing && <FailureSummary subject={failing} query={preview} onClose={() => setFailId('')} />}
     </section>
   )
 }

@@ -22,13 +22,13 @@ export type Layout = {
   scaleMiB: number
 }
 
-/** `hosts` are the tiles of each host. */
-export function layoutOf(pageWidth: number, hosts: readonly (readonly Sized[])[]): Layout {
+/** `hosts` are the tiles of each host. A zone begins a new row, so the largest one decides on the columns. */
+export function layoutOf(pageWidth: number, hosts: readonly (readonly Sized[])[], largestZone = hosts.length): Layout {
   const isDense = hosts.length > FEW_HOSTS
   const fitting = Math.floor((pageWidth + GAP) / ((isDense ? 230 : 290) + GAP))
   // Four hosts are two and two, not three and one.
-  const rows = Math.ceil(hosts.length / Math.max(1, fitting))
-  const columns = Math.max(1, Math.ceil(hosts.length / rows) || 1)
+  const rows = Math.ceil(largestZone / Math.max(1, fitting))
+  const columns = Math.max(1, Math.ceil(largestZone / rows) || 1)
   const most = Math.max(0, ...hosts.map(tiles => tiles.length))
   return {
     columns,

@@ -1,4 +1,4 @@
-import type { FailurePreview, MapHost, MapVm, Recommendation } from '../../../api/types.ts'
+import type { FailurePreview, MapHost, MapVm, Recommendation, ZoneFailurePreview } from '../../../api/types.ts'
 import { formatMiB } from '../../../util/units.ts'
 
 /** The colours of tiles, with their meaning. */
@@ -33,7 +33,7 @@ export type View = {
   colouring: Colouring
   strains: ReadonlyMap<string, Strain>
   recommendations: readonly Recommendation[]
-  failure: FailurePreview | undefined
+  failure: FailurePreview | ZoneFailurePreview | undefined
   /** While it is set, other VMs are muted. */
   matches: ((vm: MapVm) => boolean) | undefined
 }
@@ -55,7 +55,8 @@ function currently(vm: MapVm, { colouring, strains }: View): { look: Look; note?
 export function tilesOf(hosts: readonly MapHost[], view: View): Tile[][] {
   const { failure, matches } = view
   const names = new Map(hosts.map(({ id, name }) => [id, name]))
-  const failing = hosts.find(({ id }) => id === failure?.hostId)?.vms ?? []
+  const failedIds = failure && ('zone' in failure ? failure.hostIds : [failure.hostId])
+  const failing = hosts.flatMap(({ id, vms }) => (failedIds?.includes(id) ? vms : []))
   const affected = new Map(failure?.vms.map(vm => [vm.id, vm]))
   const recommended = new Map(view.recommendations.map(({ vmId, toName }) => [vmId, toName]))
 
@@ -80,7 +81,7 @@ export function tilesOf(hosts: readonly MapHost[], view: View): Tile[][] {
       ...vms.filter(({ power }) => power !== 'off').map(vm => tile(vm)),
       ...failing
         .filter(vm => affected.get(vm.id)?.targetId === id)
-        .map(vm => tile(vm, { look: 'arrives', note: `from ${failure?.hostName}` })),
+        .map(vm => tile(vm, { look: 'arrives', note: `from ${names.get(affected.get(vm.id)?.hostId ?? '')}` })),
     ].sort((a, b) => b.memoryMiB - a.memoryMiB || byName(a.name, b.name)),
   )
 }

@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict'
+import { lossRecord, offerRecord } from '../../../cluster/failover/lost-storage/lost-storage.kind.ts'
+import { keyOf } from '../../../core/kinds/keys.ts'
+import { OTHER_POOL_ID, POOL_ID } from './pools.ts'
+import type { Scenario, Scene } from './scenarios.ts'
+
+const endedIn = ({ computers }: Scene) =>
+  computers.flatMap(each => each.processes).filter(({ state }) => state === 'ended')
+const resetsIn = ({ computers }: Scene) => computers.flatMap(({ resets }) => resets)
+const lossOf = ({ stored, host }: Scene) => JSON.stringify(stored(keyOf(lossRecord, host.id)))
+const assertUntouched = (scene: Scene) => assert.deepEqual([endedIn(scene), resetsIn(scene)], [[], []])
+
+const splitOf = (hosts: number): Scenario => ({
+  hosts,
+  hasZones: true,
+  async run({ host, computers, zoneOf, setZonesSplit, until, allWork }) {
+    setZonesSplit(true)
+    for (const each of zoneOf(host)) each.setStorageCut(true)
+    await until('all VMs work', allWork, 90_000)
+    assert.deepEqual(
+      computers.filter(({ resets }) => resets.length > 0),
+      zoneOf(host),
+    )
+  },
+})
+
+/** Lost pools and lost zones. */
+export const ZONE_SCENARIOS: Record<string, Scenario> = {
+  'only the VM of a lost pool restarts elsewhere, and no record remains': {
+    hasTwoPools: true,
+    async run(scene) {
+      const { host, vm, computers, stored, until, allWork, pass } = scene
+      host.setPoolFault(POOL_ID, 'fails')
+      await until('all VMs work', allWork, 45_000)
+      await pass(30_000)
+      assert.deepEqual([endedIn(scene), resetsIn(scene)], [[vm], []])
+      for (const { id } of computers)
+        assert.equal(stored(keyOf(lossRecord, id)) ?? stored(keyOf(offerRecord, id)), null)
+    },
+  },
+  'a short loss of a pool costs no VM': {
+    async run(scene) {
+      scene.host.setStorageCut(true)
+      await scene.pass(16_000)
+      scene.host.setStorageCut(false)
+      await scene.pass(60_000)
+      assertUntouched(scene)
+    },
+  },
+  'nothing restarts when all hosts lose a pool, and regain it a minute apart': {
+    async run(scene) {
+      const { host, computers, pass } = scene
+      for (const each of computers) each.setStorageCut(true)
+      await pass(300_000)
+      assert.match(lossOf(scene), /No other host has both access and capacity/)
+      for (const each of computers) each.setStorageCut(each === host)
+      await pass(60_000)
+      host.setStorageCut(false)
+      await pass(180_000)
+      assertUntouched(scene)
+    },
+  },
+  'a host with pending writes is not reset until its working VM is off': {
+    hasTwoPools: true,
+    async run(scene) {
+      const { host, vm, pass, until, runsElsewhere } = scene
+      host.setPoolFault(POOL_ID, 'blocks')
+      await pass(300_000)
+      assertUntouched(scene)
+      assert.match(lossOf(scene), /other VMs still run there/)
+      for (const { vmId } of host.processes) if (vmId !== vm.vmId) host.endVm(vmId)
+      await until('it runs elsewhere', runsElsewhere, 60_000)
+      assert.deepEqual(resetsIn(scene), ['guard'])
+    },
+  },
+  'a VM that could not be killed continues when its pool is back': {
+    hasTwoPools: true,
+    async run(scene) {
+      scene.host.setPoolFault(POOL_ID, 'blocks')
+      await scene.pass(40_000)
+      scene.host.setPoolFault(POOL_ID, undefined)
+      await scene.pass(60_000)
+      assert.deepEqual([scene.vm.state, lossOf(scene)], ['running', 'null'])
+    },
+  },
+  'two hosts that each lose another pool are never down together': {
+    hasZones: true,
+    hasTwoPools: true,
+    lostStorage: 'aggressive',
+    async run({ host, computers: [, other = host], until, allWork }) {
+      host.setPoolFault(POOL_ID, 'blocks')
+      other.setPoolFault(OTHER_POOL_ID, 'blocks')
+      const isDone = () => {
+        assert.ok(host.isOn || other.isOn)
+        return allWork()
+      }
+      await until('all VMs work', isDone, 300_000)
+    },
+  },
+  'a host that the quorum needs is not reset': {
+    hasZones: true,
+    async run(scene) {
+      scene.computers[0]?.powerOff()
+      scene.host.setStorageCut(true)
+      await scene.pass(120_000)
+      assertUntouched(scene)
+    },
+  },
+  'a lost pool is left alone when the response is disabled': {
+    lostStorage: 'disabled',
+    async run(scene) {
+      scene.host.setStorageCut(true)
+      await scene.pass(120_000)
+      assertUntouched(scene)
+    },
+  },
+  'of two hosts that lose each other, the one with the storage runs all VMs': splitOf(3),
+  'of two zones that lose each other, the one with the storage runs all VMs': splitOf(5),
+  'three and three hosts with a witness survive the loss of each zone': {
+    hosts: 7,
+    hasZones: true,
+    async run({ host, computers, zoneOf, powerOn, pass, until, allWork }) {
+      for (const zone of [computers[1] ?? host, host].map(zoneOf)) {
+        for (const each of zone) each.powerOff()
+        await until('all VMs work', allWork, 90_000)
+        zone.forEach(powerOn)
+        await pass(30_000)
+      }
+    },
+  },
+}
