@@ -80,6 +80,8 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
     pages: [
       'clusters',
       'quorum',
+      'lost-storage',
+      'zones',
       'witness',
       'two-hosts',
       'high-availability',
