@@ -1,6 +1,6 @@
 import type { SetupPort } from './auth/setup.port.ts'
 import type { CatalogPort, RepositoryPort } from './backups/repository.port.ts'
-import type { ClusterPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
+import type { ClusterPort, ContactPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
@@ -118,7 +118,7 @@ export interface Ports {
   readonly rolling: RollingPort
   readonly cluster: ClusterPort
   readonly placement: PlacementPort & ClusterLoadPort
-  readonly peers: PeerPort & MemberPort & StreamPort
+  readonly peers: PeerPort & MemberPort & StreamPort & ContactPort
   readonly repositories: RepositoryPort
   readonly backupCatalog: CatalogPort
   readonly mappingTargets: MappingTargets

@@ -22,6 +22,11 @@ export interface PeerPort {
   send(hostId: string, path: string, body: Readable, length: number, signal: AbortSignal): Promise<unknown>
 }
 
+export interface ContactPort {
+  /** Whether another host responded to the last request of this one. */
+  contactOf(hostId: string): { readonly responds: boolean }
+}
+
 /** The destination of a stream from another host, which is authenticated by its certificate. */
 export interface PeerStream {
   readonly hostId: string

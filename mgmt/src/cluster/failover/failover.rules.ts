@@ -135,19 +135,33 @@ const silenceOf = (watch: Watch, hostId: string, now: number): number =>
 export const takeOverDelayOf = ({ guard }: Pick<Lease, 'guard'>, times: Times): number =>
   guard?.takeOverMs ?? times.earlier.takeOverMs
 
+/** What the observer knows of the other hosts apart from their leases. */
+export interface Surroundings {
+  isInContact(hostId: string): boolean
+  isWitness(hostId: string): boolean
+}
+const ALL_IN_CONTACT: Surroundings = { isInContact: () => true, isWitness: () => false }
+
 /**
  * The hosts whose VMs are paused or off for certain, if the observer coordinates failover. That is the first host with
- * a live lease and a working service; any other host could do it too.
+ * a live lease and a working service; any other host could do it too. A coordinator only gives VMs to hosts that it
+ * reaches, so those that have lost it, but still have quorum, have one of their own. A witness may reach both sides.
  */
-export function failedHosts(watch: Watch, { hostId, now }: Observer, times: Times): string[] {
+export function failedHosts(
+  watch: Watch,
+  { hostId, now }: Observer,
+  times: Times,
+  { isInContact, isWitness } = ALL_IN_CONTACT,
+): string[] {
   const all = [...watch.values()]
   const failed = all.filter(({ lease, since }) => lease.fenced || now - since >= takeOverDelayOf(lease, times))
   if (failed.length === 0) return []
-  const [coordinator] = all
+  const able = all
     .filter(({ lease: { guard }, since }) => now - since < (guard === undefined ? times.earlier.endMs : times.pauseMs))
     .filter(({ lease }) => !lease.guard?.isUnattended && !lease.fenced)
     .map(({ lease }) => lease.hostId)
     .sort()
+  const coordinator = able.find((id, index) => (id === hostId || isInContact(id)) && (index === 0 || !isWitness(id)))
   if (coordinator !== hostId || silenceOf(watch, hostId, now) >= times.pauseMs) return []
   return failed.map(({ lease }) => lease.hostId)
 }

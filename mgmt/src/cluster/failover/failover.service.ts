@@ -56,6 +56,8 @@ export function createFailoverService(
     storage: FencedStorage & PoolAccessPort
     /** Whether the service of another host responds before `signal` is aborted. */
     responds(hostId: string, signal: AbortSignal): Promise<boolean>
+    /** Whether it did at the last attempt. */
+    isInContact(hostId: string): boolean
     times: Times
     vms: LostStorageParts['vms']
     generation(): number | undefined
@@ -152,6 +154,7 @@ export function createFailoverService(
       core.log.warn({ err: error }, 'the fencing guard is not receiving heartbeats')
     }
   }
+  const surroundings = { isInContact: options.isInContact, isWitness: core.roles.isWitness }
   const tick = () => {
     if (!isOn()) {
       watch = new Map()
@@ -162,7 +165,8 @@ export function createFailoverService(
     const seen = [...leases.values()].map(({ lease }) => lease)
     watch = watchLeases(watch, observer, seen, times)
     // The members are known after the first review.
-    if (members.length > 0) distribution.check(failedHosts(watch, observer, times).flatMap(id => leases.get(id) ?? []))
+    if (members.length > 0)
+      distribution.check(failedHosts(watch, observer, times, surroundings).flatMap(id => leases.get(id) ?? []))
     powerFencing.check(seen)
     revocation.check()
     const holdsLease = fencing.holdsLease()

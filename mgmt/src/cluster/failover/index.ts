@@ -60,6 +60,7 @@ export function failoverFeature(
     bmc: driver,
     storage: { ...storage, sharedPools: () => ports.storage.sharedPools() },
     responds: (hostId, signal) => respondsBefore(ports.peers, hostId, clusterPaths(hostId), signal),
+    isInContact: hostId => ports.peers.contactOf(hostId).responds,
     times: sim ? SIM_TIMES : TIMES,
     vms: () => ports.failover,
     generation: () => local.current?.membership.generation,

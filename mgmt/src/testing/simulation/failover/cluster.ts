@@ -32,7 +32,7 @@ export interface ClusterOptions {
   isMixed?: boolean
   hasBmcs?: boolean
   fence?: FenceMethod | undefined
-  /** The first host is a witness, and the others are in two zones. */
+  /** The second host is a witness, and the others are in two zones. */
   hasZones?: boolean
   /** Each host also has a VM in the other pool. */
   hasTwoPools?: boolean
@@ -68,12 +68,12 @@ export function createCluster(options: ClusterOptions) {
   // The times that scenarios expect must not depend on luck.
   group.dropsRequests = false
   for (const [index, each] of hasZones ? computers.entries() : []) {
-    if (index === 0) each.isWitness = true
+    if (index === 1) each.isWitness = true
     else each.zone = index < hosts / 2 ? 'north' : 'south'
   }
   const voters = votersOf(computers)
   for (const each of voters) each.etcd = group.addMember(each, each.id, false)
-  const owners = computers.slice(isMixed || hasZones ? 1 : 0)
+  const owners = computers.slice(isMixed ? 1 : 0).filter(({ isWitness }) => !isWitness)
   const vms = (hasTwoPools ? [OTHER_VMS, 2] : [2]).flatMap(kind =>
     owners.map(({ id: hostId }, index) => ({ id: idOf(kind, index + 1), hostId })),
   )

@@ -160,6 +160,7 @@ export async function runService(setting: Setting): Promise<void> {
       }
       return false
     },
+    isInContact: id => world.machines.some(other => other.id === id && areConnected(computer, other)),
     times: TIMES,
     vms: () => vms,
     generation: () => 1,

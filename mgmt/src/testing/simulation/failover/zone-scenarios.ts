@@ -87,7 +87,7 @@ export const ZONE_SCENARIOS: Record<string, Scenario> = {
     hasZones: true,
     hasTwoPools: true,
     lostStorage: 'aggressive',
-    async run({ host, computers: [, other = host], until, allWork }) {
+    async run({ host, computers: [other = host], until, allWork }) {
       host.setPoolFault(POOL_ID, 'blocks')
       other.setPoolFault(OTHER_POOL_ID, 'blocks')
       const isDone = () => {
@@ -100,7 +100,7 @@ export const ZONE_SCENARIOS: Record<string, Scenario> = {
   'a host that the quorum needs is not reset': {
     hasZones: true,
     async run(scene) {
-      scene.computers[0]?.powerOff()
+      scene.computers[1]?.powerOff()
       scene.host.setStorageCut(true)
       await scene.pass(120_000)
       assertUntouched(scene)
@@ -116,11 +116,21 @@ export const ZONE_SCENARIOS: Record<string, Scenario> = {
   },
   'of two hosts that lose each other, the one with the storage runs all VMs': splitOf(3),
   'of two zones that lose each other, the one with the storage runs all VMs': splitOf(5),
+  'a coordinator on the side without storage does not hold up a failover': {
+    hosts: 5,
+    hasZones: true,
+    async run({ host, computers: [first = host, , neighbour], setZonesSplit, until, allWork }) {
+      setZonesSplit(true)
+      first.setPoolFault(POOL_ID, 'fails')
+      neighbour?.powerOff()
+      await until('all VMs work', allWork, 60_000)
+    },
+  },
   'three and three hosts with a witness survive the loss of each zone': {
     hosts: 7,
     hasZones: true,
     async run({ host, computers, zoneOf, powerOn, pass, until, allWork }) {
-      for (const zone of [computers[1] ?? host, host].map(zoneOf)) {
+      for (const zone of [computers[0] ?? host, host].map(zoneOf)) {
         for (const each of zone) each.powerOff()
         await until('all VMs work', allWork, 90_000)
         zone.forEach(powerOn)
