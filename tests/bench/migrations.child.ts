@@ -1,8 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
+import { cpus } from 'node:os'
 import { join } from 'node:path'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import { newAuthority } from '../../mgmt/src/system/openssl.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { type Container, SHARED } from '../containers/lab/container.ts'
 import { ContainerHosts } from '../containers/lab/container-hosts.ts'
@@ -13,7 +15,7 @@ import { until } from '../lib/wait.ts'
 import { HOST_NAME, StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { BRAVO, BUSY_MS, soon } from '../system/three-hosts.ts'
-import type { Measured, Migration } from './migrations.ts'
+import type { Measured, Migration, Usage } from './migrations.ts'
 import { sized } from './scale.ts'
 
 /** Runs in a lab, and writes what it has measured to the file that its argument names. */
@@ -24,6 +26,7 @@ const LARGE_MIB = sized(1024, 256)
 /** Odd: ours end on bravo, where the bare ones begin. */
 const RUNS = sized(5, 1)
 const LONG_MS = 900_000
+const TICK_MS = 10
 
 interface Side {
   id: string
@@ -42,7 +45,11 @@ async function run(machine: Container, command: string): Promise<string> {
 /** From the request to the end of its task, by the clock that all share. */
 async function timed(path: string, body?: object): Promise<number> {
   const began = Date.now()
-  const { endedAt }: Task = await taskDone(hosts.api, await hosts.api.post(`/api/v1${path}`, body), LONG_MS)
+  const accepted = await hosts.api.post<{ taskId: string }>(`/api/v1${path}`, body)
+  // Polling would take CPU time from what is measured.
+  await hosts.api.get(`/api/v1/tasks/${accepted.taskId}?wait=25`)
+  const { endedAt, log }: Task = await taskDone(hosts.api, accepted, LONG_MS)
+  for (const { message } of log) if (message.startsWith('No direct connection')) console.error(message)
   return Date.parse(endedAt ?? '') - began
 }
 
@@ -53,16 +60,52 @@ async function expectRunning({ machine }: Side, count: number): Promise<void> {
   if (running !== count) throw new Error(`${machine.name} runs ${running} VMs instead of ${count}`)
 }
 
+/** CPU time so far: of this whole computer, and of both services without the programs that they start. */
+async function cpuTimes(): Promise<Omit<Usage, 'took'>> {
+  let services = 0
+  for (const machine of hosts.all) {
+    const ticks = await run(machine, `cut -d ' ' -f 14,15 /proc/$(systemctl show -P MainPID limiquantixd)/stat`)
+    for (const each of ticks.split(' ')) services += Number(each) * TICK_MS
+  }
+  return { services, cpu: cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) }
+}
+
+async function usageOf(work: () => Promise<number>): Promise<Usage> {
+  const [before, took, after] = [await cpuTimes(), await work(), await cpuTimes()]
+  return { took, cpu: after.cpu - before.cpu, services: after.services - before.services }
+}
+
+/** The certificates for `virsh migrate --tls`, in libvirt's default directory. */
+async function installQemuCertificates(): Promise<void> {
+  const authority = join(SHARED, 'ca.pem')
+  writeFileSync(authority, await newAuthority('bench'))
+  const create = 'openssl req -x509 -newkey rsa:2048 -noenc -CA /lab/shared/ca.pem -addext basicConstraints=CA:FALSE'
+  for (const machine of hosts.all) {
+    const name = `-subj /CN=${machine.name} -addext subjectAltName=IP:${machine.address}`
+    const steps = [
+      'mkdir -p /etc/pki/qemu && cd /etc/pki/qemu && openssl x509 -in /lab/shared/ca.pem -out ca-cert.pem',
+      ...['server', 'client'].map(end => `${create} ${name} -keyout ${end}-key.pem -out ${end}-cert.pem`),
+      'chown libvirt-qemu *',
+    ]
+    await run(machine, steps.join(' && '))
+  }
+}
+
 type CreateVm = (name: string, memoryMiB: number) => Promise<Vm>
 
 async function evacuation(create: CreateVm, alpha: Side, bravo: Side): Promise<Measured['evacuation']> {
   const vms: Vm[] = []
   for (let index = 0; index < SMALL.vms; index++) vms.push(await create(`small-${index}`, SMALL.memoryMiB))
   for (const vm of vms) (await guestConsole(context, vm)).close()
-  let oneByOne = 0
-  for (const vm of vms) oneByOne += await migrate(vm, bravo)
+  const oneByOne = await usageOf(async () => {
+    let took = 0
+    for (const vm of vms) took += await migrate(vm, bravo)
+    return took
+  })
   await expectRunning(bravo, vms.length)
-  const together = await timed(`/hosts/${bravo.id}/actions/enter-maintenance?moveVms=true&maxShutdowns=0`)
+  const together = await usageOf(() =>
+    timed(`/hosts/${bravo.id}/actions/enter-maintenance?moveVms=true&maxShutdowns=0`),
+  )
   await expectRunning(alpha, vms.length)
   await timed(`/hosts/${bravo.id}/actions/exit-maintenance`)
   await Promise.all(vms.map(({ id }) => context.act(id, 'stop')))
@@ -82,7 +125,15 @@ async function backAndForth(first: Side, second: Side, move: (from: Side, to: Si
     const took = await move(from, to)
     const next = (side: Side, event: string) =>
       until(`${event} on ${side.machine.name}`, () => eventTimes(side, event).find(at => at >= began), soon)
-    all.push({ took, paused: (await next(to, 'Resumed')) - (await next(from, 'Suspended')) })
+    const [started, suspended] = [await next(to, 'Started'), await next(from, 'Suspended')]
+    const resumed = await next(to, 'Resumed')
+    all.push({
+      took,
+      prepared: started - began,
+      copied: suspended - started,
+      paused: resumed - suspended,
+      finished: began + took - resumed,
+    })
     await expectRunning(to, 1)
   }
   return all
@@ -107,12 +158,13 @@ async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measur
     const proxy = '/usr/lib/systemd/systemd-socket-proxyd /run/libvirt/libvirt-sock'
     await run(machine, `systemd-run --socket-property=ListenStream=${socket} ${proxy}`)
   }
+  await installQemuCertificates()
   const ours = await backAndForth(alpha, bravo, (_, to) => migrate(vm, to))
   // They would react to a VM that changes its host behind their backs.
   for (const { machine } of [alpha, bravo]) await run(machine, 'systemctl stop limiquantixd')
   const bare = await backAndForth(bravo, alpha, async (from, { machine }) => {
     const to = `qemu+unix:///system?socket=/lab/shared/${machine.name}.socket`
-    const command = `virsh migrate --live --p2p --migrateuri tcp://${machine.address} ${vm.id} '${to}'`
+    const command = `virsh migrate --live --p2p --tls --migrateuri tcp://${machine.address} ${vm.id} '${to}'`
     const began = Date.now()
     await run(from.machine, command)
     return Date.now() - began

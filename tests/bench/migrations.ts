@@ -12,11 +12,22 @@ const DEADLINE_MS = 1_800_000
 /** In milliseconds. */
 export interface Migration {
   took: number
+  /** Its parts: until the target's QEMU has started, until the guest is paused, until it runs, and the rest. */
+  prepared: number
+  copied: number
   paused: number
+  finished: number
+}
+
+/** In milliseconds; `cpu` and `services` are CPU time. */
+export interface Usage {
+  took: number
+  cpu: number
+  services: number
 }
 
 export interface Measured {
-  evacuation: { vms: number; memoryMiB: number; together: number; oneByOne: number }
+  evacuation: { vms: number; memoryMiB: number; together: Usage; oneByOne: Usage }
   large: { dataMiB: number; ours: Migration[]; bare: Migration[] }
 }
 
@@ -42,6 +53,11 @@ const median = (all: readonly Migration[], key: keyof Migration) =>
     0.5,
   )
 
+const partsOf = (all: readonly Migration[]) =>
+  (['prepared', 'copied', 'finished'] as const).map(key => seconds(median(all, key))).join(', ')
+const usage = ({ took, cpu, services }: Usage) =>
+  `${seconds(took)} (${seconds(cpu)} of CPU time, ${seconds(services)} of it in the services)`
+
 export function migrationFigures({ evacuation, large: { dataMiB, ours, bare } }: Measured): Figure[] {
   const { vms, memoryMiB, together, oneByOne } = evacuation
   const [took, bareTook] = [median(ours, 'took'), median(bare, 'took')]
@@ -53,32 +69,32 @@ export function migrationFigures({ evacuation, large: { dataMiB, ours, bare } }:
         what: `evacuating ${vms} VMs, over migrating them one by one`,
         goal: '≤ 0.6 ×',
         unit: '×',
-        note: `${seconds(together)} against ${seconds(oneByOne)}; idle guests of ${memoryMiB} MiB on shared storage`,
+        note: `${usage(together)} against ${usage(oneByOne)}; idle guests of ${memoryMiB} MiB on shared storage`,
       },
-      together / oneByOne,
+      together.took / oneByOne.took,
       { atMost: 0.6 },
     ),
     figure(
       {
         key: 'liveMigrationRatio',
-        what: 'live migration of 1 GiB on shared storage, over virsh migrate',
-        goal: '≤ 1.2 ×',
+        what: 'live migration of 1 GiB on shared storage, over virsh migrate --tls',
+        goal: '≤ 1.1 ×',
         unit: '×',
-        note: `${seconds(took)} against ${seconds(bareTook)} by unencrypted TCP, median of ${ours.length}; ${dataMiB} MiB of random data`,
+        note: `${seconds(took)} against ${seconds(bareTook)}, median of ${ours.length}; ${dataMiB} MiB of random data; preparing, copying and finishing take ${partsOf(ours)} against ${partsOf(bare)}`,
       },
       took / bareTook,
-      { atMost: 1.2 },
+      { atMost: 1.1 },
     ),
     figure(
       {
         key: 'liveMigrationPauseMs',
-        what: 'its pause of the guest, more than with virsh migrate',
-        goal: '≤ 100 ms',
+        what: 'its pause of the guest, more than with virsh migrate --tls',
+        goal: '≤ 50 ms',
         unit: 'ms',
         note: `${paused} ms against ${barePaused} ms, between libvirt's events on both hosts`,
       },
       paused - barePaused,
-      { atMost: 100 },
+      { atMost: 50 },
     ),
   ]
 }

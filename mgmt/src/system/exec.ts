@@ -1,4 +1,5 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import type { Socket } from 'node:net'
 
 /** The only way to run other programs: argument arrays, a timeout, an abort signal, and readable errors. */
 export interface ExecOptions {
@@ -151,15 +152,18 @@ export async function exec(command: string, args: readonly string[], options: Ex
 
 /**
  * Starts a long-running program (a session, an event stream, a console). The caller owns the streams; aborting `signal`
- * ends the process (SIGTERM, then SIGKILL). `close` is emitted when it has ended.
+ * ends the process (SIGTERM, then SIGKILL). `close` is emitted when it has ended. It gets `socket` as file descriptor 3.
  */
 export function start(
   command: string,
   args: readonly string[],
-  options: { signal: AbortSignal; env?: Record<string, string> },
+  options: { signal: AbortSignal; env?: Record<string, string>; socket?: Socket },
 ): ChildProcessWithoutNullStreams {
   options.signal.throwIfAborted()
-  const child = spawn(command, [...args], { env: { ...ENVIRONMENT, ...options.env }, stdio: 'pipe' })
+  const child = spawn(command, [...args], {
+    env: { ...ENVIRONMENT, ...options.env },
+    stdio: ['pipe', 'pipe', 'pipe', options.socket ?? 'ignore'],
+  }) as ChildProcessWithoutNullStreams
   let killer: NodeJS.Timeout | undefined
   const onAbort = () => {
     killer = terminate(child)

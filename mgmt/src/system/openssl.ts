@@ -66,6 +66,12 @@ const WITHOUT_END: Validity = { fromMs: Date.UTC(2000, 0), days: 36_500 }
 
 const EC_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc', '-keyout', '-', '-sha256']
 
+export const ONE_TIME_NAME = 'one-time'
+
+/** Creates a key and a self-signed certificate, in PEM, which both ends of a single connection share. */
+export const oneTimeCertificate = (): Promise<string> =>
+  dated([...EC_KEY, '-subj', `/CN=${ONE_TIME_NAME}`], WITHOUT_END)
+
 /** Creates a CA that only the hosts of one cluster trust: key and certificate in PEM. */
 export async function newAuthority(clusterId: string): Promise<string> {
   const extensions = ['basicConstraints=critical,CA:TRUE,pathlen:0', 'keyUsage=critical,keyCertSign,cRLSign']

@@ -46,4 +46,5 @@ export function deathAt() {
 }
 
 /** Read-only methods of a driver of VMs. */
-export const READS_OF_VMS = /^(list|get|samples|events|isAutostartDue|autostartDone|close|simulate)$/
+export const READS_OF_VMS =
+  /^(list|get|copyState|isExpecting|samples|events|isAutostartDue|autostartDone|close|simulate)$/

@@ -1,6 +1,8 @@
 import { join } from 'node:path'
 import { expect } from 'vitest'
+import { memberRecord } from '../cluster/membership/member.kind.ts'
 import { ApiError } from '../core/api/errors.ts'
+import { keyOf } from '../core/kinds/keys.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { createSimPool } from '../storage/driver/pool.driver.sim.ts'
@@ -10,6 +12,7 @@ import type { StoragePort } from '../storage/storage.port.ts'
 import { storageRecords } from '../storage/storage.store.ts'
 import { testCore } from './core.ts'
 import { type deathAt, READS_OF_VMS } from './death.ts'
+import { storedMember } from './stored-values.ts'
 import { testStreams } from './streams.ts'
 import { type TestVmsOptions, testVms } from './vms.ts'
 
@@ -72,6 +75,7 @@ export async function twoHosts(
     }),
   })
   const other = testCore(store)
+  await store.commit([{ op: 'put', key: keyOf(memberRecord, other.hostId), value: storedMember([]) }])
   const a = await testVms({
     ...options(dying === 'old'),
     ...(dying === 'old' ? killable(core) : { core, streams: streams.of(core.hostId) }),

@@ -137,7 +137,8 @@ export interface UsedFile {
 }
 
 /** The connections of a live migration: control, memory and disks. */
-export type MoveChannel = 'control' | 'memory' | 'disks'
+export type MoveChannel = 'control' | DataChannel
+export type DataChannel = 'memory' | 'disks'
 
 /** The file on the target of a live migration that a disk is copied to. */
 export interface DiskCopy extends DiskFile {
@@ -165,29 +166,46 @@ export interface WindowsSetupDriver {
   removeCd(id: string): Promise<void>
 }
 
+/** One of the two copies of a migrating VM. `switching`: the migration holds it paused. */
+export type CopyState = 'absent' | 'off' | 'running' | 'paused' | 'switching'
+
+/** The hypervisor on which `expectVm` was called. */
+export interface Destination {
+  /** Leads to its `openChannel`, or with `isRelayed` to its `relayChannel`. */
+  connect(channel: MoveChannel, how?: { isRelayed: boolean }): Promise<Duplex>
+  canRelay: boolean
+  /** For memory and disks together; 0 is no limit. */
+  bandwidth: { bytesPerSecond(): number; pace: Pace }
+  /** The one that `expectVm` returned. Hosts with an earlier version return none, and the VM keeps its own. */
+  name?: string | undefined
+  /** By disk id: files of the same size on the target, to which the disks are copied. */
+  copies: ReadonlyMap<string, DiskCopy>
+  /** The images for its CD drives on the target; ejected ones stay ejected. */
+  media?: Pick<VmSpec, 'cdromPath' | 'driversPath'> | undefined
+  /** Otherwise the VM stays paused on the target. */
+  targetResumes?: boolean | undefined
+}
+
+export interface SendTask {
+  signal: AbortSignal
+  log(message: string): void
+  progress(done: number, total: number, unit: 'bytes'): void
+}
+
 /** Live migration between two hypervisors. */
 export interface RunningMoves {
   /**
-   * Live migrates a VM to the hypervisor that `connect` leads to, where `expectVm` was called. When it resolves, the VM
-   * is paused on the target, and gone from this hypervisor. After an error, `endSending` tells where it is. `copies`
-   * maps disk ids to files of the same size on the target, to which their content is copied. `media` are the images for
-   * its CD drives on the target; ejected ones stay ejected. `name` is the one that `expectVm` returned; hosts with an
-   * earlier version return none, and the VM keeps its own.
+   * Live migrates a VM. However that ends, `endSending` tells what is left of it here. It only keeps running here if it
+   * has never run on the target.
    */
-  sendVm(
-    id: string,
-    to: {
-      connect(channel: MoveChannel): Promise<Duplex>
-      /** Limits the bandwidth of memory and disks together. */
-      pace: Pace
-      copies: ReadonlyMap<string, DiskCopy>
-      media?: Pick<VmSpec, 'cdromPath' | 'driversPath'> | undefined
-      name?: string | undefined
-    },
-    task: { signal: AbortSignal; progress(doneBytes: number, totalBytes: number): void },
-  ): Promise<void>
-  /** Cleans up after an interrupted `sendVm`. Resolves with whether this hypervisor still has the VM. */
-  endSending(id: string): Promise<boolean>
+  sendVm(id: string, to: Destination, task: SendTask): Promise<void>
+  /** Aborts what remains of `sendVm`. */
+  endSending(id: string): Promise<CopyState>
+  copyState(id: string): Promise<CopyState>
+  /** Resumes a copy even if it is `switching`, which `act` refuses. */
+  resumeCopy(id: string): Promise<void>
+  /** Stops a copy, if there is one, without disturbing the other one. */
+  stopCopy(id: string): Promise<void>
   /** `sendVm` disconnects a shared clipboard. This undoes that for a VM that has stayed; false if it was connected. */
   reconnectClipboard(id: string): Promise<boolean>
   /**
@@ -197,6 +215,10 @@ export interface RunningMoves {
   expectVm(spec: VmSpec): Promise<string>
   /** Opens the target's end of a `sendVm` connection. */
   openChannel(id: string, channel: MoveChannel, signal: AbortSignal): Promise<Duplex>
+  /** Like `openChannel`, but the data bypasses the service: `stream` only negotiates that. */
+  readonly relayChannel?: ((id: string, channel: DataChannel, stream: Duplex) => Promise<void>) | undefined
+  /** True from `expectVm` until `endExpecting`, or until the host reboots. */
+  isExpecting(id: string): Promise<boolean>
   /** Removes what `expectVm` has prepared. A VM that has arrived stays. */
   endExpecting(id: string): Promise<void>
 }

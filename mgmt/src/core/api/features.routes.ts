@@ -71,6 +71,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'host-self-test': 1,
   'layer2-overlays': 3,
   'virtual-addresses': 3,
+  'migration-switchover': 3,
   'held-resource-quotas': 3,
   'ip-protocol-rules': 3,
   'deny-rules': 3,

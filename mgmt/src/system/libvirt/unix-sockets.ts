@@ -3,12 +3,12 @@ import { createServer, type Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { readText } from '../files/files.ts'
 
-/** Listens on a new Unix socket that only root can open. Its directory is created, too. */
+/** Listens on a new Unix socket that only root can open. Its directory is created, too. Connections begin paused. */
 export async function listenOn(path: string, onConnection: (socket: Socket) => void): Promise<{ close(): void }> {
   await mkdir(dirname(path), { recursive: true, mode: 0o755 })
   await rm(path, { force: true })
   const open = new Set<Socket>()
-  const server = createServer(socket => {
+  const server = createServer({ pauseOnConnect: true }, socket => {
     open.add(socket)
     socket.once('close', () => open.delete(socket)).on('error', () => socket.destroy())
     onConnection(socket)

@@ -19,7 +19,7 @@ it('reads what a migration still has to send', () => {
   expect(parseJobInfo('Job type:         None        \n')).toBeUndefined()
 })
 
-const sockets = { control: '/run/control', memory: '/run/memory', disks: '/run/disks' }
+const sockets = { source: '/run/source', control: '/run/control', memory: '/run/memory', disks: '/run/disks' }
 
 it('copies only the disks that it is given, and describes them as the other host has them', () => {
   const copied = { targets: ['vda', 'sdb'], liveXml: '/tmp/live', inactiveXml: '/tmp/inactive' }
@@ -45,9 +45,10 @@ it('gives the domain another name only when it is told to', () => {
   expect(migrateArgs('vm', sockets)).not.toContain('--dname')
 })
 
-it('never lets the other host resume the domain by itself', () => {
+it('lets the other host resume the domain only on request, and never lets libvirtd drive the migration', () => {
   const args = migrateArgs('vm', sockets)
   expect(args).toContain('--suspend')
+  expect(migrateArgs('vm', sockets, { targetResumes: true }).join(' ')).not.toMatch(/--suspend|--p2p/)
   expect(args.slice(-4)).toEqual([
     '--migrateuri',
     'unix:///run/memory',

@@ -1,13 +1,16 @@
+import { z } from 'zod'
 import type { Virsh } from './virsh.ts'
 import { isNotFound, isNotRunning, VirshError } from './virsh-error.ts'
+import { monitor } from './virsh-monitor.ts'
 
 /** virsh commands that live-migrate a domain to another host through Unix sockets (libvirt's docs/migration.rst). */
 
-const SHORT_MS = 60_000
 /** It takes as long as the memory, and the changes that the guest makes in the meantime, require. */
 const MOVE_MS = 14 * 24 * 3600 * 1000
 
 export interface MigrationSockets {
+  /** Leads to libvirtd on this host. */
+  source: string
   /** Leads to libvirtd on the other host. */
   control: string
   /** Leads to the socket of the same path on the other host, which QEMU opens there. */
@@ -34,16 +37,26 @@ interface Changes extends Pick<Differences, 'targets' | 'isShallow'> {
   change(xml: string): string
 }
 
+interface Options<D> {
+  differences?: D | undefined
+  /** Of the domain on the other host. */
+  name?: string | undefined
+  /** Otherwise the domain stays paused on the other host. */
+  targetResumes?: boolean | undefined
+}
+
+const uriOf = (socket: string) => `qemu+unix:///system?socket=${socket}`
+
 /** Arguments of `virsh migrate`; pure, so that they can be tested. */
 export const migrateArgs = (
   domain: string,
   { control, memory, disks }: MigrationSockets,
-  { differences, name }: { differences?: Differences | undefined; name?: string | undefined } = {},
+  { differences, name, targetResumes }: Options<Differences> = {},
 ): string[] => [
-  // Peer-to-peer: libvirtd drives the migration, and the domain ends up defined on one host only.
-  ...['--live', '--p2p', '--persistent', '--undefinesource'],
-  // Both copies would run if the target's last response was lost, so the target stays paused until it is resumed.
-  '--suspend',
+  // No `--p2p`: libvirtd would resume the guest here when the last response of the other host is lost.
+  ...['--live', '--persistent', '--undefinesource'],
+  // A guest that an I/O error has paused could be resumed on both hosts.
+  targetResumes ? '--abort-on-error' : '--suspend',
   // Auto-converge: a guest that dirties its memory faster than it can be sent is throttled.
   '--auto-converge',
   // No `--parallel`, and so no zstd: with it, QEMU before 11.0 can abort when the connection breaks (ADR 39).
@@ -55,25 +68,29 @@ export const migrateArgs = (
     : []),
   ...(differences ? ['--xml', differences.liveXml, '--persistent-xml', differences.inactiveXml] : []),
   ...(name === undefined ? [] : ['--dname', name]),
-  ...['--migrateuri', `unix://${memory}`, domain, `qemu+unix:///system?socket=${control}`],
+  ...['--migrateuri', `unix://${memory}`, domain, uriOf(control)],
 ]
 
 /**
- * Resolves when the domain is paused on the other host and unknown on this one. With `differences`, that host gets the
- * definitions that `change` returns, and with `name`, the domain has this name there.
+ * Resolves when the domain is on the other host, and unknown on this one. With `differences`, that host gets the
+ * definitions that `change` returns.
  */
 export async function migrate(
   virsh: Virsh,
   domain: string,
   sockets: MigrationSockets,
-  { differences, name }: { differences?: Changes | undefined; name?: string | undefined },
+  { differences, ...options }: Options<Changes>,
 ): Promise<void> {
-  const run = async (differences?: Differences) =>
-    void (await virsh.alone('migrate', migrateArgs(domain, sockets, { differences, name }), { timeoutMs: MOVE_MS }))
+  // With keepalive, virsh would give up on the other host while it still reaches this one.
+  const connection = ['--keepalive-interval', '0', '--connect', uriOf(sockets.source)]
+  const run = async (differences?: Differences) => {
+    const args = migrateArgs(domain, sockets, { ...options, differences })
+    await virsh.alone('migrate', args, { timeoutMs: MOVE_MS }, connection)
+  }
   if (differences === undefined) return await run()
   const { change, ...disks } = differences
   const read = async (...which: string[]) =>
-    change(await virsh.alone('dumpxml', [domain, '--migratable', ...which], { timeoutMs: SHORT_MS }))
+    change(await virsh.inSession({ name: 'dumpxml', options: ['--migratable', ...which], args: [domain] }))
   await virsh.withFile(await read(), async liveXml => {
     await virsh.withFile(await read('--inactive'), inactiveXml => run({ ...disks, liveXml, inactiveXml }))
   })
@@ -85,7 +102,7 @@ export async function setLiveMetadata(
   domain: string,
   { uri, key, xml }: Record<'uri' | 'key' | 'xml', string>,
 ): Promise<void> {
-  await virsh.alone('metadata', [domain, '--live', '--uri', uri, '--key', key, '--set', xml], { timeoutMs: SHORT_MS })
+  await virsh.inSession({ name: 'metadata', options: ['--live'], args: [domain, uri, key, xml] })
 }
 
 /** The domain is off or gone, or has no job. */
@@ -94,9 +111,32 @@ const hasNone = (error: unknown): boolean =>
 
 /** Aborts a migration; does nothing when there is none. */
 export async function abortMigration(virsh: Virsh, domain: string): Promise<void> {
-  await virsh.alone('domjobabort', [domain], { timeoutMs: SHORT_MS }).catch(error => {
+  await virsh.inSession({ name: 'domjobabort', args: [domain] }).catch(error => {
     if (!hasNone(error)) throw error
   })
+}
+
+/** Resumes a domain that a migration has paused. The caller knows that its guest has not run on the other host. */
+export async function resumeAfterMigration(virsh: Virsh, domain: string): Promise<void> {
+  await virsh.inSession({ name: 'resume', args: [domain] })
+}
+
+/** True for the copy of an incoming migration until libvirt is about to resume it. */
+export async function isTransient(virsh: Virsh, domain: string): Promise<boolean> {
+  return !(await virsh.inSession({ name: 'list', options: ['--all', '--persistent', '--uuid'] })).includes(domain)
+}
+
+const BlockJobs = z.array(z.object({ device: z.string(), ready: z.boolean() }))
+
+/**
+ * Changes the limit of a running migration; 0 lifts it. libvirt can only do that for the memory, in whole MiB/s. The disks
+ * that are still being copied share the limit, and the memory follows them.
+ */
+export async function limitMigration(virsh: Virsh, domain: string, bytesPerSecond: number): Promise<void> {
+  await monitor(virsh, domain, 'migrate-set-parameters', { 'max-bandwidth': bytesPerSecond || Number.MAX_SAFE_INTEGER })
+  const jobs = BlockJobs.parse(await monitor(virsh, domain, 'query-block-jobs', {}))
+  const speed = Math.ceil(bytesPerSecond / Math.max(1, jobs.filter(({ ready }) => !ready).length))
+  for (const { device } of jobs) await monitor(virsh, domain, 'block-job-set-speed', { device, speed })
 }
 
 export interface JobInfo {
@@ -120,7 +160,7 @@ export function parseJobInfo(text: string): JobInfo | undefined {
 /** What a migration of this domain still has to send; undefined when there is none. */
 export async function migrationJob(virsh: Virsh, domain: string): Promise<JobInfo | undefined> {
   try {
-    return parseJobInfo(await virsh.alone('domjobinfo', [domain], { timeoutMs: SHORT_MS }))
+    return parseJobInfo(await virsh.inSession({ name: 'domjobinfo', args: [domain] }))
   } catch (error) {
     if (hasNone(error)) return undefined
     throw error

@@ -30,6 +30,10 @@ export function numberOf(stats: DomainStats, key: string): number | undefined {
   return text === undefined || !/^\d+$/.test(text) ? undefined : Number(text)
 }
 
+/** VIR_DOMAIN_PAUSED, for the reason VIR_DOMAIN_PAUSED_MIGRATION. */
+export const isPausedByMigration = (stats: DomainStats): boolean =>
+  numberOf(stats, 'state.state') === 3 && numberOf(stats, 'state.reason') === 2
+
 /**
  * Sum of `<group>.<n>.<field>` over all n, for example `rd.bytes` of all disks. Null when one is missing: libvirt
  * leaves out values from QEMU while another operation uses the domain, such as a screenshot.

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { succeeds } from '../../core/lib/succeeds.ts'
 import { ExecError, type ExecOptions, exec } from '../exec.ts'
 import { failureIn, isNotFound, VirshError } from './virsh-error.ts'
-import { type DomainStats, parseDomainList, parseDomainStats } from './virsh-output.ts'
+import { type DomainStats, isPausedByMigration, parseDomainList, parseDomainStats } from './virsh-output.ts'
 import { VirshPool } from './virsh-pool.ts'
 import type { VirshCommand } from './virsh-session.ts'
 
@@ -155,7 +155,10 @@ export class Virsh {
     await this.#run({ name: 'suspend', args: [domain] })
   }
 
+  /** Refuses a domain that a live migration has paused, which libvirt would resume. */
   async resume(domain: string): Promise<void> {
+    if ((await this.states(domain)).some(isPausedByMigration))
+      throw new VirshError('resume', 'the VM is being migrated, and may be running on another host')
     await this.#run({ name: 'resume', args: [domain] })
   }
 
@@ -287,10 +290,15 @@ export class Virsh {
     return this.#run(command, timeoutMs)
   }
 
-  /** Runs a command in a process of its own. */
-  async alone(name: string, args: readonly string[], options: ExecOptions): Promise<string> {
+  /** Runs a command in a process of its own. `connection` has virsh's options for that. */
+  async alone(
+    name: string,
+    args: readonly string[],
+    options: ExecOptions,
+    connection = ['--connect', this.uri],
+  ): Promise<string> {
     try {
-      return (await exec('virsh', ['--quiet', '--connect', this.uri, name, ...args], options)).stdout
+      return (await exec('virsh', ['--quiet', ...connection, name, ...args], options)).stdout
     } catch (error) {
       if (!(error instanceof ExecError)) throw error
       throw failureIn(error.stderr)?.of(name) ?? new VirshError(name, error.message, error.timedOut, error)

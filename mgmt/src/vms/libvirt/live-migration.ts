@@ -1,13 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
-import { joinStreams } from '../../core/lib/join-streams.ts'
-import { paced } from '../../core/lib/pace.ts'
-import { removeTree } from '../../system/files/files.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
+import { modifiedAt, removeTree } from '../../system/files/files.ts'
+import { keepingOwners } from '../../system/libvirt/disk-owners.ts'
 import { startedAt } from '../../system/libvirt/libvirt-files.ts'
-import { listenOn, makeForQemu } from '../../system/libvirt/unix-sockets.ts'
+import { makeForQemu } from '../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { disconnectClipboard, reconnectClipboard } from '../../system/libvirt/virsh-clipboard.ts'
-import { abortMigration, migrate, migrationJob, setLiveMetadata } from '../../system/libvirt/virsh-migrate.ts'
+import { isNotRunning } from '../../system/libvirt/virsh-error.ts'
+import {
+  abortMigration,
+  isTransient,
+  limitMigration,
+  migrate,
+  migrationJob,
+  resumeAfterMigration,
+  setLiveMetadata,
+} from '../../system/libvirt/virsh-migrate.ts'
+import { isPausedByMigration, numberOf } from '../../system/libvirt/virsh-output.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
 import { clipboardAliasOf } from '../domain-xml/options.ts'
@@ -16,45 +26,72 @@ import { withFiles, withMedia } from '../domain-xml/patch.ts'
 import { alias, files, uniqueName } from '../domain-xml/spec.ts'
 import { startTimeMetadata } from '../domain-xml/start-time.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
-import type { MoveChannel, RunningMoves } from '../vm.driver.ts'
+import type { CopyState, Destination, RunningMoves, SendTask } from '../vm.driver.ts'
 import { asApiError } from './messages.ts'
+import { migrationRelays } from './migration-relay.ts'
+import { LIBVIRTD, serveSockets, socketsOf } from './migration-sockets.ts'
 import { writeSetupCd } from './windows-setup.ts'
 
 const POLL_MS = 1_000
-/** An interrupted migration ends when libvirtd notices that the other host is gone. */
-const END_POLLS = 90
+/** For libvirtd to end an interrupted migration. */
+const ENDING = { everyMs: 100, maxEveryMs: POLL_MS, forMs: 90_000 }
 
-const LIBVIRTD = '/run/libvirt/libvirt-sock'
-/** The same paths on both hosts: this service listens on them on the source, QEMU on the target. */
-const memorySocket = (id: string) => `${files.moveSockets(id)}/qemu`
-const controlSocket = (id: string) => `${files.moveSockets(id)}/control`
-const disksSocket = (id: string) => `${files.moveSockets(id)}/disks`
+/** By virDomainState. In all others, QEMU exists and the guest does not run. */
+const STATES: Readonly<Record<number, CopyState>> = { 1: 'running', 5: 'off' }
+
+const explained = <T>(work: Promise<T>): Promise<T> => work.catch(error => Promise.reject(asApiError(error)))
 
 /** The part of the driver that does live migration. */
 export function runningMoves(virsh: Virsh): RunningMoves {
-  /** Reports the progress, and aborts a cancelled migration, which may not have begun when it is cancelled. */
-  const follow = async (
-    id: string,
-    { signal, progress }: Parameters<RunningMoves['sendVm']>[2],
-    isOver: () => boolean,
-  ) => {
-    while (!isOver()) {
+  const relays = migrationRelays(virsh)
+
+  /**
+   * Reports the progress, has QEMU apply `limit`, and aborts a cancelled migration, which may not have begun when it is
+   * cancelled.
+   */
+  const follow = async (id: string, { signal, progress }: SendTask, limit: () => number, isOver: () => boolean) => {
+    let wasLimited = false
+    for (await delay(POLL_MS); !isOver(); await delay(POLL_MS)) {
       try {
-        if (signal.aborted) await abortMigration(virsh, id)
         const job = await migrationJob(virsh, id)
-        if (job !== undefined && job.totalBytes > 0) progress(job.totalBytes - job.remainingBytes, job.totalBytes)
+        if (job === undefined) continue
+        if (job.totalBytes > 0) progress(job.totalBytes - job.remainingBytes, job.totalBytes, 'bytes')
+        wasLimited ||= limit() > 0
+        if (signal.aborted) await abortMigration(virsh, id)
+        else if (wasLimited) await limitMigration(virsh, id, limit())
       } catch {
         // The VM may have just finished migrating.
       }
-      await delay(POLL_MS)
     }
   }
 
+  const transfer = async (id: string, to: Destination, task: SendTask, options: Parameters<typeof migrate>[3]) => {
+    await using sockets = await serveSockets(id, to, { relays, log: task.log })
+    let isOver = false
+    const limit = () => (sockets.isRelayed() ? to.bandwidth.bytesPerSecond() : 0)
+    void follow(id, task, limit, () => isOver)
+    try {
+      await migrate(virsh, id, sockets.paths, options)
+    } catch (cause) {
+      if (!sockets.isBroken()) throw cause
+      throw new ApiError('unavailable', 'The connection between the hosts was interrupted.', { cause })
+    } finally {
+      isOver = true
+    }
+  }
+
+  const stateOf = async (id: string): Promise<CopyState> => {
+    const found = await virsh.unlessGone(id, () => virsh.states(id))
+    if (found === undefined) return 'absent'
+    const [stats] = found
+    // It was removed just after the lookup.
+    if (stats === undefined) return 'switching'
+    if (isPausedByMigration(stats)) return 'switching'
+    return STATES[numberOf(stats, 'state.state') ?? 0] ?? 'paused'
+  }
+
   /** The definition for the target host; undefined when it needs no changes. */
-  const differencesOf = (
-    xml: string,
-    { copies, media }: Pick<Parameters<RunningMoves['sendVm']>[1], 'copies' | 'media'>,
-  ) => {
+  const differencesOf = (xml: string, { copies, media }: Pick<Destination, 'copies' | 'media'>) => {
     const { disks, cdromPath, driversPath } = parseDomain(xml).hardware
     const names = targetsOf(xml)
     const moved = [...copies].map(([diskId, { topOf, ...file }]) => {
@@ -87,56 +124,64 @@ export function runningMoves(virsh: Virsh): RunningMoves {
   }
 
   return {
-    async sendVm(id, { connect, pace, copies, media, name }, task) {
-      const lead = (path: string, channel: MoveChannel) =>
-        listenOn(path, socket => {
-          connect(channel).then(
-            other => joinStreams(socket, other, channel === 'control' ? undefined : paced(pace)),
-            () => socket.destroy(),
-          )
-        })
-      await removeTree(files.moveSockets(id))
-      const sockets = { control: controlSocket(id), memory: memorySocket(id), disks: disksSocket(id) }
-      const servers = [await lead(sockets.control, 'control'), await lead(sockets.memory, 'memory')]
-      if (copies.size > 0) servers.push(await lead(sockets.disks, 'disks'))
-      let isOver = false
+    async sendVm(id, to, task) {
       try {
         const xml = (await virsh.findXml(id, 'live')) ?? '<domain/>'
-        const differences = differencesOf(xml, { copies, media })
+        const differences = differencesOf(xml, to)
         const domain = parseDomain(xml)
         const since = domain.startedAt === undefined ? await startedAt(domain.name) : null
         if (since !== null) await setLiveMetadata(virsh, id, startTimeMetadata(since))
         const clipboard = clipboardAliasOf(xml)
         if (clipboard !== undefined) await disconnectClipboard(virsh, id, clipboard)
-        void follow(id, task, () => isOver)
-        await migrate(virsh, id, sockets, { differences, name: name === domain.name ? undefined : name })
+        task.signal.throwIfAborted()
+        await transfer(id, to, task, {
+          differences,
+          name: to.name === domain.name ? undefined : to.name,
+          targetResumes: to.targetResumes,
+        })
       } catch (error) {
         task.signal.throwIfAborted()
         throw asApiError(error)
-      } finally {
-        isOver = true
-        for (const server of servers) server.close()
-        await removeTree(files.moveSockets(id))
       }
     },
 
     async endSending(id) {
-      try {
-        for (let poll = 0; poll < END_POLLS; poll++) {
-          const isHere = async () => (await virsh.findXml(id, 'inactive')) !== undefined
-          if (!(await isHere())) return false
-          // The migration may have completed after all.
-          if ((await migrationJob(virsh, id)) === undefined) return await isHere()
-          await abortMigration(virsh, id)
-          await delay(POLL_MS)
-        }
-      } catch (error) {
-        throw asApiError(error)
+      const settled = async () => {
+        const state = await stateOf(id)
+        if (state === 'absent') return state
+        // The migration may have completed after all.
+        if ((await migrationJob(virsh, id)) === undefined) return await stateOf(id)
+        await abortMigration(virsh, id)
+        return undefined
       }
+      const state = await explained(pollUntil(settled, ENDING))
+      // A service that was killed has left them.
+      await removeTree(files.moveSockets(id))
+      if (state !== undefined) return state
       throw new ApiError(
         'unavailable',
         'An interrupted migration of this VM is still being cleaned up. Try again in a moment.',
       )
+    },
+
+    async copyState(id) {
+      const state = await explained(stateOf(id))
+      // libvirt is still starting an incoming copy, or already discarding it.
+      const isPassing = (state === 'off' || state === 'paused') && (await explained(isTransient(virsh, id)))
+      return isPassing ? 'switching' : state
+    },
+
+    resumeCopy: id => explained(resumeAfterMigration(virsh, id)),
+
+    async stopCopy(id) {
+      try {
+        const xml = await virsh.findXml(id, 'live')
+        if (xml === undefined) return
+        const paths = parseDomain(xml).hardware.disks.map(disk => disk.path)
+        await keepingOwners(paths, () => virsh.unlessGone(id, () => virsh.destroy(id)))
+      } catch (error) {
+        if (!isNotRunning(error)) throw asApiError(error)
+      }
     },
 
     async reconnectClipboard(id) {
@@ -152,10 +197,10 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       return isTaken ? uniqueName(spec) : spec.name
     },
 
-    async openChannel(id, channel, signal) {
-      const paths = { control: LIBVIRTD, memory: memorySocket(id), disks: disksSocket(id) }
-      return await connectConsole(paths[channel], signal)
-    },
+    openChannel: (id, channel, signal) =>
+      connectConsole(channel === 'control' ? LIBVIRTD : socketsOf(id)[channel], signal),
+    relayChannel: (id, channel, stream) => relays.offer(stream, socketsOf(id)[channel]),
+    isExpecting: async id => (await modifiedAt(files.moveSockets(id))) !== undefined,
 
     async endExpecting(id) {
       await removeTree(files.moveSockets(id))

@@ -69,6 +69,11 @@ class LibvirtDriver implements VmDriver {
   readonly firmwareVersion: SnapshotVerbs['firmwareVersion']
   readonly restoreFirmware: SnapshotVerbs['restoreFirmware']
   readonly sendVm: VmDriver['sendVm']
+  readonly copyState: VmDriver['copyState']
+  readonly resumeCopy: VmDriver['resumeCopy']
+  readonly stopCopy: VmDriver['stopCopy']
+  readonly relayChannel: VmDriver['relayChannel']
+  readonly isExpecting: VmDriver['isExpecting']
   readonly endSending: VmDriver['endSending']
   readonly reconnectClipboard: VmDriver['reconnectClipboard']
   readonly expectVm: VmDriver['expectVm']
@@ -100,6 +105,11 @@ class LibvirtDriver implements VmDriver {
     this.restoreFirmware = snapshots.restoreFirmware
     const running = runningMoves(virsh)
     this.sendVm = running.sendVm
+    this.copyState = running.copyState
+    this.resumeCopy = running.resumeCopy
+    this.stopCopy = running.stopCopy
+    this.relayChannel = running.relayChannel
+    this.isExpecting = running.isExpecting
     this.endSending = running.endSending
     this.reconnectClipboard = running.reconnectClipboard
     this.expectVm = running.expectVm

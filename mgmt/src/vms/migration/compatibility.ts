@@ -5,6 +5,7 @@ import { defineRecord } from '../../core/kinds/declarations.ts'
 import { ScheduleHandover } from '../schedule/schedule.schema.ts'
 import type { MoveChannel } from '../vm.driver.ts'
 import type { Migration } from './migration.plan.ts'
+import { OUTCOMES } from './switchover.rules.ts'
 
 /**
  * Everything of a migration that another version sees: the records, and the requests between hosts. A cluster is updated
@@ -12,6 +13,9 @@ import type { Migration } from './migration.plan.ts'
  * release 6e324a39, and only optional keys may be added. That release drops such keys when it writes a record, which is
  * why the phase is derived and not stored.
  */
+
+/** From this feature level on, no version can come back that would resume a paused source without asking its target. */
+export const SWITCHOVER_LEVEL = 3
 
 const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
 const firmware = { variables: z.string().optional(), tpm: z.string().optional() }
@@ -24,6 +28,8 @@ export const StoredMigration = z.strictObject({
   afterFailure: z.boolean().optional(),
   /** The target host of a live migration. */
   sentTo: Id.optional(),
+  /** That host resumes the guest as soon as it can. Requires `SWITCHOVER_LEVEL`. */
+  targetResumes: z.literal(true).optional(),
   copies: z
     .record(Id, z.looseObject({ poolId: Id, file: DiskFile, layers: z.record(z.string(), DiskFile).optional() }))
     .optional(),
@@ -56,10 +62,19 @@ export const incomingRecord = defineRecord({
 })
 
 export function decode(stored: StoredMigration): Migration {
-  const { hostId, from: sourceName, start, afterFailure = false, sentTo, copies = {}, left } = stored
+  const { hostId, from: sourceName, start, afterFailure = false, sentTo, copies = {}, left, targetResumes } = stored
   const hostState = left ?? {}
   if (sentTo === hostId) return { phase: 'resuming', hostId, sourceName, hostState }
-  if (sentTo !== undefined) return { phase: 'sending', hostId, sourceName, hostState, targetId: sentTo, copies }
+  if (sentTo !== undefined)
+    return {
+      phase: 'sending',
+      hostId,
+      sourceName,
+      hostState,
+      targetId: sentTo,
+      copies,
+      ...(targetResumes && { targetResumes }),
+    }
   if (left === undefined && start) return { phase: 'starting', hostId, sourceName, afterFailure }
   return { phase: 'defining', hostId, sourceName, hostState, start, afterFailure }
 }
@@ -68,8 +83,14 @@ export function encode(migration: Migration): StoredMigration {
   const common = { hostId: migration.hostId, from: migration.sourceName, start: false }
   switch (migration.phase) {
     case 'sending': {
-      const { targetId: sentTo, hostState: left, copies } = migration
-      return { ...common, sentTo, left, ...(Object.keys(copies).length > 0 && { copies }) }
+      const { targetId: sentTo, hostState: left, copies, targetResumes } = migration
+      return {
+        ...common,
+        sentTo,
+        left,
+        ...(Object.keys(copies).length > 0 && { copies }),
+        ...(targetResumes && { targetResumes }),
+      }
     }
     case 'resuming':
       return { ...common, sentTo: migration.hostId, left: migration.hostState }
@@ -87,18 +108,20 @@ export function encode(migration: Migration): StoredMigration {
  * resume it, to discard its copy. The connection of `receive` stays open during the migration: only then are channels
  * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended, and `cleanup` deletes the
  * volumes of a failed migration at once; release 6e324a39 closes the connections of these two, and of `track`.
+ * `outcome` ends the session, and tells what has become of the copy. It requires `SWITCHOVER_LEVEL`.
  */
-const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked', 'cleanup', 'track'] as const
+const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked', 'cleanup', 'track', 'outcome'] as const
 export type PeerRequest = (typeof REQUESTS)[number]
 
 export const isRequest = (what: string): what is PeerRequest => REQUESTS.some(each => each === what)
 export const isChannel = (what: string): what is MoveChannel => ['control', 'memory', 'disks'].includes(what)
 
-export const pathOf = (vmId: string, what: PeerRequest | MoveChannel): string => `/vms/${vmId}/${what}`
+export const pathOf = (vmId: string, what: PeerRequest | MoveChannel, isRelayed = false): string =>
+  `/vms/${vmId}/${what}${isRelayed ? '/relay' : ''}`
 
-export function parsePath(path: string): { vmId: string; what: string } {
-  const [, vmId = '', what = ''] = /^\/vms\/([0-9a-f-]{36})\/([a-z]+)$/.exec(path) ?? []
-  return { vmId, what }
+export function parsePath(path: string): { vmId: string; what: string; isRelayed: boolean } {
+  const [, vmId = '', what = '', relay] = /^\/vms\/([0-9a-f-]{36})\/([a-z]+)(\/relay)?$/.exec(path) ?? []
+  return { vmId, what, isRelayed: relay !== undefined }
 }
 
 /** The images in the CD drives of a VM as files of the target host, and its name in the hypervisor there. */
@@ -107,7 +130,6 @@ const TargetMedia = z.object({
   driversPath: z.string().nullable(),
   name: z.string().optional(),
 })
-export type TargetMedia = z.infer<typeof TargetMedia>
 
 /** The line of JSON that follows the request `track`: the changes of this copy are to be tracked from now on. */
 export const TrackedCopy = z.object({
@@ -121,4 +143,8 @@ export type TrackedCopy = z.infer<typeof TrackedCopy>
 export const PeerReply = z.object({
   error: ErrorBody.pick({ code: true, message: true }).optional(),
   media: TargetMedia.optional(),
+  /** The session has relayed channels. */
+  canRelay: z.boolean().optional(),
+  outcome: z.enum(OUTCOMES).optional(),
 })
+export type PeerResult = Omit<z.infer<typeof PeerReply>, 'error'>

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { duplexPair, PassThrough } from 'node:stream'
+import { type Duplex, duplexPair, PassThrough } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import type { OpenConnection } from '../../network/security/connection.schema.ts'
@@ -18,23 +18,30 @@ const to = (port: number, adapterId = NIC): OpenConnection => ({
   port,
 })
 
+function lastReceived(session: Duplex): () => OpenConnection[] {
+  const batches: OpenConnection[][] = []
+  receiveConnections(VM, session, async batch => void batches.push(batch))
+  return () => batches.at(-1) ?? []
+}
+
 describe('the connections of a migrating VM', () => {
   it('are sent again when its memory has been transferred, without those of other VMs', async () => {
     const [source, target] = duplexPair()
     const memory = new PassThrough()
     let open = [to(22)]
     const context = { security: { isTracked: () => true, connectionsOf: async () => open } } as unknown as VmContext
-    const received = receiveConnections(VM, target)
+    const received = lastReceived(target)
     sendConnections(context, VM, source, memory)
     await expect.poll(received).toEqual([to(22)])
     open = [to(443), to(80, newId())]
     memory.end()
     await expect.poll(received).toEqual([to(443)])
+    memory.destroy()
   })
 
   it.each(['', 'no JSON\nand more\n'])('let the session end after %j', async text => {
     const [source, target] = duplexPair()
-    const received = receiveConnections(VM, target)
+    const received = lastReceived(target)
     source.end(text)
     await once(target, 'end')
     expect(received()).toEqual([])

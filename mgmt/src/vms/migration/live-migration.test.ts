@@ -126,7 +126,7 @@ test.each([true, false])('the VM takes requests as soon as the task has ended; l
   expect((await b.ended(b.service.power(id, 'stop', BY))).error).toBeNull()
 })
 
-test('the guest is resumed once, although the source host asks for it while the target host takes the VM over', async () => {
+test('below level 3, the guest is resumed once, although the source host asks for it while the target host takes the VM over', async () => {
   const actions: string[] = []
   const wrapDriver = (driver: VmDriver): VmDriver => ({
     ...driver,
@@ -139,6 +139,7 @@ test('the guest is resumed once, although the source host asks for it while the 
   const hosts = await twoHosts('old', deathAt(), { b: { wrapDriver } })
   await using a = hosts.a
   await using b = hosts.b
+  vi.spyOn(a.core.level, 'current').mockReturnValue(2)
   const { error } = await a.ended(a.service.migration.migrate(await running(hosts), { live: true }, BY))
   expect([error, actions]).toEqual([null, ['resume']])
 })

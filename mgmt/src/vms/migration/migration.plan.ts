@@ -12,13 +12,20 @@ export interface HostState extends ScheduleHandover {
 
 /**
  * The record of a migration. `hostId` owns the VM, and carries out the next step, also after a crash:
- * - `sending`: a live migration is under way. Only the hypervisor of the source host knows which copy may run.
- * - `resuming`: the target host owns the VM, and resumes its paused copy.
+ * - `sending`: a live migration is under way. The hypervisor of the source host knows which copy may run, or with
+ *   `targetResumes`, that of the target host.
+ * - `resuming`: the target host owns the VM, and resumes its copy if that is paused.
  * - `defining`: no hypervisor has the VM. Before the handover this names the source host, which would define it again.
  * - `starting`: it is defined, and has to be started.
  */
 export type Migration = { hostId: string; sourceName: string } & (
-  | { phase: 'sending'; hostState: HostState; targetId: string; copies: Record<string, SentVolume> }
+  | {
+      phase: 'sending'
+      hostState: HostState
+      targetId: string
+      copies: Record<string, SentVolume>
+      targetResumes?: true
+    }
   | { phase: 'resuming'; hostState: HostState }
   /** `afterFailure`: the source host has failed, and may still hold locks on the disks. */
   | { phase: 'defining'; hostState: HostState; start: boolean; afterFailure: boolean }

@@ -9,11 +9,20 @@ import { afterAdoption, type Migration } from './migration.plan.ts'
 import { migrationStore, ownerOf } from './migration.store.ts'
 import type { SnapshotStates } from './snapshot-states.ts'
 import type { LiveSource } from './source.live.ts'
+import { STOPPED } from './source.resolve.ts'
 import type { LiveTarget } from './target.live.ts'
 import type { Target } from './target.ts'
 
 const RETRY_MS = 500
 const MAX_RETRY_MS = 10_000
+/** A task that needs the VM waits this long for the target host of its interrupted migration. */
+const TARGET_MS = 120_000
+
+const RESOLUTIONS = {
+  stayed: 'The VM stayed on this host',
+  stopped: STOPPED,
+  migrated: 'The VM is now on the target host',
+}
 
 /**
  * Drives each migration whose record names this host from its phase to its end. A handover from another host and a
@@ -55,7 +64,8 @@ export function createRecovery(
     if (migration === undefined || vm === undefined || !core.owns(migration) || !core.owns(vm)) return
     if (migration.phase === 'starting') return
     if (migration.phase === 'sending') {
-      if ((await liveSource.resolve(vmId, { signal: workers.signal, log() {} })) === 'stayed') return
+      const task = { signal: workers.signal, log() {} }
+      if ((await liveSource.resolve(vmId, task, TARGET_MS)) !== 'migrated') return
     } else {
       if (await target.adopt(vm, migration)) return
       const owner = await ownerOf(core.store, 'vms', vmId)
@@ -69,7 +79,7 @@ export function createRecovery(
   const complete = async (vmId: string, migration: Migration, task: TaskContext) => {
     if (migration.phase === 'sending') {
       const outcome = await liveSource.resolve(vmId, task)
-      task.log(outcome === 'stayed' ? 'The VM stayed on this host' : 'The VM is now running on the target host')
+      task.log(RESOLUTIONS[outcome])
       if (outcome === 'migrated') await removeTraces(vmId)
       return
     }

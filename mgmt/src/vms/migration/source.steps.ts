@@ -87,7 +87,8 @@ function executors(context: Context, parts: SourceTools, { vm, target, task, ban
     },
 
     async transferDisk({ volumeId, poolId, isMirror, asLayers }) {
-      // The target host may still have files of an earlier migration.
+      // The target host may still have files of an earlier migration, even of one that a crash has just interrupted.
+      if ((await tools.storage.moves.status(volumeId)).phase === 'sending') await parts.disks.abortTransfer(volumeId)
       if ((await tools.storage.moves.status(volumeId)).phase === 'cleanup')
         await parts.live.tryRequest(id, target.id, 'cleanup')
       await parts.disks.release(volumeId)
@@ -113,7 +114,7 @@ function executors(context: Context, parts: SourceTools, { vm, target, task, ban
       const migration = { phase: 'sending', hostId, sourceName, hostState, targetId: target.id, copies } as const
       // The handover makes the old files garbage, but `finish` still has to read their changed blocks.
       using _oldFiles = tools.storage.moves.keepOldFiles(Object.keys(copies))
-      await parts.live.send(vm, migration, task, bandwidth.pace, tracking.begin)
+      await parts.live.send(vm, migration, task, bandwidth, tracking.begin)
       task.log(`The VM is now running on ${target.name}`)
       await driver.undefine(id)
       await tracking.finish()

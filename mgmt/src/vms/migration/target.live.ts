@@ -3,25 +3,32 @@ import type { PeerStream } from '../../cluster/cluster.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { imagesOf } from '../context/vm.media.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
-import { isChannel, isRequest, type PeerRequest, parsePath, type TargetMedia } from './compatibility.ts'
+import type { MoveChannel } from '../vm.driver.ts'
+import type { StoredVm } from '../vm.store.ts'
+import { isChannel, isRequest, type PeerRequest, type PeerResult, parsePath } from './compatibility.ts'
 import { receiveConnections } from './connections.ts'
 import { trackReceived } from './disks/tracking.ts'
 import { reply, replyError } from './link.ts'
 import { incomingStore, migrationStore, ownerOf } from './migration.store.ts'
+import { outcomeOf } from './switchover.rules.ts'
+
+/** For the hypervisor to complete or discard a copy. After that, the source host asks again. */
+const SETTLING = { everyMs: 100, forMs: 10_000 }
 
 type Context = VmBasics & Pick<VmContext, 'whyNoVms' | 'awaitNetworks' | 'security'>
 
-/** Receives live migrations. The copy of a VM stays paused until the source host has nothing of it any more. */
+/** Receives live migrations. The source host decides whether a copy runs at once, or on its request. */
 export interface LiveTarget {
   /** Serves a connection of a source host. */
   serve(stream: Duplex, from: PeerStream): void
   /** Discards the copy of a VM that stayed on its source host, unless that is undecided. */
   review(vmId: string): void
-  /** Resumes the copy, unless the source host has just had that done: libvirt refuses a second time. */
+  /** Resumes the copy, unless it is running already: libvirt refuses a second time. */
   resume(vmId: string): Promise<void>
   /** The migration is over, and this host owns the VM. */
   adopted(vmId: string): Promise<void>
@@ -32,8 +39,10 @@ export interface LiveTarget {
 interface Session {
   readonly from: string
   readonly streams: Set<Duplex>
-  readonly ending: AbortController
-  readonly connections: ReturnType<typeof receiveConnections>
+  readonly signal: AbortSignal
+  /** Resolves when packets reach the copy, which has to exist by the first call. */
+  networks(): Promise<void>
+  end(): void
 }
 
 const illegal = (message: string) => new ApiError('illegal_state', message)
@@ -63,7 +72,7 @@ export function createLiveTarget(context: Context): LiveTarget {
   const drop = async (vmId: string): Promise<undefined> => {
     if ((await incoming.sourceOf(vmId)) === undefined) return
     if (await isOurs(vmId)) throw illegal('This VM has already been migrated to the target host.')
-    if (!isOff(await driver.get(vmId))) await driver.act(vmId, 'stop')
+    await driver.stopCopy(vmId)
     await driver.undefine(vmId)
     tools.invalidateDefinition(vmId)
     await forget(vmId)
@@ -89,6 +98,37 @@ export function createLiveTarget(context: Context): LiveTarget {
   const title = 'Discarding the copies of failed migrations'
   const review = core.workers.addKeyed('migration-copies', { title, mayHang: true, run: discardIfAbandoned }).wake
 
+  const canRelay = driver.relayChannel !== undefined
+
+  const beginSession = (vm: StoredVm, stream: Duplex): Session => {
+    if (stream.destroyed) throw illegal('The source host has cancelled the migration.')
+    const ending = new AbortController()
+    let networks: Promise<void> | undefined
+    const session: Session = {
+      from: vm.hostId,
+      streams: new Set([stream]),
+      signal: ending.signal,
+      networks() {
+        networks ??= context.awaitNetworks(vm.id)
+        return networks
+      },
+      end() {
+        if (ending.signal.aborted) return
+        sessions.delete(vm.id)
+        ending.abort()
+        for (const each of session.streams) each.destroy()
+        review(vm.id)
+      },
+    }
+    sessions.set(vm.id, session)
+    stream.once('close', session.end)
+    receiveConnections(vm, stream, async connections => {
+      await session.networks()
+      await context.security.adopt(connections)
+    })
+    return session
+  }
+
   const receive = async (vmId: string, from: string, stream: Duplex) => {
     const record = records.find(vmId)
     if (record?.hostId !== from) throw illegal('This VM belongs to another host.')
@@ -99,38 +139,22 @@ export function createLiveTarget(context: Context): LiveTarget {
       throw new ApiError('locked', 'An earlier migration of this VM has not finished yet. Try again in a moment.')
     await drop(vmId)
     if ((await driver.get(vmId)) !== undefined) throw illegal('The target host already has a VM with this id.')
-    const connections = receiveConnections(record, stream)
-    const session = { from, streams: new Set([stream]), ending: new AbortController(), connections }
-    sessions.set(vmId, session)
-    stream.once('close', () => {
-      sessions.delete(vmId)
-      session.ending.abort()
-      for (const each of session.streams) each.destroy()
-      review(vmId)
-    })
+    const session = beginSession(record, stream)
     await incoming.put(vmId, from)
     const volumeIds = remainingDisks(record.config).map(disk => disk.volumeId)
-    for (const volumeId of volumeIds) await tools.storage.layers.connect(volumeId, session.ending.signal)
+    for (const volumeId of volumeIds) await tools.storage.layers.connect(volumeId, session.signal)
     const spec = await tools.specOf(record)
     const name = await driver.expectVm(spec)
     if (stream.destroyed) throw illegal('The source host has cancelled the migration.')
-    watchSpace(volumeIds, session.ending.signal).catch(error => {
+    watchSpace(volumeIds, session.signal).catch(error => {
       if (stream.destroyed) return
       replyError(stream, error)
       for (const each of session.streams) if (each !== stream) each.destroy()
     })
-    return { cdromPath: spec.cdromPath, driversPath: spec.driversPath ?? null, name }
+    return { canRelay, media: { cdromPath: spec.cdromPath, driversPath: spec.driversPath ?? null, name } }
   }
 
-  /** On the request of the source host, or when this host sees the handover: either can come first. */
-  const resumeGuest = async (vmId: string) => {
-    const connections = sessions.get(vmId)?.connections
-    await context.awaitNetworks(vmId)
-    await context.security.adopt(connections?.() ?? [])
-    await driver.act(vmId, 'resume')
-  }
-
-  type Request = (vmId: string, from: string, stream: Duplex) => Promise<TargetMedia | undefined>
+  type Request = (vmId: string, from: string, stream: Duplex) => Promise<PeerResult | undefined>
   const requests: Record<PeerRequest, Request> = {
     receive,
     async images(vmId, from, stream) {
@@ -144,9 +168,22 @@ export function createLiveTarget(context: Context): LiveTarget {
     async resume(vmId) {
       const vm = await driver.get(vmId)
       if (isOff(vm)) throw illegal('The VM is not on the target host.')
-      if (vm?.power === 'paused') await resumeGuest(vmId)
+      if (vm?.power === 'paused') await driver.act(vmId, 'resume')
     },
-    drop,
+    async drop(vmId) {
+      // A delayed request may belong to an earlier attempt.
+      if ((await driver.get(vmId))?.power === 'running') throw illegal('The VM is running on the target host.')
+      await drop(vmId)
+    },
+    async outcome(vmId, from) {
+      // The source host has missed a failover.
+      if ((await ownerOf(core.store, 'vms', vmId))?.hostId !== from) return { outcome: 'arrived' }
+      sessions.get(vmId)?.end()
+      const hasRebooted = (await incoming.sourceOf(vmId)) !== undefined && !(await driver.isExpecting(vmId))
+      return {
+        outcome: await pollUntil(async () => outcomeOf(await driver.copyState(vmId), { hasRebooted }), SETTLING),
+      }
+    },
     track: (...what) => trackReceived(context, ...what),
     async cleanup() {
       if (context.observer.known) await tools.storage.collectGarbage()
@@ -166,14 +203,28 @@ export function createLiveTarget(context: Context): LiveTarget {
     return await inTurn(vmId, async () => (isForCopy && (await incoming.sourceOf(vmId)) !== from ? undefined : run()))
   }
 
+  const serveChannel = async (
+    vmId: string,
+    session: Session,
+    stream: Duplex,
+    channel: MoveChannel,
+    isRelayed: boolean,
+  ) => {
+    // The guest must not arrive before its packets do.
+    if (channel === 'memory') await session.networks()
+    if (!isRelayed) joinStreams(stream, await driver.openChannel(vmId, channel, session.signal))
+    else if (channel === 'control' || driver.relayChannel === undefined) stream.destroy()
+    else await driver.relayChannel(vmId, channel, stream)
+  }
+
   return {
     review,
     serve(stream, { hostId, path }) {
-      const { vmId, what } = parsePath(path)
+      const { vmId, what, isRelayed } = parsePath(path)
       if (isRequest(what)) {
         serveRequest(what, vmId, hostId, stream).then(
-          media => {
-            reply(stream, media)
+          result => {
+            reply(stream, result)
             if (what !== 'receive') stream.end()
           },
           error => {
@@ -189,14 +240,14 @@ export function createLiveTarget(context: Context): LiveTarget {
       if (session?.from !== hostId || !isChannel(what)) return void stream.destroy()
       session.streams.add(stream)
       stream.once('close', () => session.streams.delete(stream))
-      driver.openChannel(vmId, what, session.ending.signal).then(
-        channel => joinStreams(stream, channel),
-        () => stream.destroy(),
-      )
+      serveChannel(vmId, session, stream, what, isRelayed).catch(error => {
+        core.log.warn({ err: error, vm: vmId, channel: what }, 'a connection of a migration has failed')
+        stream.destroy()
+      })
     },
     resume: vmId =>
       inTurn(vmId, async () => {
-        if ((await driver.get(vmId))?.power === 'paused') await resumeGuest(vmId)
+        if ((await driver.copyState(vmId)) === 'paused') await driver.act(vmId, 'resume')
       }),
     adopted: vmId =>
       inTurn(vmId, async () => {

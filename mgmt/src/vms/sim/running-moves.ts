@@ -3,7 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readLine } from '../../core/lib/read-line.ts'
 import { type Hardware, hardwareOf } from '../domain-xml/spec.ts'
 import type { Size } from '../resource-pools/held-size.rules.ts'
-import type { MoveChannel, RunningMoves, VmSpec } from '../vm.driver.ts'
+import type { CopyState, Destination, MoveChannel, ObservedVm, RunningMoves, SendTask, VmSpec } from '../vm.driver.ts'
 
 /** The state that a live migration transfers for a simulated VM. */
 export interface MigratedState {
@@ -21,7 +21,8 @@ interface Machines {
   fail(id: string): void
   /** Throws when the VM is off. */
   running(id: string): MigratedState
-  has(id: string): boolean
+  power(id: string): ObservedVm['power'] | undefined
+  stop(id: string): void
   /** Its own name, or another one if that is taken. */
   freeName(spec: VmSpec): string
   pause(id: string): void
@@ -31,6 +32,8 @@ interface Machines {
   arrive(vm: MigratedState): void
   copyFile(from: string, to: string): Promise<void>
 }
+
+type TravellingVm = MigratedState & Pick<Destination, 'targetResumes'>
 
 /** The content of a simulated disk is in a file, which both hypervisors can read. */
 interface TravellingDisk {
@@ -52,10 +55,15 @@ export function simRunningMoves(machines: Machines): RunningMoves {
   /** With the files of this host. */
   const expected = new Map<string, VmSpec>()
 
+  const stateOf = (id: string): CopyState => {
+    const power = machines.power(id) ?? 'absent'
+    return power === 'absent' || power === 'running' || power === 'paused' ? power : 'off'
+  }
+
   const receive = async (id: string, stream: Duplex) => {
-    const { live, boot, startedAt, spec: sent }: MigratedState = JSON.parse(await readLine(stream))
+    const { live, boot, startedAt, spec: sent, targetResumes }: TravellingVm = JSON.parse(await readLine(stream))
     const spec = expected.get(id)
-    if (spec === undefined || machines.has(id)) throw new Error(`the simulated VM ${id} is not expected`)
+    if (spec === undefined || stateOf(id) !== 'absent') throw new Error(`the simulated VM ${id} is not expected`)
     const { name } = sent
     if (machines.freeName({ ...spec, name }) !== name) throw new Error(`domain '${name}' already exists`)
     const { disks, cdromPath } = hardwareOf(spec)
@@ -65,6 +73,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
       boot,
       startedAt,
     })
+    if (targetResumes) machines.resume(id)
     stream.write(`${ARRIVED}\n`)
   }
 
@@ -87,9 +96,10 @@ export function simRunningMoves(machines: Machines): RunningMoves {
 
   const send = async (
     id: string,
-    { connect, pace, copies, name }: Parameters<RunningMoves['sendVm']>[1],
-    { signal, progress }: Parameters<RunningMoves['sendVm']>[2],
+    { connect, bandwidth, copies, name, targetResumes }: Destination,
+    { signal, progress }: SendTask,
   ) => {
+    let mayRunThere = false
     const totalBytes = machines.running(id).spec.config.memoryMiB * MIB
     const aborted = new Promise<never>((_, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason), { once: true })
@@ -102,11 +112,11 @@ export function simRunningMoves(machines: Machines): RunningMoves {
     try {
       for (let step = 1; step <= STEPS; step++) {
         await machines.wait()
-        await Promise.race([pace(totalBytes / STEPS), aborted])
+        await Promise.race([bandwidth.pace(totalBytes / STEPS), aborted])
         signal.throwIfAborted()
         machines.fail(id)
         if (stream.destroyed) throw broken()
-        progress((totalBytes * step) / STEPS, totalBytes)
+        progress((totalBytes * step) / STEPS, totalBytes, 'bytes')
         if (step === STEPS / 2) await machines.midway?.(signal)
       }
       const vm = machines.running(id)
@@ -119,7 +129,8 @@ export function simRunningMoves(machines: Machines): RunningMoves {
           throw broken(cause)
         })
       }
-      const travelling: MigratedState = { ...vm, spec: { ...vm.spec, name: name ?? vm.spec.name } }
+      const travelling: TravellingVm = { ...vm, targetResumes, spec: { ...vm.spec, name: name ?? vm.spec.name } }
+      mayRunThere = targetResumes === true
       stream.write(`${JSON.stringify(travelling)}\n`)
       const reply = await readLine(stream, signal).catch(cause => {
         throw broken(cause)
@@ -127,7 +138,7 @@ export function simRunningMoves(machines: Machines): RunningMoves {
       if (reply !== ARRIVED) throw broken()
       machines.remove(id)
     } catch (error) {
-      if (machines.has(id)) machines.resume(id)
+      if (stateOf(id) === 'paused' && !mayRunThere) machines.resume(id)
       throw error
     } finally {
       stream.destroy()
@@ -146,8 +157,14 @@ export function simRunningMoves(machines: Machines): RunningMoves {
       const current = sending.get(id)
       current?.end.abort(broken())
       await current?.over.catch(() => {})
-      return machines.has(id)
+      return stateOf(id)
     },
+    copyState: async id => stateOf(id),
+    resumeCopy: async id => machines.resume(id),
+    async stopCopy(id) {
+      if (stateOf(id) !== 'absent') machines.stop(id)
+    },
+    isExpecting: async id => expected.has(id),
 
     /** A simulated console has no clipboard. */
     reconnectClipboard: async () => false,

@@ -262,7 +262,8 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
         const { spec, startedAt, live, boot } = requireRunning(id)
         return { spec, startedAt, live, boot }
       },
-      has: id => vms.has(id),
+      power: id => vms.get(id)?.power,
+      stop: id => setPower(need(id), 'off'),
       freeName: spec => nameFor(spec, undefined),
       pause: id => setPower(requireRunning(id), 'paused'),
       resume: id => setPower(requireRunning(id), 'running'),

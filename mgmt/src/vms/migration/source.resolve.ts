@@ -1,0 +1,140 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { StreamPort } from '../../cluster/cluster.port.ts'
+import { memberRecord } from '../../cluster/membership/member.kind.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { retry } from '../../core/lib/retry.ts'
+import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
+import type { VmBasics } from '../vm.context.ts'
+import { ask } from './link.ts'
+import type { InPhase } from './migration.plan.ts'
+import { migrationStore, ownerOf, type Recorded } from './migration.store.ts'
+import type { Outcome } from './switchover.rules.ts'
+
+const RETRY_MS = 1_000
+
+const UNDECIDED =
+  'The target host is not responding, and the VM may be running there. It cannot run on the source host until the target responds, or is removed from the cluster.'
+export const STOPPED =
+  'The target host lost the VM while taking it over, so its memory is no longer valid. The VM was stopped: start it again.'
+
+type Task = Pick<TaskContext, 'signal' | 'log'>
+type Resolution = 'stayed' | 'stopped' | 'migrated'
+
+/**
+ * Ends the phase `sending`: finds out which host has the VM, records that, and has the guest run there. Cancelling the
+ * task has no effect on it. Throws `unavailable` when only the target host can tell, and does not within `forMs`.
+ */
+export type Resolve = (vmId: string, task: Task, forMs?: number) => Promise<Resolution>
+
+const isStopping = ({ aborted, reason }: AbortSignal) => aborted && reason !== CANCELLED
+
+export function createResolve(
+  { core, driver, records }: VmBasics,
+  peers: Pick<StreamPort, 'openStream'>,
+  snapshotsOf: (vmId: string) => StoredSnapshot[],
+): Resolve {
+  const migrations = migrationStore(core)
+
+  /** The guest waits neither for the commit nor for quorum. */
+  const commit = async (vmId: string, { targetId, targetResumes }: InPhase<'sending'>, { signal, log }: Task) => {
+    let isResumed = targetResumes === true
+    const resume = async () => {
+      isResumed ||= await ask(peers, targetId, vmId, 'resume').then(
+        () => true,
+        error => {
+          core.log.warn({ err: error, vm: vmId }, 'a migrated VM is not resumed yet')
+          return false
+        },
+      )
+    }
+    const handOver = async () => {
+      const migration = await migrations.get(vmId)
+      const vm = records.find(vmId)
+      // The last commit has succeeded, whatever the response was.
+      if (migration?.phase !== 'sending' || vm === undefined || !core.owns(migration)) return
+      // Not one after the other: an earlier version waits for its overlay ports, which it only binds as the owner.
+      const resuming = resume()
+      try {
+        const { sourceName, hostState, revision, copies } = migration
+        const next = { phase: 'resuming', hostId: targetId, sourceName, hostState } as const
+        await migrations.handOver({ vm, snapshots: snapshotsOf(vmId), next, revision, copies })
+      } catch (error) {
+        core.log.warn({ err: error, vm: vm.name }, 'the handover of a migrated VM is not recorded yet')
+        log('The cluster cannot record the new host yet')
+        throw error
+      } finally {
+        await resuming
+      }
+    }
+    await retry(handOver, { everyMs: RETRY_MS, when: () => !isStopping(signal) })
+    return 'migrated' as const
+  }
+
+  /** A failure must not keep the migration open, which locks the VM. */
+  const reconnectClipboard = async (vmId: string, { log }: Task) => {
+    try {
+      if (await driver.reconnectClipboard(vmId))
+        log('To use the shared clipboard again, log out of the guest and back in')
+    } catch (error) {
+      core.log.warn({ err: error, vm: vmId }, 'the clipboard cannot be reconnected')
+      log('The shared clipboard is unavailable until the VM is migrated, or shut down and started')
+    }
+  }
+
+  const keep = async (vmId: string, migration: Recorded<InPhase<'sending'>>, task: Task) => {
+    // The copy on the target host may keep the disks locked.
+    await ask(peers, migration.targetId, vmId, 'drop').catch(() => {})
+    const domain = await driver.get(vmId)
+    if (domain?.power === 'paused') await driver.resumeCopy(vmId)
+    if (domain?.live?.options.clipboard) await reconnectClipboard(vmId, task)
+    await migrations.adopted(vmId, migration)
+  }
+
+  /** Undefined while the target host does not tell. */
+  const outcomeOn = async (targetId: string, vmId: string): Promise<Outcome | undefined> => {
+    try {
+      return (await ask(peers, targetId, vmId, 'outcome')).outcome
+    } catch {
+      return (await openRecords(core.store, memberRecord).get(targetId)) === undefined ? 'lost' : undefined
+    }
+  }
+
+  /** Undefined when it has to be repeated. */
+  const attempt = async (vmId: string, task: Task): Promise<Resolution | undefined> => {
+    const migration = await migrations.get(vmId)
+    if (migration?.phase !== 'sending' || !core.owns(migration)) {
+      const owner = await ownerOf(core.store, 'vms', vmId)
+      return owner !== undefined && core.owns(owner) ? 'stayed' : 'migrated'
+    }
+    const state = await driver.endSending(vmId)
+    if (state === 'absent') return await commit(vmId, migration, task)
+    // The hypervisor only resumes a guest that has never run on the target host.
+    const mayRunThere = migration.targetResumes && state !== 'running'
+    const outcome = mayRunThere ? await outcomeOn(migration.targetId, vmId) : 'discarded'
+    if (outcome === undefined) return void task.log(UNDECIDED)
+    if (outcome !== 'discarded') await driver.stopCopy(vmId)
+    if (outcome === 'arrived') {
+      await driver.undefine(vmId)
+      return await commit(vmId, migration, task)
+    }
+    await keep(vmId, migration, task)
+    return outcome === 'lost' ? 'stopped' : 'stayed'
+  }
+
+  return async (vmId, { signal, log }, forMs = Infinity) => {
+    const logged = new Set<string>()
+    const logOnce = (message: string) => {
+      if (!logged.has(message)) log(message)
+      logged.add(message)
+    }
+    const deadline = performance.now() + forMs
+    for (;;) {
+      const resolution = await attempt(vmId, { signal, log: logOnce })
+      if (resolution !== undefined) return resolution
+      if (isStopping(signal) || performance.now() > deadline) throw new ApiError('unavailable', UNDECIDED)
+      await delay(RETRY_MS, undefined, { signal: core.workers.signal })
+    }
+  }
+}
