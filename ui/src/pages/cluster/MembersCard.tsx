@@ -84,7 +84,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
             </span>,
             member.version,
             member.voter ? 'Yes' : 'No',
-            <span key="failure" className={cx('block whitespace-normal', isDegraded ? 'max-w-72' : 'max-w-100')}>
+            <span key="failure" className={cx('block whitespace-normal', isDegraded ? 'max-w-44' : 'max-w-64')}>
               {failureOf(member, cluster, runningOn(member.id), protection?.hosts)}
             </span>,
             <span key="actions" className="flex justify-end gap-1">

@@ -119,10 +119,10 @@ export const ZONE_SCENARIOS: Record<string, Scenario> = {
   'a coordinator on the side without storage does not hold up a failover': {
     hosts: 5,
     hasZones: true,
-    async run({ host, computers: [first = host, , neighbour], setZonesSplit, until, allWork }) {
+    async run({ host, computers: [first = host], zoneOf, setZonesSplit, until, allWork }) {
       setZonesSplit(true)
       first.setPoolFault(POOL_ID, 'fails')
-      neighbour?.powerOff()
+      zoneOf(first).at(-1)?.powerOff()
       await until('all VMs work', allWork, 60_000)
     },
   },

@@ -1,7 +1,9 @@
-import { currentRules } from '../../../cluster/affinity/affinity.store.ts'
+import { affinityRuleKind } from '../../../cluster/affinity/affinity.kind.ts'
+import { withZones } from '../../../cluster/affinity/affinity.rules.ts'
 import { HOST_PROBLEMS } from '../../../cluster/placement/placement.rules.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { MemberPort } from '../../../core/api/peers.ts'
+import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { parseStored } from '../../../core/lib/parse-stored.ts'
 import { retry } from '../../../core/lib/retry.ts'
 import { askPeer, runOnPeer } from '../../../core/tasks/run-on-peer.ts'
@@ -36,7 +38,13 @@ export function createReturns(
     if (all.length === 0) return []
     const vms = inStartOrder(records.complete())
     const located = vms.map(({ id, name, hostId, config: { tags } }) => ({ id, name, hostId, tags }))
-    const reasons = whyNotReturn(hostId, all, located, await currentRules(core.store))
+    const zones = new Map<string, string>()
+    for (const id of [hostId, ...located.map(vm => vm.hostId)]) {
+      const zone = core.roles.zoneOf(id)
+      if (zone !== undefined) zones.set(id, zone)
+    }
+    const rules = (await readKind(core.store, affinityRuleKind).list()).map(rule => withZones(rule, zones))
+    const reasons = whyNotReturn(hostId, all, located, rules)
     const byVm = new Map(all.map(origin => [origin.vmId, origin]))
     return vms.flatMap(vm => {
       const origin = byVm.get(vm.id)
