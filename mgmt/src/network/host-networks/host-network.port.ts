@@ -8,6 +8,8 @@ export interface HostNetworkPort {
   lacksManagement(hostId: string): boolean
   /** The addresses of all hosts in all host networks. */
   addresses(): string[]
+  /** The subnets of all host networks, and the destinations of their routes. */
+  destinations(): string[]
 }
 
 /** Uplinks, for bridged networks. */

@@ -10,7 +10,7 @@ import { allHosts, type OwnHosts } from './all-hosts.ts'
 import { diagnose } from './diagnosis.rules.ts'
 import type { HostNetworkDriver } from './host-network.driver.ts'
 import type { HostNetworkPort, UplinkPort } from './host-network.port.ts'
-import { changeTitle, named, ofHosts, pathsBetween, routedSubnetsOf } from './host-network.rules.ts'
+import { changeTitle, destinationsOf, named, ofHosts, pathsBetween, routedSubnetsOf } from './host-network.rules.ts'
 import type { HostNetworkConfig, HostNetworkOverview, HostNetworkTest } from './host-network.schema.ts'
 import { hostNetworkStore } from './host-network.store.ts'
 import { type LocalHosts, localHosts } from './local-hosts.ts'
@@ -148,6 +148,7 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
 
     pathsTo: (hostId, purpose) => pathsBetween(local.inEffect(), core.hostId, hostId, purpose),
     lacksManagement: hostId => brokenPaths(local.paths()).some(path => path.hostId === hostId && path.network === null),
+    destinations: () => local.inEffect().networks.flatMap(destinationsOf),
     addresses: () => inEffect().networks.flatMap(network => network.hosts.map(({ address }) => address)),
 
     async requireUplink(name) {

@@ -27,6 +27,8 @@ export interface Scene {
   readonly routers: readonly PlannedRouter[]
   /** Addresses of the hosts and of their storage servers, which guests behind a host do not reach. */
   readonly infrastructure: { readonly members: readonly string[]; readonly storage: readonly string[] }
+  /** The subnets that hosts reach through host networks, and do not forward to. */
+  readonly hostSubnets: readonly string[]
   /** Whether the tunnel between two hosts is known to be down. */
   isCutOff(hostId: string, otherId: string): boolean
 }

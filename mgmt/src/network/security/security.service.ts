@@ -2,6 +2,7 @@ import { notFound } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { HostStatePort } from '../../host/overview/host.port.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
+import type { HostNetworkPort } from '../host-networks/host-network.port.ts'
 import type { NetworkService } from '../network.service.ts'
 import { networkRecords } from '../network.store.ts'
 import { overlayStore } from '../overlay/overlay.store.ts'
@@ -40,7 +41,12 @@ export function createSecurityService(
   core: Core,
   driver: FilterDriver,
   networks: Pick<NetworkService, 'ovn' | 'view' | 'list' | 'infrastructure'>,
-  ports: { readonly guests: Pick<GuestPort, 'running'>; readonly routing: RoutingPort; readonly hosts: HostStatePort },
+  ports: {
+    readonly guests: Pick<GuestPort, 'running'>
+    readonly routing: RoutingPort
+    readonly hosts: HostStatePort
+    readonly hostNetworks: Pick<HostNetworkPort, 'destinations'>
+  },
 ): SecurityService {
   const [policies, vms, records] = [policyStore(core.store), overlayStore(core.store), networkRecords(core)]
 
@@ -125,6 +131,7 @@ export function createSecurityService(
         routers: await ports.routing.plan(),
         // A standalone host is not a member.
         infrastructure: { members: [...members, ...ports.hosts.get(core.hostId).host.state.addresses], storage },
+        hostSubnets: ports.hostNetworks.destinations(),
         isCutOff: ports.routing.isCutOff,
       }
       return trace({ ...scene, adapters: await withState(scene.adapters, tracedAdapters(scene, query)) }, query)

@@ -74,7 +74,12 @@ function layer2Hop({ adapters }: Scene, from: End, to: End): Hop | undefined {
 }
 
 /** Why the host does not let a connection out of a private network. */
-function hostRefusal({ infrastructure, networks }: Scene, from: End, { address = '' }: End, { port }: Packet) {
+function hostRefusal(
+  { infrastructure, hostSubnets, networks }: Scene,
+  from: End,
+  { address = '' }: End,
+  { port }: Packet,
+) {
   const refused = (what: string) => hop('blocked', `VMs in ${from.network?.name} cannot reach ${what}.`)
   if (from.isForwarded)
     return hop('blocked', `Without an uplink, ${from.address} only reaches the networks of its router.`)
@@ -83,6 +88,8 @@ function hostRefusal({ infrastructure, networks }: Scene, from: End, { address =
   if (networks.some(each => isInNetwork(address, each))) return refused('other private networks')
   if (isInCidr(address, LINK_LOCAL4)) return refused('link-local addresses')
   if (infrastructure.members.includes(address)) return refused('the hosts')
+  if (hostSubnets.some(subnet => isInCidr(address, subnet)))
+    return refused('host networks, or the subnets behind their routes')
   if (infrastructure.storage.includes(address) && port !== DNS_PORT) return refused('storage servers')
   return STORAGE_PORTS.includes(port ?? 0) ? refused('storage ports') : undefined
 }
