@@ -31,6 +31,7 @@ export function startPeer(name: string, address: string) {
     name,
     address,
     ip,
+    namespace,
 
     async call<K extends keyof Commands>(
       command: K,

@@ -5,14 +5,13 @@ import { BRAVO, BUSY_MS } from '../../system/three-hosts.ts'
 import type { ContainerHosts } from '../lab/container-hosts.ts'
 import type { Reply, Service } from './peer.child.ts'
 import { ADDRESSES, INTERNAL, type PeerName, type TrafficSite } from './site.ts'
+import { tcp, udp } from './verdicts.ts'
 
 /** Enough that a load balancer gives some to each of two backends. */
 const FLOWS = 20
 const NOTHING = { floatingIps: [], portForwards: [], loadBalancers: [] }
 const BOTH = ['app-1', 'app-2']
 
-const udp = (address: string, port = 80): Service => ({ protocol: 'udp', address, port })
-const tcp = (address: string, port = 80): Service => ({ protocol: 'tcp', address, port })
 const namesIn = (replies: readonly Reply[]) => [...new Set(replies.map(reply => reply?.name ?? 'nobody'))].sort()
 const expectResponders = (flows: () => Promise<Reply[]>, ...names: string[]) =>
   eventually(async () => namesIn(await flows())).toEqual(names)
