@@ -5,7 +5,6 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import { networkRecords } from '../../network/network.store.ts'
 import { candidateOf, canFilter, groupsOf, trunkRefusal } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
 import { imageKind, volumeKind } from '../../storage/storage.kind.ts'
@@ -55,12 +54,9 @@ export function createTransferService(
       const { networkIds = [], configs = [] } = (await networkUsers(store)).find(each => each.vm.id === id) ?? {}
       for (const networkId of networkIds) {
         const network = await inventory.read(networkId)
-        if (
-          mandatory &&
-          network !== undefined &&
-          !canFilter((await networkRecords(core).require(networkId)).config.network)
-        )
-          throw refused(trunkRefusal(mandatory.name, network.name, `"${name}"`))
+        const physical = mandatory && (await readKind(store, networkKind).get(networkId))
+        if (mandatory && physical && !canFilter(physical.config.network))
+          throw refused(trunkRefusal(mandatory.name, physical.name, `"${name}"`))
         if (network !== undefined && !isAvailableIn(target, network))
           throw refused(
             `"${name}" or one of its snapshots uses the network "${network.name}". Share that with "${target.name}" first.`,

@@ -1,7 +1,6 @@
 import { access, readdir, readFile, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { z } from 'zod'
-import { withPrefixLength } from '../../core/lib/ipv4.ts'
 import { succeeds } from '../../core/lib/succeeds.ts'
 import { exec } from '../exec.ts'
 
@@ -82,12 +81,13 @@ export async function setKernelOption(family: 'ipv4' | 'ipv6', name: string, opt
 /** The IPv4 routes of the main table that have a gateway. Cheap, because it starts no process. */
 export async function gatewayRoutes(): Promise<{ destination: string; gateway: string; device: string }[]> {
   const addressOf = (littleEndian = '') => Buffer.from(littleEndian, 'hex').reverse().join('.')
+  const bitsIn = (mask = '') => Number.parseInt(mask, 16).toString(2).replaceAll('0', '').length
   const [_heading, ...lines] = (await readFile('/proc/net/route', 'utf8')).trim().split('\n')
   return lines
     .map(line => {
       const [device = '', first, gateway, _flags, _references, _uses, _metric, mask] = line.split('\t')
       return {
-        destination: withPrefixLength(`${addressOf(first)}/${addressOf(mask)}`),
+        destination: `${addressOf(first)}/${bitsIn(mask)}`,
         gateway: addressOf(gateway),
         device,
       }

@@ -114,7 +114,7 @@ export function NetworkForm({ draft, onChange, errors, fixedType }: Props) {
             </Notice>
           )}
           {draft.type === 'overlay' && (
-            <Field label="Gateway" error={errors.gateway} hint="For guests that are configured with another one.">
+            <Field label="Gateway" error={errors.gateway} hint="Leave empty for the first address of the subnet.">
               <Input mono placeholder={filled?.gateway} {...text('gateway')} />
             </Field>
           )}

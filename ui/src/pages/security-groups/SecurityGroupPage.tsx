@@ -114,7 +114,7 @@ function MandatoryNotice({ scope, projectIds }: NonNullable<SecurityGroup['confi
   const projects = scope === 'only' ? names || 'no project yet' : `all projects${names && ` except ${names}`}`
   return (
     <Notice tone="info" title={`Mandatory for ${projects}`}>
-      Its rules come first. The other groups of a VM decide what they do not match; without any, that passes.
+      Its rules come first. If none matches, the VM's other groups decide. Without any, the connection is allowed.
     </Notice>
   )
 }
