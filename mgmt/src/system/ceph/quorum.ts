@@ -62,5 +62,5 @@ const LocalStatus = z.object({ state: z.string(), monmap: MonitorMap })
 export async function monitorsWithoutQuorum(name: string): Promise<string[] | undefined> {
   const { stdout } = await exec('ceph', ['--admin-daemon', `/run/ceph/ceph-mon.${name}.asok`, 'mon_status'])
   const { state, monmap } = LocalStatus.parse(JSON.parse(stdout))
-  return state === 'probing' ? monmap.mons.map(each => each.name) : undefined
+  return ['probing', 'electing'].includes(state) ? monmap.mons.map(each => each.name) : undefined
 }

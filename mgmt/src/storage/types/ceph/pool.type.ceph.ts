@@ -1,6 +1,8 @@
+import { inspectDisks } from '../../../../../installer/execute/serving.ts'
 import { ApiError, notFound } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
+import { type PoolOnDisks, requireBlank } from '../../../host/disks/disk.rules.ts'
 import { monitorMap, osdsByMonitors } from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { readUsage } from '../../../system/ceph/df.ts'
@@ -15,7 +17,7 @@ import { cephClaims } from './ceph.claim.ts'
 import { asUser, cephClients, tryImages } from './ceph.clients.ts'
 import { createCluster, newAccess, removeCluster } from './ceph.cluster.ts'
 import { createReleases } from './ceph.devices.ts'
-import { blankDisks, disksToAdd, idOfDisk } from './ceph.disk-ids.ts'
+import { disksToAdd, idOfDisk } from './ceph.disk-ids.ts'
 import { localDisks, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
 import { cephFence } from './ceph.fence.ts'
 import { completeJoin, joinHost, leaveHost, monitorAddresses } from './ceph.hosts.ts'
@@ -41,6 +43,13 @@ const placeOf = ({ id }: Pick<PoolRef, 'id'>, { user = rules.USER, pool }: CephS
   user,
   pool: pool ?? rules.poolOf(id),
 })
+
+const hostDisks = async () => (await inspectDisks()).disks
+
+const blankDisks = async (ids: readonly string[], others: readonly PoolOnDisks[] = []) => {
+  const disks = await hostDisks()
+  return ids.map(id => requireBlank(disks, id, others).path)
+}
 
 /** Ceph storage, which every host of a cluster uses. Its software is a system extension. */
 export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
@@ -266,7 +275,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
           'illegal_state',
           'This is an external Ceph cluster. Add disks with the tools of that cluster.',
         )
-      const paths = await disksToAdd(pool, ids)
+      const paths = await disksToAdd(await hostDisks(), pool, ids)
       const access = await keys.get(pool.id)
       if (access?.own === undefined) throw new ApiError('unavailable', 'The keys of this pool are missing.')
       await extensions().activate('ceph')
@@ -305,7 +314,10 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       const copies = rules.copiesOf(source)
       const isHere = (await daemons.ownerHere()) === pool.id
       const stalled = isHere ? await stateWithoutQuorum(hostId, members, copies) : undefined
-      return stalled ?? (await asAdministrator(pool, at => clusterState(at, members, copies)))
+      if (stalled !== undefined) return stalled
+      return await asAdministrator(pool, at => clusterState(at, members, copies)).catch(error => {
+        throw explainAccess(error)
+      })
     },
 
     async raiseCopies(pool, source, copies) {
@@ -315,7 +327,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
 
     async removeDisk(pool, source, disk, task) {
       // Disks of other hosts may have the same names.
-      const id = pool.hostId === hostId ? await idOfDisk(pool, disk, source.disks ?? []) : undefined
+      const id = pool.hostId === hostId ? await idOfDisk(await hostDisks(), pool, disk, source.disks ?? []) : undefined
       await drain(pool, source, task, [disk])
       return { ...source, disks: source.disks?.filter(each => each !== id) }
     },
