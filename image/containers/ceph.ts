@@ -17,8 +17,17 @@ const FIRST_PARTITION = 2 ** 20
 const GROUPS = '/var/lib/lab-groups'
 
 const blockdevices = CEPH_DISKS.map(name => ({
-  ...{ name, kname: name, path: `/dev/${name}`, serial: name, type: 'disk', size: CEPH_DISK_BYTES },
-  ...{ rm: false, ro: false, rota: false, 'log-sec': 512, partn: null },
+  name,
+  kname: name,
+  path: `/dev/${name}`,
+  serial: name,
+  type: 'disk',
+  size: CEPH_DISK_BYTES,
+  rm: false,
+  ro: false,
+  rota: false,
+  'log-sec': 512,
+  partn: null,
 }))
 
 const FILES = {

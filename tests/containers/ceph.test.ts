@@ -8,6 +8,7 @@ import { loseEachOther, losePower, type Side } from './ceph/failures.ts'
 import { CEPH_FAULTS, CephSite, LONG, SLOWLY } from './ceph/site.ts'
 import { twoHostsStage } from './ceph/two-hosts.ts'
 import type { Container } from './lab/container.ts'
+import { killed, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
 const FULL = process.env.FULL === '1'
@@ -24,6 +25,11 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     await until(`${name} is missed`, async () => (await site.memberOf(host)).status !== 'online', SLOWLY)
     await site.run(hosts.first, `/cluster/members/${id}/actions/declare-gone`, { confirmName: name })
   }
+  const addDisks = async (host: Container) => {
+    await site.untilStatus(host, 'online')
+    const path = `/hosts/${(await site.memberOf(host)).id}/pools/${site.poolId}/actions/add-disks`
+    await site.run(hosts.first, path, { disks: CEPH_DISKS })
+  }
 
   it('take a new witness', LONG, async () => {
     await hosts.logIn()
@@ -32,6 +38,33 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     hosts.replace(CHARLIE)
     await hosts.bootAndJoin(CHARLIE, 'witness')
     expect(await site.whole(3)).toMatchObject({ tolerates: 'host' })
+  })
+
+  it('continue without a host and the witness, once the administrator has decided that', LONG, async () => {
+    // Without quorum, etcd does not stop in time.
+    tolerate(killed('limiquantix-etcd'))
+    const bravo = hosts.machineOf(BRAVO)
+    const { id, name: confirmName } = await site.memberOf(bravo)
+    await site.write(bravo)
+    await site.cutPower(bravo, hosts.machineOf(CHARLIE))
+    await until('the cluster has no quorum', async () => (await hosts.cluster()).readOnlyReason, SLOWLY)
+    await site.run(hosts.first, '/cluster/actions/continue-alone', { confirmName: (await hosts.cluster()).name })
+    await until('Ceph has none', async () => (await site.state()).monitors.responding === 0, SLOWLY)
+    await site.run(hosts.first, `/pools/${site.poolId}/actions/remove-lost-host`, { host: nameOfHost(id), confirmName })
+    await site.write(hosts.first)
+    await site.expectNothingLost(hosts.first)
+  })
+
+  it('replace both', LONG, async () => {
+    for (const other of [BRAVO, CHARLIE]) {
+      await removeFromCluster(hosts.machineOf(other))
+      hosts.replace(other)
+    }
+    await hosts.bootAndJoin(BRAVO)
+    await hosts.bootAndJoin(CHARLIE, 'witness')
+    await addDisks(hosts.machineOf(BRAVO))
+    expect(await site.whole(3)).toMatchObject({ tolerates: 'host' })
+    await site.expectNothingLost(hosts.machineOf(BRAVO))
   })
 
   it('restart one after another', LONG, async () => {
@@ -44,11 +77,7 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     for (const [zone, side] of Object.entries({ east: east(), west: west() }))
       for (const host of side)
         await hosts.api.call('PATCH', `/api/v1/cluster/members/${(await site.memberOf(host)).id}`, { body: { zone } })
-    for (const host of west()) {
-      await site.untilStatus(host, 'online')
-      const path = `/hosts/${(await site.memberOf(host)).id}/pools/${site.poolId}/actions/add-disks`
-      await site.run(hosts.first, path, { disks: CEPH_DISKS })
-    }
+    for (const host of west()) await addDisks(host)
     expect(await site.whole(5)).toMatchObject({ tolerates: 'zone' })
   })
 
@@ -59,21 +88,5 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
 
   it('keep writing when a zone loses power', LONG, async () => {
     await losePower(site, west(), hosts.first)
-  })
-
-  it('continue without the witness too, once the administrator has decided that', LONG, async () => {
-    await site.cutPower(hosts.machineOf(CHARLIE))
-    await until('Ceph has no quorum', async () => (await site.state()).monitors.responding === 0, SLOWLY)
-    await until('the cluster has none', async () => (await hosts.cluster()).readOnlyReason, SLOWLY)
-    await site.run(hosts.first, '/cluster/actions/continue-alone', { confirmName: (await hosts.cluster()).name })
-    for (const host of west()) {
-      const { id, name: confirmName } = await site.memberOf(host)
-      await site.run(hosts.first, `/pools/${site.poolId}/actions/remove-lost-host`, {
-        host: nameOfHost(id),
-        confirmName,
-      })
-    }
-    await site.write(hosts.first)
-    await site.expectNothingLost(hosts.first)
   })
 })

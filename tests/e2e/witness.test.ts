@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Cluster, JoinCode } from '../../mgmt/src/cluster/cluster.schema.ts'
-import { nameInWizard } from '../lib/flows.ts'
+import { actOnRow, nameInWizard } from '../lib/flows.ts'
 import { SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
@@ -68,6 +68,37 @@ it('high availability lists the hosts that run VMs', async () => {
   const names = page.getByRole('region', { name: 'Protected hosts, table' }).locator('tbody td:first-child')
   await expect.poll(() => names.allTextContents()).toEqual(['alpha', 'bravo'])
   await at.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: false })
+})
+
+it('a Ceph pool on both hosts gets a monitor on the witness', async () => {
+  const { page } = at.visitor
+  await page.goto('/pools')
+  await page.getByRole('button', { name: 'Create pool' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Create storage pool' })
+  await dialog.getByRole('radio', { name: /Ceph/ }).check()
+  const choose = (host: string, index: number) =>
+    dialog
+      .getByRole('group', { name: `Disks of ${host}` })
+      .getByRole('checkbox')
+      .nth(index)
+      .check()
+  const copies = () => dialog.getByLabel('Copies', { exact: true }).locator('option:checked').textContent()
+  // Simulated hosts have the same disks.
+  await choose('alpha', 0)
+  await choose('bravo', 1)
+  await expect.poll(copies).toMatch(/^2: [\d.]+\s[GT]iB usable, survives the failure of a host$/)
+  await choose('alpha', 2)
+  await choose('bravo', 3)
+  await expect.poll(copies).toMatch(/^4: .* of a host$/)
+  await dialog.getByLabel('Name').fill('mirror')
+  await dialog.getByText('The witness charlie gets a monitor').scrollIntoViewIfNeeded()
+  await at.visitor.screenshot('a Ceph pool on two hosts')
+  await dialog.getByRole('button', { name: 'Create pool' }).click()
+  await page.getByRole('row', { name: 'mirror' }).getByText('Online').first().waitFor()
+  await actOnRow(page, 'mirror', 'Health and disks…')
+  await page.getByText(/4 copies of all data. 3 of 3 monitors.* of a host/).waitFor()
+  await page.getByRole('row', { name: /charlie Witness Yes/ }).waitFor()
+  await at.visitor.screenshot('the health of a Ceph pool on two hosts')
 })
 
 it('the role of a host is changed, unless it has VMs', async () => {
