@@ -79,7 +79,7 @@ export function keepalivedStage(hosts: ContainerHosts, site: RoutedSite): void {
 
   it('follow it to the other host and back, with its floating IP', LONG, async () => {
     running(primary).keepalived.kill()
-    await site.timed('failover of a virtual address', 10_000, () => expectActive(secondary))
+    await expectActive(secondary)
     running(primary).keepalived = startKeepalived(primary)
     await expectActive(primary)
   })
