@@ -111,7 +111,7 @@ export function xorrisoArguments(parts: IsoParts): string[] {
 }
 
 /** `make iso SHIM=no` is for firmware that trusts only our key, and so refuses shim (adr/0130). */
-function hasShim(): boolean {
+function wantsShim(): boolean {
   const value = process.env.SHIM || 'yes'
   if (value !== 'yes' && value !== 'no') throw new Error(`SHIM must be yes or no, not "${value}"`)
   return value === 'yes'
@@ -130,7 +130,13 @@ const foldersOf = (path: string): string[] =>
   dirname(path) === '/' ? [] : [...foldersOf(dirname(path)), dirname(path)]
 
 /** Writes the boot partition: the image's boot loader and kernel, the menu, and the add-ons. */
-async function writeEsp(path: string, dir: string, espStart: number, commandLine: string): Promise<void> {
+async function writeEsp(
+  path: string,
+  dir: string,
+  espStart: number,
+  commandLine: string,
+  shim: boolean,
+): Promise<void> {
   const loader = join(dir, 'BOOTX64.EFI')
   const addon = join(dir, 'live.addon.efi')
   await program('mcopy', ['-i', `${IMAGE}@@${espStart * SECTOR}`, '::/EFI/BOOT/BOOTX64.EFI', loader])
@@ -138,7 +144,7 @@ async function writeEsp(path: string, dir: string, espStart: number, commandLine
   const safeAddon = join(dir, 'safe.addon.efi')
   await writeAddon(safeAddon, SAFE_ARGUMENTS)
   const files: Record<string, string> = {
-    ...(hasShim() ? behindShim(loader) : { '/EFI/BOOT/BOOTX64.EFI': loader }),
+    ...(shim ? behindShim(loader) : { '/EFI/BOOT/BOOTX64.EFI': loader }),
     [KERNEL]: IMAGE_UKI,
     '/loader/addons/live.addon.efi': addon,
     [`${SAFE_KERNEL}.extra.d/safe.addon.efi`]: safeAddon,
@@ -178,8 +184,9 @@ const README = `LimiQuantix
 This medium boots in UEFI mode, as a CD or USB drive. "Install" shows a plan
 before it writes to a disk; the other entries run in memory and write to none.
 
-With Secure Boot, the first boot shows "Verification failed". Choose OK, press a key,
+With factory Secure Boot keys, the first boot shows "Verification failed". Choose OK, press a key,
 and choose "Enroll key from disk", ${ESP_LABEL}, LimiQuantix.cer, Continue, Yes, Reboot.
+The ISO whose name ends in "no-shim" is for firmware that has only this system's keys.
 
 LimiQuantix is free software under the Apache License 2.0, and includes programs
 under the GNU GPL and other licences. Their notices, and the offer of their source
@@ -193,17 +200,17 @@ export async function projectVersion(): Promise<string> {
 }
 
 /** Path of the ISO for the current version. */
-export async function isoPath(): Promise<string> {
-  return join(ROOT, `build/limiquantix-${await projectVersion()}${hasShim() ? '' : '-no-shim'}.iso`)
+async function isoPath(shim: boolean): Promise<string> {
+  return join(ROOT, `build/limiquantix-${await projectVersion()}${shim ? '' : '-no-shim'}.iso`)
 }
 
-async function writeIso(output: string, extension: string): Promise<void> {
+async function writeIso(output: string, extension: string, shim: boolean): Promise<void> {
   const dir = await mkdtemp(join(ROOT, 'build/iso-'))
   try {
     const { esp, root, verity } = partitionsOf(await program('sfdisk', ['--json', IMAGE]))
     const uuids = { root: mediumUuid(root.uuid), verity: mediumUuid(verity.uuid) }
     const espFile = join(dir, 'esp.fat')
-    await writeEsp(espFile, dir, esp.start, liveCommandLine(uuids))
+    await writeEsp(espFile, dir, esp.start, liveCommandLine(uuids), shim)
     const tree = join(dir, 'tree')
     await mkdir(tree)
     await writeFile(join(tree, 'README.TXT'), README)
@@ -230,10 +237,10 @@ async function writeIso(output: string, extension: string): Promise<void> {
 }
 
 /** Builds image, extension and ISO if they are out of date. Returns the ISO's path. */
-export async function ensureIso(): Promise<string> {
+export async function ensureIso({ shim = true } = {}): Promise<string> {
   const extension = await ensureExtension()
   await using _ = await buildLock('iso')
-  const output = await isoPath()
+  const output = await isoPath(shim)
   const changed = async (path: string) => (await stat(path).catch(() => undefined))?.mtimeMs ?? 0
   const made = await changed(output)
   const sources = [IMAGE, extension, BIOS_SOURCE, fileURLToPath(import.meta.url)]
@@ -243,14 +250,14 @@ export async function ensureIso(): Promise<string> {
   }
   console.log('==> building the ISO')
   process.env.SOURCE_DATE_EPOCH = DATE
-  await writeIso(output, extension)
+  await writeIso(output, extension, shim)
   console.log(`==> ISO: ${Math.round((await stat(output)).size / MIB)} MiB in ${output}`)
   return output
 }
 
 if (import.meta.main) {
   try {
-    await ensureIso()
+    await ensureIso({ shim: wantsShim() })
   } catch (error) {
     console.error(`limiquantix: ${error instanceof Error ? error.message : String(error)}`)
     process.exitCode = 1

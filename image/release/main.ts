@@ -74,12 +74,14 @@ function warnings(version: string): string[] {
 async function writeFiles(directory: string, version: string, releasedAt: string) {
   const to = (name: string) => join(directory, name)
   const iso = await ensureIso()
+  const isoForOwnKeys = await ensureIso({ shim: false })
   const extension = await ensureExtension()
   const pxe = await ensureTree(process.env.PXE_URL || undefined)
   const [provider] = globSync(join(PACKED_UI, `terraform/mirror/**/*_${version}.zip`))
   if (provider === undefined) throw new Error(`the image has no Terraform provider of version ${version}`)
   const copies = {
     [basename(iso)]: iso,
+    [basename(isoForOwnKeys)]: isoForOwnKeys,
     [`limiquantix-ceph-${version}.lqxextension`]: extension,
     [`lqx-${version}.tgz`]: join(PACKED_UI, 'downloads/lqx.tgz'),
     [`limiquantix-core-${version}.tar.gz`]: join(PACKED_UI, 'downloads', COLLECTION_FILE),

@@ -5,14 +5,13 @@ import { Appliance } from '../../image/qemu/appliance.ts'
 import type { Medium } from '../../image/qemu/arguments.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import { ApiClient } from '../lib/api.ts'
-import { saveArtifact } from '../lib/artifacts.ts'
 import { openBrowser, Visitor } from '../lib/browser.ts'
-import { until } from '../lib/wait.ts'
 import { HOST_NAME, PASSWORD } from './context.ts'
 import { blankDisk, installedDisk } from './disks.ts'
 import { CPUS, chosenAccelerator, EmulatedMachine } from './emulated-machine.ts'
 import { freePorts, machineDirectory } from './machine.ts'
 import { isoAs } from './medium-install.ts'
+import { inRescueShell } from './rescue-shell.ts'
 
 const FULL = process.env.FULL === '1'
 const BOOT_MS = 420_000
@@ -126,25 +125,8 @@ describe.runIf(FULL)('rescue mode, selected in the menu', () => {
       memoryMiB: 2048,
       cpus: CPUS,
     })
-    const says = async (pattern: RegExp) => await appliance.waitForSerial(pattern, BOOT_MS)
-    try {
-      await says(/Rescue: a root shell/)
-      // The third entry: two down.
-      await appliance.type('\x1b[B\x1b[B\r')
-      await says(/LimiQuantix rescue/)
-      await until(
-        'the shell answers',
-        async () => {
-          await appliance.type(
-            'echo uid=$(id -u) var=$(findmnt -no FSTYPE /var) open=$(ss -Hltn | grep -vc 127.0.0).\r',
-          )
-          return /uid=0 var=tmpfs open=0\./.test(await appliance.console())
-        },
-        { deadlineMs: 120_000, everyMs: 5000 },
-      )
-    } finally {
-      saveArtifact('rescue-serial.log', await appliance.console())
-    }
+    const command = 'echo uid=$(id -u) var=$(findmnt -no FSTYPE /var) open=$(ss -Hltn | grep -vc 127.0.0).'
+    await inRescueShell(appliance, command, /uid=0 var=tmpfs open=0\./)
     await appliance.off()
     expect(await sums(disks)).toEqual(before)
   }, 900_000)
