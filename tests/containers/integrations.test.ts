@@ -6,6 +6,7 @@ import { lqxVariables, Workstation } from '../lib/workstation.ts'
 import { dailyStage } from './integrations/daily.ts'
 import { kubernetesStage } from './integrations/kubernetes.ts'
 import { monitoringStage } from './integrations/monitoring.ts'
+import { packerStage } from './integrations/packer.ts'
 import { FLOWS_AT_EXIT } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
@@ -25,4 +26,5 @@ onContainers('lqx and other tools', { name: 'integrations', tolerated: [FLOWS_AT
   dailyStage(hosts, user)
   monitoringStage(hosts, user)
   kubernetesStage(hosts, user)
+  if (process.env.FULL === '1') packerStage(user)
 })
