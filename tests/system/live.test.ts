@@ -14,7 +14,6 @@ import { isoAs } from './medium-install.ts'
 import { inRescueShell } from './rescue-shell.ts'
 
 const FULL = process.env.FULL === '1'
-const BOOT_MS = 420_000
 
 /** A machine that has a disk with this version installed, and a blank one, and boots from the medium. */
 async function machineWith(name: string, as: Medium['as']) {
