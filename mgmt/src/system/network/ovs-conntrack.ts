@@ -37,6 +37,12 @@ export const parseConnections = (dump: string): TrackedConnection[] =>
 export const trackedConnections = async (zone: number): Promise<TrackedConnection[]> =>
   parseConnections(await control('dpctl/dump-conntrack', [`zone=${zone}`]))
 
+/** Waits until the datapath caches no flows from before now. The round that is under way may have begun too early. */
+export async function awaitRevalidation(): Promise<void> {
+  await control('revalidator/wait', [], FLUSH_MS)
+  await control('revalidator/wait', [], FLUSH_MS)
+}
+
 type Tuple = Partial<Pick<TrackedConnection, 'source' | 'destination' | 'sourcePort' | 'port'>>
 const PROTOCOL_NUMBERS = { tcp: 6, udp: 17 }
 

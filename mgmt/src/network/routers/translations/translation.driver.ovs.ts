@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import * as files from '../../../system/files/files.ts'
-import { flushConnections } from '../../../system/network/ovs-conntrack.ts'
+import { awaitRevalidation, flushConnections } from '../../../system/network/ovs-conntrack.ts'
 import type { PlannedRouter } from '../routing.plan.ts'
 import { obsoleteConnections, type Translation, translationsOf } from './translation.rules.ts'
 
@@ -22,6 +22,7 @@ export function createConnectionFlusher(runDir: string, isApplied: () => Promise
     const obsolete = obsoleteConnections(before, translations, gatewayIds)
     // While the switch has the former flows, the next packet would restore a connection as it was.
     if (obsolete.length > 0 && !(await isApplied())) throw new Error('OVN is not applying changes to the switch')
+    if (obsolete.length > 0) await awaitRevalidation()
     for (const match of obsolete) await flushConnections(match)
     await files.replaceFile(file, text)
     known = text

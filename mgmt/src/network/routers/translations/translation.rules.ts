@@ -30,16 +30,16 @@ export interface Translation {
   readonly missed: readonly ConnectionMatch[]
 }
 
-/** A backend that only fails its check stays among these, so that its TCP connections can finish. */
+/** A TCP backend that only fails its check stays among these, so that its connections can finish. */
 function ofServices(router: PlannedRouter): Translation[] {
   const external = router.uplink && externalAddressOf(router.uplink)
-  return servicesOf(router).flatMap(({ protocol, address, port, targetPort, targets }) => {
+  return servicesOf(router).flatMap(({ protocol, address, port, targetPort, targets, serving }) => {
     const original = { destination: address, port }
     const untranslated = { protocol, original, reply: { source: address } }
     const sentFromPort = { protocol, original: {}, reply: original }
     // A TCP client that gets no response gives up, and tries again from another port.
     const missed = protocol === 'tcp' ? [] : [untranslated, ...(address === external ? [sentFromPort] : [])]
-    return targets.map(target => ({
+    return (protocol === 'udp' ? serving : targets).map(target => ({
       key: `${protocol} ${address}:${port} to ${target.adapterId} ${target.address}:${targetPort}`,
       own: [{ protocol, original, reply: { source: target.address, sourcePort: targetPort } }],
       missed,
