@@ -43,7 +43,8 @@ export async function startBmcWithFaults(directory: string) {
   await until('ipmi_sim listens', listens, { deadlineMs: 60_000 })
   return {
     qemuArguments: [
-      ...['-chardev', `socket,id=ipmi,host=127.0.0.1,port=${port}`],
+      // It then connects in the background. QEMU crashes if the BMC is connected before its interface exists.
+      ...['-chardev', `socket,id=ipmi,host=127.0.0.1,port=${port},reconnect-ms=1000`],
       ...['-device', 'ipmi-bmc-extern,id=bmc,chardev=ipmi', '-device', 'isa-ipmi-kcs,bmc=bmc'],
     ],
     stop: () => child.kill('SIGKILL'),

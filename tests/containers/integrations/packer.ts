@@ -17,8 +17,8 @@ export function packerStage(user: Workstation): void {
     await user.run(exampleOf('packer', 'Build the template, and clone it'), { CHECKPOINT_DISABLE: '1' })
     expect(await user.run('lqx vm show web-v1 --columns template')).toBe('true')
 
-    const read = (files: string) => user.run(`lqx vm exec web --timeout 120 -- cat ${files}`)
-    const isSetUp = async () => (await read('/home/admin/.ssh/authorized_keys')).includes('ada')
+    const read = (files: string) => user.run(`lqx vm exec web --timeout 120 -- sh -c 'cat ${files}'`)
+    const isSetUp = async () => (await read('~admin/.ssh/authorized_keys')).includes('ada')
     await until('cloud-init has set up the clone', isSetUp, { deadlineMs: 900_000, everyMs: 10_000 })
     const identities = await read('/root/built /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub')
     expect(new Set(identities.split('\n')).size).toBe(4)

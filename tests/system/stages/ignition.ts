@@ -5,7 +5,8 @@ import type { StageContext } from '../context.ts'
 export function ignitionStage(context: StageContext): void {
   it('lets a confined QEMU read its Ignition config', async () => {
     const userData = JSON.stringify({ ignition: { version: '3.4.0' } })
-    const vm = await context.createVm({ name: 'ignition', cloudInit: { userData } })
+    const cloudInit = { userData, user: 'admin', sshKeys: [], network: null, packages: [], guestAgent: false }
+    const vm = await context.createVm({ name: 'ignition', cloudInit })
     await context.act(vm.id, 'start')
     const qemu = `/proc/${await context.run(`pgrep -f '[-]uuid ${vm.id}'`)}`
     expect(await context.run(`cat ${qemu}/attr/current`)).toBe(`libvirt-${vm.id} (enforce)`)
