@@ -41,7 +41,8 @@ export function createResolve(
   const commit = async (vmId: string, { targetId, targetResumes }: InPhase<'sending'>, { signal, log }: Task) => {
     let isResumed = targetResumes === true
     const resume = async () => {
-      isResumed ||= await ask(peers, targetId, vmId, 'resume').then(
+      if (isResumed) return
+      isResumed = await ask(peers, targetId, vmId, 'resume').then(
         () => true,
         error => {
           core.log.warn({ err: error, vm: vmId }, 'a migrated VM is not resumed yet')
