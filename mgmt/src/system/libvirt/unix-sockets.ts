@@ -1,14 +1,18 @@
 import { chown, mkdir, rm } from 'node:fs/promises'
-import { createServer, type Socket } from 'node:net'
+import { createServer, type ServerOpts, type Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { readText } from '../files/files.ts'
 
-/** Listens on a new Unix socket that only root can open. Its directory is created, too. Connections begin paused. */
-export async function listenOn(path: string, onConnection: (socket: Socket) => void): Promise<{ close(): void }> {
+/** Listens on a new Unix socket that only root can open. Its directory is created, too. */
+export async function listenOn(
+  path: string,
+  onConnection: (socket: Socket) => void,
+  options: ServerOpts = {},
+): Promise<{ close(): void }> {
   await mkdir(dirname(path), { recursive: true, mode: 0o755 })
   await rm(path, { force: true })
   const open = new Set<Socket>()
-  const server = createServer({ pauseOnConnect: true }, socket => {
+  const server = createServer(options, socket => {
     open.add(socket)
     socket.once('close', () => open.delete(socket)).on('error', () => socket.destroy())
     onConnection(socket)

@@ -74,11 +74,13 @@ export async function serveSockets(
   }
 
   await removeTree(files.moveSockets(id))
-  const source = await listenOn(paths.source, socket => joinStreams(socket, connectTo(LIBVIRTD)))
+  // A relay takes a connection over, and must get its first bytes too.
+  const paused = { pauseOnConnect: true }
+  const source = await listenOn(paths.source, socket => joinStreams(socket, connectTo(LIBVIRTD)), paused)
   const others = await Promise.all([
-    listenOn(paths.control, socket => void leadControl(socket).catch(close)),
+    listenOn(paths.control, socket => void leadControl(socket).catch(close), paused),
     ...(['memory', 'disks'] as const).map(channel =>
-      listenOn(paths[channel], socket => void leadData(socket, channel).catch(() => socket.destroy())),
+      listenOn(paths[channel], socket => void leadData(socket, channel).catch(() => socket.destroy()), paused),
     ),
   ])
   return {
