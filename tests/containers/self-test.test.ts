@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { MENU_LABELS } from '../../mgmt/src/host/menu/console.menu.ts'
 import type { HostSelfTest } from '../../mgmt/src/host/self-test/self-test.schema.ts'
 import { taskEnd } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
@@ -26,7 +25,9 @@ onContainers('the self-test', { name: 'self-test' }, hosts => {
   it('starts from the console menu, and deletes its VM when it is cancelled', async () => {
     const menu = 'script -qfc "limiquantix console tty1" /run/menu <>/run/keys >/dev/null'
     await hosts.first.sh(`mkfifo /run/keys; systemd-run sh -c '${menu}'`)
-    await answer('Number: ', MENU_LABELS.indexOf('Self-test') + 1)
+    await menuShows('Number: ')
+    const [, number] = /(\d+)\) Self-test/.exec((await hosts.first.sh('cat /run/menu')).output) ?? []
+    await answer('Number: ', Number(number))
     await answer('Run the self-test?', 'y')
     await untilVmRuns()
     const taskId = (await hosts.api.get<HostSelfTest>(await path())).taskId ?? expect.fail('no self-test runs')
