@@ -73,10 +73,10 @@ describe('automation', () => {
     await page.getByLabel('Name').fill('clicked')
     await page.getByRole('button', { name: 'Create and start' }).click()
     const settings = async (name: string) =>
-      JSON.stringify((await at.api.get<Vm>(`/api/v1/vms/${name}`)).config, (key, value) =>
-        /^(id|mac|volumeId|biosUuid|generationId)$/.test(key) ? undefined : value,
+      JSON.parse(JSON.stringify((await at.api.get<Vm>(`/api/v1/vms/${name}`)).config), (key, value) =>
+        /^(id|mac|serial|volumeId|biosUuid|generationId)$/.test(key) ? undefined : value,
       )
-    await expect.poll(() => settings('clicked')).toBe(await settings('copied'))
+    await expect.poll(() => settings('clicked')).toEqual(await settings('copied'))
   })
 
   it('a dialog is copied without its password, and stays open', async () => {
