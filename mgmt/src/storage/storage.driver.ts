@@ -162,6 +162,8 @@ export interface VolumeDriver {
   ): Promise<void>
   /** Opens a file that no VM uses. All writes are stored when this resolves. */
   writeVolume(file: DiskFile, signal: AbortSignal, use: (writer: VolumeWriter) => Promise<void>): Promise<void>
+  /** The same for another process: `use` makes one NBD connection and ends it, or throws. */
+  serveVolume(file: DiskFile, signal: AbortSignal, use: (socket: string) => Promise<void>): Promise<void>
   /** Throws `illegal_state` when a running VM has it open. */
   growVolume(volume: VolumeRef, sizeBytes: number): Promise<void>
   /** To be called before a running VM enlarges a volume itself; returns the size to request from the VM. */

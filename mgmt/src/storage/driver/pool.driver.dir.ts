@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import { ApiError } from '../../core/api/errors.ts'
-import { withDiskWriter } from '../../system/disks/disk-writer.ts'
+import { withDiskSocket, withDiskWriter } from '../../system/disks/disk-writer.ts'
 import { removeBrokenBitmaps } from '../../system/disks/qemu-img.bitmaps.ts'
 import * as qemuLayers from '../../system/disks/qemu-img.layers.ts'
 import * as qemuImg from '../../system/disks/qemu-img.ts'
@@ -170,6 +170,11 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
     async writeVolume(file, signal, use) {
       await online()
       await withDiskWriter(file, { signal }, use)
+    },
+
+    async serveVolume(file, signal, use) {
+      await online()
+      await withDiskSocket(file, { signal }, use)
     },
 
     async growVolume(volume, sizeBytes) {

@@ -138,6 +138,8 @@ export function createSimPool(options: SimPoolOptions): SimPool {
         read: (offset, length) => files.readAt(path, offset, length),
       }),
 
+    serveVolume: ({ path }, _signal, use) => use(`${path}.sock`),
+
     async growVolume(volume, sizeBytes) {
       await mayFail(volume.id)
       const { path } = pool.currentFile(volume)

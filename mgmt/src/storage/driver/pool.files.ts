@@ -46,6 +46,7 @@ export type FilePool = Omit<
   | 'createVolume'
   | 'copyToVolume'
   | 'writeVolume'
+  | 'serveVolume'
   | 'diskImage'
   | 'growVolume'
   | 'volumeInfo'

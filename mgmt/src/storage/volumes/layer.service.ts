@@ -2,8 +2,9 @@ import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
-import { hasFiles } from '../storage.driver.ts'
-import { checkNewVolume, usableBytesIn } from '../storage.rules.ts'
+import { hasFiles, type PoolDriver } from '../storage.driver.ts'
+import type { DiskFile } from '../storage.port.ts'
+import { checkNewVolume, reserveReached, usableBytesIn } from '../storage.rules.ts'
 import type { LayerPort, VolumeLayer } from './layer.port.ts'
 import { undoVolume } from './volume.undo.ts'
 
@@ -29,6 +30,26 @@ export function createLayerService(context: StorageContext): LayerPort {
   /** LVM and Ceph change one volume at a time; concurrent commands would block each other until they time out. */
   const inTurn = inTurns()
   const own = () => pools.filesOf(pools.localId()).layers
+  const change = async (
+    volumeId: string,
+    signal: AbortSignal,
+    write: (driver: PoolDriver, file: DiskFile, until: AbortSignal) => Promise<void>,
+  ) => {
+    const { record, driver, layers } = await open(volumeId)
+    const file = await layers.behind(driver.currentFile(record))
+    await driver.connect?.(file)
+    if (builtOn(await layers.list(), volumeId).length > 0)
+      throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
+    const space = await driver.space()
+    if (space.isThick) return await write(driver, file, signal)
+    // A short write would end before the first periodic check.
+    if (usableBytesIn(space) === 0) throw reserveReached()
+    await aboveReserve(
+      () => driver.space(),
+      signal,
+      until => write(driver, file, until),
+    )
+  }
   return {
     async ensurePermanentName(volumeId) {
       const { record, driver, layers } = await open(volumeId)
@@ -97,15 +118,10 @@ export function createLayerService(context: StorageContext): LayerPort {
         throw error
       }
     },
-    async write(volumeId, signal, use) {
-      const { record, driver, layers } = await open(volumeId)
-      const file = await layers.behind(driver.currentFile(record))
-      await driver.connect?.(file)
-      if (builtOn(await layers.list(), volumeId).length > 0)
-        throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
-      const write = (until: AbortSignal) => driver.writeVolume(file, until, use)
-      await ((await driver.space()).isThick ? write(signal) : aboveReserve(() => driver.space(), signal, write))
-    },
+    write: (volumeId, signal, use) =>
+      change(volumeId, signal, (driver, file, until) => driver.writeVolume(file, until, use)),
+    serve: (volumeId, signal, use) =>
+      change(volumeId, signal, (driver, file, until) => driver.serveVolume(file, until, use)),
     async space(volumeId) {
       const { record, driver } = await open(volumeId)
       const space = await driver.space()

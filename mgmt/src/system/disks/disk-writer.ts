@@ -59,14 +59,27 @@ function writerOn(client: NbdClient): DiskWriter {
   }
 }
 
-/** Opens a disk that no VM uses, in any format and on any storage. All writes are stored when this resolves. */
+interface Access {
+  run?: Run
+  signal: AbortSignal
+}
+
+/** Serves a disk that no VM uses, in any format and on any storage. `use` makes one NBD connection and ends it, or throws. */
+export const withDiskSocket = (
+  disk: LayerFile,
+  { run = exec, signal }: Access,
+  use: (socket: string) => Promise<void>,
+): Promise<void> =>
+  withNbdTarget(disk, { run, signal, timeoutMs: TIMEOUT_MS, isDirect: true }, ({ socket }) => use(socket))
+
+/** Opens such a disk in this process. All writes are stored when this resolves. */
 export async function withDiskWriter(
   disk: LayerFile,
-  { run = exec, signal }: { run?: Run; signal: AbortSignal },
+  access: Access,
   use: (writer: DiskWriter) => Promise<void>,
 ): Promise<void> {
-  await withNbdTarget(disk, { run, signal, timeoutMs: TIMEOUT_MS, isDirect: true }, async ({ socket }) => {
-    const client = await NbdClient.open(socket, '', ALLOCATION, signal)
+  await withDiskSocket(disk, access, async socket => {
+    const client = await NbdClient.open(socket, '', ALLOCATION, access.signal)
     try {
       const writer = writerOn(client)
       await use(writer)

@@ -15,6 +15,7 @@ import {
 } from './wire.ts'
 
 const MAX_STATUS_BYTES = 2 ** 31
+const ENOSPC = 28
 
 interface Request {
   offset: number
@@ -25,7 +26,8 @@ interface Request {
   complete(): void
 }
 
-const failureOf = ({ offset }: Request, code: number) => new NbdError(`NBD error ${code} at offset ${offset}`)
+const failureOf = ({ offset }: Request, code: number) =>
+  Object.assign(new NbdError(`NBD error ${code} at offset ${offset}`), { isNoSpace: code === ENOSPC })
 
 export interface Extent {
   offset: number
@@ -76,6 +78,10 @@ export class NbdClient {
     const reply = this.send(COMMAND.write, offset, data.length)
     if (this.failure === undefined) this.socket.write(data)
     await reply
+  }
+
+  async writeZeroes(offset: number, length: number): Promise<void> {
+    await this.send(COMMAND.writeZeroes, offset, length)
   }
 
   /** Stores the writes that have completed. */

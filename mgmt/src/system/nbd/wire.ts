@@ -15,7 +15,7 @@ export const FIXED_NEWSTYLE_NO_ZEROES = 3
 export const OPTION = { abort: 2, go: 7, structuredReplies: 8, setContexts: 10 } as const
 export const OPTION_REPLY = { ack: 1, info: 3, context: 4, unsupported: 0x80000001, unknown: 0x80000006 } as const
 export const INFO_EXPORT = 0
-export const COMMAND = { read: 0, write: 1, disconnect: 2, flush: 3, blockStatus: 7 } as const
+export const COMMAND = { read: 0, write: 1, disconnect: 2, flush: 3, writeZeroes: 6, blockStatus: 7 } as const
 export const REPLY = { none: 0, data: 1, hole: 2, blockStatus: 5, error: 0x8001 } as const
 export const REPLY_DONE = 1
 export const ALLOCATION = 'base:allocation'
@@ -23,6 +23,8 @@ export const STATE = { hole: 1, zero: 2, dirty: 1 } as const
 
 export class NbdError extends Error {
   override name = 'NbdError'
+  /** The server's storage is full. */
+  isNoSpace = false
 }
 
 /** Big-endian integers, each with its width in bytes. */

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { exec, start } from '../exec.ts'
 import { isUnderWay } from './systemctl.ts'
 
-/** Transient units for the processes that write and read backups, each with access to its own target only. */
+/** Transient units for the processes that write and read backups and replicas, each with access to its own target only. */
 
 export interface WorkerRights {
   /** Those that do not exist are ignored. */
@@ -20,7 +20,7 @@ export interface WorkerLauncher {
   stopExport(id: string): Promise<void>
 }
 
-const WORKER = ['/usr/lib/limiquantix/limiquantixd', 'backup-worker']
+const EXECUTABLE = '/usr/lib/limiquantix/limiquantixd'
 /** A host that has never seen a large repository loads its index first. */
 const EXPORT_START_SECONDS = 3600
 
@@ -53,7 +53,12 @@ const CONFINEMENT = [
 /** VMs come first. */
 const IN_BACKGROUND = ['Nice=10', 'CPUWeight=50', 'OOMScoreAdjust=500', 'LogLevelMax=notice']
 
-function unitArgs(unit: string, { writablePaths, network, env }: WorkerRights, more: string[]): string[] {
+function unitArgs(
+  unit: string,
+  { writablePaths, network, env }: WorkerRights,
+  more: string[],
+  worker = 'backup-worker',
+): string[] {
   const properties = [
     ...CONFINEMENT,
     ...writablePaths.map(path => `ReadWritePaths="-${path.replace(/["\\]/g, '\\$&')}"`),
@@ -64,7 +69,7 @@ function unitArgs(unit: string, { writablePaths, network, env }: WorkerRights, m
     ...['--collect', '--quiet', `--unit=${unit}`],
     ...properties.map(each => `--property=${each}`),
     ...Object.entries(env).map(([name, value]) => `--setenv=${name}=${value}`),
-    ...['--', ...WORKER],
+    ...['--', EXECUTABLE, worker],
   ]
 }
 
@@ -111,6 +116,15 @@ export const backupUnits: WorkerLauncher = {
   },
   exportRuns: id => isUnderWay(exportUnit(id)),
   stopExport: id => stop(exportUnit(id)),
+}
+
+/** Starts the worker for all replications of this host. Its unit has a fixed name, so that no two use the same logs. */
+export async function startReplicationUnit(directory: string): Promise<ReturnType<typeof start>> {
+  const unit = 'limiquantix-replication.service'
+  await stop(unit)
+  const rights = { writablePaths: [directory], network: false, env: {} }
+  const args = ['--pipe', '--wait', ...unitArgs(unit, rights, IN_BACKGROUND, 'replication-worker'), directory]
+  return start('systemd-run', args, { signal: new AbortController().signal, env: PATIENT })
 }
 
 /** Whether a worker or an export has access to anything below `path`. */

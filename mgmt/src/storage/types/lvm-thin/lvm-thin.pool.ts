@@ -1,4 +1,4 @@
-import { withDiskWriter } from '../../../system/disks/disk-writer.ts'
+import { withDiskSocket, withDiskWriter } from '../../../system/disks/disk-writer.ts'
 import * as qemuImg from '../../../system/disks/qemu-img.ts'
 import type { Run } from '../../../system/exec.ts'
 import { sync } from '../../../system/files/files.ts'
@@ -93,6 +93,7 @@ export function createDevicePool(volumes: Volumes, run: Run = writeOutside): Vol
       })
     },
 
+    serveVolume: (file, signal, use) => withDiskSocket(file, { run, signal }, use),
     writeVolume: (file, signal, use) => withDiskWriter(file, { run, signal }, use),
 
     async growVolume(volume, sizeBytes) {

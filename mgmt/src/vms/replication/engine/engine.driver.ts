@@ -1,0 +1,98 @@
+import type { Duplex } from 'node:stream'
+import type { DiskSource } from '../../../backups/repository.port.ts'
+
+export interface ReplicaDisk {
+  /** That of its `DiskSource`. */
+  name: string
+  /** A volume of this host, at least as large as the disk. */
+  volumeId: string
+  sizeBytes: number
+}
+
+/** A moment of the guest that the target has stored completely. */
+export interface Commit {
+  checkpoint: string
+  /** ISO 8601. */
+  capturedAt: string
+  disks: ReplicaDisk[]
+}
+
+export interface ReplicaState {
+  /** The newest one. Null until the first copy is complete: the volumes must not be started then. */
+  commit: Commit | null
+  /** The volumes equal `commit` only when no log is queued. */
+  queuedLogs: number
+  queuedBytes: number
+  /** Opening the volumes costs more than a small cycle, so logs are applied in batches. */
+  isApplyDue: boolean
+  isSealed: boolean
+}
+
+export interface SendRequest {
+  checkpoint: string
+  /** The target's checkpoint. The `bitmap` and `changes` of a source cover at least all writes since. */
+  base: string | null
+  /** Those with neither `bitmap` nor `changes` are compared by hashes, and so are all without a `base`. */
+  sources: DiskSource[]
+  /** After compression. */
+  bytesPerSecond?: number | undefined
+}
+
+export interface SendOperation {
+  signal: AbortSignal
+  /** Called after the last read. If it rejects, the target commits nothing. */
+  verify(): Promise<void>
+  /** About once a second, in bytes of the disks that have been dealt with. */
+  progress?(done: number, total: number): void
+}
+
+export interface ReceiveRequest extends Commit {
+  /** Letters, digits and `-`. */
+  replicaId: string
+  /** Committed together with the data, such as settings and firmware state; at most 8 MiB. Without it, the last one stays. */
+  note?: string | undefined
+  /** A test uses the volumes: changes are queued, and a transfer that needs a comparison fails with `in_use`. */
+  isFrozen?: boolean | undefined
+  /** For all logs of this replica. They never use the reserve of the local storage either. */
+  maxQueuedBytes?: number | undefined
+}
+
+export interface Transfer {
+  /** What was changed on the replica's disks. */
+  changedBytes: number
+  /** The same after compression. */
+  sentBytes: number
+  /** The names of the disks that were compared by hashes. */
+  compared: string[]
+}
+
+/**
+ * Carries the disks of a VM to a replica (adr/0163). `send` and `receive` take the two ends of a stream, and close them.
+ * Calls reject with an `ApiError`, which quotes the other side's, or with the reason of their signal.
+ */
+export interface ReplicationEngine {
+  /** Resolves when the target has committed. After a failure it may have, too: its `state` tells. */
+  send(stream: Duplex, request: SendRequest, operation: SendOperation): Promise<Transfer>
+  /**
+   * Commits one log for all disks, or nothing. A volume that the last commit does not have is compared and written
+   * directly, so a first copy resumes, and may begin with any content. Ends an earlier `receive` of the replica.
+   * Throws `offset_mismatch` for another base, `illegal_state` when sealed, and `no_space`.
+   */
+  receive(stream: Duplex, request: ReceiveRequest, signal: AbortSignal): Promise<Transfer & { state: ReplicaState }>
+  /** After a crash, this is right and the caller's records may be behind. */
+  state(replicaId: string): Promise<ReplicaState>
+  /** That of the newest commit. */
+  note(replicaId: string): Promise<string | undefined>
+  /**
+   * Writes the queued logs to the volumes, and returns what these equal now. Required before they are read or one is
+   * deleted. A damaged log is discarded with all later ones: that throws `verification_failed`, and `state` goes back.
+   */
+  apply(replicaId: string, signal: AbortSignal): Promise<{ commit: Commit | null; note: string | undefined }>
+  /** Sealing ends a running `receive`, and refuses further ones, also after a restart. A failover seals, then applies. */
+  setSealed(replicaId: string, isSealed: boolean): Promise<void>
+  /** Ends what runs, and deletes logs and state. The volumes stay, and the next `receive` is a first copy. */
+  remove(replicaId: string): Promise<void>
+  /** The replicas of which anything is stored. Starts no worker. */
+  list(): Promise<string[]>
+  close(): Promise<void>
+}
