@@ -2,6 +2,7 @@ import { freemem } from 'node:os'
 import { join } from 'node:path'
 import type { DiskSource } from '../../../backups/repository.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
+import { inTurnsByKey } from '../../../core/lib/in-turn.ts'
 import { pollUntil } from '../../../core/lib/retry.ts'
 import * as bitmaps from '../../../system/disks/qemu-img.bitmaps.ts'
 import type { NbdServer } from '../../../system/disks/qemu-nbd.ts'
@@ -9,11 +10,14 @@ import { listNames, removeTree } from '../../../system/files/files.ts'
 import { makeForQemu } from '../../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../../system/libvirt/virsh.ts'
 import * as jobs from '../../../system/libvirt/virsh-backup.ts'
+import { isNotRunning } from '../../../system/libvirt/virsh-error.ts'
+import { monitor } from '../../../system/libvirt/virsh-monitor.ts'
 import { asApiError } from '../../libvirt/messages.ts'
 import type { BackupDisk, BackupDriver, CaptureRequest } from './backup.driver.ts'
 import { attachedDisk, backupXml, CHANGES, checkpointXml, mirrorNode, scratchNode } from './backup-xml.ts'
 import { changesOfDisks } from './changes.ts'
 import { serveClosedDisk } from './closed-disk.ts'
+import { beginViews, endViews, lastingViews, type Monitor, viewName } from './direct-views.ts'
 import { dirtyRanges } from './dirty-ranges.ts'
 import { linkedDisks } from './linked-disks.ts'
 import { watchScratch } from './scratch.ts'
@@ -50,15 +54,21 @@ function sourceOf(vmId: string, disk: Inspected, request: CaptureRequest): DiskS
   const socket = join(directoryOf(SOCKETS, vmId), isOpen(disk) ? 'nbd' : name)
   const whole = { name, exportName: name, socket, sizeBytes: top.sizeBytes }
   if (changed.length === 0) return whole
-  if (!storesBitmaps(disk)) return { ...whole, ...transientExport(disk, request) }
+  if (!storesBitmaps(disk) && !request.isFrequent) return { ...whole, ...transientExport(disk, request) }
   return { ...whole, bitmap: isOpen(disk) ? CHANGES : request.since?.name }
 }
 
 /** What `release` has to stop in this process. */
 interface Session {
   servers: NbdServer[]
+  isFrequent?: boolean | undefined
   stopWatching?: () => void
 }
+
+const unlessOff = <T>(work: Promise<T>) =>
+  work.catch(error => (isNotRunning(error) ? undefined : Promise.reject(error)))
+
+const scratchOf = (vmId: string, name: string) => join(directoryOf(SCRATCH, vmId), `${name}.qcow2`)
 
 const explained = (error: unknown): never => {
   throw asApiError(error)
@@ -67,6 +77,11 @@ const explained = (error: unknown): never => {
 /** libvirt's pull mode for the disks that QEMU has open, and qemu-nbd for the others (adr/0065). */
 export function libvirtBackups(virsh: Virsh): BackupDriver {
   const sessions = new Map<string, Session>()
+  const inTurn = inTurnsByKey()
+  const monitorOf =
+    (vmId: string): Monitor =>
+    (command, given) =>
+      monitor(virsh, vmId, command, given, END_MS)
 
   const inspect = async (vmId: string, disks: readonly BackupDisk[], since?: CaptureRequest['since']) => {
     const xml = await virsh.findXml(vmId, 'live')
@@ -102,9 +117,10 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     disk: Inspected & { target: string },
     { layers, name }: { layers: bitmaps.TrackedLayer[]; name: string },
     { exportName, bitmap }: ReturnType<typeof transientExport>,
+    view?: string,
   ) =>
     await jobs.exportWithBitmaps(virsh, vmId, {
-      node: scratchNode(await jobs.describeBackup(virsh, vmId), disk.target),
+      node: view ?? scratchNode(await jobs.describeBackup(virsh, vmId), disk.target),
       name: exportName,
       bitmaps: layers.map(layer => ({ node: layer.name, name })),
       copy: { node: disk.top.name, name: bitmap },
@@ -122,7 +138,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     const exported = disks.map(({ target, name }) => ({
       target,
       exportName: name,
-      scratch: join(directoryOf(SCRATCH, vmId), `${name}.qcow2`),
+      scratch: scratchOf(vmId, name),
       since: incremental.includes(target) ? since?.name : undefined,
     }))
     const xml = backupXml(join(directoryOf(SOCKETS, vmId), 'nbd'), exported)
@@ -137,6 +153,27 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
       await exportBitmap(vmId, disk, { layers: disk.changed, name: since.name }, transientExport(disk, request))
     }
   }
+
+  const beginDirectly = async (vmId: string, disks: Inspected[], request: CaptureRequest) => {
+    const { since, checkpoint } = request
+    // Before the pools take their snapshots, for `writesSincePrepare`.
+    for (const disk of disks)
+      if (!storesBitmaps(disk)) await jobs.addTransientBitmap(virsh, vmId, disk.top.name, checkpoint)
+    await request.prepare()
+    const views = disks.map(disk => ({
+      exportName: disk.name,
+      node: disk.top.name,
+      sizeBytes: disk.top.sizeBytes,
+      scratch: scratchOf(vmId, disk.name),
+      changes: since ? disk.changed.map(layer => ({ node: layer.name, name: since.name })) : [],
+      newBitmap: storesBitmaps(disk) ? { name: checkpoint, persistent: true } : undefined,
+    }))
+    await inTurn(vmId, () =>
+      beginViews(monitorOf(vmId), views, join(directoryOf(SOCKETS, vmId), 'nbd'), request.around),
+    )
+  }
+
+  const endDirectly = (vmId: string) => inTurn(vmId, () => unlessOff(endViews(monitorOf(vmId))))
 
   const endJob = async (vmId: string) => {
     if (!(await jobs.isBackingUp(virsh, vmId))) return
@@ -153,7 +190,12 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     await Promise.all(session?.servers.map(server => server.stop()) ?? [])
     if ((await idsIn(SCRATCH)).includes(vmId))
       await virsh.unlessGone(vmId, async () => {
-        if ((await virsh.active()).some(({ id }) => id === vmId)) await endJob(vmId)
+        if (session?.isFrequent) return await endDirectly(vmId)
+        if ((await virsh.active()).some(({ id }) => id === vmId)) {
+          // A service that was killed may have left either kind.
+          if (session === undefined) await endDirectly(vmId)
+          await endJob(vmId)
+        }
         // libvirt's records of checkpoints do not follow a VM to other files or hosts, so none are kept.
         for (const name of await jobs.checkpointNames(virsh, vmId))
           if (isCheckpoint(name)) await jobs.undefineCheckpoint(virsh, vmId, name)
@@ -167,7 +209,13 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     await release(vmId)
     const disks = await inspect(vmId, wanted, request.since)
     const open = disks.filter(isOpen)
-    const session: Session = { servers: [] }
+    const { isFrequent } = request
+    const [begin, end] = isFrequent ? [beginDirectly, endDirectly] : [beginJob, endJob]
+    const isLasting = async () =>
+      isFrequent
+        ? (await unlessOff(lastingViews(monitorOf(vmId))))?.length === open.length
+        : await jobs.isBackingUp(virsh, vmId)
+    const session: Session = { servers: [], isFrequent }
     const givenUp = new AbortController()
     sessions.set(vmId, session)
     await makeForQemu(directoryOf(SOCKETS, vmId))
@@ -179,9 +227,9 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
       session.stopWatching = await watchScratch(SCRATCH, error => {
         givenUp.abort(error)
         // At once, because the reader may be waiting for its target. `release` reports a failure.
-        endJob(vmId).catch(() => {})
+        end(vmId).catch(() => {})
       })
-      await beginJob(vmId, open, request)
+      await begin(vmId, open, request)
     } else await request.prepare()
     return {
       sources: disks.map(disk => sourceOf(vmId, disk, request)),
@@ -190,11 +238,17 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
         const disk = open.find(each => each.name === name)
         if (disk === undefined) return []
         const names = transientExport(disk, request, 'late')
-        await exportBitmap(vmId, disk, { layers: [disk.top], name: request.checkpoint }, names)
+        await exportBitmap(
+          vmId,
+          disk,
+          { layers: [disk.top], name: request.checkpoint },
+          names,
+          isFrequent ? viewName(open.indexOf(disk)) : undefined,
+        )
         return await dirtyRanges({ ...sourceOf(vmId, disk, request), ...names })
       },
       async verify() {
-        const hasJob = open.length === 0 || (await jobs.isBackingUp(virsh, vmId).catch(explained))
+        const hasJob = open.length === 0 || (await isLasting().catch(explained))
         givenUp.signal.throwIfAborted()
         if (!hasJob || !session.servers.every(server => server.isRunning()))
           throw new ApiError('unavailable', 'The hypervisor ended the backup early. Run it again.')

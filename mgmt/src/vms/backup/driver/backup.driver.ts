@@ -16,6 +16,8 @@ export interface CaptureRequest {
   checkpoint: string
   /** An earlier checkpoint, and the sizes of the disks that it covers, by their names. */
   since: { name: string; sizes: Readonly<Record<string, number>> } | undefined
+  /** Much cheaper, but libvirt does not know of the capture: the caller has to keep other operations away. */
+  isFrequent?: boolean
   /** Called shortly before the disks are captured, while the guest still writes. */
   prepare(): Promise<void>
   /** Wraps the moment at which the disks of a VM that is on are captured. */

@@ -8,7 +8,7 @@ const POLL_MS = 200
 const scratchIsFull = () =>
   new ApiError(
     'no_space',
-    'The local storage of the host is too full to hold the blocks that the guest overwrites during a backup. Free up space there.',
+    'The local storage of the host is too full to hold the blocks that the guest overwrites during a backup or a replication. Free up space there.',
   )
 
 /**
