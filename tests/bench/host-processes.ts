@@ -25,6 +25,10 @@ export function processesOf(host: string, unit: string, executable?: string): nu
   return pids.filter(pid => ofProcess(() => basename(readlinkSync(`/proc/${pid}/exe`))) === executable)
 }
 
+/** The running services of a host, with their control groups. */
+export const unitsOf = (host: string): { name: string; group: string }[] =>
+  globSync(`${groupOf(host)}/**/system.slice/*.service`).map(group => ({ name: basename(group, '.service'), group }))
+
 export const groupMicroseconds = (group: string): number =>
   Number(/\d+/.exec(readFileSync(`${group}/cpu.stat`, 'utf8'))?.[0])
 

@@ -16,6 +16,7 @@ import { HOST_NAME, StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { BRAVO, BUSY_MS, soon } from '../system/three-hosts.ts'
 import type { Measured, Migration, Usage } from './migrations.ts'
+import { pauseSince, traceLibvirt } from './pause-profile.ts'
 import { sized } from './scale.ts'
 
 /** Runs in a lab, and writes what it has measured to the file that its argument names. */
@@ -24,7 +25,7 @@ const SMALL = { vms: sized(20, 2), memoryMiB: 128 }
 const DATA_MIB = sized(800, 16)
 const LARGE_MIB = sized(1024, 256)
 /** Odd: ours end on bravo, where the bare ones begin. */
-const RUNS = sized(5, 1)
+const RUNS = sized(9, 1)
 const LONG_MS = 900_000
 const TICK_MS = 10
 
@@ -133,6 +134,7 @@ async function backAndForth(first: Side, second: Side, move: (from: Side, to: Si
       copied: suspended - started,
       paused: resumed - suspended,
       finished: began + took - resumed,
+      pause: pauseSince(hosts.all, began),
     })
     await expectRunning(to, 1)
   }
@@ -159,6 +161,7 @@ async function large(create: CreateVm, alpha: Side, bravo: Side): Promise<Measur
     await run(machine, `systemd-run --socket-property=ListenStream=${socket} ${proxy}`)
   }
   await installQemuCertificates()
+  await traceLibvirt(hosts.all)
   const ours = await backAndForth(alpha, bravo, (_, to) => migrate(vm, to))
   // They would react to a VM that changes its host behind their backs.
   for (const { machine } of [alpha, bravo]) await run(machine, 'systemctl stop limiquantixd')

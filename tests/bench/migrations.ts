@@ -4,6 +4,7 @@ import { inRepo } from '../lib/paths.ts'
 import { type Figure, figure } from './goals.ts'
 import { readResult } from './in-lab.ts'
 import { quantile } from './load.ts'
+import { comparePauses, type Pause } from './pause-profile.rules.ts'
 
 export const PROGRAM = inRepo('tests/bench/migrations.child.ts')
 export const RESULT = inRepo('build/bench-migrations.json')
@@ -17,6 +18,7 @@ export interface Migration {
   copied: number
   paused: number
   finished: number
+  pause: Pause
 }
 
 /** In milliseconds; `cpu` and `services` are CPU time. */
@@ -47,12 +49,13 @@ export async function benchMigrations(): Promise<Figure[]> {
 }
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`
-const median = (all: readonly Migration[], key: keyof Migration) =>
+const median = (all: readonly Migration[], key: Exclude<keyof Migration, 'pause'>) =>
   quantile(
     all.map(each => each[key]).toSorted((a, b) => a - b),
     0.5,
   )
 
+const pausesOf = (all: readonly Migration[]) => all.map(({ pause }) => pause)
 const partsOf = (all: readonly Migration[]) =>
   (['prepared', 'copied', 'finished'] as const).map(key => seconds(median(all, key))).join(', ')
 const usage = ({ took, cpu, services }: Usage) =>
@@ -91,7 +94,7 @@ export function migrationFigures({ evacuation, large: { dataMiB, ours, bare } }:
         what: 'its pause of the guest, more than with virsh migrate --tls',
         goal: '≤ 50 ms',
         unit: 'ms',
-        note: `${paused} ms against ${barePaused} ms, between libvirt's events on both hosts`,
+        note: `${paused} ms against ${barePaused} ms, between libvirt's events on both hosts; ${comparePauses(pausesOf(ours), pausesOf(bare))}`,
       },
       paused - barePaused,
       { atMost: 50 },

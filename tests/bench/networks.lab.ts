@@ -13,9 +13,11 @@ import { probesOf } from '../system/probes.ts'
 import { APP, eventually, OUTSIDE, type RoutedSite, routedSite, UPLINK } from '../system/routed-site.ts'
 import { BRAVO, BUSY_MS, CHARLIE } from '../system/three-hosts.ts'
 import { type NetworkResults, RESULT } from './networks.ts'
+import { pauseSince, traceLibvirt } from './pause-profile.ts'
 import { sized } from './scale.ts'
 
 const ROUNDS = Number(process.env.ROUNDS ?? sized(3, 1))
+const MIGRATIONS = sized(9, 1)
 const VMS = sized(100, 4)
 const LOCAL_VMS = sized(10, 2)
 const NETWORKS = sized(10, 1)
@@ -88,6 +90,7 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     backends: [],
     failovers: [],
     pauses: { routed: [], plain: [] },
+    suspensions: { routed: [], plain: [] },
     overlaps: 0,
     ended: 0,
     duplicates: 0,
@@ -118,7 +121,8 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     results.lost[what] = Math.max(...replies) - replies.size
   }
 
-  const pauseOf = async (vm: string, address: string, host: string) => {
+  const measurePause = async (kind: 'routed' | 'plain', vm: string, address: string, host: string) => {
+    const began = Date.now()
     const responds = () =>
       eventually(async () => (await hosts.first.sh(`ping -c 3 -i 0.2 -w 2 ${address}`)).code).toBe(0)
     await responds()
@@ -130,7 +134,8 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     })
     results.duplicates += output.match(/DUP!/g)?.length ?? 0
     const times = [...output.matchAll(/^\[([\d.]+)\].* ttl=/gm)].map(([, time]) => Number(time))
-    return Math.max(...times.map((time, index) => time - (times[index - 1] ?? time)))
+    results.pauses[kind].push(Math.max(...times.map((time, index) => time - (times[index - 1] ?? time))))
+    results.suspensions[kind].push(pauseSince(hosts.all, began))
   }
 
   it('has many adapters and groups behind a router', async () => {
@@ -218,13 +223,14 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     const address = await probesOf(site.context).leasedAddress({ vm })
     const server = 'read line || exit; echo early; until [ -e /tmp/$line ]; do sleep 1; done; echo late'
     await site.inGuest('app', `nc -ll -p 7000 -e sh -c '${server}' & true`)
-    for (const round of range(ROUNDS)) {
+    await traceLibvirt(hosts.all)
+    for (const round of range(MIGRATIONS)) {
       const host = round % 2 ? HOST_NAME : BRAVO.name
-      results.pauses.plain.push(await pauseOf('plain', address, host))
+      await measurePause('plain', 'plain', address, host)
       const heard = () => site.inGuest('web', `cat /tmp/heard${round}`)
       await site.inGuest('web', `(echo go${round}; sleep 9999) | nc ${APP} 7000 >/tmp/heard${round} & true`)
       await eventually(heard).toBe('early')
-      results.pauses.routed.push(await pauseOf('web', OUTSIDE.floating, host))
+      await measurePause('routed', 'web', OUTSIDE.floating, host)
       await site.inGuest('app', `touch /tmp/go${round}`)
       await until('the server is heard', async () => (await heard()).includes('late'), { deadlineMs: 30_000 }).catch(
         () => results.ended++,

@@ -1,6 +1,7 @@
 import { inRepo } from '../lib/paths.ts'
 import { type Figure, figure } from './goals.ts'
 import { measureInLab } from './in-lab.ts'
+import { comparePauses, type Pause } from './pause-profile.rules.ts'
 
 export const RESULT = inRepo('build/bench-networks.json')
 
@@ -13,6 +14,8 @@ export interface NetworkResults {
   failovers: number[]
   /** The longest gap between replies in each migration: of a filtered, routed guest, and of a plain bridged one. */
   pauses: { routed: number[]; plain: number[] }
+  /** The part of each gap in which the guest did not run. */
+  suspensions: { routed: Pause[]; plain: Pause[] }
   /** Idle TCP connections that have not survived a migration. */
   ended: number
   /** Pings that a migrating guest has answered twice. */
@@ -39,6 +42,7 @@ export function networkFigures({
   lost,
   load,
   pauses,
+  suspensions,
   ...times
 }: NetworkResults): Figure[] {
   const slowest = (key: keyof typeof times, what: string, limit: number, method: string) => {
@@ -65,7 +69,7 @@ export function networkFigures({
       routed - plain,
       150,
       'ms',
-      `gap in pings, median of ${pauses.routed.length}: ${routed} ms with a group behind a router, ${plain} ms bridged without one; ${duplicates} duplicates`,
+      `gap in pings, median of ${pauses.routed.length}: ${routed} ms with a group behind a router, ${plain} ms bridged without one; ${comparePauses(suspensions.routed, suspensions.plain)}; ${duplicates} duplicates`,
     ),
     atMost(
       'ended',

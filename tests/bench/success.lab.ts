@@ -10,7 +10,15 @@ import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { ProtectedVms } from '../system/protected-vms.ts'
 import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
-import { groupMicroseconds, groupOf, memoryMiBOf, microsecondsOf, processesOf, QEMU } from './host-processes.ts'
+import {
+  groupMicroseconds,
+  groupOf,
+  memoryMiBOf,
+  microsecondsOf,
+  processesOf,
+  QEMU,
+  unitsOf,
+} from './host-processes.ts'
 import { sized } from './scale.ts'
 import { type Overhead, RESULT, type Successes } from './success.ts'
 
@@ -100,11 +108,20 @@ async function createAndBoot(): Promise<Pick<Successes, 'creations' | 'boots'>> 
 async function overheadOf({ name }: Container): Promise<Overhead> {
   const guests = processesOf(name, '*', QEMU)
   const used = () => groupMicroseconds(groupOf(name)) - microsecondsOf(guests)
-  const [before, elapsed] = [used(), stopwatch()]
+  const unitsBefore = new Map(unitsOf(name).map(({ group }) => [group, groupMicroseconds(group)]))
+  const [before, guestsBefore, elapsed] = [used(), microsecondsOf(guests), stopwatch()]
   await delay(IDLE_SECONDS * 1000)
   const cores = (used() - before) / 1e6 / elapsed()
   const others = processesOf(name, '*').filter(pid => !guests.includes(pid))
-  return { cores, residentMiB: memoryMiBOf(others, 'VmRSS'), anonymousMiB: memoryMiBOf(others, 'RssAnon') }
+  const units = unitsOf(name).map(({ name: unit, group }) => {
+    const { guest = [], own = [] } = Object.groupBy(processesOf(name, `${unit}.service`), pid =>
+      guests.includes(pid) ? 'guest' : 'own',
+    )
+    const ofGuests = guest.length > 0 ? microsecondsOf(guests) - guestsBefore : 0
+    const microseconds = groupMicroseconds(group) - (unitsBefore.get(group) ?? 0) - ofGuests
+    return { name: unit, cores: microseconds / 1e6 / elapsed(), residentMiB: memoryMiBOf(own, 'VmRSS') }
+  })
+  return { cores, units, residentMiB: memoryMiBOf(others, 'VmRSS'), anonymousMiB: memoryMiBOf(others, 'RssAnon') }
 }
 
 async function migrate(vm: Vm): Promise<number[]> {

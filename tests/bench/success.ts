@@ -10,6 +10,7 @@ export interface Overhead {
   cores: number
   residentMiB: number
   anonymousMiB: number
+  units: { name: string; cores: number; residentMiB: number }[]
 }
 
 /** What `success.lab.ts` has measured. Times are in seconds. */
@@ -26,6 +27,8 @@ export interface Successes {
   overheads: Overhead[]
 }
 
+const SHOWN_UNITS = 5
+
 const shown = (seconds: number) => `${seconds.toFixed(1)} s`
 
 const time = (key: string, what: string, seconds: number, atMost: number, note: string) =>
@@ -37,7 +40,13 @@ function slowest(key: string, what: string, all: readonly number[], atMost: numb
 }
 
 function overheadFigures({ overheads, idleSeconds }: Successes): Figure[] {
-  const most = (key: keyof Overhead) => Math.max(...overheads.map(each => each[key]))
+  const most = (key: Exclude<keyof Overhead, 'units'>) => Math.max(...overheads.map(each => each[key]))
+  const largestUnits = (key: 'cores' | 'residentMiB') =>
+    (overheads.find(each => each[key] === most(key))?.units ?? [])
+      .toSorted((a, b) => b[key] - a[key])
+      .slice(0, SHOWN_UNITS)
+      .map(unit => `${unit.name} ${Math.round((100 * unit[key]) / most(key))} %`)
+      .join(', ')
   const share = (key: string, what: string, part: number, note: string) =>
     figure({ key: `success.${key}`, what, goal: '≤ 1 % of the host', unit: '%', note }, part * 100, { atMost: 1 })
   const [cores, mib] = [most('cores'), most('residentMiB')]
@@ -47,13 +56,13 @@ function overheadFigures({ overheads, idleSeconds }: Successes): Figure[] {
       'cpu',
       'Overhead: CPU',
       cores / hostCpus,
-      `of ${hostCpus} CPUs: ${(cores * 100).toFixed(1)} % of one, over ${idleSeconds} s; that meets the goal from ${Math.ceil(cores * 100)} CPUs`,
+      `of ${hostCpus} CPUs: ${(cores * 100).toFixed(1)} % of one, over ${idleSeconds} s; that meets the goal from ${Math.ceil(cores * 100)} CPUs; shares: ${largestUnits('cores')}`,
     ),
     share(
       'memory',
       'Overhead: memory',
       mib / hostMiB,
-      `of ${Math.round(hostMiB / 1024)} GiB: ${mib.toFixed(0)} MiB resident, ${most('anonymousMiB').toFixed(0)} MiB of it anonymous; that meets the goal from ${Math.ceil((mib * 100) / 1024)} GiB`,
+      `of ${Math.round(hostMiB / 1024)} GiB: ${mib.toFixed(0)} MiB resident, ${most('anonymousMiB').toFixed(0)} MiB of it anonymous; that meets the goal from ${Math.ceil((mib * 100) / 1024)} GiB; shares: ${largestUnits('residentMiB')}`,
     ),
   ]
 }
