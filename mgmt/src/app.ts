@@ -62,10 +62,13 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   serveCustomerPort(app, deps.features.customerPort.service, deps.access.customers)
   refuseForgedCallers(app)
   peers.exchangeRevisions(app)
+  deps.features.sites.attach(app, upgrades, deps.audit)
   guardRoutes(app, {
     identify: ({ raw, headers }) => {
       const member = forwardedBy(raw)
       if (member !== undefined) return { principal: member.principal, alive: member.isOpen }
+      const visitor = deps.features.sites.identify(raw.socket)
+      if (visitor !== undefined) return visitor
       const credentials = { headers, connection: connectionOf(raw) }
       return authenticate(credentials, deps.sessions, deps.tokens, deps.auth.mustEnrol, deps.directory)
     },

@@ -38,6 +38,7 @@ import type { RoutingPort } from './network/routers/router.port.ts'
 import type { ConnectionPort } from './network/security/security.port.ts'
 import type { ReportPort } from './notifications/report.port.ts'
 import type { Simulation } from './sim.ts'
+import type { SitesPort } from './sites/sites.port.ts'
 import type { PoolFencePort, RegistrationPort } from './storage/fencing/fence.port.ts'
 import type {
   CopiesPort,
@@ -119,6 +120,7 @@ export interface Ports {
   readonly cluster: ClusterPort
   readonly placement: PlacementPort & ClusterLoadPort
   readonly peers: PeerPort & MemberPort & StreamPort & ContactPort
+  readonly sites: SitesPort
   readonly repositories: RepositoryPort
   readonly backupCatalog: CatalogPort
   readonly mappingTargets: MappingTargets

@@ -46,6 +46,7 @@ import { notificationsFeature } from './notifications/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
 import { proxyFeature } from './proxy/index.ts'
 import { secretsFeature } from './secrets/index.ts'
+import { sitesFeature } from './sites/index.ts'
 import { storageFeature } from './storage/index.ts'
 import { timelineFeature } from './timeline/index.ts'
 import { updateFeedFeature } from './update-feed/index.ts'
@@ -90,6 +91,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     cluster: () => features.cluster.service,
     placement: () => cluster.service.peers,
     peers: () => cluster.service.peers,
+    sites: () => sites.service,
     certificate: () => features.certificate.service,
     mappingTargets: () => ({
       networks: networks.service,
@@ -131,6 +133,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const disks = disksFeature(context, ports)
   const networks = networksFeature(context, ports)
   const cluster = clusterFeature(context, ports)
+  const sites = sitesFeature(context, ports)
   const failover = failoverFeature(context, ports)
   const vms = vmsFeature(context, ports)
   const hardware = hardwareFeature(context, ports)
@@ -156,6 +159,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     routers: routersFeature(context, ports, networks.service),
     // Storage is reached over them.
     hostNetworks: hostNetworksFeature(context, ports),
+    // Replicated VMs ask the other site before they start.
+    sites,
     extensions: extensionsFeature(context, ports),
     // Pools may be on their disks.
     iscsi: iscsiFeature(context, ports),

@@ -24,6 +24,7 @@ import type { HostNetworkState } from './network/host-networks/host-network.sche
 import type { Network } from './network/network.schema.ts'
 import type { Router } from './network/routers/router.schema.ts'
 import type { NotificationChannel } from './notifications/channel.schema.ts'
+import type { Site } from './sites/site.schema.ts'
 import type { Pool } from './storage/storage.schema.ts'
 import type { CephCluster } from './storage/types/ceph/cluster.schema.ts'
 import type { UpdateFeed } from './update-feed/feed.schema.ts'
@@ -107,6 +108,7 @@ export interface MonitoringPort {
   /** Why this host cannot apply the settings of resource pools. */
   resourcePoolProblem(): string | undefined
   keys(): Promise<{ isRotationInterrupted: boolean; hasUnreadableSecrets: boolean }>
+  sites(): Site[]
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>
   backupInventory(): Promise<Inventory>

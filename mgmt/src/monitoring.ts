@@ -64,6 +64,7 @@ export const monitoringPort = (
     isRotationInterrupted: await features().cluster.service.keys.isInterrupted(),
     hasUnreadableSecrets: (await features().secrets.service.list()).some(({ status }) => status === 'unreadable'),
   }),
+  sites: () => features().sites.service.list(),
   alerts: () => features().alerts.service.list(),
   backupProblems: async () => [
     ...(await features().backups.service.problems()),

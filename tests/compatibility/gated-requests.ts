@@ -118,6 +118,8 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
       put('/hosts/alpha/interface-tuning', { config: { interfaces: [] } }),
       post('/import-waves', { name: 'wave', vmwareSourceId: '00000000-0000-7000-8000-000000000000', vms: ['web'] }),
       post('/pools', { name: 'mirror', source: { type: 'ceph', disks: ['a', 'b', 'c', 'd'], copies: 4 } }),
+      post('/sites/actions/make-code', {}),
+      post('/sites', { address: '127.0.0.1:1', code: 'none' }),
       post('/vmware-sources', {
         name: 'vc',
         address: 'vc.invalid',

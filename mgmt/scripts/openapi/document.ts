@@ -31,6 +31,7 @@ const TAGS = {
   pools: 'Storage pools',
   service: 'Version, health and this document',
   settings: 'Certificates, single sign-on, the proxy and downloads',
+  sites: 'Other clusters and hosts. The API of each is below `/api/v1/sites/{id}/api`, in place of `/api/v1`',
   support: 'Support bundles',
   tasks: 'Long-running operations',
   timeline: 'What happened on all hosts, and the audit log with its export, verification and retention',

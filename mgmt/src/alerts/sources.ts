@@ -23,6 +23,7 @@ import * as problems from './problems.rules.ts'
 import { resourcePoolProblems } from './resource-pools.rules.ts'
 import { routerProblems } from './router.rules.ts'
 import { samlProblems } from './saml.rules.ts'
+import { siteProblems } from './sites.rules.ts'
 import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
 import { feedProblems } from './update-feed.rules.ts'
@@ -240,6 +241,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
         return own === undefined ? [] : samlProblems(own, await port.saml(), Date.now())
       },
     },
+    sites: { kinds: ['service'], every: 0, check: () => port.sites().flatMap(siteProblems) },
     zones: { kinds: ['service'], every: 0, check: () => zoneQuorumProblems(cluster.members) },
     BMCs: { kinds: ['service'], every: MINUTE / 4, check: async () => (await port.bmcs()).flatMap(bmcProblems) },
     'storage fencing': {

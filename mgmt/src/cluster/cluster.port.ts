@@ -40,6 +40,6 @@ export interface StreamPort {
    * `unavailable`. It ends when `signal` is aborted.
    */
   openStream(hostId: string, path: string, signal: AbortSignal, network?: 'migration'): Promise<Duplex>
-  /** Serves those that other hosts open, instead of the previous `serve`. */
-  serveStreams(serve: (stream: Duplex, from: PeerStream) => void): void
+  /** Serves those that other hosts open, instead of the previous `serve`: those below `prefix`, or all others. */
+  serveStreams(serve: (stream: Duplex, from: PeerStream) => void, prefix?: string): void
 }

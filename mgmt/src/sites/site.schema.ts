@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import { Severity } from '../alerts/alert.schema.ts'
 import { Id, Name, Timestamp } from '../core/api/common.schema.ts'
+import { MAX_FOUND_VMS } from './search.rules.ts'
 
 export const MAX_ADDRESSES = 8
 export const MAX_ALERTS = 5
-export const MAX_FOUND_VMS = 50
 export const MAX_TEXT = 300
 
 /** Another site writes these, so each has a limit. */

@@ -11,14 +11,15 @@ export interface Route {
   options: RouteOptions
 }
 
-/** Starts the application and lists the routes that it registers, except the implicit HEAD routes. */
+/** Starts the application and lists the routes that it registers, except implicit HEAD routes and the proxy to other sites. */
 export async function appWithRoutes(options?: TestAppOptions): Promise<TestApp & { routes: Route[] }> {
   const routes: Route[] = []
   // fastify reports each new instance here, before anything is registered on it.
   const listen = (message: unknown) => {
     const { fastify } = message as { fastify: FastifyInstance }
     fastify.addHook('onRoute', route => {
-      const { url } = route
+      const { url, config } = route
+      if (config?.isProxy) return
       for (const method of [route.method].flat()) {
         if (method !== 'HEAD') routes.push({ name: `${method} ${url}`, method, url, options: { ...route } })
       }

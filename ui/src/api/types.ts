@@ -5528,7 +5528,7 @@ export type SecretInfoList = {
   nextPage?: string | undefined
 }
 
-export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 'ups-password' | 's3-secret-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key' | 'windows-domain-password' | 'windows-password' | 'windows-product-key'
+export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 'ups-password' | 's3-secret-key' | 'site-code' | 'site-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key' | 'windows-domain-password' | 'windows-password' | 'windows-product-key'
 
 export type SecurityGroup = {
   /** Resource identifier (UUID) */
@@ -5952,6 +5952,124 @@ export type SilenceUpdate = {
   startsAt?: string | null | undefined
   endsAt?: string | undefined
   name?: string | undefined
+}
+
+export type Site = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: SiteConfig
+  state: {
+    /** `removed`: the other site has removed this one */
+    status: SiteStatus
+    problem: string | null
+    /** the time of `version`, `granted` and `summary` */
+    lastSeenAt: string | null
+    version: string | null
+    /** the highest feature level that its version supports */
+    level: number | null
+    /** what it accepts from this site; null until it has responded */
+    granted: SiteGrant | null
+    /** null unless it grants this site a role */
+    summary: SiteSummary | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type SiteCode = {
+  code: string
+  validUntil: string
+}
+
+export type SiteCodeRequest = {
+  accepts?: SiteGrantInput | undefined
+}
+
+export type SiteConfig = {
+  /** null if the other site connects to this one */
+  address: string | null
+  accepts: SiteGrant
+}
+
+export type SiteCreate = {
+  /** by default, the name of its cluster or host */
+  name?: string | undefined
+  /** of any host of the other site, with the port unless it is 443 */
+  address: string
+  /** the pairing code of the other site */
+  code: string
+  accepts?: SiteGrantInput | undefined
+}
+
+export type SiteGrant = {
+  /** the highest role of the other site's users; null gives them no access */
+  role: SiteRole | null
+  /** where the other site may store replicas of its VMs; null for nowhere */
+  replicas: {
+    poolIds: string[]
+    /** of all replicas; null for no limit */
+    maxBytes: number | null
+  } | null
+}
+
+export type SiteGrantInput = {
+  /** the highest role of the other site's users; null gives them no access */
+  role?: SiteRole | null | undefined
+  /** where the other site may store replicas of its VMs; null for nowhere */
+  replicas?: {
+    poolIds: string[]
+    /** of all replicas; null for no limit */
+    maxBytes?: number | null | undefined
+  } | null | undefined
+}
+
+export type SiteList = {
+  items: Site[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type SiteRole = 'administrator' | 'operator' | 'viewer'
+
+export type SiteStatus = 'connecting' | 'connected' | 'unreachable' | 'removed'
+
+export type SiteSummary = {
+  hosts: number
+  onlineHosts: number
+  vms: number
+  runningVms: number
+  cpus: number
+  assignedCpus: number
+  memoryMiB: number
+  assignedMemoryMiB: number
+  storageBytes: number
+  usedStorageBytes: number
+  activeAlerts: number
+  /** the most severe of the active alerts */
+  alerts: Array<{
+    severity: Severity
+    title: string
+  }>
+}
+
+export type SiteUpdate = {
+  /** null if the other site connects to this one */
+  address?: string | null | undefined
+  accepts?: SiteGrantInput | undefined
+  name?: string | undefined
+}
+
+export type SiteVms = {
+  items: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    power: string
+    hostName: string
+    address: string | null
+  }>
+  total: number
 }
 
 export type SlowCause = 'guest-memory' | 'cpu-limit' | 'disk-limit' | 'cpu-contention' | 'host-memory' | 'disk-latency' | 'cpu-busy'
@@ -8666,6 +8784,10 @@ export interface Operations {
       request: unknown
       response: PoolFencingList
     }
+    '/cluster/summary': {
+      request: unknown
+      response: SiteSummary
+    }
     '/cluster/timeline/records': {
       request: {
         query: {
@@ -9800,6 +9922,36 @@ export interface Operations {
       }
       response: Silence
       etag: true
+    }
+    '/sites': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: SiteList
+    }
+    '/sites/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Site
+      etag: true
+    }
+    '/sites/{id}/vms': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          search?: string | undefined
+        }
+      }
+      response: SiteVms
     }
     '/snapshots': {
       request: {
@@ -11380,6 +11532,20 @@ export interface Operations {
       response: Silence
       etag: true
     }
+    '/sites': {
+      request: {
+        body: SiteCreate
+        idempotencyKey?: string
+      }
+      response: Site
+      etag: true
+    }
+    '/sites/actions/make-code': {
+      request: {
+        body: SiteCodeRequest
+      }
+      response: SiteCode
+    }
     '/standby-vms': {
       request: {
         query?: {
@@ -12467,6 +12633,17 @@ export interface Operations {
       response: Silence
       etag: true
     }
+    '/sites/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: SiteUpdate
+        ifMatch: string
+      }
+      response: Site
+      etag: true
+    }
     '/standby-vms/{id}': {
       request: {
         params: {
@@ -12855,6 +13032,15 @@ export interface Operations {
       response: undefined
     }
     '/silences/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/sites/{id}': {
       request: {
         params: {
           id: string

@@ -13,6 +13,7 @@ import { hostNetworkObstacles } from '../../network/host-networks/joining.rules.
 import { networkKind } from '../../network/network.kind.ts'
 import { routerKind } from '../../network/routers/router.kind.ts'
 import { isSameVlans } from '../../network/vlan.rules.ts'
+import { siteKind } from '../../sites/site.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { JoinInventory } from './join.schema.ts'
 
@@ -126,6 +127,9 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
   }
 
   obstacles.push(...hostNetworkObstacles(own, inventory.hostNetworks))
+  // What this host has granted must not extend to the cluster.
+  for (const site of host.records.filter(({ kind }) => kind === siteKind.name))
+    obstacles.push(`${host.name} is paired with the site "${nameOf(site)}". Remove that site first.`)
 
   const macs = new Map(Object.entries(inventory.macs))
   const ownMacs = new Set(own.flatMap(macsOf))

@@ -28,16 +28,19 @@ type Serve = (stream: Duplex, from: PeerStream) => void
  * Holds streams until there is a handler for them. A host that has just started counts as online, and is chosen for
  * migrations, before it has recovered its VMs.
  */
-export function streamServer(): { accept: Serve; use(serve: Serve): void } {
+export function streamServer(): { accept: Serve; use(serve: Serve, prefix?: string): void } {
   const waiting = new Map<Duplex, PeerStream>()
+  const byPrefix = new Map<string, Serve>()
   let handler: Serve | undefined
   return {
     accept(stream, from) {
+      for (const [prefix, serve] of byPrefix) if (from.path.startsWith(prefix)) return serve(stream, from)
       if (handler !== undefined) return handler(stream, from)
       waiting.set(stream, from)
       stream.once('close', () => waiting.delete(stream))
     },
-    use(serve) {
+    use(serve, prefix) {
+      if (prefix !== undefined) return void byPrefix.set(prefix, serve)
       handler = serve
       for (const [stream, from] of waiting) if (!stream.destroyed) serve(stream, from)
       waiting.clear()

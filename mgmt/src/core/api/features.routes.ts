@@ -82,6 +82,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'session-affinity': 3,
   'dhcp-options': 3,
   'host-network-routes': 3,
+  sites: 3,
   ups: 3,
   zones: 3,
   'lost-storage-failover': 3,

@@ -27,6 +27,8 @@ declare module 'fastify' {
     beforeEnrolment?: true
     /** A public route to which pages of other sites post forms. */
     crossSite?: true
+    /** Passes requests on to the routes of another site, and so is no operation of its own. */
+    isProxy?: true
     /** Action in the audit log, for example `vm.start`; required on every route that changes something. */
     audit?: string
     /**

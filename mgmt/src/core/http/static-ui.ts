@@ -31,7 +31,8 @@ export async function serveUi(app: FastifyInstance, directory: string): Promise<
     if (HASHED.test(name)) {
       return reply.header('cache-control', `public, max-age=${YEAR_SECONDS}, immutable`).sendFile(name)
     }
-    if (/^[A-Za-z0-9_./-]+\.[a-z0-9]+$/.test(name) && !name.includes('..')) {
+    // The name of a site can look like that of a file.
+    if (!name.startsWith('at/') && /^[A-Za-z0-9_./-]+\.[a-z0-9]+$/.test(name) && !name.includes('..')) {
       return reply.header('cache-control', 'no-cache').sendFile(isFile(name) ? name : 'missing')
     }
     return reply.header('cache-control', 'no-cache').sendFile('index.html')

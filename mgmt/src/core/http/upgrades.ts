@@ -35,11 +35,23 @@ export function passUpgrade(
   pass(FINISH_POLLS)
 }
 
+type ServeProtocol = (request: IncomingMessage, socket: Socket) => void
+const protocols = new WeakMap<Server, Map<string | undefined, ServeProtocol>>()
+
+/** Takes the upgrades to another protocol than WebSocket. They pass no hook of the application. */
+export function serveProtocol(server: Server, name: string, serve: ServeProtocol): void {
+  protocols.set(server, new Map(protocols.get(server)).set(name, serve))
+}
+
 /** Gives `@fastify/websocket` the upgrade requests of `server`; the returned server never listens. */
 export function webSocketUpgrades(server: Server): Server {
   const upgrades = createServer()
-  server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) =>
-    passUpgrade(upgrades, request, socket, head),
-  )
+  server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
+    const serve = protocols.get(server)?.get(request.headers.upgrade)
+    if (serve === undefined) return passUpgrade(upgrades, request, socket, head)
+    socket.on('error', () => undefined)
+    if (isBusy(request, socket)) socket.destroy()
+    else serve(request, socket)
+  })
   return upgrades
 }

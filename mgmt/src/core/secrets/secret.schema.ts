@@ -21,6 +21,8 @@ export const SecretType = z.enum([
   'proxy-password',
   'ups-password',
   's3-secret-key',
+  'site-code',
+  'site-key',
   'totp-secret',
   'tpm-state',
   'vmware-password',

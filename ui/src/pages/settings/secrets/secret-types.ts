@@ -79,6 +79,8 @@ export const SECRET_TYPES: Record<SecretInfo['type'], Description> = {
     action: 'Deleted when Windows is set up',
   },
   'windows-product-key': { label: 'Windows product key', user: 'VM', action: 'Deleted when Windows is set up' },
+  'site-code': { label: 'Pairing code', user: 'Site', action: 'Create a new code' },
+  'site-key': { label: 'Private key of the link', user: 'Site', action: 'Remove the site, and pair again' },
   'tpm-state': { label: 'TPM state for failover', user: 'VM', action: 'Managed by the guest' },
   'vmware-password': { label: 'Password', user: 'VMware source', action: 'Edit the source' },
   'vpn-preshared-keys': { label: 'Preshared keys', user: 'VPN', action: 'Edit the sites', page: paths.routers },

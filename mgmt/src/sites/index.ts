@@ -1,0 +1,111 @@
+import { setMaxListeners } from 'node:events'
+import type { IncomingMessage, Server } from 'node:http'
+import type { AddressInfo, Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import type { FastifyInstance } from 'fastify'
+import type { AuditLog } from '../core/http/audit-hook.ts'
+import { clientBehind, NO_PROXIES } from '../core/http/client-address.ts'
+import { markAuthenticated } from '../core/http/limits.ts'
+import { serveProtocol } from '../core/http/upgrades.ts'
+import { newId } from '../core/lib/id.ts'
+import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { CALL_MS, createCalls, Head, RELAY_PATH } from './link/calls.ts'
+import { createConnections } from './link/connections.ts'
+import { receive } from './link/messages.ts'
+import type { Session } from './link/session.ts'
+import { LINK_PATH, PROTOCOL } from './link/transport.ts'
+import { ownSite } from './own-site.ts'
+import { createPairing, PAIRING_PATH } from './pairing.ts'
+import { forwardToSites } from './proxy/forward.ts'
+import { proxyRoutes } from './proxy/proxy.routes.ts'
+import { API_CHANNEL, createVisitors } from './proxy/visitors.ts'
+import { siteRoutes } from './site.routes.ts'
+import { createSiteService } from './site.service.ts'
+import { siteStore } from './site.store.ts'
+import type { SitesPort } from './sites.port.ts'
+import { type Watch, watchSites } from './watch.ts'
+
+const RETRY_MS = 5_000
+const SIM_RETRY_MS = 500
+
+export interface SitesFeature extends Feature<SitesPort>, Pick<ReturnType<typeof createVisitors>, 'identify'> {
+  /** Lets other sites connect to the application, and their users send requests. It precedes the guard. */
+  attach(app: FastifyInstance, upgrades: Server, audit: AuditLog): void
+}
+
+export function sitesFeature(context: FeatureContext, ports: Ports): SitesFeature {
+  const { core, setup, sim } = context
+  const { peers } = ports
+  const workers = core.workers.group()
+  const { signal } = workers
+  setMaxListeners(0, signal)
+  const store = siteStore(core)
+  const own = ownSite(context, ports)
+  const visitors = createVisitors(store, async () => (await own.identity()).name)
+  /** This site dials while its features start, but serves other sites no earlier than its own users. */
+  const listening = Promise.withResolvers<void>()
+
+  const serve = async (siteId: string, channel: Duplex, session: Session): Promise<void> => {
+    const head = await receive(channel, Head, CALL_MS)
+    await listening.promise
+    if (channel.destroyed) return
+    if (head.name === API_CHANNEL) visitors.serve(siteId, channel, head.request, session)
+    else await calls.serve(siteId, channel, head, session.lane)
+  }
+  const connections = createConnections({
+    store,
+    signal,
+    serve: (siteId, channel, session) => void serve(siteId, channel, session).catch(() => channel.destroy()),
+    onArrived: id => watch.wake(id),
+    onLost: id => void (store.contactOf(id)?.status === 'connected' && watch.wake(id)),
+  })
+  const calls = createCalls({ core, peers, store, connections, signal })
+  const retryMs = sim ? SIM_RETRY_MS : RETRY_MS
+  const watch: Watch = watchSites({ core, peers, store, connections, calls, workers, retryMs })
+  const pairing = createPairing({ core, setup, store, identity: own.identity, signal })
+  const sites = createSiteService({ core, store, link: calls.port, own, pairing, watch })
+  peers.serveStreams(calls.serveMember, RELAY_PATH)
+
+  const onChange = (id: string) => {
+    if (store.linked(id) === undefined) connections.drop(id)
+    watch.wake(id)
+  }
+
+  const take = async (server: Server, audit: AuditLog, { url = '' }: IncomingMessage, socket: Socket) => {
+    const isOnCustomerPort = socket.localPort !== (server.address() as AddressInfo).port
+    if (isOnCustomerPort || !url.startsWith(LINK_PATH)) return void socket.destroy()
+    const path = url.slice(LINK_PATH.length)
+    if (path !== PAIRING_PATH) return void ((await connections.take(path, socket)) && markAuthenticated(server, socket))
+    const from = clientBehind(socket.remoteAddress ?? '', undefined, NO_PROXIES)
+    const site = await pairing.take(socket)
+    if (site === undefined) return
+    const entry = { who: `site:${site.name}`, from, action: 'site.pair', target: `sites/${site.id}` }
+    audit.record({ ...entry, outcome: 'ok', status: 201, requestId: newId() })
+  }
+
+  return {
+    service: {
+      ...calls.port,
+      list: () => store.all().map(store.view),
+      find(id) {
+        const site = store.find(id)
+        return site && store.view(site)
+      },
+    },
+    routes: [siteRoutes(sites), proxyRoutes(forwardToSites(store, calls))],
+    background: { sites: { start: () => store.follow(onChange, signal), close: () => workers.close() } },
+    supportData: { sites: sites.list },
+    identify: visitors.identify,
+    attach(app, upgrades, audit) {
+      visitors.attach(app, upgrades)
+      serveProtocol(app.server, PROTOCOL, (request, socket) => {
+        take(app.server, audit, request, socket).catch(err => {
+          core.log.debug({ err }, 'a connection of a site was refused')
+          socket.destroy()
+        })
+      })
+      app.addHook('onListen', async () => listening.resolve())
+      app.addHook('preClose', async () => await workers.close())
+    },
+  }
+}

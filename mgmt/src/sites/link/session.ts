@@ -1,0 +1,90 @@
+import { connect, type Http2Session, performServerHandshake } from 'node:http2'
+import type { Duplex } from 'node:stream'
+import type { TLSSocket } from 'node:tls'
+import { repeatEvery } from '../../core/lib/repeat.ts'
+import { asChannel } from './messages.ts'
+
+/** Bulk data has its own connections: in the same one, it would queue in front of every keystroke. */
+export type Lane = 'control' | 'bulk'
+
+const MIB = 1024 ** 2
+const PING_EVERY_MS = 5_000
+/** A window of 4 MiB carries 80 MiB/s at 50 ms. Pings queue behind bulk data, so they get more time there. */
+const LANES = {
+  control: { initialWindowSize: MIB, maxConcurrentStreams: 256, missedPings: 4 },
+  bulk: { initialWindowSize: 4 * MIB, maxConcurrentStreams: 128, missedPings: 24 },
+}
+const SESSION_WINDOW = 32 * MIB
+/** By default, nghttp2 takes 33 cancelled streams a second for an attack. */
+const LIMITS = { maxSessionMemory: 256, streamResetBurst: 100_000, streamResetRate: 10_000 }
+
+/** One connection, on which one side opens channels and the other serves them. Each channel is a stream of HTTP/2. */
+export interface Session {
+  readonly lane: Lane
+  readonly remoteAddress: string
+  /** By `performance.now()`. */
+  readonly connectedAtMs: number
+  /** Only on the side that opens channels. */
+  readonly open: (() => Duplex) | undefined
+  /** Whether it takes new channels. */
+  isUsable(): boolean
+  /** Closes it when its channels have ended. */
+  retire(): void
+  destroy(): void
+}
+
+export interface SessionOptions {
+  lane: Lane
+  /** Without it, this side opens the channels. */
+  serve: ((channel: Duplex, session: Session) => void) | undefined
+  onRetired(): void
+  onClosed(): void
+}
+
+export function startSession(socket: TLSSocket, { lane, serve, onRetired, onClosed }: SessionOptions): Session {
+  const { missedPings, ...settings } = LANES[lane]
+  const options = { ...LIMITS, settings: { ...settings, enablePush: false } }
+  const { remoteAddress = '' } = socket
+  const client = serve ? undefined : connect('https://site', { ...options, createConnection: () => socket })
+  const http2: Http2Session =
+    client ??
+    performServerHandshake(socket, options).on('stream', stream => {
+      const channel = asChannel(stream)
+      if (stream.closed || stream.destroyed) return
+      stream.respond()
+      serve?.(channel, session)
+    })
+  const session: Session = {
+    lane,
+    remoteAddress,
+    connectedAtMs: performance.now(),
+    open: client && (() => asChannel(client.request({ ':method': 'POST' }))),
+    isUsable: () => !http2.closed && !http2.destroyed,
+    retire() {
+      http2.close()
+      onRetired()
+    },
+    destroy() {
+      http2.destroy()
+      socket.destroy()
+    },
+  }
+
+  // Counted in ticks, so that a pause of this process is not held against the other side.
+  let waited = 0
+  const pings = repeatEvery(PING_EVERY_MS, () => {
+    waited += 1
+    if (waited > missedPings) session.destroy()
+    else if (waited === 1)
+      http2.ping(() => {
+        waited = 0
+      })
+  })
+  http2.once('connect', () => http2.destroyed || http2.setLocalWindowSize(SESSION_WINDOW))
+  http2.on('error', session.destroy).once('goaway', onRetired)
+  socket.once('close', () => {
+    pings.stop()
+    onClosed()
+  })
+  return session
+}

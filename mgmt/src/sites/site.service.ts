@@ -1,0 +1,105 @@
+import { invalidField } from '../core/api/invalid-field.ts'
+import type { Core } from '../core/api/ports.ts'
+import { referTo } from '../core/kinds/references.ts'
+import { parseEndpoint } from '../core/lib/endpoint.ts'
+import { pollUntil } from '../core/lib/retry.ts'
+import { succeeds } from '../core/lib/succeeds.ts'
+import { CHANGED, FIND_VMS, REMOVED, REPORT } from './operations.ts'
+import type { OwnSite } from './own-site.ts'
+import type { Pairing } from './pairing.ts'
+import type { SiteRecord } from './site.kind.ts'
+import { grantsNoAccess, removedBy, withPort } from './site.rules.ts'
+import type { SiteCreate, SiteGrant, SiteUpdate } from './site.schema.ts'
+import type { SiteStore } from './site.store.ts'
+import type { SiteCaller, SitesPort } from './sites.port.ts'
+import type { Watch } from './watch.ts'
+
+/** A site that misses a notice finds out at its next check. */
+const NOTICE_MS = 2_000
+const FIRST_CONTACT_MS = 3_000
+const SEARCH_MS = 10_000
+
+function endpointOf(address: string) {
+  const parsed = parseEndpoint(address)
+  if ('problem' in parsed) throw invalidField('address', `The address is not valid: ${parsed.problem}.`)
+  return withPort(parsed)
+}
+
+export type SiteService = ReturnType<typeof createSiteService>
+
+export function createSiteService(parts: {
+  core: Pick<Core, 'store' | 'hostId'>
+  store: SiteStore
+  link: Pick<SitesPort, 'call' | 'handle'>
+  own: OwnSite
+  pairing: Pairing
+  watch: Watch
+}) {
+  const { core, store, link, own, pairing, watch } = parts
+  const siteOf = ({ siteId }: SiteCaller) => store.require(siteId ?? '')
+
+  link.handle(REPORT, (_, caller) => own.report(siteOf(caller).config.accepts))
+  link.handle(FIND_VMS, async ({ search }, { accepts }) => {
+    if (!accepts?.role) throw grantsNoAccess((await own.identity()).name)
+    return await own.findVms(search)
+  })
+  link.handle(
+    CHANGED,
+    async (_, caller) => {
+      await watch.run(siteOf(caller).id)
+      return null
+    },
+    { hostOf: (_, caller) => store.contactOf(siteOf(caller).id)?.holderId },
+  )
+  link.handle(REMOVED, async (_, caller) => {
+    const { id, name } = siteOf(caller)
+    const lastSeenAt = new Date().toISOString()
+    await store.note(id, {
+      holderId: core.hostId,
+      status: 'removed',
+      problem: removedBy(name),
+      lastSeenAt,
+      report: null,
+    })
+    return null
+  })
+  const notify = (id: string, notice: typeof CHANGED) => succeeds(link.call(id, notice, null, { timeoutMs: NOTICE_MS }))
+
+  return {
+    list: async () => (await store.records.list()).map(store.view),
+    require: store.records.require,
+    view: store.view,
+    ownSummary: own.summary,
+    findVms: (id: string, search: string) => link.call(id, FIND_VMS, { search }, { timeoutMs: SEARCH_MS }),
+
+    async makeCode(accepts: SiteGrant) {
+      for (const id of accepts.replicas?.poolIds ?? [])
+        await referTo(core.store, 'pools', id, 'accepts.replicas.poolIds')
+      return await pairing.makeCode(accepts)
+    },
+
+    async create(request: SiteCreate): Promise<SiteRecord> {
+      const site = await pairing.pair(endpointOf(request.address), request)
+      watch.wake(site.id)
+      await pollUntil(() => store.contactOf(site.id)?.status === 'connected', { everyMs: 20, forMs: FIRST_CONTACT_MS })
+      return site
+    },
+
+    async update({ id, config, revision }: SiteRecord, changes: SiteUpdate): Promise<SiteRecord> {
+      const { name, address = config.address, accepts = config.accepts } = changes
+      if ((address === null) !== (config.address === null))
+        throw invalidField('address', 'To change which site connects to the other, remove the site and pair again.')
+      if (address !== null) endpointOf(address)
+      const changed = await store.records.update(id, { name, config: { ...config, address, accepts } }, revision)
+      if (changes.accepts !== undefined) await notify(id, CHANGED)
+      return changed
+    },
+
+    async remove(site: SiteRecord): Promise<void> {
+      // The notice needs the link, so it comes first. Preparing the deletion throws `in_use` before that.
+      await store.records.deleting(site)()
+      if (store.contactOf(site.id)?.status === 'connected') await notify(site.id, REMOVED)
+      await store.records.delete(site.id)
+    },
+  }
+}
