@@ -42,7 +42,8 @@ async function candidates(root: Command, words: string[], partial: string): Prom
   const { command, args, option } = locate(root, words)
   const namesAt = async (path: string) => {
     if (path === '/contexts') return readConfig().contexts.map(({ name }) => name)
-    const client = new Client(settingsFor(words.find((_, at) => words[at - 1] === '--context')), { retryMs: 0 })
+    const given = (option: string) => words.find((_, at) => words[at - 1] === option)
+    const client = new Client(settingsFor(given('--context'), given('--site')), { retryMs: 0 })
     const items = await client.list<{ id: string; name?: string }>(path, {
       signal: AbortSignal.timeout(5_000),
       max: 5_000,

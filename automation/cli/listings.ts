@@ -10,6 +10,7 @@ export const COLUMNS: Record<string, string> = {
   listCloudImages: 'name,title',
   listBackups: 'id,vmName,time,backupTargetId,consistency,sizeBytes,verification',
   listImportWaves: 'name,status,method,config.vms',
+  listSites: 'name,status,version,granted.role,summary.vms,summary.activeAlerts',
   listTasks: 'id,status,createdAt,requestor,title',
   listAlerts: 'id,severity,raisedAt,resource,title',
   listNotificationChannels: 'name,type,enabled,minSeverity,status,server,lastSentAt',

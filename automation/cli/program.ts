@@ -19,7 +19,10 @@ const ALIASES: Record<string, string[]> = {
 const FORMER_NAMES = new Map([['effective-acces', 'effective-access']])
 
 const withCommonOptions = (command: Command) =>
-  command.option('--json', 'print JSON').option('--context <name>', 'use this context instead of the current one')
+  command
+    .option('--json', 'print JSON')
+    .option('--context <name>', 'use this context instead of the current one')
+    .option('--site <name>', 'run the command at this paired site')
 
 function commandAt(parent: Command, [word, ...rest]: string[]): Command {
   if (word === undefined) return parent
@@ -60,7 +63,9 @@ async function addGroups(root: Command, args: string[]): Promise<void> {
 
 /** Replaces the former name of a group with its current one. */
 export function withCurrentNames(args: string[]): string[] {
-  const group = args.findIndex((word, at) => !word.startsWith('-') && args[at - 1] !== '--context')
+  const group = args.findIndex(
+    (word, at) => !word.startsWith('-') && !['--context', '--site'].includes(args[at - 1] ?? ''),
+  )
   return args.map((word, at) => (at === group && FORMER_NAMES.get(word)) || word)
 }
 

@@ -10,15 +10,17 @@ import { bar, print, say, status } from './terminal.ts'
 
 export interface Options extends Values {
   context?: string
+  site?: string
   json?: boolean
   columns?: string
   wait?: boolean
 }
 
 /** A stored token is never combined with an address or a fingerprint from the environment. */
-export function settingsFor(context: string | undefined): Settings {
-  if (context === undefined && process.env.LQX_URL) return settingsOf()
-  return settingsOf(contextOf(readConfig(), context), {})
+export function settingsFor(context: string | undefined, site?: string): Settings {
+  const isFromEnvironment = context === undefined && process.env.LQX_URL
+  const settings = isFromEnvironment ? settingsOf() : settingsOf(contextOf(readConfig(), context), {})
+  return site === undefined ? settings : { ...settings, site: segment(site) }
 }
 
 export function segment(name: string): string {
@@ -42,7 +44,7 @@ export class Session {
   }
 
   get client(): Client {
-    this.connected ??= new Client(settingsFor(this.options.context), {
+    this.connected ??= new Client(settingsFor(this.options.context, this.options.site), {
       onRetry: error => status(`Waiting: ${error.message}`),
     })
     return this.connected
@@ -63,7 +65,8 @@ export class Session {
 
   async follow(taskId: string): Promise<Task> {
     const leave = () => {
-      say(`The task continues. To cancel it: lqx task cancel ${taskId}`)
+      const { site } = this.options
+      say(`The task continues. To cancel it: lqx${site ? ` --site ${site}` : ''} task cancel ${taskId}`)
       process.exit(EXIT.interrupted)
     }
     process.once('SIGINT', leave)

@@ -37,11 +37,11 @@ export interface ClientOptions {
 const MAX_LOCK_WAITS = 100
 
 /** `path` may begin with `/api/v1`, and may have a query. */
-function targetOf(path: string, query: RequestOptions['query'] = {}): string {
+function targetOf(base: string, path: string, query: RequestOptions['query'] = {}): string {
   const pairs = Object.entries(query).flatMap(([name, value]) =>
     [value ?? []].flat().map(item => `${encodeURIComponent(name)}=${encodeURIComponent(String(item))}`),
   )
-  const target = `/api/v1/${path.replace(/^\/?(api\/v1\b\/?)?/, '')}`
+  const target = path.startsWith(`${base}/`) ? path : `${base}/${path.replace(/^\/?(api\/v1\b\/?)?/, '')}`
   return pairs.length === 0 ? target : `${target}${path.includes('?') ? '&' : '?'}${pairs.join('&')}`
 }
 
@@ -64,6 +64,12 @@ export class Client {
     return this.settings.origins[this.current] ?? ''
   }
 
+  /** Where the hosts serve the API. */
+  get base(): string {
+    const { site } = this.settings
+    return site === undefined ? '/api/v1' : `/api/v1/sites/${site}/api`
+  }
+
   get credentials(): Record<string, string> {
     return this.settings.token ? { authorization: `Bearer ${this.settings.token}` } : {}
   }
@@ -76,7 +82,7 @@ export class Client {
   ): Promise<T> {
     const { body, signal, etag, once = false, silenceMs = 90_000 } = options
     const { origins } = this.settings
-    const target = targetOf(path, options.query)
+    const target = targetOf(this.base, path, options.query)
     const headers = {
       ...this.credentials,
       ...(method === 'POST' && !once && { 'idempotency-key': randomUUID() }),

@@ -12,6 +12,8 @@ export interface Access {
 
 export interface Settings {
   origins: string[]
+  /** A paired site, to which the hosts pass all requests on. */
+  site?: string | undefined
   token?: string | undefined
   ca?: string | undefined
   /** If there are any, they replace the verification by CA and name. */
@@ -29,6 +31,9 @@ export function originOf(address: string): string {
   }
   return new URL(text).origin
 }
+
+/** The UI shows another site below `/at/{site}`, so such a URL must not lead to changes at the host's own. */
+const siteIn = (url = '') => /[^/]\/at\/([a-z\d][\w.-]*)/i.exec(url)?.[1]
 
 /** The SHA-256 of a certificate in hexadecimal, or that of a public key as curl writes it: `sha256//BASE64`. */
 function pinOf(text: string): string {
@@ -63,6 +68,7 @@ export function settingsOf(access: Access = {}, env: NodeJS.ProcessEnv = process
     access.caFile || access.fingerprint ? access : { caFile: env.LQX_CA_FILE, fingerprint: env.LQX_FINGERPRINT }
   return {
     origins,
+    site: siteIn(access.url || env.LQX_URL),
     token,
     ca: trust.caFile ? readCa(trust.caFile) : undefined,
     pins: listed(trust.fingerprint).map(pinOf),

@@ -73,7 +73,8 @@ export function fieldsOf(document: ApiDocument, properties: Property[], parents:
     const unit = type === 'number' ? (/(Bytes|MiB|GiB)$/.exec(name)?.[0] as Unit | undefined) : undefined
     const reference = first['x-reference'] ?? items[0]?.['x-reference']
     const short = unit ? name.slice(0, -unit.length) : reference ? name.replace(/Id(s?)$/, '$1') : name
-    const word = properties.some(other => other.name === short) ? name : short
+    // `--site` says where a command runs.
+    const word = properties.some(other => other.name === short) ? name : short.replace(/^site$/, 'targetSite')
     return {
       flag: [...parents.filter(parent => parent !== 'config'), word].map(kebab).join('-'),
       path,

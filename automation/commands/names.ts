@@ -10,6 +10,7 @@ const FOR_BROWSERS = /^\/api\/v1\/(session|account)(\/|$)/
 /** Where the path gives a poor or ambiguous name. */
 const NAMES: Record<string, string> = {
   getApiInfo: 'info',
+  findSiteVms: 'site find-vms',
   getTimeline: 'timeline',
   traceConnection: 'network trace',
   exportAuditLog: 'audit export',

@@ -1,5 +1,6 @@
 import { type CommandSpec, matchRequest, nameFieldOf } from './derive.ts'
 import { type Field, UNITS } from './fields.ts'
+import { BASE } from './openapi.ts'
 import { hideSecrets, Secret } from './secrets.ts'
 import { isValues, parseValue, setAt, type Values, valueAt } from './values.ts'
 
@@ -16,6 +17,7 @@ interface Call {
   path: string
   body: Values | undefined
   secrets: Secret[]
+  site: string | undefined
 }
 
 /** One word of a POSIX shell. */
@@ -94,10 +96,10 @@ function takeOptions({ method, fields }: CommandSpec, rest: Values): string[] {
   })
 }
 
-function lqxCommand({ spec, values, path, body }: Call): string {
+function lqxCommand({ spec, values, path, body, site }: Call): string {
   const rest = { ...body }
   const head = spec.words ? [...spec.words, ...values] : ['api', '--method', spec.method, path]
-  const parts: string[] = []
+  const parts = site === undefined ? [] : [`--site ${quote(site)}`]
   if (spec.words) {
     if (nameFieldOf(spec) && typeof rest.name === 'string' && /^\w\P{Cc}*$/u.test(rest.name)) {
       head.push(rest.name)
@@ -114,9 +116,10 @@ function lqxCommand({ spec, values, path, body }: Call): string {
   return hasSecret(rest) ? fromJq(rest, command) : command
 }
 
-function curlCommand({ spec, path, body, secrets }: Call, origin: string): string {
+function curlCommand({ spec, path, body, secrets, site }: Call, origin: string): string {
+  const url = origin + (site === undefined ? path : path.replace(BASE, `${BASE}/sites/${site}/api`))
   const command = lines([
-    `curl --fail-with-body --request ${spec.method} ${quote(origin + path)}`,
+    `curl --fail-with-body --request ${spec.method} ${quote(url)}`,
     '--header "Authorization: Bearer $LQX_TOKEN"',
     ...(spec.needsEtag ? [`--header 'If-Match: *'`] : []),
     ...(body ? [`--json ${secrets.length > 0 ? '@-' : quote(jsonOf(body, '  '))}`] : []),
@@ -125,13 +128,13 @@ function curlCommand({ spec, path, body, secrets }: Call, origin: string): strin
 }
 
 /** Shell commands that send a request, and the request with placeholders for its secrets. */
-export function snippetsOf(specs: CommandSpec[], request: ApiRequest, origin: string) {
+export function snippetsOf(specs: CommandSpec[], request: ApiRequest, origin: string, site?: string) {
   const match = matchRequest(specs, request.method, request.path)
   if (!match) throw new Error('The host does not describe this request. Reload the page.')
   const copyOf = (value: unknown): Values | undefined =>
     value === undefined ? undefined : JSON.parse(JSON.stringify(value))
   const body = copyOf(request.body)
-  const call = { ...match, path: request.path, body, secrets: hideSecrets(match.spec.fields, body ?? {}) }
+  const call = { ...match, path: request.path, body, site, secrets: hideSecrets(match.spec.fields, body ?? {}) }
   const redacted = { ...request, body: copyOf(body) }
   return { lqx: lqxCommand(call), curl: curlCommand(call, origin), redacted, hasSecrets: call.secrets.length > 0 }
 }

@@ -10,7 +10,16 @@ export interface Example {
 
 /** What only a running site knows. */
 export type Facts = Record<
-  'file' | 'address' | 'code' | 'certificate' | 'key' | 'sourceVmId' | 'secondHostId' | 'clients',
+  | 'file'
+  | 'address'
+  | 'code'
+  | 'certificate'
+  | 'key'
+  | 'sourceVmId'
+  | 'secondHostId'
+  | 'clients'
+  | 'siteAddress'
+  | 'siteCode',
   string
 >
 
@@ -31,6 +40,10 @@ export const NAS = { pool: onNas('/srv/vms'), vault: onNas('/vault'), earlier: o
 export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, Example> => ({
   cluster_member: { values: { address: facts.address, code: facts.code } },
   cluster: { values: { name: 'site' }, change: { name: 'north' } },
+  site: {
+    values: { name: 'hq', address: facts.siteAddress, code: facts.siteCode, accepts: { role: 'viewer' } },
+    change: { accepts: { role: 'operator' } },
+  },
   folder: { values: { name: 'Web shop' } },
   network: { values: { name: 'inner', type: 'overlay', subnet: '10.8.0.0/24' }, change: { description: 'Grüße' } },
   pool: {

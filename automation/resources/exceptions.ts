@@ -83,6 +83,7 @@ export const EXCEPTIONS: Record<string, Exception> = {
   '/pools/{id}': { settings: { unlockAutomatically: { option: true } } },
   '/security-groups/{id}': { emptiedFirst: ['vmIds', 'tags'] },
   '/settings/proxy': { without: ['hasPassword'] },
+  '/sites/{id}': { settings: { name: { required: true, description: 'identifies the site' } } },
   '/tokens/{id}': {
     description: 'API tokens',
     without: ['password'],

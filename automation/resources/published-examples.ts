@@ -5,6 +5,8 @@ const EXAMPLES = examples({
   file: 'tools.iso',
   address: '192.0.2.11',
   code: 'JOIN-CODE',
+  siteAddress: 'hq.example.org',
+  siteCode: 'PAIRING-CODE',
   certificate: '-----BEGIN CERTIFICATE-----...',
   key: 'KEY',
   sourceVmId: 'ID-OF-THE-SOURCE-VM',

@@ -10,6 +10,7 @@ import { checkAlerts, checkBackups, checkHosts, checkPools, checkVms } from './r
 
 interface Options {
   context?: string
+  site?: string
   json?: true
   checkmk?: true
   ignoreAcknowledged?: true
@@ -24,7 +25,7 @@ type Subject = (typeof SUBJECTS)[number]
 async function examine(subject: Subject, names: string[], options: Options): Promise<Report> {
   if (subject !== 'pools' && (options.warning ?? options.critical) !== undefined)
     throw new Error('--warning and --critical only apply to pools.')
-  const client = new Client(settingsFor(options.context), { retryMs: 0 })
+  const client = new Client(settingsFor(options.context, options.site), { retryMs: 0 })
   const areNamed = names.length > 0
   const read = <T>(path: string) =>
     areNamed ? Promise.all(names.map(name => client.get<T>(`${path}/${segment(name)}`))) : client.list<T>(path)

@@ -18,6 +18,8 @@ const NOT_IN_A_LAB = [
   'host_sriov_device',
   'host_keyboard',
   'management_network',
+  // It would need a fourth host, and has no driver: the simulator runs the same code.
+  'site',
 ]
 
 /** Each tool on three hosts of its own. */

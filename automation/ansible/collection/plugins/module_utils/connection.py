@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import ssl
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
@@ -32,6 +33,8 @@ class Connection:
             )
         except (ValueError, http.client.InvalidURL) as error:
             raise Failure("api_url must be an address such as https://192.0.2.10.") from error
+        site = re.match(r"/at/([A-Za-z0-9][\w.-]*)", parts.path)
+        self.base = f"/api/v1/sites/{site[1]}/api" if site else "/api/v1"
         # Otherwise it would reconnect without the check of the fingerprint.
         self.http.auto_open = 0
 
@@ -61,7 +64,7 @@ class Connection:
         elif body is not None:
             body, headers = json.dumps(body).encode(), {**headers, "Content-Type": "application/json"}
         try:
-            self.http.request(method, f"/api/v1{path}", body, headers)
+            self.http.request(method, self.base + path, body, headers)
             response = self.http.getresponse()
             text = response.read().decode(errors="replace")
         except (OSError, http.client.HTTPException) as error:
