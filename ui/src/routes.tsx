@@ -11,8 +11,10 @@ import { ApiFailure } from './api/errors.ts'
 import { queries, seesHosts } from './api/queries.ts'
 import { queryClient } from './api/query-client.ts'
 import { AppShell } from './layouts/AppShell.tsx'
+import { SiteGate } from './layouts/VisitedSite.tsx'
 import { ErrorPage } from './pages/ErrorPage.tsx'
 import { NotFoundPage } from './pages/NotFoundPage.tsx'
+import { leaveIfElsewhere, siteHistory } from './site-history.ts'
 import { ConfirmDialog } from './ui/ConfirmDialog.tsx'
 import { SkeletonPage } from './ui/Skeleton.tsx'
 import { Toaster } from './ui/Toaster.tsx'
@@ -26,6 +28,7 @@ const root = createRootRoute({
       <Toaster />
     </>
   ),
+  beforeLoad: ({ location }) => leaveIfElsewhere(location.href),
   notFoundComponent: NotFoundPage,
   errorComponent: ErrorPage,
 })
@@ -55,7 +58,11 @@ function loadCode(routeId: string): void {
 const shell = createRoute({
   getParentRoute: () => root,
   id: 'shell',
-  component: AppShell,
+  component: () => (
+    <SiteGate>
+      <AppShell />
+    </SiteGate>
+  ),
   beforeLoad: requireSession,
 })
 
@@ -204,6 +211,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/cluster/ClusterPage.tsx'), 'ClusterPage'),
   ),
   page(
+    '/sites',
+    lazyRouteComponent(() => import('./pages/sites/SitesPage.tsx'), 'SitesPage'),
+  ),
+  page(
     '/usage',
     lazyRouteComponent(() => import('./pages/usage/UsagePage.tsx'), 'UsagePage'),
   ),
@@ -251,6 +262,7 @@ const setup = createRoute({
 const notFound = createRoute({ getParentRoute: () => shell, path: '$', component: NotFoundPage })
 
 export const router = createRouter({
+  history: siteHistory,
   routeTree: root.addChildren([shell.addChildren([...pages, notFound]), consoleWindow, login, setup]),
   defaultPendingComponent: () => <SkeletonPage />,
   defaultPendingMs: 150,

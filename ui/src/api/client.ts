@@ -1,3 +1,4 @@
+import { visitedSite } from '../util/visited-site.ts'
 import { withProject } from './chosen-project.ts'
 import { failureOf, networkFailure } from './errors.ts'
 import type {
@@ -25,12 +26,17 @@ type AnyOptions = {
   /** Makes it safe to repeat a creation. One key per intention, kept over retries. */
   idempotencyKey?: string
   signal?: AbortSignal
+  /** Also during a visit to another site. */
+  atHome?: boolean
 }
 
 /** A resource together with the ETag it was read with. */
 export type Tagged<T> = T & { readonly etag: string }
 
 const BASE = '/api/v1'
+/** The login, the account and the description of the API are always those of the site that serves this page. */
+const AT_HOME = /^\/(session|setup|account(?!\/permissions)|openapi\.json)(\/|$)/
+type UrlOptions = Pick<AnyOptions, 'params' | 'query' | 'atHome'>
 let csrfToken: string | undefined
 let onUnauthenticated: () => void = () => {}
 
@@ -50,14 +56,15 @@ export function setUnauthenticatedHandler(handler: () => void): void {
 }
 
 /** Fills in the parameters of a path, and appends the query. */
-export function urlOf(path: string, { params = {}, query = {} }: Pick<AnyOptions, 'params' | 'query'> = {}): string {
+export function urlOf(path: string, { params = {}, query = {}, atHome = AT_HOME.test(path) }: UrlOptions = {}): string {
   const filled = path.replace(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(params[name] ?? ''))
   const search = new URLSearchParams()
   for (const [name, values] of Object.entries(query)) {
     for (const value of [values].flat()) if (value !== undefined) search.append(name, String(value))
   }
   const text = search.toString()
-  return `${BASE}${filled}${text ? `?${text}` : ''}`
+  const site = visitedSite === undefined || atHome ? '' : `/sites/${visitedSite}/api`
+  return `${BASE}${site}${filled}${text ? `?${text}` : ''}`
 }
 
 /** The URL for a link, an image, an event stream or a WebSocket. */
@@ -67,7 +74,7 @@ export const apiUrl = <P extends Path<'GET'>>(path: P, ...[parts]: Last<UrlParts
 async function send(method: Method, path: string, given: AnyOptions = {}): Promise<Response> {
   const options = withProject(method, path, given)
   const { body } = options
-  const intercepted = intercept({ method, path: urlOf(path, options), body })
+  const intercepted = intercept({ method, path: urlOf(path, { ...options, atHome: true }), body })
   if (intercepted) return intercepted
   const isFile = body instanceof Blob
   const headers: Record<string, string> = { Accept: 'application/json', ...(method === 'GET' ? {} : csrfHeaders()) }

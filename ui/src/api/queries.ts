@@ -6,6 +6,7 @@ import { clusterQuery, firstPage, list } from './list-queries.ts'
 import { isOpenChange } from './pending-change.ts'
 import { read, readAll, readItems, readTagged } from './query.ts'
 import { queryClient } from './query-client.ts'
+import { asVisitor } from './site-queries.ts'
 import type { Session, TaskStatus } from './types.ts'
 
 /*
@@ -75,7 +76,7 @@ export const queries = {
   session: () =>
     queryOptions({
       queryKey: ['session'],
-      queryFn: async () => storeToken(await api('GET', '/session')),
+      queryFn: async () => await asVisitor(storeToken(await api('GET', '/session'))),
       staleTime: Number.POSITIVE_INFINITY,
       retry: false,
     }),

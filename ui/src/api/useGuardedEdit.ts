@@ -11,6 +11,7 @@ type Collection =
   | 'notification-channels'
   | 'nvme-subsystems'
   | 'silences'
+  | 'sites'
   | 'standby-vms'
 
 /** `guardedChange` for a form, which shows the resource as it was when the form opened. */

@@ -2,6 +2,7 @@ import { useRouter } from '@tanstack/react-router'
 import { type AnchorHTMLAttributes, type MouseEvent, type ReactNode, type Ref, useEffect, useState } from 'react'
 import { type ButtonSize, type ButtonVariant, buttonClass } from '../ui/Button.tsx'
 import { cx } from '../util/cx.ts'
+import { browserHref } from '../util/visited-site.ts'
 
 type Props = AnchorHTMLAttributes<HTMLAnchorElement> & { href: string; ref?: Ref<HTMLAnchorElement> }
 
@@ -21,7 +22,7 @@ export function Link({ href, onClick, ...rest }: Props) {
     event.preventDefault()
     go(href)
   }
-  return <a {...rest} href={href} onClick={click} />
+  return <a {...rest} href={browserHref(href)} onClick={click} />
 }
 
 /** Replaces the current page without an entry in the browser's history. */

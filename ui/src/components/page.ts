@@ -1,6 +1,7 @@
 import { useLocation, useRouter } from '@tanstack/react-router'
 import { useEffect, useMemo } from 'react'
 import { createStore } from '../stores/create-store.ts'
+import { visitedSite } from '../util/visited-site.ts'
 
 export type Crumb = { label: string; href?: string }
 
@@ -13,7 +14,7 @@ export function usePage(title: string, parents: readonly Crumb[] = []): void {
   useEffect(() => {
     const crumbs: Crumb[] = JSON.parse(key)
     crumbStore.set(crumbs)
-    document.title = `${crumbs.at(-1)?.label ?? ''} · LimiQuantix`
+    document.title = `${crumbs.at(-1)?.label ?? ''} · ${visitedSite ?? 'LimiQuantix'}`
   }, [key])
 }
 

@@ -21,6 +21,7 @@ import { Nav } from './Nav.tsx'
 import { SectionNav } from './SectionNav.tsx'
 import { TaskDrawer } from './TaskDrawer.tsx'
 import { TopBar } from './TopBar.tsx'
+import { SiteBanner } from './VisitedSite.tsx'
 
 /** Shows failed tasks on every page. */
 function reportFailure(task: Task): void {
@@ -92,6 +93,7 @@ export function AppShell() {
         </aside>
         <div className="flex min-h-0 min-w-0 flex-col overflow-hidden bg-panel md:my-2 md:mr-2 md:rounded-lg md:border">
           <TopBar />
+          <SiteBanner />
           {hasGrants && <ConnectionBanner />}
           <LiveBanner />
           <ClusterBanner />

@@ -15,6 +15,7 @@ import { paths } from '../util/paths.ts'
 import { Brand } from './Brand.tsx'
 import { helpFor } from './help-topics.ts'
 import { ProjectSwitcher } from './ProjectSwitcher.tsx'
+import { SiteSwitcher } from './SiteSwitcher.tsx'
 import { UserMenu } from './UserMenu.tsx'
 
 /** The palette's shortcut on this platform. */
@@ -78,6 +79,7 @@ export function TopBar() {
           </nav>
         )}
       </div>
+      <SiteSwitcher />
       <ProjectSwitcher />
       <button
         type="button"

@@ -13,6 +13,7 @@ const HELP_TOPICS: Readonly<Record<string, string>> = {
   routers: 'routers',
   projects: 'projects',
   cluster: 'clusters',
+  sites: 'sites',
   hosts: 'maintenance',
   'host-networks': 'host-networks',
   pools: 'storage-pools',

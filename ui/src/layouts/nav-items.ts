@@ -9,6 +9,7 @@ import {
   ChartPie,
   Database,
   Disc3,
+  Globe,
   HardDrive,
   History,
   Import,
@@ -118,6 +119,23 @@ const NETWORKING: readonly NavPage[] = [
   },
 ]
 
+const CLUSTER: readonly NavPage[] = [
+  {
+    label: 'Cluster',
+    href: paths.cluster(),
+    permission: 'hosts:read',
+    icon: Waypoints,
+    words: 'quorum members vcenter',
+  },
+  {
+    label: 'Sites',
+    href: paths.sites(),
+    permission: 'hosts:read',
+    icon: Globe,
+    words: 'linked mode federation remotes',
+  },
+]
+
 const PROJECTS: readonly NavPage[] = [
   {
     label: 'Projects',
@@ -171,13 +189,7 @@ export const NAV: readonly NavGroup[] = [
         icon: Server,
         words: 'esxi nodes servers',
       }),
-      single({
-        label: 'Cluster',
-        href: paths.cluster(),
-        permission: 'hosts:read',
-        icon: Waypoints,
-        words: 'quorum members vcenter',
-      }),
+      { label: 'Cluster', icon: Waypoints, pages: CLUSTER },
       { label: 'Projects', icon: BriefcaseBusiness, pages: PROJECTS },
       single({ label: 'Settings', href: paths.settings(), permission: 'settings:read', icon: Settings }),
     ],

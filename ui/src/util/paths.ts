@@ -3,6 +3,7 @@ export const paths = {
   dashboard: () => '/',
   alerts: () => '/alerts',
   monitoring: () => '/monitoring',
+  sites: () => '/sites',
   setup: () => '/setup',
   login: (next?: string) => (next && next !== '/' ? `/login?next=${encodeURIComponent(next)}` : '/login'),
   vms: () => '/vms',
@@ -70,6 +71,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.host(ref.id)
     case 'members':
       return paths.cluster()
+    case 'sites':
+      return paths.sites()
     case 'networks':
       return paths.network(ref.id)
     case 'routers':

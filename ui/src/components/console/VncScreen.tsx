@@ -7,6 +7,7 @@ import { IconButton } from '../../ui/IconButton.tsx'
 import { Menu, MenuItem, MenuLabel } from '../../ui/Menu.tsx'
 import { paths } from '../../util/paths.ts'
 import { saveFile } from '../../util/save-file.ts'
+import { browserHref, visitedSite } from '../../util/visited-site.ts'
 import { useAction } from '../useAction.ts'
 import { ConsoleFrame } from './ConsoleFrame.tsx'
 import { KEY_COMBOS, pressCombo } from './key-strokes.ts'
@@ -115,14 +116,16 @@ export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: Screen
         label="Open in remote-viewer"
         icon={<MonitorDown />}
         busy={openViewer.isPending}
-        disabledReason={offline}
+        disabledReason={visitedSite ? `At another site, use lqx --site ${visitedSite} vm console --graphical` : offline}
         onClick={() => openViewer.mutate()}
       />
       {canPopOut && (
         <IconButton
           label="Open in a new window"
           icon={<ExternalLink />}
-          onClick={() => window.open(paths.vmConsole(vmId), `console-${vmId}`, 'popup,width=1024,height=820')}
+          onClick={() =>
+            window.open(browserHref(paths.vmConsole(vmId)), `console-${vmId}`, 'popup,width=1024,height=820')
+          }
         />
       )}
     </>

@@ -10,6 +10,7 @@ import { Modal } from '../../ui/Modal.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { Spinner } from '../../ui/Spinner.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
+import { browserHref, visitedSite } from '../../util/visited-site.ts'
 import { QueryState } from '../QueryState.tsx'
 
 const FORMATS = [
@@ -27,7 +28,7 @@ function Formats({ document, requests }: { document: ApiDocument; requests: ApiR
   const snippets = useMemo(() => {
     const specs = deriveCommands(document)
     return requests
-      .map(request => snippetsOf(specs, request, location.origin))
+      .map(request => snippetsOf(specs, request, location.origin, visitedSite))
       .map(each => ({ ...each, terraform: terraformSnippet(document, each.redacted) }))
   }, [document, requests])
   const tabs = FORMATS.map(({ id, label, hint }) => {
@@ -42,6 +43,11 @@ function Formats({ document, requests }: { document: ApiDocument; requests: ApiR
         {snippets.some(each => each.hasSecrets) && (
           <Notice tone="info">
             Secrets are not copied. Supply them in place of the files, variables or placeholders above.
+          </Notice>
+        )}
+        {id === 'terraform' && visitedSite && (
+          <Notice tone="info">
+            For this site, set the URL of the provider to {location.origin + browserHref('/')}.
           </Notice>
         )}
         <p className="text-pretty text-ink-2">{hint}</p>

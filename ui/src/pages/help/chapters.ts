@@ -82,6 +82,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'quorum',
       'lost-storage',
       'zones',
+      'sites',
       'witness',
       'two-hosts',
       'high-availability',

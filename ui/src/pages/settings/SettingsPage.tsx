@@ -4,6 +4,7 @@ import { Redirect } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { SideTabs } from '../../ui/SideTabs.tsx'
+import { visitedSite } from '../../util/visited-site.ts'
 import { PermissionsTab } from '../permissions/PermissionsTab.tsx'
 import { CertificateTab } from './CertificateTab.tsx'
 import { DownloadsTab } from './DownloadsTab.tsx'
@@ -41,7 +42,13 @@ export function SettingsPage() {
   if (moved !== undefined) return <Redirect href={moved} />
   return (
     <>
-      <PageHeader title="Settings" />
+      <PageHeader
+        title="Settings"
+        description={
+          visitedSite &&
+          `To change accounts, security settings and keys, or to set up Prometheus, log in at ${visitedSite} itself.`
+        }
+      />
       <SideTabs label="Settings" tabs={TABS} value={Object.hasOwn(CONTENT, tab) ? tab : 'users'} onChange={setTab} />
     </>
   )

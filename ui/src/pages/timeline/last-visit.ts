@@ -1,3 +1,5 @@
+import { visitedSite } from '../../util/visited-site.ts'
+
 /** A shorter absence is part of the same visit. */
 const ABSENCE_MS = 30 * 60_000
 const DAY_MS = 86_400_000
@@ -14,7 +16,7 @@ export function visitAt(now: number, stored: Visit | undefined): Visit {
 
 /** Notes that the user is here. Each browser remembers its own visits. */
 export function noteVisit(user: string): Visit {
-  const key = `lqx.visit.${user}`
+  const key = `lqx.visit.${user}${visitedSite ? `@${visitedSite}` : ''}`
   const [previous = 0, seen = 0, first] = localStorage.getItem(key)?.split(' ').map(Number) ?? []
   const visit = visitAt(Date.now(), previous > 0 ? { previous, seen, isFirst: first === 1 } : undefined)
   localStorage.setItem(key, `${visit.previous} ${visit.seen} ${Number(visit.isFirst)}`)

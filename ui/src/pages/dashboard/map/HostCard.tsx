@@ -9,6 +9,7 @@ import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { cx } from '../../../util/cx.ts'
 import { paths } from '../../../util/paths.ts'
 import { formatBytes, plural } from '../../../util/units.ts'
+import { browserHref } from '../../../util/visited-site.ts'
 import { isRunning } from '../summary.ts'
 import type { Layout } from './layout.ts'
 import { dragStore } from './stores.ts'
@@ -54,7 +55,7 @@ function Footer({ host: { id, vms } }: { host: MapHost }) {
         off.map(vm => (
           <a
             key={vm.id}
-            href={paths.vm(vm.id)}
+            href={browserHref(paths.vm(vm.id))}
             data-vm={vm.id}
             className="truncate rounded-xs bg-hover px-1.5 text-ink-2"
           >

@@ -1,6 +1,7 @@
 import { memo } from 'react'
 import { cx } from '../../../util/cx.ts'
 import { paths } from '../../../util/paths.ts'
+import { browserHref } from '../../../util/visited-site.ts'
 import { type Layout, placesOf } from './layout.ts'
 import { LOOKS, type Tile } from './tiles.ts'
 import type { Rect } from './treemap.ts'
@@ -13,7 +14,7 @@ const VmTile = memo(({ id, name, look, note, x, y, width, height, isFirst }: Til
   const hasName = width >= 32 && height >= 24
   return (
     <a
-      href={paths.vm(id)}
+      href={browserHref(paths.vm(id))}
       data-vm={id}
       tabIndex={isFirst ? 0 : -1}
       aria-label={note === label ? `${name}: ${label}` : `${name}: ${note}, ${label}`}
