@@ -46,12 +46,14 @@ import type {
   PoolAccessPort,
   PoolDirectoryPort,
   PoolSpacePort,
+  ReplicaVolumePort,
   StoragePort,
 } from './storage/storage.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, LostStoragePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
+import type { ReplicaPort, ReplicationPort } from './vms/replication/replication.port.ts'
 import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vms/vm.port.ts'
 import type { MappingTargets } from './vmware/mapping/targets.port.ts'
 
@@ -98,6 +100,7 @@ export interface Ports {
     CopiesPort &
     PoolDirectoryPort &
     PoolSpacePort &
+    ReplicaVolumePort &
     PoolFencePort &
     PoolAccessPort
   readonly networks: NetworkPort
@@ -109,6 +112,8 @@ export interface Ports {
   readonly incomingVms: IncomingVmPort
   readonly guests: GuestPort & MeteringPort
   readonly vmBackups: VmBackupPort
+  readonly replication: ReplicationPort
+  readonly replicas: ReplicaPort
   readonly vmMoves: VmMovePort
   readonly failover: FailoverPort & LostStoragePort & TakeOverPreviewPort
   readonly protection: ProtectionPort & RegistrationPort

@@ -52,6 +52,7 @@ import { timelineFeature } from './timeline/index.ts'
 import { updateFeedFeature } from './update-feed/index.ts'
 import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
+import { replicationFeature } from './vms/replication/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
 import { standbysFeature } from './vms/standby/index.ts'
 import { vmwareFeature } from './vmware/index.ts'
@@ -79,6 +80,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     failover: () => features.vms.service.failover,
     protection: () => failover.service,
     vmBackups: () => features.vms.service.backups,
+    replication: () => features.replication.service,
+    replicas: () => features.replication.replicas,
     vmMoves: () => features.vms.service.migration,
     guestShutdown: () => features.guestShutdown.service,
     extensions: () => features.extensions.service,
@@ -137,6 +140,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const failover = failoverFeature(context, ports)
   const vms = vmsFeature(context, ports)
   const hardware = hardwareFeature(context, ports)
+  const standbys = standbysFeature(vms.service.backups.context, ports)
   /** In the order in which they start. */
   const features = {
     // The others may write to its store when they start.
@@ -174,7 +178,11 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     vms,
     resourcePools: resourcePoolsFeature(context, ports),
     backups: backupsFeature(context, ports),
-    standbys: standbysFeature(vms.service.backups.context, ports),
+    standbys,
+    replication: replicationFeature(context, vms.service.backups.context, ports, {
+      removeStandby: standbys.service.remove,
+      requireSuperseded: () => Promise.reject(new Error('no VM of this site has been superseded')),
+    }),
     vmware: vmwareFeature(context, ports),
     logs: logsFeature(context, ports),
     support: supportFeature(context, ports),

@@ -69,6 +69,7 @@ export const monitoringPort = (
   backupProblems: async () => [
     ...(await features().backups.service.problems()),
     ...(await features().standbys.service.problems()),
+    ...(await features().replication.service.problems()),
   ],
   backupInventory: () => features().backups.service.inventory(),
   alertRules: async () => await readKind(store, alertRuleKind).list(),

@@ -63,6 +63,14 @@ export interface VolumePort {
   volumesOwnedBy(ownerId: string): Promise<string[]>
 }
 
+/** The volumes of replicas, which no VM has open. */
+export interface ReplicaVolumePort {
+  /** Does nothing if it is large enough. */
+  growVolume(volumeId: string, sizeBytes: number): Promise<void>
+  /** Forgets which resource it was created for. */
+  disownVolume(volumeId: string): Promise<void>
+}
+
 export interface ImageForVm {
   name: string
   path: string

@@ -32,6 +32,7 @@ import type {
   PoolAccessPort,
   PoolDirectoryPort,
   PoolSpacePort,
+  ReplicaVolumePort,
   StoragePort,
 } from './storage.port.ts'
 import { usableBytesIn } from './storage.rules.ts'
@@ -53,6 +54,7 @@ export interface StorageService
     CopiesPort,
     PoolDirectoryPort,
     PoolSpacePort,
+    ReplicaVolumePort,
     PoolAccessPort,
     PoolFencePort {
   readonly pools: PoolService
@@ -170,6 +172,11 @@ export function createStorageService(
     createVolume: volumes.createVolume,
     deleteVolume: volumes.deleteVolume,
     volumesOwnedBy: volumes.volumesOwnedBy,
+    async growVolume(id, sizeBytes) {
+      const { config, revision } = await volumes.get(id)
+      if (config.sizeBytes < sizeBytes) await volumes.update(id, { sizeBytes }, revision)
+    },
+    disownVolume: async id => void (await records.volumes.update(id, { owner: null })),
     imageForVm: images.imageForVm,
     describeImage: images.describeImage,
     shownImage: images.shownImage,

@@ -66,6 +66,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'backup-salvage': 1,
   'backup-verification-status': 3,
   'ceph-witness': 3,
+  replication: 3,
   'declared-subnets': 3,
   'host-health': 1,
   'host-self-test': 1,

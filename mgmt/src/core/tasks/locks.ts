@@ -31,11 +31,16 @@ export interface Locks {
    * and edits wait for it instead of failing.
    */
   reconcile<T>(target: ResourceRef, operation: string, signal: AbortSignal, run: () => Promise<T>): Promise<T>
+  /**
+   * Waits for the locks, and runs work that may take long but yields to everything else: its signal is aborted as soon as
+   * another holder wants one of them.
+   */
+  whileIdle<T>(ids: readonly string[], operation: string, signal: AbortSignal, run: Yielding<T>): Promise<T>
   /** Waits for the lock, and calls `take`. A task or an edit that `take` starts before its first `await` gets the lock. */
   whenFree<T>(targetId: string, signal: AbortSignal, take: () => T | Promise<T>): Promise<T>
   /** Throws `locked` during a task or an edit, and the refusal of a hold that does not allow `request`. */
   assertFree(target: ResourceRef, request?: string): void
-  /** Whether `whenFree` would wait. */
+  /** Whether `whenFree` would wait for more than `whileIdle` to yield. */
   isLocked(targetId: string): boolean
   /** The task that holds the lock, if a task does. */
   holder(targetId: string): Task | undefined
@@ -44,7 +49,15 @@ export interface Locks {
   hasHold(targetId: string, hold: Hold): boolean
 }
 
-type Holder = { kind: 'task'; taskId: string } | { kind: 'edit' | 'reconciliation'; operation: string }
+type Yielding<T> = (signal: AbortSignal) => Promise<T>
+
+type Holder =
+  | { kind: 'task'; taskId: string }
+  | { kind: 'edit' | 'reconciliation'; operation: string }
+  | { kind: 'idle'; operation: string; yielding: AbortController }
+
+/** The reason in the signal of `whileIdle`. */
+export const YIELDED = new ApiError('locked', 'Another operation has interrupted it.')
 
 const busy = ({ name }: ResourceRef, operation: string) =>
   new ApiError('locked', `"${name}" is busy: ${operation}. Try again when that has finished.`, { details: {} })
@@ -71,9 +84,16 @@ export function createLocks(
     holders.delete(id)
     released.emit(id)
   }
-  const isReconciling = ({ id }: ResourceRef) => holders.get(id)?.kind === 'reconciliation'
+  const demandRelease = (id: string, signal: AbortSignal) => {
+    const holder = holders.get(id)
+    if (holder?.kind === 'idle') holder.yielding.abort(YIELDED)
+    return nextRelease(id, signal)
+  }
+  const yields = (id: string) => holders.get(id)?.kind === 'idle'
+  const isReconciling = ({ id }: ResourceRef) => holders.get(id)?.kind === 'reconciliation' || yields(id)
   const holdAgainst = (id: string, request: string) => holds.get(id)?.find(({ allows }) => !allows.includes(request))
-  const isLocked = (id: string) => holders.has(id) || holdAgainst(id, 'background') !== undefined
+  const isLocked = (id: string) => (holders.has(id) && !yields(id)) || holdAgainst(id, 'background') !== undefined
+  const isTaken = (id: string) => isLocked(id) || yields(id)
 
   const assertUnlocked = (target: ResourceRef) => {
     const holder = holders.get(target.id)
@@ -83,7 +103,7 @@ export function createLocks(
 
   /** Calls `take` in the same tick in which it finds no obstacle, so that no other waiter can come between. */
   const waitFor = async <T>(obstacle: () => string | undefined, signal: AbortSignal, take: () => T | Promise<T>) => {
-    for (let id = obstacle(); id !== undefined; id = obstacle()) await nextRelease(id, signal)
+    for (let id = obstacle(); id !== undefined; id = obstacle()) await demandRelease(id, signal)
     return await take()
   }
 
@@ -92,7 +112,7 @@ export function createLocks(
     let deadline: AbortSignal | undefined
     for (let target = targets.find(isReconciling); target && !deadline?.aborted; target = targets.find(isReconciling)) {
       deadline ??= AbortSignal.timeout(reconcileWaitMs)
-      await nextRelease(target.id, deadline).catch(() => {})
+      await demandRelease(target.id, deadline).catch(() => {})
     }
     for (const target of targets) assertUnlocked(target)
     return await take()
@@ -113,7 +133,17 @@ export function createLocks(
     edit: (target, operation, run) => admit([target], () => runLocked(target, { kind: 'edit', operation }, run)),
     reconcile: (target, operation, signal, run) =>
       locks.whenFree(target.id, signal, () => runLocked(target, { kind: 'reconciliation', operation }, run)),
-    whenFree: (id, signal, take) => waitFor(() => (isLocked(id) ? id : undefined), signal, take),
+    async whileIdle(ids, operation, signal, run) {
+      for (let id = ids.find(isTaken); id !== undefined; id = ids.find(isTaken)) await nextRelease(id, signal)
+      const yielding = new AbortController()
+      for (const id of ids) holders.set(id, { kind: 'idle', operation, yielding })
+      try {
+        return await run(AbortSignal.any([signal, yielding.signal]))
+      } finally {
+        for (const id of ids) release(id)
+      }
+    },
+    whenFree: (id, signal, take) => waitFor(() => (isTaken(id) ? id : undefined), signal, take),
     assertFree(target, request) {
       if (!isReconciling(target)) assertUnlocked(target)
       const hold = request === undefined ? undefined : holdAgainst(target.id, request)

@@ -10,6 +10,8 @@ export interface Bitmap {
   name: string
   /** It records writes, and has missed none: QEMU closed the file properly. */
   isIntact: boolean
+  /** Only known while QEMU has the file open. */
+  isEmpty?: boolean
 }
 
 /** A file of a backing chain. */

@@ -10,6 +10,7 @@ import { monitor } from './virsh-monitor.ts'
 const SLOW = { timeoutMs: 120_000 }
 const OpenBitmap = z.object({
   name: z.string().default(''),
+  count: z.number(),
   recording: z.boolean(),
   inconsistent: z.boolean().default(false),
 })
@@ -26,7 +27,11 @@ export async function blockNodes(virsh: Virsh, domain: string): Promise<TrackedL
   return Nodes.parse(await monitor(virsh, domain, 'query-named-block-nodes', { flat: true })).map(node => ({
     name: node['node-name'],
     sizeBytes: node.image['virtual-size'],
-    bitmaps: node['dirty-bitmaps'].map(each => ({ name: each.name, isIntact: each.recording && !each.inconsistent })),
+    bitmaps: node['dirty-bitmaps'].map(each => ({
+      name: each.name,
+      isIntact: each.recording && !each.inconsistent,
+      isEmpty: each.count === 0,
+    })),
   }))
 }
 

@@ -18,7 +18,7 @@ import { poolTracking } from './pool-tracking.ts'
 import { whileFrozen } from './quiesce.ts'
 
 /** The checks of a start: a backup of an outdated file would look like a good one. */
-async function prepareVolumes(
+export async function prepareVolumes(
   { tools, observer }: BackupContext,
   vm: StoredVm,
   disks: readonly VmDisk[],

@@ -11,7 +11,7 @@ export interface BackupContext
   extends PowerContext,
     Pick<
       VmContext,
-      'own' | 'view' | 'powerOf' | 'virtualisation' | 'presets' | 'hooks' | 'forget' | 'hasAgent' | 'edit'
+      'own' | 'view' | 'powerOf' | 'virtualisation' | 'presets' | 'hooks' | 'forget' | 'hasAgent' | 'edit' | 'follow'
     > {
   readonly networks: Pick<NetworkPort, 'attachment'>
   readonly guests: Pick<GuestService, 'freeze' | 'thaw'>

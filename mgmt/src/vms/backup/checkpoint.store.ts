@@ -5,7 +5,7 @@ import type { Core } from '../../core/api/ports.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 
-/** The moment of a VM's last backup in one repository. */
+/** The moment of a VM's last backup in one repository, or of the last cycle of its replication. */
 const Checkpoint = z.strictObject({
   /** Of the repository. */
   id: z.string(),
@@ -45,6 +45,9 @@ export function checkpointStore({ store }: Pick<Core, 'store'>) {
     async add(vmId: string, checkpoint: Checkpoint): Promise<void> {
       const others = (await of(vmId)).filter(({ id }) => id !== checkpoint.id)
       await records.put(vmId, { checkpoints: [...others, checkpoint].slice(-MAX_CHECKPOINTS) })
+    },
+    async remove(vmId: string, id: string): Promise<void> {
+      await records.put(vmId, { checkpoints: (await of(vmId)).filter(each => each.id !== id) })
     },
     async carry(vmId: string, name: string, disk: string, changes: string | null): Promise<void> {
       const [record] = await records.listReadable(vmId)

@@ -66,11 +66,11 @@ export const exclusionNotes = ({ excludedDisks = [] }: Manifest, consequence: st
   excludedDisks.map(({ name }) => `The disk ${name} was excluded from the backup, so ${consequence}`)
 
 /** The disks without a source are excluded. */
-export async function filesToBackUp(
-  { core, driver, observer, tools: { storage }, networks, hasAgent }: BackupContext,
+export async function manifestOf(
+  { core, observer, tools: { storage }, networks, hasAgent }: BackupContext,
   { id, name, projectId, hostId, config }: StoredVm,
-  sources: readonly DiskSource[],
-): Promise<Record<string, Buffer>> {
+  sources: readonly Pick<DiskSource, 'name' | 'sizeBytes'>[],
+): Promise<Manifest> {
   const disks = remainingDisks(config)
   const sourceOf = (diskId: string) => sources.find(source => source.name === diskName(diskId))
   const manifest: Manifest = {
@@ -102,8 +102,17 @@ export async function filesToBackUp(
     const network = await networks.attachment(networkId).catch(() => undefined)
     if (network !== undefined) manifest.networks[networkId] = network.name
   }
+  return manifest
+}
+
+export async function filesToBackUp(
+  context: BackupContext,
+  vm: StoredVm,
+  sources: readonly DiskSource[],
+): Promise<Record<string, Buffer>> {
+  const manifest = await manifestOf(context, vm, sources)
   const files: Record<string, Buffer> = { [MANIFEST]: Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`) }
-  const firmware = await packFirmware({ driver, layers: storage.layers }, id)
+  const firmware = await packFirmware({ driver: context.driver, layers: context.tools.storage.layers }, vm.id)
   for (const [part, file] of FIRMWARE) if (firmware[part]) files[file] = await unpack(firmware[part])
   return files
 }

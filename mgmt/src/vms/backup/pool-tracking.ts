@@ -7,6 +7,14 @@ import { messageOf } from './backup.context.ts'
 import type { Checkpoint } from './checkpoint.store.ts'
 import type { Capture } from './driver/backup.driver.ts'
 
+/** Adds what a checkpoint carries to the bitmap of a disk, unless `changes` are complete without it. */
+export function withCarried(source: DiskSource, since: Checkpoint | undefined, changes?: string): DiskSource {
+  const earlier = since?.carried?.[source.name]
+  return earlier === null
+    ? { ...source, bitmap: undefined }
+    : { ...source, changes: changes ?? (source.bitmap && earlier) }
+}
+
 /**
  * Adds to a capture the changes that its bitmaps lack: what the snapshots of a pool show, and what the earlier
  * checkpoint carries (adr/0078). A failure only means that more is read.
@@ -48,9 +56,7 @@ export function poolTracking(
       const sources: DiskSource[] = []
       for (const source of capture.sources) {
         const changes = await fromSnapshots(source, capture).catch(report(source.name))
-        const earlier = since?.carried?.[source.name]
-        if (earlier === null) sources.push({ ...source, bitmap: undefined })
-        else sources.push({ ...source, changes: changes ?? (source.bitmap && earlier) })
+        sources.push(withCarried(source, since, changes))
       }
       return sources
     },

@@ -8,6 +8,8 @@ import type { FirmwareFiles, VmDriver } from '../vm.driver.ts'
 
 /** Both together: one commit takes little longer, and they have a few kilobytes. */
 export const MAX_BYTES = 1024 ** 2
+/** The state of a replica comes from another site. */
+const MAX_UNPACKED_BYTES = 64 * 1024 ** 2
 
 interface Packed {
   variables?: string | undefined
@@ -35,9 +37,9 @@ export async function pack(path: string): Promise<string | undefined> {
   }
 }
 
-/** The UEFI variables and the state of the TPM of a VM that is off, as text. */
-export async function packFirmware({ driver, layers }: Parts, vmId: string): Promise<Packed> {
-  const files = filesOf(layers, vmId)
+/** The UEFI variables and the state of the TPM of a VM that is off, as text. `scratchId` names the temporary files. */
+export async function packFirmware({ driver, layers }: Parts, vmId: string, scratchId = vmId): Promise<Packed> {
+  const files = filesOf(layers, scratchId)
   try {
     await driver.saveFirmware(vmId, files)
     const [variables, tpm] = [await pack(files.variables), await pack(files.tpm)]
@@ -45,7 +47,7 @@ export async function packFirmware({ driver, layers }: Parts, vmId: string): Pro
       throw new ApiError('illegal_state', 'The firmware state of the VM is too large to be migrated.')
     return { ...(variables && { variables }), ...(tpm && { tpm }) }
   } finally {
-    await layers.removeState(vmId)
+    await layers.removeState(scratchId)
   }
 }
 
@@ -64,7 +66,8 @@ export async function writeWhole(path: string, content: Buffer): Promise<void> {
   await directory.sync().finally(() => directory.close())
 }
 
-export const unpack = async (text: string): Promise<Buffer> => await promisify(gunzip)(Buffer.from(text, 'base64'))
+export const unpack = async (text: string): Promise<Buffer> =>
+  await promisify(gunzip)(Buffer.from(text, 'base64'), { maxOutputLength: MAX_UNPACKED_BYTES })
 
 export async function unpackFirmware({ driver, layers }: Parts, vmId: string, packed: Packed): Promise<void> {
   const files = filesOf(layers, vmId)

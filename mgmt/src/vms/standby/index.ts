@@ -4,12 +4,12 @@ import { standbyRoutes } from './standby.routes.ts'
 import { createStandbyScheduler } from './standby.scheduler.ts'
 import { createStandbyService } from './standby.service.ts'
 
-/** Standby VMs: disks that follow the backups of a VM, usually one of another site, and can take its place. */
+/** Standby VMs: disks that follow the backups or the replication of a VM, usually one of another site, and can take its place. */
 export function standbysFeature(context: BackupContext, ports: Ports) {
-  const standbys = createStandbyService(context, ports)
+  const standbys = createStandbyService({ ...context, ports }, ports)
   const scheduler = createStandbyScheduler(context, standbys, ports)
   return {
-    service: { problems: standbys.problems, tick: scheduler.tick },
+    service: { problems: standbys.problems, remove: standbys.remove, tick: scheduler.tick },
     routes: [standbyRoutes(standbys)],
     background: { 'standby-vms': scheduler },
   }

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord, type StoredRecord } from '../../core/kinds/declarations.ts'
+import { VmConfig } from '../vm.schema.ts'
 import { StandbyVmConfig, StandbyVmTestResult } from './standby.schema.ts'
 
 export type StoredStandby = StoredRecord<StandbyVmConfig>
@@ -15,7 +16,7 @@ export const standbyKind = defineKind({
   config: StandbyVmConfig,
   permissions: { read: 'backups:read', write: 'backups:write' },
   references: {
-    backupTargetId: { to: 'backup-targets', ids: config => [config.backupTargetId] },
+    backupTargetId: { to: 'backup-targets', ids: config => (config.replication ? [] : [config.backupTargetId]) },
     poolId: { to: 'pools', ids: config => [config.poolId, ...config.diskMappings.map(({ poolId }) => poolId)] },
     networkId: { to: 'networks', ids: config => config.networkMappings.map(({ networkId }) => networkId) },
   },
@@ -54,6 +55,10 @@ const Held = z.strictObject({
 })
 export type Held = z.infer<typeof Held>
 
+/** The VM of this site whose disks a replica began with, and whose place it takes when it fails back. */
+const FormerVm = z.strictObject({ projectId: Id.optional(), config: VmConfig })
+export type FormerVm = z.infer<typeof FormerVm>
+
 const StandbyState = z.strictObject({
   name: z.string(),
   /** Null until the first update is complete. */
@@ -65,6 +70,10 @@ const StandbyState = z.strictObject({
   /** Why the last update failed. */
   error: z.string().nullable(),
   lastTest: StandbyVmTestResult.nullable(),
+  // The following fields require level 3.
+  /** Volumes of a replica that no commit has yet. They stay when a transfer fails, so that the next one resumes. */
+  incoming: z.array(HeldDisk).optional(),
+  formerVm: FormerVm.optional(),
 })
 export type StandbyState = z.infer<typeof StandbyState>
 
@@ -72,5 +81,15 @@ export type StandbyState = z.infer<typeof StandbyState>
 export const standbyStateRecord = defineRecord({
   key: 'settings/standby-state-',
   schema: StandbyState,
+  scope: { follows: 'standby-vms' },
+})
+
+const ReplicaCycle = z.strictObject({ position: z.string(), at: Timestamp, writtenBytes: z.number() })
+export type ReplicaCycle = z.infer<typeof ReplicaCycle>
+
+/** What changes with each cycle of a replica, apart from its state, which is large. */
+export const replicaCycleRecord = defineRecord({
+  key: 'settings/standby-cycle-',
+  schema: ReplicaCycle,
   scope: { follows: 'standby-vms' },
 })

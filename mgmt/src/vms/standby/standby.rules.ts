@@ -4,11 +4,11 @@ import { type Here, isFrom, likelySource, traceOf } from '../../backups/catalog/
 import { newestFirst } from '../../backups/jobs/retention.rules.ts'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Manifest } from '../backup/contents.ts'
 import type { Held, HeldSource, StandbyState, StoredStandby } from './standby.kind.ts'
-import type { StandbyVm, StandbyVmConfig } from './standby.schema.ts'
+import type { StandbyVm, StandbyVmConfig, StandbyVmFailover } from './standby.schema.ts'
 
-const HOUR_MS = 3_600_000
-
+type Mappings = Pick<StandbyVmFailover, 'networkMappings'>
 type Named = { id: string; name: string }
 
 /** A standby with what is needed to judge it. */
@@ -24,8 +24,29 @@ export const standbyRef = ({ id, name }: Named): ResourceRef => ({ kind: 'standb
 
 const sameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase()
 
-export const mappingOf = ({ networkMappings }: StandbyVmConfig, networkName: string) =>
+export const mappingOf = ({ networkMappings = [] }: Mappings, networkName: string) =>
   networkMappings.find(({ from }) => sameName(from, networkName))
+
+export function volumeOf(held: Held, diskId: string): string {
+  const disk = held.disks.find(({ id }) => id === diskId)
+  if (disk === undefined) throw new Error(`the standby has no disk ${diskId}`)
+  return disk.volumeId
+}
+
+/** Such a replica gets only the networks that it is mapped to: its source chooses their names and ids. */
+const isFromOtherSite = ({ replication }: StandbyVmConfig) => Boolean(replication?.siteId)
+
+/** The networks for a failover, by adapter. Those that are not listed keep theirs. */
+export function chosenNetworks(config: StandbyVmConfig, { config: { nics }, networks }: Manifest, wanted: Mappings) {
+  return nics.flatMap(({ id, networkId }) => {
+    const name = networks[networkId] ?? networkId
+    const mapping = mappingOf(wanted, name) ?? mappingOf(config, name)
+    if (mapping !== undefined) return [{ id, networkId: mapping.networkId }]
+    if (!isFromOtherSite(config)) return []
+    const message = `Choose a network of this site for the adapters on "${name}".`
+    throw new ApiError('invalid_request', message, { details: { field: 'networkMappings' } })
+  })
+}
 
 function ambiguousSource(backups: readonly Backup[]): ApiError {
   const named = new Map(
@@ -75,17 +96,30 @@ export const sourceOf = ({ installation, vmCreatedAt }: Backup, config: StandbyV
 export function networksOf({ standby, state, networks }: Judged) {
   return (state?.held?.networks ?? []).map(({ id, name }) => {
     const mapping = mappingOf(standby.config, name)
+    if (isFromOtherSite(standby.config)) return { from: name, networkId: mapping?.networkId ?? null, isMissing: false }
     const found = networks.find(each => each.id === id) ?? networks.find(each => sameName(each.name, name))
     return { from: name, networkId: mapping ? mapping.networkId : (found?.id ?? null), isMissing: !mapping && !found }
   })
 }
 
-function isLagging({ standby, state, now }: Judged): boolean {
-  return now - Date.parse(state?.held?.backupTime ?? standby.createdAt) > standby.config.maxLagHours * HOUR_MS
+export function ageLimitText(seconds: number): string {
+  if (seconds % 3600 === 0) return seconds === 3600 ? 'an hour' : `${seconds / 3600} hours`
+  if (seconds % 60 === 0) return seconds === 60 ? 'a minute' : `${seconds / 60} minutes`
+  return `${seconds} seconds`
+}
+
+/** The first copy of a replica may take as long as that of a backup. */
+const maxLagSecondsOf = ({ standby: { config }, state }: Judged): number =>
+  (state?.held && config.replication?.maxLagSeconds) ?? config.maxLagHours * 3600
+
+function isLagging(judged: Judged): boolean {
+  const { standby, state, now } = judged
+  return now - Date.parse(state?.held?.backupTime ?? standby.createdAt) > maxLagSecondsOf(judged) * 1000
 }
 
 export function statusOf(judged: Judged): StandbyVm['state']['status'] {
-  if (!judged.standby.config.enabled) return 'paused'
+  const { enabled, replication } = judged.standby.config
+  if (!enabled || replication?.maxLagSeconds === null) return 'paused'
   if (isLagging(judged)) return 'lagging'
   if (judged.state?.error) return 'failed'
   return judged.state?.held ? 'ready' : 'empty'
@@ -103,9 +137,10 @@ export function standbyProblems(judged: Judged): Problem[] {
   const status = statusOf(judged)
   if (status === 'paused') return []
   if (status === 'lagging') {
-    const hours = config.maxLagHours === 1 ? 'an hour' : `${config.maxLagHours} hours`
-    const advice = state?.error ?? 'Check the backup job of the source VM, and the tasks of this standby.'
-    add('lag', 'critical', `Standby VM ${name} is lagging`, `It is more than ${hours} behind. ${advice}`)
+    const limit = ageLimitText(maxLagSecondsOf(judged))
+    const origin = config.replication ? 'replication' : 'backup job'
+    const advice = state?.error ?? `Check the ${origin} of the source VM, and the tasks of this standby.`
+    add('lag', 'critical', `Standby VM ${name} is lagging`, `It is more than ${limit} behind. ${advice}`)
   }
   if (status === 'failed') add('update', 'warning', `Standby VM ${name} could not be updated`, state?.error ?? '')
   const missing = networksOf(judged).find(({ isMissing }) => isMissing)

@@ -59,7 +59,7 @@ export function createStandbyScheduler(
     title: 'Updating standby VMs',
     mayHang: true,
     async run({ again }) {
-      const own = (await store.list()).filter(core.owns)
+      const own = (await store.list()).filter(standby => core.owns(standby) && !standby.config.replication)
       if (own.length === 0) return
       again(TICK_MS)
       if ((await ports.cluster.get()).readOnlyReason !== null) return

@@ -3,8 +3,22 @@ import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 
+/** Clients rely on each standby having a `backupTargetId`, so a replica has the nil UUID. */
+export const NO_BACKUP_TARGET = '00000000-0000-0000-0000-000000000000'
+
+export const MaxLagSeconds = z.number().int().min(10).max(31_536_000)
+
 export const StandbyVmConfig = z.strictObject({
-  backupTargetId: Id,
+  backupTargetId: Id.meta({ description: 'the nil UUID for a replica' }),
+  // Requires level 3.
+  replication: z
+    .strictObject({
+      id: Id,
+      siteId: Id.nullable().meta({ description: 'null for this cluster' }),
+      maxLagSeconds: MaxLagSeconds.nullable().meta({ description: 'in place of `maxLagHours`; null while paused' }),
+    })
+    .optional()
+    .meta({ description: 'makes it a replica: this replication updates it, instead of backups', readOnly: true }),
   sourceVmId: Id.meta({ description: 'the VM whose backups it follows; usually of another installation' }),
   // Requires level 3.
   sourceInstallationId: Id.optional().meta({
@@ -25,7 +39,9 @@ export const StandbyVmConfig = z.strictObject({
       }),
     )
     .max(100)
-    .meta({ description: 'a network that is not listed maps to the one with its name' }),
+    .meta({
+      description: 'a network that is not listed maps to the one with its name, except for a replica from another site',
+    }),
   maxLagHours: z.number().int().min(1).max(8760).meta({ description: 'an older state raises an alert' }),
   bandwidthMiBps: z.number().int().min(1).max(100_000).nullable().meta({ description: 'limit for its updates' }),
 })
@@ -44,7 +60,9 @@ export const StandbyVmCreate = z.strictObject({
   maxLagHours: shape.maxLagHours.default(36),
   bandwidthMiBps: shape.bandwidthMiBps.default(null),
 })
-export const StandbyVmUpdate = StandbyVmConfig.omit({ sourceVmId: true }).extend({ name: Name }).partial()
+export const StandbyVmUpdate = StandbyVmConfig.omit({ sourceVmId: true, replication: true })
+  .extend({ name: Name })
+  .partial()
 
 export const StandbyVmTestResult = z.strictObject({
   status: z.enum(['passed', 'unconfirmed', 'failed']).meta({ description: 'as for the boot test of a backup' }),
@@ -62,7 +80,7 @@ export const StandbyVm = z.strictObject({
       description: 'failed: its last update has; whenever it has a backupTime, it can be started',
     }),
     problem: z.string().nullable(),
-    backupTime: Timestamp.nullable().meta({ description: 'of the backup that its disks equal' }),
+    backupTime: Timestamp.nullable().meta({ description: 'of the backup or the cycle that its disks equal' }),
     installation: BackupInstallation.optional().meta({ description: 'that made this backup' }),
     excludedDisks: z.array(z.string()).optional().meta({ description: 'names of the disks that this backup lacks' }),
     writtenBytes: z.number().nullable().meta({ description: 'by its last update' }),
@@ -85,9 +103,11 @@ export const StandbyVmTestStart = z.strictObject({
 
 export const StandbyVmFailover = z.strictObject({
   update: z.boolean().default(true).meta({
-    description: 'applies the newest backup first, and fails if it cannot; false does not use the target at all',
+    description:
+      'gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source',
   }),
   name: Name.optional().meta({ description: 'of the VM; that of the standby when absent' }),
   start: z.boolean().default(true),
+  networkMappings: shape.networkMappings.optional().meta({ description: 'take precedence over those of the standby' }),
 })
 export type StandbyVmFailover = z.infer<typeof StandbyVmFailover>

@@ -3,13 +3,14 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import { withResult } from '../../core/tasks/with-result.ts'
 import type { Ports } from '../../feature.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import type { BackupContext } from '../backup/backup.context.ts'
 import { passes } from '../backup/restore/settings.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
+import { planReplacement, replacedVmOf } from './replace.ts'
+import type { StandbyContext } from './standby.context.ts'
 import { type StandbyState, type StoredStandby, standbyKind } from './standby.kind.ts'
 import {
   backupsFor,
@@ -35,7 +36,7 @@ export const noBackupOn = (targetName: string) =>
   new ApiError('illegal_state', `"${targetName}" has no backup of the source VM. Check the job that backs it up.`)
 
 /** Standby VMs: which backup each one gets, and its tasks. */
-export function createStandbyService(context: BackupContext, ports: Pick<Ports, 'backupCatalog' | 'cluster'>) {
+export function createStandbyService(context: StandbyContext, ports: Pick<Ports, 'backupCatalog' | 'cluster'>) {
   const { core, checks, standbys: states } = context
   /** The tests that are running on this host. */
   const tests = new Map<string, { vmId: string; end: AbortController }>()
@@ -78,7 +79,7 @@ export function createStandbyService(context: BackupContext, ports: Pick<Ports, 
       for (const poolId of [next.config.poolId ?? undefined, ...next.config.diskMappings.map(each => each.poolId)]) {
         await checks.pool(poolId)
         // Only pools that store files have thick volumes.
-        if (await passes(() => checks.pool(poolId, 'thick'))) continue
+        if (next.config.replication || (await passes(() => checks.pool(poolId, 'thick')))) continue
         const message = 'A standby VM needs local storage, a Disk pool or an NFS pool. Move its disks after a failover.'
         throw new ApiError('invalid_request', message, { details: { field: 'poolId' } })
       }
@@ -92,7 +93,7 @@ export function createStandbyService(context: BackupContext, ports: Pick<Ports, 
     standby: StoredStandby,
     spec: { kind: string; title: string; cancellable: boolean },
     by: Requestor,
-    run: (task: TaskContext) => Promise<void>,
+    run: (task: TaskControl) => Promise<void>,
   ) => core.tasks.start({ ...spec, targets: [standbyRef(standby)], requestor: by.name }, run)
 
   /** Stores why an update has failed, or with null that it has succeeded. Never rejects. */
@@ -127,7 +128,17 @@ export function createStandbyService(context: BackupContext, ports: Pick<Ports, 
     return backupsFor(config, state, backups, { installationId: id ?? hostId, vmCreatedAt, now: Date.now() })
   }
 
-  const bringUpToDate = async (standby: StoredStandby, task: TaskContext) => {
+  const catchUp = async (standby: StoredStandby, task: TaskControl) => {
+    task.log('Asking the source for its changes')
+    // Nothing can be compared with the disks of a replica that is locked.
+    task.unlock()
+    await context.ports.replicas.requestCycle(standby, task.signal)
+    await task.relock()
+    await finishUpdate(context, await store.require(standby.id), task)
+  }
+
+  const bringUpToDate = async (standby: StoredStandby, task: TaskControl) => {
+    if (standby.config.replication) return await catchUp(standby, task)
     try {
       await finishUpdate(context, standby, task)
       const { targetName, backups } = await listBackups(standby, task)
@@ -181,6 +192,10 @@ export function createStandbyService(context: BackupContext, ports: Pick<Ports, 
       },
       async update(before, body) {
         const { sourceInstallationId, backupTargetId = before.config.backupTargetId } = body
+        if (before.config.replication && (backupTargetId !== before.config.backupTargetId || sourceInstallationId))
+          throw new ApiError('invalid_request', 'A replica cannot follow backups.', {
+            details: { field: 'backupTargetId' },
+          })
         if (sourceInstallationId !== undefined && sourceInstallationId !== before.config.sourceInstallationId)
           await requireSource({ ...before.config, backupTargetId, sourceInstallationId })
         return await resources.update(before, body)
@@ -225,7 +240,9 @@ export function createStandbyService(context: BackupContext, ports: Pick<Ports, 
     async failOver(id: string, wanted: StandbyVmFailover, by: Requestor) {
       const standby = await store.require(id)
       await context.whenRecovered()
-      await planFailover(context, standby, wanted, { isMember: false })
+      const replaced = replacedVmOf(context, standby)
+      if (replaced) await planReplacement(context, standby, replaced, wanted)
+      else await planFailover(context, standby, wanted, { isMember: false })
       await interrupt(id)
       const spec = { kind: 'standby-vm.fail-over', title: `Fail over to standby VM ${standby.name}`, cancellable: true }
       return await startTask(standby, spec, by, async task => {

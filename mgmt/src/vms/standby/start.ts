@@ -3,7 +3,6 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { repeatEvery } from '../../core/lib/repeat.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { withResult } from '../../core/tasks/with-result.ts'
-import type { BackupContext } from '../backup/backup.context.ts'
 import { type Contents, parseContents } from '../backup/contents.ts'
 import { hasHalted, planBootTest, watchBoot, withExclusions } from '../backup/restore/boot-test.ts'
 import { createInTask, defineNewVm, type NewVm, planNewVm } from '../backup/restore/new-vm.ts'
@@ -12,8 +11,10 @@ import { VmRestore } from '../backup/restore.schema.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { Caller } from '../restrictions/restrictions.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { replaceDisks, replacedVmOf } from './replace.ts'
+import type { StandbyContext } from './standby.context.ts'
 import type { Held, StoredStandby } from './standby.kind.ts'
-import { mappingOf, standbyRef } from './standby.rules.ts'
+import { chosenNetworks, standbyRef, volumeOf } from './standby.rules.ts'
 import type { StandbyVmFailover } from './standby.schema.ts'
 import { finishUpdate } from './update.ts'
 
@@ -25,18 +26,12 @@ const PROGRESS_MS = 1_000
 /** `kind` is that of its task; `end` ends it early, without failing. */
 type StandbyTest = { kind: string; seconds: number; end: AbortSignal }
 
-function volumeOf(held: Held, diskId: string): string {
-  const disk = held.disks.find(({ id }) => id === diskId)
-  if (disk === undefined) throw new Error(`the standby has no disk ${diskId}`)
-  return disk.volumeId
-}
-
 const withVolumes = (plan: NewVm, volumeIdOf: (diskId: string) => string): NewVm => ({
   ...plan,
   disks: plan.disks.map(each => ({ ...each, disk: { ...each.disk, volumeId: volumeIdOf(each.disk.id) } })),
 })
 
-async function linkDisks(context: BackupContext, vm: StoredVm, held: Held, task: TaskContext): Promise<Held> {
+async function linkDisks(context: StandbyContext, vm: StoredVm, held: Held, task: TaskContext): Promise<Held> {
   const disks: Held['disks'] = []
   for (const [at, disk] of held.disks.entries())
     disks.push({ ...disk, volumeId: await createOverlay(context, vm, disk.volumeId, at + 1, task) })
@@ -45,7 +40,7 @@ async function linkDisks(context: BackupContext, vm: StoredVm, held: Held, task:
 
 /** Records whether the guest boots, and then leaves it to the user. */
 async function observe(
-  context: BackupContext,
+  context: StandbyContext,
   standby: StoredStandby,
   { vmId, seconds, end }: StandbyTest & { vmId: string },
   { hasAgent, excludedDisks }: Contents,
@@ -74,7 +69,7 @@ async function observe(
     .catch(() => task.signal.throwIfAborted())
 }
 
-export async function startTest(context: BackupContext, standby: StoredStandby, test: StandbyTest, by: Requestor) {
+export async function startTest(context: StandbyContext, standby: StoredStandby, test: StandbyTest, by: Requestor) {
   const { standbys, driver, tools } = context
   const held = await standbys.requireHeld(standby)
   const contents = parseContents(held.contents)
@@ -82,32 +77,32 @@ export async function startTest(context: BackupContext, standby: StoredStandby, 
   const spec = { kind: test.kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] }
   return await createInTask(context, plan, spec, async (created, task) => {
     await finishUpdate(context, standby, task)
-    if ((await standbys.requireHeld(standby)).backupTime !== held.backupTime)
+    const current = await standbys.requireHeld(standby)
+    const diskIdsOf = ({ disks }: Held) => disks.map(({ id }) => id).join()
+    // A replica is updated all the time, which only matters if its disks are others.
+    if (standby.config.replication ? diskIdsOf(current) !== diskIdsOf(held) : current.backupTime !== held.backupTime)
       throw new ApiError('locked', `"${standby.name}" has just been updated. Try again.`)
-    const linked = await linkDisks(context, created, held, task)
+    const linked = await linkDisks(context, created, current, task)
     const vm = await defineNewVm(
       context,
       withVolumes(plan, id => volumeOf(linked, id)),
     )
     await tools.prepareCpu(vm)
-    task.log(`Starting ${vm.name} from the state of ${held.backupTime}, without network adapters`)
+    task.log(`Starting ${vm.name} from the state of ${current.backupTime}, without network adapters`)
     await driver.act(vm.id, 'start')
     await observe(context, standby, { ...test, vmId: vm.id }, contents, task)
   })
 }
 
 export async function planFailover(
-  context: BackupContext,
+  context: StandbyContext,
   standby: StoredStandby,
   wanted: StandbyVmFailover,
   by: Caller,
 ) {
   const held = await context.standbys.requireHeld(standby)
   const contents = parseContents(held.contents)
-  const nics = contents.config.nics.flatMap(({ id, networkId }) => {
-    const mapping = mappingOf(standby.config, contents.networks[networkId] ?? networkId)
-    return mapping === undefined ? [] : [{ id, networkId: mapping.networkId }]
-  })
+  const nics = chosenNetworks(standby.config, contents, wanted)
   const start = wanted.start && !contents.config.template
   const plan = await planNewVm(
     context,
@@ -120,14 +115,17 @@ export async function planFailover(
 
 /** The volumes were not created for the VM, so undoing its creation leaves them to the standby. */
 export async function failOver(
-  context: BackupContext,
+  context: StandbyContext,
   standby: StoredStandby,
   wanted: StandbyVmFailover,
   by: Requestor,
   task: TaskContext,
 ): Promise<void> {
   const { core, standbys, tools } = context
+  if (standby.config.replication) await context.ports.replicas.seal(standby)
   await finishUpdate(context, standby, task)
+  const replaced = replacedVmOf(context, standby)
+  if (replaced) return await replaceDisks(context, standby, replaced, wanted, task)
   const { plan, start, backupTime } = await planFailover(context, standby, wanted, by)
   for (const { disk } of plan.disks) await tools.storage.refuseIncomplete(disk.volumeId, undefined)
   task.signal.throwIfAborted()

@@ -10,9 +10,10 @@ import { diskName } from '../backup/disk-name.rules.ts'
 import { explainUnreadable, withExport } from '../backup/restore/exports.ts'
 import { forEachDisk } from '../backup/restore/volumes.ts'
 import { volumeName } from '../lifecycle/vm.plan.ts'
+import type { StandbyContext } from './standby.context.ts'
 import type { HeldDisk, HeldSource, StoredStandby } from './standby.kind.ts'
 import { standbyRef } from './standby.rules.ts'
-import { volumeIdsOf } from './standby.store.ts'
+import { allVolumeIds, volumeIdsOf } from './standby.store.ts'
 
 /**
  * An update writes the changes into overlays, and one commit makes those the state of the standby. Only then are they
@@ -33,22 +34,29 @@ const fileOf = async ({ tools }: BackupContext, volumeId: string) => {
 const filesOf = async ({ tools }: BackupContext, volumeId: string) =>
   (await tools.storage.layers.list(volumeId)).filter(layer => layer.volumeId === volumeId)
 
-/** Whether a failover was interrupted after its VM had taken the disks. */
-export async function isHandedOver({ records, standbys }: BackupContext, standby: StoredStandby): Promise<boolean> {
-  const own = volumeIdsOf((await standbys.get(standby)).held)
-  return [...records.complete()].some(
-    ({ phase, config }) => phase !== 'creating' && config.disks.some(({ volumeId }) => own.includes(volumeId)),
+export const isOfVm = ({ records }: BackupContext, id: string): boolean =>
+  [...records.complete()].some(
+    ({ phase, config }) => phase !== 'creating' && config.disks.some(({ volumeId }) => volumeId === id),
   )
+
+/** Whether a failover was interrupted after its VM had taken the disks. */
+export async function isHandedOver(context: BackupContext, standby: StoredStandby): Promise<boolean> {
+  return volumeIdsOf((await context.standbys.get(standby)).held).some(id => isOfVm(context, id))
 }
 
 /** Completes an update that was committed, and removes the remains of any other. Needs no target. */
-export async function finishUpdate(context: BackupContext, standby: StoredStandby, task: TaskContext): Promise<void> {
+export async function finishUpdate(context: StandbyContext, standby: StoredStandby, task: TaskContext): Promise<void> {
   const { standbys, tools } = context
   const { layers } = tools.storage
   await context.whenRecovered()
   if (await isHandedOver(context, standby)) {
     await standbys.forget(standby)
     throw new ApiError('illegal_state', `"${standby.name}" has already failed over, and is an ordinary VM now.`)
+  }
+  if (standby.config.replication) {
+    await context.ports.replicas.settle(standby, task.signal)
+    for (const volumeId of volumeIdsOf((await standbys.get(standby)).held)) await layers.connect(volumeId)
+    return
   }
   const { held, isSettled, spareVolumeIds } = await standbys.change(standby)
   if (isSettled) return
@@ -72,18 +80,22 @@ export async function finishUpdate(context: BackupContext, standby: StoredStandb
 }
 
 export async function deleteWithDisks(
-  context: BackupContext,
+  context: StandbyContext,
   standby: StoredStandby,
   task: TaskContext,
 ): Promise<void> {
   const { standbys } = context
   await context.whenRecovered()
   if (!(await isHandedOver(context, standby))) {
-    const { held, spareVolumeIds } = await standbys.get(standby)
+    const { replication } = standby.config
+    if (replication) await context.ports.replicas.discard(standby.id)
+    // A VM whose disks a replica was about to take keeps them.
+    const spareVolumeIds = allVolumeIds(await standbys.get(standby)).filter(id => !isOfVm(context, id))
     await standbys.change(standby, {
       held: null,
       isSettled: false,
-      spareVolumeIds: [...spareVolumeIds, ...volumeIdsOf(held)],
+      spareVolumeIds,
+      ...(replication && { incoming: [] }),
     })
     await finishUpdate(context, standby, task)
   }
@@ -134,7 +146,7 @@ async function writeOverlay(context: BackupContext, disk: PlannedDisk, socket: s
  * `sinceId` is the backup that its disks equal now, if the target still has it.
  */
 export async function update(
-  context: BackupContext,
+  context: StandbyContext,
   standby: StoredStandby,
   {
     backupId,

@@ -261,6 +261,12 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     ...changesOfDisks,
     availableMemoryBytes: freemem,
     capture: (...what) => capture(...what).catch(explained),
+    async changesSince(vmId, wanted, since) {
+      const disks = await inspect(vmId, wanted, since).catch(explained)
+      if (disks.some(({ changed }) => changed.length === 0)) return 'unknown'
+      const all = disks.flatMap(({ changed }) => changed.flatMap(layer => layer.bitmaps))
+      return all.every(({ name, isEmpty }) => name !== since.name || isEmpty) ? 'none' : 'some'
+    },
     release: vmId => release(vmId).catch(explained),
     captured: async () => [...new Set([...(await idsIn(SOCKETS)), ...(await idsIn(SCRATCH))])],
     async trackCopy(vmId, { path }, checkpoint) {

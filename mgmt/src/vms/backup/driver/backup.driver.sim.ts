@@ -46,6 +46,8 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
         },
       }
     },
+    changesSince: async (_vmId, disks, { name }) =>
+      disks.every(({ file }) => checkpointsIn(file.path).includes(name)) ? 'some' : 'unknown',
     release: async vmId => void captured.delete(vmId),
     captured: async () => [...captured],
     async keepCheckpoints(_vmId, disks, names) {

@@ -43,10 +43,18 @@ export interface ChangesOfDisk {
   sizeBytes: number
 }
 
+export type Changes = 'none' | 'some' | 'unknown'
+
 /** The part of the hypervisor that backups use. */
 export interface BackupDriver {
   /** Serves the disks by NBD until `release`, which is also required after a failure. */
   capture(vmId: string, disks: readonly BackupDisk[], request: CaptureRequest): Promise<Capture>
+  /** Far cheaper than a capture. `unknown` when a disk has no complete bitmap; `none` only for disks that are open. */
+  changesSince(
+    vmId: string,
+    disks: readonly BackupDisk[],
+    since: NonNullable<CaptureRequest['since']>,
+  ): Promise<Changes>
   /** Idempotent; also for a capture of a service that was killed. */
   release(vmId: string): Promise<void>
   /** The VMs that `release` has not been called for. */

@@ -1,0 +1,202 @@
+import { hash } from 'node:crypto'
+import { isTracked } from '../../../backups/engine/source.rules.ts'
+import type { DiskSource } from '../../../backups/repository.port.ts'
+import { ApiError } from '../../../core/api/errors.ts'
+import { newId } from '../../../core/lib/id.ts'
+import { YIELDED } from '../../../core/tasks/locks.ts'
+import { prepareVolumes } from '../../backup/back-up.ts'
+import { type Checkpoint, checkpointStore } from '../../backup/checkpoint.store.ts'
+import { type Contents, manifestOf } from '../../backup/contents.ts'
+import type { Changes } from '../../backup/driver/backup.driver.ts'
+import { checkpointName, storesBitmaps } from '../../backup/driver/tracking.rules.ts'
+import { withCarried } from '../../backup/pool-tracking.ts'
+import { whileFrozen } from '../../backup/quiesce.ts'
+import { disksOf, type VolumeDisk } from '../../context/vm.disks.ts'
+import { NOT_IMPORTED, NOT_RESTORED, RESTORING, STREAMING } from '../../context/vm.locks.ts'
+import { remainingDisks } from '../../context/vm.spec.ts'
+import { packFirmware } from '../../migration/firmware.ts'
+import { migrationStore } from '../../migration/migration.store.ts'
+import { isOff, refuseElsewhere } from '../../power/vm.power.ts'
+import type { StoredVm } from '../../vm.store.ts'
+import { CONFIRM, GET_POSITION, TRANSFER } from '../protocol.rules.ts'
+import type { ReplicationContext } from '../replication.context.ts'
+import type { StoredReplication } from '../replication.kind.ts'
+import { lagLimitOf } from '../replication.rules.ts'
+import type { ReplicationCycle } from '../replication.schema.ts'
+import { baseOf, decodePosition, encodePosition, REASONS, whyUntracked } from './cycle.rules.ts'
+
+/** Among the checkpoints of a VM, in place of the id of a repository. */
+export const CHECKPOINT_ID = 'replication'
+/** The target may have to create volumes, or finish applying a large log. */
+const ACCEPT_MS = 300_000
+
+/** What a cycle leaves for the next one, to save it work. */
+export interface CycleCache {
+  firmware?: { version: string; packed: Contents['firmware'] }
+  /** Set while the VM has been off since the last capture. It describes what else could change its disks. */
+  offAs?: string | undefined
+}
+
+export interface Cycle {
+  replication: StoredReplication
+  vm: StoredVm
+  targetHostId: string
+  /** By a user or a failover, rather than by the schedule. */
+  isRequested: boolean
+  cache: CycleCache
+  signal: AbortSignal
+  /** Waits for its turn to read whole disks. */
+  takeLane(): Promise<Disposable | undefined>
+  report(message: string, bytes?: { done: number; total: number }): void
+}
+
+interface Plan {
+  disks: VolumeDisk[]
+  /** The target's. */
+  position: string | null
+  since: Checkpoint | undefined
+  /** Why there is no such checkpoint. */
+  reason: string | undefined
+}
+
+type Outcome = Omit<ReplicationCycle, 'seconds'>
+
+async function refuseIncomplete(context: ReplicationContext, vm: StoredVm): Promise<void> {
+  const { core, observer } = context
+  if (core.tasks.hasHold(vm.id, RESTORING)) throw new ApiError('illegal_state', NOT_RESTORED)
+  if (core.tasks.hasHold(vm.id, STREAMING)) throw new ApiError('illegal_state', NOT_IMPORTED)
+  // Its firmware state may not have arrived yet.
+  if ((await migrationStore(core).get(vm.id)) !== undefined) throw YIELDED
+  await refuseElsewhere(context, vm.id)
+  if (observer.get(vm.id) === undefined)
+    throw new ApiError('illegal_state', 'The VM is not defined on its host. Start it once.')
+}
+
+async function contentsOf(context: ReplicationContext, { replication, vm, cache }: Cycle, sizes: Checkpoint['sizes']) {
+  const { driver, tools } = context
+  const version = await driver.firmwareVersion(vm.id)
+  if (cache.firmware?.version !== version) {
+    const packed = await packFirmware({ driver, layers: tools.storage.layers }, vm.id, replication.id)
+    cache.firmware = { version, packed }
+  }
+  const disks = Object.entries(sizes).map(([name, sizeBytes]) => ({ name, sizeBytes }))
+  const json = JSON.stringify({ ...(await manifestOf(context, vm, disks)), firmware: cache.firmware.packed })
+  return { json, digest: hash('sha256', json).slice(0, 24) }
+}
+
+function whyCompared({ since, disks, reason }: Plan, sources: readonly DiskSource[]): string | undefined {
+  const source = sources.find(each => !isTracked(each))
+  if (since === undefined || source === undefined) return reason
+  return whyUntracked(since, {
+    ...source,
+    isRaw: disks.some(disk => disk.name === source.name && !storesBitmaps(disk)),
+  })
+}
+
+/** Removes the bitmaps that neither a backup nor the replication refers to. */
+export async function pruneCheckpoints(context: ReplicationContext, vm: StoredVm, disks: readonly VolumeDisk[]) {
+  const all = await checkpointStore(context.core).of(vm.id)
+  const names = all.filter(each => each.generationId === vm.config.generationId).map(({ name }) => name)
+  // On a shared disk, no image lock would keep this host from writing to a volume that another one has taken over.
+  if ((await context.whyNotHere(vm.id)) === undefined) await context.driver.backups.keepCheckpoints(vm.id, disks, names)
+  return names
+}
+
+async function endCapture(context: ReplicationContext, vm: StoredVm, { disks, since }: Plan): Promise<void> {
+  await context.driver.backups.release(vm.id).catch(() => context.releaseLater(vm.id))
+  try {
+    const names = await pruneCheckpoints(context, vm, disks)
+    // A move to a pool with raw volumes has taken a snapshot for each checkpoint.
+    if (since?.carried) for (const { volumeId } of disks) await context.tools.storage.tracking.keep(volumeId, names)
+  } catch (err) {
+    context.core.log.debug({ err, vm: vm.name }, 'unused bitmaps remain until the next cycle')
+  }
+}
+
+async function captureAndSend(context: ReplicationContext, cycle: Cycle, plan: Plan): Promise<Outcome> {
+  const { core, driver, engine, ports } = context
+  const { replication, vm } = cycle
+  const { siteId, quiesce, bandwidthMiBps } = replication.config
+  const { since, disks, position: base } = plan
+  const checkpoint = checkpointName(newId())
+  const around = async (capture: () => Promise<void>) => {
+    if (!quiesce || context.powerOf(vm) !== 'running') await capture()
+    else await whileFrozen(context, vm.id, capture, { log: message => core.log.debug({ vm: vm.name }, message) })
+  }
+  cycle.signal.throwIfAborted()
+  const [at, began] = [new Date().toISOString(), performance.now()]
+  const capture = await driver.backups.capture(vm.id, disks, { checkpoint, since, around, prepare: async () => {} })
+  const signal = AbortSignal.any([cycle.signal, capture.signal])
+  const sources = capture.sources.map(source => withCarried(source, since))
+  const sizes = Object.fromEntries(sources.map(({ name, sizeBytes }) => [name, sizeBytes]))
+  const { json, digest } = await contentsOf(context, cycle, sizes)
+  const reason = whyCompared(plan, sources)
+  const activity = reason === undefined ? 'Sending the changes.' : `Comparing whole disks. ${reason}`
+  cycle.report(activity)
+
+  const position = encodePosition({ checkpoint, parent: since?.name ?? '', digest })
+  const contents = decodePosition(base ?? '').digest === digest ? undefined : json
+  const request = { id: replication.id, position, contents, ageMs: performance.now() - began }
+  const options = { hostId: cycle.targetHostId, signal, timeoutMs: ACCEPT_MS }
+  const { stream } = await ports.sites.openStream(siteId, TRANSFER, request, options)
+  const { sentBytes, compared } = await engine.send(
+    stream,
+    { checkpoint: position, base, sources, bytesPerSecond: bandwidthMiBps ? bandwidthMiBps * 1024 ** 2 : undefined },
+    { signal, verify: capture.verify, progress: (done, total) => cycle.report(activity, { done, total }) },
+  )
+  await checkpointStore(core).add(vm.id, {
+    id: CHECKPOINT_ID,
+    name: checkpoint,
+    backupId: replication.id,
+    generationId: vm.config.generationId,
+    sizes,
+    auditedAt: since && sources.some(isTracked) ? since.auditedAt : at,
+  })
+  return { at, sentBytes, reason: reason ?? (compared.length > 0 ? REASONS.newVolume : null) }
+}
+
+/** Brings the replica up to date once (adr/0165). The caller has locked the VM. */
+export async function runCycle(context: ReplicationContext, cycle: Cycle): Promise<Outcome> {
+  const { core, driver, observer, ports, tools } = context
+  const { replication, vm, isRequested, cache, signal } = cycle
+  const { id, config } = replication
+  const toTarget = { hostId: cycle.targetHostId, signal }
+  const askPosition = () =>
+    ports.sites.call(config.siteId, GET_POSITION, { id, maxLagSeconds: lagLimitOf(config) }, toTarget)
+  await refuseIncomplete(context, vm)
+  // First, so that a lost target costs the guest no capture.
+  const { position, needsCopy } = await askPosition()
+  const target = position === null ? undefined : decodePosition(position)
+  const stored = (await checkpointStore(core).of(vm.id)).find(each => each.id === CHECKPOINT_ID)
+  const { since, reason } = baseOf(stored, target, { generationId: vm.config.generationId, now: Date.now() })
+
+  const [at, began] = [new Date().toISOString(), performance.now()]
+  const wasOff = isOff(observer.get(vm.id))
+  const volumes = vm.config.disks.map(({ volumeId }) => tools.storage.describeVolume(volumeId))
+  const offAs = wasOff ? JSON.stringify([vm.revision, volumes]) : undefined
+  const hasStayedOff = wasOff && cache.offAs === offAs && !isRequested && !needsCopy && since !== undefined
+  if (wasOff && !hasStayedOff) await prepareVolumes(context, vm, remainingDisks(vm.config))
+  const disks = await disksOf(context, vm)
+  let changes: Changes = hasStayedOff ? 'none' : 'unknown'
+  if (since && !hasStayedOff && !needsCopy) changes = await driver.backups.changesSince(vm.id, disks, since)
+
+  const isCurrent = changes === 'none' && !isRequested && since && !since.carried && since.name === target?.checkpoint
+  if (isCurrent && position !== null && (await contentsOf(context, cycle, since.sizes)).digest === target.digest) {
+    await ports.sites.call(config.siteId, CONFIRM, { id, position, ageMs: performance.now() - began }, toTarget)
+    return { at, sentBytes: 0, reason: null }
+  }
+
+  using _lane = changes === 'unknown' && !isRequested ? await cycle.takeLane() : undefined
+  const plan = { disks, position, since, reason }
+  cache.offAs = undefined
+  const outcome = await captureAndSend(context, cycle, plan)
+    .catch(async error => {
+      // The next cycle reads the closed disks.
+      throw !wasOff && isOff(await observer.refresh(vm.id)) ? YIELDED : error
+    })
+    .finally(() => endCapture(context, vm, plan))
+  cache.offAs = offAs
+  // The target shows the new state before it responds.
+  if (isRequested) await askPosition()
+  return outcome
+}
