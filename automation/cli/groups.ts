@@ -37,6 +37,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
     'backup-job': 'Backup schedules',
     'backup-target': 'Where backups are stored',
     'file-restore': 'Single files from backups',
+    replication: 'Replication of VMs to another host or site',
     'standby-vm': 'Standby VMs at another site',
   },
   'Hosts:': {

@@ -106,6 +106,11 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
     change: { retention: { daily: 3 } },
     after: ['backup_target'],
   },
+  replication: {
+    values: { name: 'web', vm_id: 'web', enabled: false },
+    change: { interval_seconds: 60 },
+    after: ['cluster_member', 'vm'],
+  },
   standby_vm: {
     values: { name: 'spare', backup_target_id: 'earlier', source_vm_id: facts.sourceVmId, enabled: false },
     change: { max_lag_hours: 48 },

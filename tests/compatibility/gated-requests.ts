@@ -116,6 +116,7 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
       post('/cluster/placement-rules', { name: 'rooms', type: 'apart', tags: ['web'], scope: 'zone' }),
       put('/hosts/alpha/kernel', { config: { arguments: ['nomodeset'] } }),
       put('/hosts/alpha/interface-tuning', { config: { interfaces: [] } }),
+      post('/replications', { name: 'copy', vmId: vmName }),
       post('/import-waves', { name: 'wave', vmwareSourceId: '00000000-0000-7000-8000-000000000000', vms: ['web'] }),
       post('/pools', { name: 'mirror', source: { type: 'ceph', disks: ['a', 'b', 'c', 'd'], copies: 4 } }),
       post('/sites/actions/make-code', {}),

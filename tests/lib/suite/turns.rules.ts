@@ -2,7 +2,7 @@
 
 /** A source and a test belong to the same area when one of these matches both paths. */
 const AREAS = [
-  /backup|restore|standby|restic|\/s3/,
+  /backup|restore|standby|replication|restic|\/s3/,
   /network|overlay|router|security|vpn|\/ovn/,
   /import|upload|storage\/content|vmware/,
   /terraform|ansible|declarative|automation/,

@@ -2,6 +2,7 @@ import { useLocation } from '@tanstack/react-router'
 import type { Vm } from '../api/types.ts'
 import { useNavigateTo } from '../components/Link.tsx'
 import { useAction } from '../components/useAction.ts'
+import { ReplicateVms } from '../pages/backups/replication/ReplicateVms.tsx'
 import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
 import { CloneVm } from '../pages/vms/CloneVm.tsx'
 import { DeleteVmsDialog } from '../pages/vms/DeleteVmsDialog.tsx'
@@ -45,6 +46,8 @@ export const Migrate = ({ items, targetId, onClose, onDone }: Props) => (
 export const MoveDisks = ({ items, targetId, onClose, onDone }: Props) => (
   <MoveToPool vms={items} poolId={targetId} onClose={onClose} onMoved={onDone} />
 )
+
+export const Replicate = ({ items, onClose }: Props) => <ReplicateVms vms={items} onClose={onClose} />
 
 export function Snapshot(props: Props) {
   const { items, item, skipped, onClose } = props

@@ -10,6 +10,7 @@ type Collection =
   | 'import-waves'
   | 'notification-channels'
   | 'nvme-subsystems'
+  | 'replications'
   | 'silences'
   | 'sites'
   | 'standby-vms'

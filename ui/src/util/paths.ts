@@ -92,6 +92,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.pool(ref.id)
     case 'backup-jobs':
       return paths.backups('jobs')
+    case 'replications':
+      return paths.backups('replication')
     case 'standby-vms':
       return paths.backups('standby')
     case 'backup-targets':

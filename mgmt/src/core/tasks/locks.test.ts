@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
 import { ApiError } from '../api/errors.ts'
-import { createLocks, type Hold } from './locks.ts'
+import { createLocks, type Hold, YIELDED } from './locks.ts'
 
 const VM = { kind: 'vms', id: 'vm', name: 'web' }
 const REPAIR: Hold = { operation: 'it is being repaired', allows: ['stop'] }
@@ -81,4 +81,21 @@ it('an edit is announced after its lock is released', async () => {
   const { locks } = createLocks(vi.fn(), onEdited)
   await locks.edit(VM, 'it is being renamed', async () => {})
   expect(onEdited).toHaveReturnedTimes(1)
+})
+
+it.each(['edit', 'reconcile'])('idle work yields to %s, which begins when that has cleaned up', async kind => {
+  const locks = newLocks()
+  const order: string[] = []
+  const idle = locks.whileIdle(['volume', VM.id], 'it is being replicated', signal, async until => {
+    await new Promise(resolve => until.addEventListener('abort', resolve))
+    await new Promise(setImmediate)
+    order.push('cleaned up')
+    until.throwIfAborted()
+  })
+  const yielded = expect(idle).rejects.toBe(YIELDED)
+  expect(locks.isLocked(VM.id)).toBe(false)
+  const change = async () => void order.push('changed')
+  await (kind === 'edit' ? locks.edit(VM, kind, change) : locks.reconcile(VM, kind, signal, change))
+  await yielded
+  expect(order).toEqual(['cleaned up', 'changed'])
 })

@@ -16,6 +16,7 @@ import { JobDialog } from './jobs/JobDialog.tsx'
 import { JobsTab } from './jobs/JobsTab.tsx'
 import { ProjectBackups } from './ProjectBackups.tsx'
 import { RunningTasks } from './RunningTasks.tsx'
+import { ReplicationTab } from './replication/ReplicationTab.tsx'
 import { StandbyTab } from './standby/StandbyTab.tsx'
 import { AddTarget } from './targets/AddTarget.tsx'
 import { TargetsTab } from './targets/TargetsTab.tsx'
@@ -53,22 +54,29 @@ function AllBackups() {
       </Button>
     </>
   )
+  const withoutTarget = targets.length === 0 && (
+    <EmptyState icon={<Archive />} title="No backup target" actions={addTarget}>
+      Backups are incremental and encrypted, and go to an S3 bucket, an NFS export or a storage pool. To restore VMs of
+      another installation, add its target. <TextLink href={paths.help('backup')}>About backups</TextLink>
+    </EmptyState>
+  )
   const tabs = [
-    { id: 'vms', label: 'Virtual machines', content: <CalendarTab /> },
+    { id: 'vms', label: 'Virtual machines', content: withoutTarget || <CalendarTab /> },
     {
       id: 'jobs',
       label: 'Jobs',
-      content: (
+      content: withoutTarget || (
         <div className={SCROLLS}>
           <JobsTab targets={targets} />
         </div>
       ),
     },
+    { id: 'replication', label: 'Replication', content: <ReplicationTab /> },
     { id: 'standby', label: 'Standby VMs', content: <StandbyTab targets={targets} /> },
     {
       id: 'targets',
       label: 'Targets',
-      content: (
+      content: withoutTarget || (
         <div className={SCROLLS}>
           <TargetsTab targets={targets} />
         </div>
@@ -79,22 +87,9 @@ function AllBackups() {
     <>
       <PageHeader title="Backups" actions={targets.length > 0 && actions} />
       <QueryState query={query} what="the backup targets">
-        {() =>
-          targets.length === 0 ? (
-            <EmptyState icon={<Archive />} title="No backup target" actions={addTarget}>
-              Backups are incremental and encrypted, and go to an S3 bucket, an NFS export or a storage pool. To restore
-              VMs of another installation, add its target.{' '}
-              <TextLink href={paths.help('backup')}>About backups</TextLink>
-            </EmptyState>
-          ) : (
-            <Tabs
-              label="Backups"
-              tabs={tabs}
-              value={tabs.some(({ id }) => id === tab) ? tab : 'vms'}
-              onChange={setTab}
-            />
-          )
-        }
+        {() => (
+          <Tabs label="Backups" tabs={tabs} value={tabs.some(({ id }) => id === tab) ? tab : 'vms'} onChange={setTab} />
+        )}
       </QueryState>
       <RunningTasks />
       {dialog === 'target' && <AddTarget onClose={close} />}

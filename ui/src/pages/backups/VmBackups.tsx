@@ -15,10 +15,12 @@ import { BackUpNow } from './BackUpNow.tsx'
 import { BackupTable } from './BackupTable.tsx'
 import { COVERAGE } from './backup-labels.ts'
 import { RunningTasks } from './RunningTasks.tsx'
+import { VmReplication } from './replication/ReplicationTab.tsx'
 
 export function VmBackupsTab({ vmId }: { vmId: string }) {
   return (
     <div className="flex min-h-full flex-col">
+      <VmReplication vmId={vmId} />
       <VmBackups vmId={vmId} />
       <RunningTasks />
     </div>

@@ -113,8 +113,7 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
       throw error
     })
     await states.publish(standby, changedBytes)
-    if (state.isApplyDue || sent !== undefined || (await standbys.get(standby)).spareVolumeIds.length > 0)
-      upkeep.wake(id)
+    if (state.isApplyDue || (await standbys.get(standby)).spareVolumeIds.length > 0) upkeep.wake(id)
   }
 
   ports.sites.handleStream(TRANSFER, async (request, caller) => {

@@ -18,7 +18,7 @@ import { STANDBY_KEYS, standbyQueries } from './standby-queries.ts'
 type Props = { standby: StandbyVm; targets: readonly BackupTarget[]; onClose: () => void }
 
 export function EditStandby({ standby: { id, config, state, ...standby }, targets, onClose }: Props) {
-  const { sourceVmId, enabled: _enabled, ...settings } = config
+  const { sourceVmId, replication, enabled: _enabled, ...settings } = config
   const [draft, setDraft] = useState<
     StandbyDraft & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
   >({
@@ -26,7 +26,8 @@ export function EditStandby({ standby: { id, config, state, ...standby }, target
     name: standby.name,
   })
   const change = (part: Partial<typeof draft>) => setDraft({ ...draft, ...part })
-  const source = useQuery(standbyQueries.sources(draft.backupTargetId)).data?.find(({ vmId }) => vmId === sourceVmId)
+  const sources = useQuery({ ...standbyQueries.sources(draft.backupTargetId), enabled: !replication })
+  const source = sources.data?.find(({ vmId }) => vmId === sourceVmId)
   const title = `Edit ${standby.name}`
   const body = { ...draft, maxLagHours: draft.maxLagHours ?? undefined }
   const edit = useGuardedEdit('standby-vms', { ...standby, id, config })
@@ -49,13 +50,15 @@ export function EditStandby({ standby: { id, config, state, ...standby }, target
       <Field label="Name" error={nameIssue}>
         <Input value={draft.name} onChange={event => change({ name: event.target.value.trim() })} />
       </Field>
-      <Field label="Target">
-        <Select
-          options={targets.map(optionOf)}
-          value={draft.backupTargetId}
-          onChange={backupTargetId => change({ backupTargetId })}
-        />
-      </Field>
+      {!replication && (
+        <Field label="Target">
+          <Select
+            options={targets.map(optionOf)}
+            value={draft.backupTargetId}
+            onChange={backupTargetId => change({ backupTargetId })}
+          />
+        </Field>
+      )}
       <SourceInstallation
         label="Source installation"
         choices={source?.choices ?? []}
@@ -69,6 +72,7 @@ export function EditStandby({ standby: { id, config, state, ...standby }, target
           id: disk.id,
           label: `disk ${at + 1} (${formatBytes(disk.sizeBytes)})`,
         }))}
+        isReplica={replication !== undefined}
         networks={state.networks}
         onChange={change}
       />

@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
-import type { StandbyVm } from '../../../api/types.ts'
+import type { StandbyVm, Vm } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
@@ -11,14 +11,40 @@ import { Input } from '../../../ui/Input.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatDateTime } from '../../../util/time.ts'
 import { nameProblem, takenNames } from '../../names.ts'
+import { NetworkFields, whyUnmapped } from './StandbyFields.tsx'
 import { STANDBY_KEYS } from './standby-queries.ts'
+
+function SourceNotice({ source, isReplaced }: { source: Vm | undefined; isReplaced: boolean }) {
+  if (source && isReplaced)
+    return (
+      <Notice tone="warn" title={`${source.name} gets the disks of its replica, and loses its snapshots`}>
+        Shut it down first, or make sure that its host is powered off. Its former disks stay as detached volumes.
+      </Notice>
+    )
+  return source ? (
+    <Notice tone="warn" title={`${source.name} still exists here`}>
+      The new VM will be a copy, with new MAC addresses. To replace {source.name}, delete it first.
+    </Notice>
+  ) : (
+    <Notice tone="warn" title="Make sure that the source VM is off, and stays off">
+      Both have the same MAC and IP addresses.
+    </Notice>
+  )
+}
 
 export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClose: () => void }) {
   const { id, config, state } = standby
   const vms = useQuery(queries.vms()).data
   const source = vms?.find(vm => vm.id === config.sourceVmId)
+  const isReplaced = source !== undefined && config.replication?.siteId === null
+  const networks = config.replication ? state.networks : []
   // A paused standby may have been paused to keep a bad backup out.
-  const [draft, setDraft] = useState({ name: standby.name, update: state.status === 'ready', start: true })
+  const [draft, setDraft] = useState({
+    name: standby.name,
+    update: state.status === 'ready',
+    start: true,
+    networkMappings: config.networkMappings,
+  })
   const change = (part: Partial<typeof draft>) => setDraft({ ...draft, ...part })
   const title = `Fail over to ${standby.name}`
   const failOver = useAction({
@@ -29,40 +55,37 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
     refresh: [...STANDBY_KEYS, ['vms']],
     onSuccess: onClose,
   })
-  const nameIssue = nameProblem(draft.name, takenNames(vms), 'virtual machine')
+  const nameIssue = isReplaced ? undefined : nameProblem(draft.name, takenNames(vms), 'virtual machine')
   return (
     <FormDialog
       title={title}
       description="The standby becomes an ordinary VM, and is no longer updated."
       action="Fail over"
-      reason={nameIssue}
+      reason={nameIssue ?? whyUnmapped(draft, networks)}
       submit={failOver}
       onClose={onClose}
     >
-      {source ? (
-        <Notice tone="warn" title={`${source.name} still exists here`}>
-          The new VM will be a copy, with new MAC addresses. To replace {source.name}, delete it first.
-        </Notice>
-      ) : (
-        <Notice tone="warn" title="Make sure that the source VM is off, and stays off">
-          Both have the same MAC and IP addresses.
-        </Notice>
-      )}
+      <SourceNotice source={source} isReplaced={isReplaced} />
       {state.excludedDisks && (
         <Notice tone="warn" title={`Not in the standby: ${state.excludedDisks.join(', ')}`}>
           The job of the source VM excludes these disks, so the new VM lacks them.
         </Notice>
       )}
-      <Field label="Name" error={nameIssue}>
-        <Input value={draft.name} onChange={event => change({ name: event.target.value.trim() })} />
-      </Field>
+      {!isReplaced && (
+        <Field label="Name" error={nameIssue}>
+          <Input value={draft.name} onChange={event => change({ name: event.target.value.trim() })} />
+        </Field>
+      )}
       <Checkbox
-        label="Apply the newest backup first"
-        hint={`Needs the target. Without it, the VM has the state of ${formatDateTime(state.backupTime ?? '')}.`}
+        label={config.replication ? 'Get the latest changes first' : 'Apply the newest backup first'}
+        hint={`Needs the ${config.replication ? 'source' : 'target'}. Without it, the VM has the state of ${formatDateTime(state.backupTime ?? '')}.`}
         checked={draft.update}
         onChange={update => change({ update })}
       />
       <Checkbox label="Start the VM" checked={draft.start} onChange={start => change({ start })} />
+      {networks.length > 0 && (
+        <NetworkFields value={draft} hostId={state.hostId} networks={networks} onChange={change} />
+      )}
     </FormDialog>
   )
 }

@@ -47,7 +47,10 @@ export function StandbyActions({ standby, targets }: { standby: StandbyVm; targe
     refresh,
   })
   const askToRemove = async () => {
-    const message = 'Its disks are deleted. The source VM and its backups are not affected.'
+    const effect = config.replication
+      ? 'The source VM is no longer replicated.'
+      : 'The source VM and its backups are not affected.'
+    const message = `Its disks are deleted. ${effect}`
     if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete', typeName: name })) remove.mutate()
   }
   return (

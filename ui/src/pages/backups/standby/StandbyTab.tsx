@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { LifeBuoy, Plus } from 'lucide-react'
-import { type ReactNode, useState } from 'react'
+import { useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
 import type { BackupTarget, StandbyVm } from '../../../api/types.ts'
 import { useComputeHosts } from '../../../api/useComputeHosts.ts'
@@ -16,6 +16,8 @@ import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { paths } from '../../../util/paths.ts'
 import { formatBytes } from '../../../util/units.ts'
 import { BOOT_TEST } from '../backup-labels.ts'
+import { Lines } from '../Lines.tsx'
+import { useSiteName } from '../replication/replication-queries.ts'
 import { CreateStandby } from './CreateStandby.tsx'
 import { StandbyActions } from './StandbyActions.tsx'
 import { standbyQueries } from './standby-queries.ts'
@@ -26,15 +28,6 @@ const STATUS: Record<StandbyVm['state']['status'], { tone: Tone; label: string }
   lagging: { tone: 'bad', label: 'Lagging' },
   failed: { tone: 'warn', label: 'Update failed' },
   paused: { tone: 'neutral', label: 'Paused' },
-}
-
-function Lines({ children, note }: { children: ReactNode; note: ReactNode }) {
-  return (
-    <span className="flex max-w-72 flex-col gap-0.5 py-2 whitespace-normal">
-      {children}
-      {note && <span className="text-xs break-words text-ink-2">{note}</span>}
-    </span>
-  )
 }
 
 function LastTest({ state: { testVmId, lastTest } }: Pick<StandbyVm, 'state'>) {
@@ -52,8 +45,10 @@ export function StandbyTab({ targets }: { targets: readonly BackupTarget[] }) {
   const hosts = useComputeHosts() ?? []
   const denied = useDenied('backups:write')
   const [isCreating, setCreating] = useState(false)
+  const siteName = useSiteName()
+  const noTarget = targets.length === 0 ? 'Add a backup target first, or set up replication at the source' : null
   const create = (
-    <Button icon={<Plus />} disabledReason={denied} onClick={() => setCreating(true)}>
+    <Button icon={<Plus />} disabledReason={denied ?? noTarget} onClick={() => setCreating(true)}>
       Create standby VMs
     </Button>
   )
@@ -76,7 +71,11 @@ export function StandbyTab({ targets }: { targets: readonly BackupTarget[] }) {
       <Lines key="backup" note={about.filter(Boolean).join(', ')}>
         {state.backupTime === null ? 'None yet' : <Ago at={state.backupTime} />}
       </Lines>,
-      targets.find(({ id }) => id === config.backupTargetId)?.name,
+      <Lines key="source" note={config.replication ? 'Replication' : 'Backups'}>
+        {config.replication
+          ? siteName(config.replication.siteId)
+          : targets.find(({ id }) => id === config.backupTargetId)?.name}
+      </Lines>,
       <LastTest key="test" state={state} />,
       <StandbyActions key="actions" standby={standby} targets={targets} />,
     ]
@@ -87,8 +86,9 @@ export function StandbyTab({ targets }: { targets: readonly BackupTarget[] }) {
         {standbys =>
           standbys.length === 0 ? (
             <EmptyState icon={<LifeBuoy />} title="No standby VMs" actions={create}>
-              A standby is a copy of another site's VM that is kept current from its backups, so that it starts at once
-              when that site is lost. <TextLink href={paths.help('standby-vms')}>About standby VMs</TextLink>
+              A standby is a copy of another site's VM that is kept current by replication or from its backups, so that
+              it starts at once when that site is lost.{' '}
+              <TextLink href={paths.help('standby-vms')}>About standby VMs</TextLink>
             </EmptyState>
           ) : (
             <>
@@ -96,7 +96,7 @@ export function StandbyTab({ targets }: { targets: readonly BackupTarget[] }) {
               <Card padded={false}>
                 <SimpleTable
                   label="Standby VMs"
-                  head={['Name', 'Status', 'Backup', 'Target', 'Last test', '']}
+                  head={['Name', 'Status', 'Recovery point', 'Source', 'Last test', '']}
                   empty="No standby VMs."
                   rows={standbys
                     .toSorted((a, b) => a.name.localeCompare(b.name))
