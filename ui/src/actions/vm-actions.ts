@@ -14,6 +14,7 @@ import {
   Play,
   Plus,
   Power,
+  Repeat,
   RotateCcw,
   RotateCw,
   Settings,
@@ -160,6 +161,14 @@ const COPY = {
     icon: Archive,
     synonyms: ['back up', 'backup', 'restore'],
     href: vm => paths.vm(vm.id, 'backups'),
+  },
+  replicate: {
+    label: 'Replicate',
+    icon: Repeat,
+    permission: 'settings:write',
+    selection: 'menu',
+    whyNot: whyLost,
+    dialog: dialog('Replicate'),
   },
   clone: {
     label: 'Clone',

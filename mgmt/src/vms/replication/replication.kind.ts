@@ -26,6 +26,8 @@ const ReplicationProgress = z.strictObject({
   standby: ReplicaLocation.nullable(),
   /** The VM at the target whose disks the standby begins with, until it has them. */
   seedVmId: Id.nullable(),
+  /** The user has put the replica into another pool of the VM's own host. */
+  sharesHost: z.boolean(),
   replicaTime: Timestamp.nullable(),
   error: z.string().nullable(),
   activity: ReplicationActivity.nullable(),

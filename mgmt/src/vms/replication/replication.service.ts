@@ -21,7 +21,10 @@ const invalid = (message: string, field: string) => new ApiError('invalid_reques
 export function createReplicationService(context: ReplicationContext, { cycleNow }: Scheduler) {
   const { core, progress, ports } = context
   const view = async (replication: StoredReplication) =>
-    viewOf(replication, await progress.get(replication.id), Date.now())
+    viewOf(replication, await progress.get(replication.id), {
+      vmHostId: context.records.find(replication.config.vmId)?.hostId,
+      now: Date.now(),
+    })
   const findOfVm = async (vmId: string): Promise<StoredReplication | undefined> =>
     (await store.list()).find(({ config }) => config.vmId === vmId)
 

@@ -8,6 +8,7 @@ import { type ReplicationProgress, replicationKind, replicationProgressRecord } 
 const EMPTY: ReplicationProgress = {
   standby: null,
   seedVmId: null,
+  sharesHost: false,
   replicaTime: null,
   error: null,
   activity: null,

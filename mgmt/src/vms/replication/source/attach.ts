@@ -40,6 +40,6 @@ export async function attach(
     nics: await Promise.all(nics),
   }
   const standby = await ports.sites.call(siteId, ATTACH, request, { signal, timeoutMs: ATTACH_MS })
-  await progress.change(id, { standby })
+  await progress.change(id, { standby, sharesHost: standby.hostId === vm.hostId })
   return standby
 }

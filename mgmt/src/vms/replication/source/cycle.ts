@@ -125,7 +125,13 @@ async function captureAndSend(context: ReplicationContext, cycle: Cycle, plan: P
   }
   cycle.signal.throwIfAborted()
   const [at, began] = [new Date().toISOString(), performance.now()]
-  const capture = await driver.backups.capture(vm.id, disks, { checkpoint, since, around, prepare: async () => {} })
+  const capture = await driver.backups.capture(vm.id, disks, {
+    checkpoint,
+    since,
+    around,
+    isFrequent: true,
+    prepare: async () => {},
+  })
   const signal = AbortSignal.any([cycle.signal, capture.signal])
   const sources = capture.sources.map(source => withCarried(source, since))
   const sizes = Object.fromEntries(sources.map(({ name, sizeBytes }) => [name, sizeBytes]))

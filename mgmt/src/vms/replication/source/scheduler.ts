@@ -67,8 +67,6 @@ export function createScheduler(context: ReplicationContext) {
     return await core.tasks.whileIdle(lockedIds(vmId), OPERATION, how.signal, async signal => {
       const vm = context.own(vmId)
       if (vm?.phase !== 'ready') throw YIELDED
-      if (siteId === null && vm.hostId === targetHostId && !how.isRequested)
-        throw new ApiError('illegal_state', 'The VM is on the same host as its replica. Migrate it to another one.')
       how.report('Waiting for the target.')
       const takeLane = () => {
         if (lanes.isFull()) how.report('Waiting until the disks of other VMs have been compared.')

@@ -61,8 +61,14 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
     const hosts = (await ports.placement.hostStatuses()).filter(({ state }) => state.status === 'online')
     return placesFor(caller, await ports.placement.allPools(), hosts)
   }
-  const candidatesFor = async ({ vmId }: Attachment, caller: SiteCaller) =>
-    (await placesOf(caller)).filter(({ hostId }) => caller.siteId !== null || hostId !== records.find(vmId)?.hostId)
+  /** Within a cluster, no pool of the VM itself; and its own host only when that is asked for. */
+  const candidatesFor = async ({ vmId, targetHost }: Attachment, caller: SiteCaller) => {
+    const vm = caller.siteId === null ? records.find(vmId) : undefined
+    const usedIds = vm?.config.disks.map(({ volumeId }) => ports.storage.describeVolume(volumeId)?.poolId) ?? []
+    return (await placesOf(caller)).filter(
+      ({ id, hostId }) => !usedIds.includes(id) && (targetHost !== null || hostId !== vm?.hostId),
+    )
+  }
 
   /** The disks of a seed stay in their pools, and its adapters return to their networks. */
   const mappingsOf = ({ config }: StoredVm, { nics }: Attachment) => {

@@ -28,6 +28,8 @@ const THIS_CLUSTER = { value: 'cluster', label: 'Another host of this cluster' }
 type Place = ReplicationTargets['pools'][number]
 
 const keyOf = ({ id, hostId }: Place) => `${id} ${hostId}`
+const isApart = ({ config, state }: Vm, { id, hostId }: Place) =>
+  state.hostId !== hostId && config.disks.every(({ poolId }) => poolId !== id)
 const placeOption = (place: Place) => ({
   value: keyOf(place),
   label: `${place.name} on ${place.hostName} (${formatBytes(place.availableBytes)} free)`,
@@ -81,9 +83,7 @@ export function ReplicateVms({ vms, onClose }: { vms?: readonly Vm[]; onClose: (
   const target = wantedTarget ?? targets[0]?.value
   const siteId = target === undefined || target === THIS_CLUSTER.value ? null : target
   const found = useQuery({ ...replicationQueries.targets(siteId), enabled: target !== undefined })
-  const places = (found.data?.pools ?? []).filter(
-    ({ hostId }) => siteId !== null || chosen.every(({ state }) => state.hostId !== hostId),
-  )
+  const places = (found.data?.pools ?? []).filter(place => siteId !== null || chosen.every(vm => isApart(vm, place)))
   const place = places.find(each => keyOf(each) === placeKey)
 
   const creations = () => {
