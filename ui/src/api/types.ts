@@ -5010,6 +5010,124 @@ export type ReplaceMirrorDisk = {
   confirmName: string
 }
 
+export type ReplicaLocation = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  hostName: string
+  poolName: string
+}
+
+export type Replication = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: ReplicationConfig
+  state: {
+    /** copying: there is no replica yet; failed: the last cycle has */
+    status: 'copying' | 'ready' | 'lagging' | 'failed' | 'paused'
+    problem: string | null
+    /** what delays the current cycle */
+    activity: ReplicationActivity | null
+    /** of the newest state that the target has confirmed */
+    replicaTime: string | null
+    standby: ReplicaLocation | null
+    lastCycle: ReplicationCycle | null
+    /** the last cycle that read whole disks */
+    lastComparison: ReplicationCycle | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type ReplicationActivity = {
+  message: string
+  percent: number | null
+}
+
+export type ReplicationConfig = {
+  /** Resource identifier (UUID) */
+  vmId: string
+  /** null for another host of this cluster */
+  siteId: string | null
+  /** name or id of a host at the target; null for any */
+  targetHost: string | null
+  /** name or id of a pool at the target; null for the one with the most free space */
+  targetPool: string | null
+  /** a paused replication only runs on request, and raises no alert */
+  enabled: boolean
+  intervalSeconds: number
+  /** an older replica raises an alert; null for three intervals, and at least five minutes */
+  maxLagSeconds: number | null
+  /** has the guest agent freeze the file systems for each capture */
+  quiesce: boolean
+  bandwidthMiBps: number | null
+}
+
+export type ReplicationCreate = {
+  /** usually that of the VM */
+  name: string
+  /** id or name */
+  vmId: string
+  /** null for another host of this cluster */
+  siteId?: string | null | undefined
+  /** name or id of a host at the target; null for any */
+  targetHost?: string | null | undefined
+  /** name or id of a pool at the target; null for the one with the most free space */
+  targetPool?: string | null | undefined
+  /** a paused replication only runs on request, and raises no alert */
+  enabled?: boolean | undefined
+  intervalSeconds?: number | undefined
+  /** an older replica raises an alert; null for three intervals, and at least five minutes */
+  maxLagSeconds?: number | null | undefined
+  /** has the guest agent freeze the file systems for each capture */
+  quiesce?: boolean | undefined
+  bandwidthMiBps?: number | null | undefined
+}
+
+export type ReplicationCycle = {
+  /** when the disks were captured */
+  at: string
+  seconds: number
+  /** after compression */
+  sentBytes: number
+  /** why whole disks were read */
+  reason: string | null
+}
+
+export type ReplicationList = {
+  items: Replication[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type ReplicationTargets = {
+  /** a shared pool is listed for each host; those with the most free space come first */
+  pools: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** Resource identifier (UUID) */
+    hostId: string
+    hostName: string
+    availableBytes: number
+  }>
+}
+
+export type ReplicationUpdate = {
+  /** a paused replication only runs on request, and raises no alert */
+  enabled?: boolean | undefined
+  intervalSeconds?: number | undefined
+  /** an older replica raises an alert; null for three intervals, and at least five minutes */
+  maxLagSeconds?: number | null | undefined
+  /** has the guest agent freeze the file systems for each capture */
+  quiesce?: boolean | undefined
+  bandwidthMiBps?: number | null | undefined
+  name?: string | undefined
+}
+
 export type Resolution = 'auto' | '1280x720' | '1280x800' | '1440x900' | '1920x1080' | '2560x1440'
 
 export type ResourcePool = {
@@ -6277,7 +6395,7 @@ export type StandbyVm = {
     /** failed: its last update has; whenever it has a backupTime, it can be started */
     status: 'empty' | 'ready' | 'lagging' | 'failed' | 'paused'
     problem: string | null
-    /** of the backup that its disks equal */
+    /** of the backup or the cycle that its disks equal */
     backupTime: string | null
     /** that made this backup */
     installation?: BackupInstallation | undefined
@@ -6307,8 +6425,17 @@ export type StandbyVm = {
 }
 
 export type StandbyVmConfig = {
-  /** Resource identifier (UUID) */
+  /** the nil UUID for a replica */
   backupTargetId: string
+  /** makes it a replica: this replication updates it, instead of backups */
+  replication?: {
+    /** Resource identifier (UUID) */
+    id: string
+    /** null for this cluster */
+    siteId: string | null
+    /** in place of `maxLagHours`; null while paused */
+    maxLagSeconds: number | null
+  } | undefined
   /** the VM whose backups it follows; usually of another installation */
   sourceVmId: string
   /** the installation that it follows, if several back up a VM with that id: `installation.id` of a backup */
@@ -6324,7 +6451,7 @@ export type StandbyVmConfig = {
     /** Resource identifier (UUID) */
     poolId: string
   }>
-  /** a network that is not listed maps to the one with its name */
+  /** a network that is not listed maps to the one with its name, except for a replica from another site */
   networkMappings: Array<{
     /** name of a network in the backup */
     from: string
@@ -6357,7 +6484,7 @@ export type StandbyVmCreate = {
     /** id or name */
     poolId: string
   }> | undefined
-  /** a network that is not listed maps to the one with its name */
+  /** a network that is not listed maps to the one with its name, except for a replica from another site */
   networkMappings?: Array<{
     /** name of a network in the backup */
     from: string
@@ -6371,11 +6498,18 @@ export type StandbyVmCreate = {
 }
 
 export type StandbyVmFailover = {
-  /** applies the newest backup first, and fails if it cannot; false does not use the target at all */
+  /** gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source */
   update?: boolean | undefined
   /** of the VM; that of the standby when absent */
   name?: string | undefined
   start?: boolean | undefined
+  /** take precedence over those of the standby */
+  networkMappings?: Array<{
+    /** name of a network in the backup */
+    from: string
+    /** null omits its adapters */
+    networkId: string | null
+  }> | undefined
 }
 
 export type StandbyVmList = {
@@ -6397,7 +6531,7 @@ export type StandbyVmTestStart = {
 }
 
 export type StandbyVmUpdate = {
-  /** id or name */
+  /** the nil UUID for a replica */
   backupTargetId?: string | undefined
   /** the installation that it follows, if several back up a VM with that id: `installation.id` of a backup */
   sourceInstallationId?: string | undefined
@@ -6412,7 +6546,7 @@ export type StandbyVmUpdate = {
     /** id or name */
     poolId: string
   }> | undefined
-  /** a network that is not listed maps to the one with its name */
+  /** a network that is not listed maps to the one with its name, except for a replica from another site */
   networkMappings?: Array<{
     /** name of a network in the backup */
     from: string
@@ -9707,6 +9841,33 @@ export interface Operations {
       }
       response: Blob
     }
+    '/replication-targets': {
+      request: {
+        query?: {
+          siteId?: string | undefined
+        }
+      }
+      response: ReplicationTargets
+    }
+    '/replications': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: ReplicationList
+    }
+    '/replications/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: Replication
+      etag: true
+    }
     '/resource-pools': {
       request: {
         query?: {
@@ -11452,6 +11613,23 @@ export interface Operations {
       response: Project
       etag: true
     }
+    '/replications': {
+      request: {
+        body: ReplicationCreate
+        idempotencyKey?: string
+      }
+      response: Replication
+      etag: true
+    }
+    '/replications/{id}/actions/run': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/resource-pools': {
       request: {
         body: ResourcePoolCreate
@@ -12578,6 +12756,17 @@ export interface Operations {
       response: Project
       etag: true
     }
+    '/replications/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: ReplicationUpdate
+        ifMatch: string
+      }
+      response: Replication
+      etag: true
+    }
     '/resource-pools/{id}': {
       request: {
         params: {
@@ -12983,6 +13172,15 @@ export interface Operations {
       response: TaskAccepted
     }
     '/projects/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/replications/{id}': {
       request: {
         params: {
           id: string
