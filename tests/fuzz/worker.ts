@@ -5,6 +5,7 @@ import { backupTargets } from './backups.ts'
 import { descriptorTargets } from './descriptors.ts'
 import { fileTargets } from './files.ts'
 import { mutated } from './mutate.ts'
+import { replicationTargets } from './replication.ts'
 import { type Batch, type Message, SLOT, type WorkerData } from './run.ts'
 import { vsphereTargets } from './vsphere.ts'
 
@@ -12,7 +13,13 @@ import { vsphereTargets } from './vsphere.ts'
 
 process.env[SANDBOX_SWITCH] = 'off'
 const { directory, counters } = workerData as WorkerData
-const targets = { ...descriptorTargets, ...fileTargets, ...vsphereTargets, ...(await backupTargets(directory)) }
+const targets = {
+  ...descriptorTargets,
+  ...fileTargets,
+  ...vsphereTargets,
+  ...replicationTargets,
+  ...(await backupTargets(directory)),
+}
 const send = (message: Message) => parentPort?.postMessage(message)
 
 async function run({ parser, firstSeed, inputs, milliseconds }: Batch): Promise<void> {

@@ -13,6 +13,7 @@ import {
   type Disk,
   type DiskAccess,
   hashOf,
+  isZero,
   piecesOf,
   readChunk,
   WINDOW_BYTES,
@@ -57,6 +58,10 @@ function converse(channel: Channel): { ask: Ask; tell: Channel['write'] } {
   return { ask, tell }
 }
 
+/** Where the target has zeros, as in a first copy, no hash is needed. */
+const differs = ({ data }: Chunk, hash = '') =>
+  hash === '' ? data !== undefined && !isZero(data) : hashOf(data) !== hash
+
 async function* differingChunks(disk: Disk, number: number, ask: Ask, advance: Advance): AsyncGenerator<Chunk> {
   const withHashes = async (window: ByteRange) => {
     const response = await ask(frameOf(FRAME.wantHashes, { disk: number, ...window }))
@@ -66,7 +71,7 @@ async function* differingChunks(disk: Disk, number: number, ask: Ask, advance: A
   for await (const { window, hashes } of workingAhead(windows, withHashes)) {
     const zeros: Iterable<Chunk> = hashes.length === 0 ? [] : piecesOf(window, CHUNK_BYTES)
     for await (const chunk of (await chunksIn(disk, window)) ?? zeros)
-      if (hashOf(chunk.data) !== (hashes[(chunk.offset - window.offset) / CHUNK_BYTES] ?? '')) yield chunk
+      if (differs(chunk, hashes[(chunk.offset - window.offset) / CHUNK_BYTES])) yield chunk
     advance(window.length)
   }
 }
