@@ -41,6 +41,20 @@ export interface SessionOptions {
   onClosed(): void
 }
 
+/**
+ * When a batch of writes to a stream of HTTP/2 ends with an empty one, as that of an HTTP message can, Node 26 frees the
+ * batch before it has been sent. The other side then gets other bytes, so empty writes are left out.
+ */
+function channelOn(stream: Duplex): Duplex {
+  const writeBatch = stream._writev?.bind(stream)
+  stream._writev = (batch, done) => {
+    const filled = batch.filter(({ chunk }) => chunk.length > 0)
+    if (filled.length === 0) done()
+    else writeBatch?.(filled, done)
+  }
+  return asChannel(stream)
+}
+
 export function startSession(socket: TLSSocket, { lane, serve, onRetired, onClosed }: SessionOptions): Session {
   const { missedPings, ...settings } = LANES[lane]
   const options = { ...LIMITS, settings: { ...settings, enablePush: false } }
@@ -49,7 +63,7 @@ export function startSession(socket: TLSSocket, { lane, serve, onRetired, onClos
   const http2: Http2Session =
     client ??
     performServerHandshake(socket, options).on('stream', stream => {
-      const channel = asChannel(stream)
+      const channel = channelOn(stream)
       if (stream.closed || stream.destroyed) return
       stream.respond()
       serve?.(channel, session)
@@ -58,7 +72,7 @@ export function startSession(socket: TLSSocket, { lane, serve, onRetired, onClos
     lane,
     remoteAddress,
     connectedAtMs: performance.now(),
-    open: client && (() => asChannel(client.request({ ':method': 'POST' }))),
+    open: client && (() => channelOn(client.request({ ':method': 'POST' }))),
     isUsable: () => !http2.closed && !http2.destroyed,
     retire() {
       http2.close()

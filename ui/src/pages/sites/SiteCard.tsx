@@ -132,8 +132,8 @@ export function SiteCard({ site }: { site: Site }) {
         {closed && !state.problem && <p className="text-ink-2">{closed}</p>}
         {state.summary && <Summary summary={state.summary} site={name} />}
         <p className="text-xs text-ink-3">
-          {state.granted && `Our access there: ${rightsIn(state.granted)}. `}Its access here: {rightsIn(config.accepts)}
-          .
+          {state.granted && <span className="block">Your site’s access there: {rightsIn(state.granted)}.</span>}Its
+          access here: {rightsIn(config.accepts)}.
         </p>
       </div>
       {isEditing && <SiteDialog site={site} onClose={() => setEditing(false)} />}

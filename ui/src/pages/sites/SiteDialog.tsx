@@ -47,7 +47,12 @@ export function SiteDialog({ site, onClose }: { site?: Site; onClose: () => void
       onClose={onClose}
     >
       {connects && (
-        <Field label="Address" hint="Of any host of the other site." error={errors.address} required>
+        <Field
+          label="Address"
+          hint="The name or IP address of any host of the other site."
+          error={errors.address}
+          required
+        >
           <Input value={address} placeholder="hq.example.com" onChange={event => setAddress(event.target.value)} />
         </Field>
       )}
@@ -59,7 +64,7 @@ export function SiteDialog({ site, onClose }: { site?: Site; onClose: () => void
       <Field label="Name" error={errors.name}>
         <Input
           value={name}
-          placeholder={site?.name ?? 'That of its cluster or host'}
+          placeholder={site?.name ?? 'By default, the name of its cluster or host'}
           onChange={event => setName(event.target.value)}
         />
       </Field>
