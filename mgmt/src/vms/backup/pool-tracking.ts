@@ -7,22 +7,14 @@ import { messageOf } from './backup.context.ts'
 import type { Checkpoint } from './checkpoint.store.ts'
 import type { Capture } from './driver/backup.driver.ts'
 
-/** Adds what a checkpoint carries to the bitmap of a disk, unless `changes` are complete without it. */
-export function withCarried(source: DiskSource, since: Checkpoint | undefined, changes?: string): DiskSource {
-  const earlier = since?.carried?.[source.name]
-  return earlier === null
-    ? { ...source, bitmap: undefined }
-    : { ...source, changes: changes ?? (source.bitmap && earlier) }
-}
-
 /**
  * Adds to a capture the changes that its bitmaps lack: what the snapshots of a pool show, and what the earlier
- * checkpoint carries (adr/0078). A failure only means that more is read.
+ * checkpoint carries (adr/0078). A failure only means that more is read. Without `compares`, it only takes snapshots.
  */
 export function poolTracking(
   tracking: TrackingPort,
   disks: readonly VolumeDisk[],
-  { checkpoint, since }: { checkpoint: string; since: Checkpoint | undefined },
+  { checkpoint, since, compares = true }: { checkpoint: string; since: Checkpoint | undefined; compares?: boolean },
   task: Pick<TaskContext, 'log' | 'signal'>,
 ) {
   const begun = new Map<string, VolumeDisk>()
@@ -41,7 +33,7 @@ export function poolTracking(
     const late = await capture.writesSincePrepare(name)
     carried[name] = new BlockMap(sizeBytes).add(late).encode()
     const earlier = since?.carried?.[name]
-    if (!earlier || since?.sizes[name] !== sizeBytes) return undefined
+    if (!compares || !earlier || since?.sizes[name] !== sizeBytes) return undefined
     const between = await tracking.changes(disk, { from: since.name, to: checkpoint }, task.signal)
     return between && new BlockMap(sizeBytes, earlier).add(between).add(late).encode()
   }
@@ -56,7 +48,9 @@ export function poolTracking(
       const sources: DiskSource[] = []
       for (const source of capture.sources) {
         const changes = await fromSnapshots(source, capture).catch(report(source.name))
-        sources.push(withCarried(source, since, changes))
+        const earlier = since?.carried?.[source.name]
+        if (earlier === null) sources.push({ ...source, bitmap: undefined })
+        else sources.push({ ...source, changes: changes ?? (source.bitmap && earlier) })
       }
       return sources
     },

@@ -5,6 +5,7 @@ import { newId } from '../../core/lib/id.ts'
 import { pairSites, type TestSite, testSite, untilConnected } from '../../testing/sites.ts'
 import { checkpointStore } from '../backup/checkpoint.store.ts'
 import { parseContents } from '../backup/contents.ts'
+import { disksOf } from '../context/vm.disks.ts'
 import { standbyKind } from '../standby/standby.kind.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'
 import type { Vm } from '../vm.schema.ts'
@@ -142,6 +143,20 @@ describe('the replica follows', () => {
     expect((await cycle())?.reason).toBe(REASONS.newGeneration)
   })
 
+  it('a raw volume by the snapshots of its pool, when its bitmaps are lost', async () => {
+    const { tools, driver } = vmsOf(edge)
+    const { tracking } = tools.storage
+    using _supports = vi.spyOn(tracking, 'supports').mockReturnValue(true)
+    using begin = vi.spyOn(tracking, 'begin').mockResolvedValue()
+    using keep = vi.spyOn(tracking, 'keep').mockResolvedValue()
+    using _changes = vi.spyOn(tracking, 'changes').mockResolvedValue([{ offset: 0, length: 2 ** 19 }])
+    await cycle()
+    await driver.backups.keepCheckpoints(web.id, await disksOf(vmsOf(edge), vmsOf(edge).require(web.id)), [])
+    expect((await cycle())?.reason).toBeNull()
+    await expect.poll(standby, SOON).toMatchObject({ writtenBytes: 2 ** 20 })
+    expect(keep.mock.lastCall?.[1]).toEqual([begin.mock.lastCall?.[1]])
+  })
+
   it('into another pool, once that is granted and has space', async () => {
     const { config } = (await hub.api.send('PATCH', '/standby-vms/web', { poolId: 'nas' })).json()
     await expect(cycle()).rejects.toThrow('does not allow this site to use the pool')
@@ -170,6 +185,21 @@ describe('the replica follows', () => {
     await done(hub, '/standby-vms/web/actions/refresh')
     await hub.api.send('PATCH', '/standby-vms/web', { enabled: true })
   })
+})
+
+it('takes no log during a failover, and starts no VM unless all logs are applied', async () => {
+  await cycle()
+  const opening = Promise.withResolvers<never>()
+  using serve = vi.spyOn(vmsOf(hub).tools.storage.layers, 'serve').mockReturnValue(opening.promise)
+  const wanted = { update: false, networkMappings: [{ from: 'uplink', networkId: null }] }
+  const { taskId } = (await hub.api.send('POST', '/standby-vms/web/actions/fail-over', wanted)).json()
+  await vi.waitFor(() => expect(serve).toHaveBeenCalled(), SOON)
+  await expect(cycle()).rejects.toThrow('is failing over')
+  opening.reject(new ApiError('unavailable', 'The pool is offline.'))
+  expect((await hub.deps.core.tasks.wait(taskId)).error?.message).toContain('The pool is offline.')
+  expect((await hub.api.get('/vms')).total).toBe(0)
+  serve.mockRestore()
+  expect((await vi.waitFor(cycle, SOON))?.reason).toBeNull()
 })
 
 describe('a second site', () => {

@@ -20,6 +20,7 @@ export function decodePosition(text: string): Position {
 export const REASONS = {
   firstCopy: 'This is the first copy.',
   newGeneration: 'The VM was reverted or restored.',
+  reset: 'Changed block tracking was reset, as when a snapshot is deleted while the VM is off.',
   otherState: 'The replica is not in the state that was last sent.',
   audit: 'All data is verified once a month.',
   newDisk: 'A disk was added.',
@@ -41,7 +42,7 @@ export function baseOf(
   { generationId, now }: { generationId: string | undefined; now: number },
 ): Base {
   if (target === undefined) return { reason: REASONS.firstCopy }
-  if (stored === undefined) return { reason: REASONS.lostTracking }
+  if (stored === undefined) return { reason: REASONS.reset }
   if (stored.generationId !== generationId) return { reason: REASONS.newGeneration }
   if (stored.name !== target.checkpoint && stored.name !== target.parent) return { reason: REASONS.otherState }
   return Math.abs(now - Date.parse(stored.auditedAt)) > AUDIT_MS ? { reason: REASONS.audit } : { since: stored }
@@ -52,4 +53,19 @@ export function whyUntracked({ sizes }: Checkpoint, disk: { name: string; sizeBy
   if (sizes[disk.name] === undefined) return REASONS.newDisk
   if (sizes[disk.name] !== disk.sizeBytes) return REASONS.resized
   return disk.isRaw ? REASONS.rawDisk : REASONS.lostTracking
+}
+
+/** What a cycle does with the snapshots by which pools track raw volumes. `compare` takes one too. */
+export type SnapshotUse = 'none' | 'take' | 'compare'
+
+/** A planned failover requests a cycle, and shuts the VM down within this time. */
+const SHUTDOWN_EXPECTED_MS = 3_600_000
+
+/**
+ * The bitmap of a raw volume ends with QEMU, and a snapshot costs too much for every cycle. Unlike a bitmap, the difference
+ * between two snapshots can lack a block that was written and discarded in between, so the target must not be ahead.
+ */
+export function snapshotUse(cycle: { hasBitmaps: boolean; isAtBase: boolean; sinceRequestMs: number }): SnapshotUse {
+  if (!cycle.hasBitmaps) return cycle.isAtBase ? 'compare' : 'take'
+  return cycle.sinceRequestMs < SHUTDOWN_EXPECTED_MS ? 'take' : 'none'
 }

@@ -9,7 +9,7 @@ import { type Checkpoint, checkpointStore } from '../../backup/checkpoint.store.
 import { type Contents, manifestOf } from '../../backup/contents.ts'
 import type { Changes } from '../../backup/driver/backup.driver.ts'
 import { checkpointName, storesBitmaps } from '../../backup/driver/tracking.rules.ts'
-import { withCarried } from '../../backup/pool-tracking.ts'
+import { poolTracking } from '../../backup/pool-tracking.ts'
 import { whileFrozen } from '../../backup/quiesce.ts'
 import { disksOf, type VolumeDisk } from '../../context/vm.disks.ts'
 import { NOT_IMPORTED, NOT_RESTORED, RESTORING, STREAMING } from '../../context/vm.locks.ts'
@@ -23,7 +23,15 @@ import type { ReplicationContext } from '../replication.context.ts'
 import type { StoredReplication } from '../replication.kind.ts'
 import { lagLimitOf } from '../replication.rules.ts'
 import type { ReplicationCycle } from '../replication.schema.ts'
-import { baseOf, decodePosition, encodePosition, REASONS, whyUntracked } from './cycle.rules.ts'
+import {
+  baseOf,
+  decodePosition,
+  encodePosition,
+  REASONS,
+  type SnapshotUse,
+  snapshotUse,
+  whyUntracked,
+} from './cycle.rules.ts'
 
 /** Among the checkpoints of a VM, in place of the id of a repository. */
 export const CHECKPOINT_ID = 'replication'
@@ -35,6 +43,8 @@ export interface CycleCache {
   firmware?: { version: string; packed: Contents['firmware'] }
   /** Set while the VM has been off since the last capture. It describes what else could change its disks. */
   offAs?: string | undefined
+  /** When the last requested cycle ended. */
+  requestedAt?: number
 }
 
 export interface Cycle {
@@ -57,6 +67,7 @@ interface Plan {
   since: Checkpoint | undefined
   /** Why there is no such checkpoint. */
   reason: string | undefined
+  snapshots: SnapshotUse
 }
 
 type Outcome = Omit<ReplicationCycle, 'seconds'>
@@ -93,35 +104,44 @@ function whyCompared({ since, disks, reason }: Plan, sources: readonly DiskSourc
   })
 }
 
-/** Removes the bitmaps that neither a backup nor the replication refers to. */
-export async function pruneCheckpoints(context: ReplicationContext, vm: StoredVm, disks: readonly VolumeDisk[]) {
+/** Removes the bitmaps, and the pools' snapshots of `snapshotted`, that neither a backup nor the replication refers to. */
+export async function pruneCheckpoints(
+  context: ReplicationContext,
+  vm: StoredVm,
+  disks: readonly VolumeDisk[],
+  snapshotted = disks,
+): Promise<void> {
   const all = await checkpointStore(context.core).of(vm.id)
   const names = all.filter(each => each.generationId === vm.config.generationId).map(({ name }) => name)
   // On a shared disk, no image lock would keep this host from writing to a volume that another one has taken over.
-  if ((await context.whyNotHere(vm.id)) === undefined) await context.driver.backups.keepCheckpoints(vm.id, disks, names)
-  return names
+  if ((await context.whyNotHere(vm.id)) !== undefined) return
+  await context.driver.backups.keepCheckpoints(vm.id, disks, names)
+  for (const { volumeId } of snapshotted) await context.tools.storage.tracking.keep(volumeId, names)
 }
 
-async function endCapture(context: ReplicationContext, vm: StoredVm, { disks, since }: Plan): Promise<void> {
+async function endCapture(context: ReplicationContext, vm: StoredVm, { disks, since, snapshots }: Plan): Promise<void> {
   await context.driver.backups.release(vm.id).catch(() => context.releaseLater(vm.id))
-  try {
-    const names = await pruneCheckpoints(context, vm, disks)
-    // A move to a pool with raw volumes has taken a snapshot for each checkpoint.
-    if (since?.carried) for (const { volumeId } of disks) await context.tools.storage.tracking.keep(volumeId, names)
-  } catch (err) {
-    context.core.log.debug({ err, vm: vm.name }, 'unused bitmaps remain until the next cycle')
-  }
+  await pruneCheckpoints(context, vm, disks, snapshots !== 'none' || since?.carried ? disks : []).catch(err =>
+    context.core.log.debug({ err, vm: vm.name }, 'unused bitmaps remain until the next cycle'),
+  )
 }
 
 async function captureAndSend(context: ReplicationContext, cycle: Cycle, plan: Plan): Promise<Outcome> {
   const { core, driver, engine, ports } = context
   const { replication, vm } = cycle
   const { siteId, quiesce, bandwidthMiBps } = replication.config
-  const { since, disks, position: base } = plan
+  const { since, disks, snapshots, position: base } = plan
   const checkpoint = checkpointName(newId())
+  const log = (message: string) => core.log.debug({ vm: vm.name }, message)
+  const { prepare, sourcesOf, carried } = poolTracking(
+    context.tools.storage.tracking,
+    snapshots === 'none' ? [] : disks,
+    { checkpoint, since, compares: snapshots === 'compare' },
+    { log, signal: cycle.signal },
+  )
   const around = async (capture: () => Promise<void>) => {
     if (!quiesce || context.powerOf(vm) !== 'running') await capture()
-    else await whileFrozen(context, vm.id, capture, { log: message => core.log.debug({ vm: vm.name }, message) })
+    else await whileFrozen(context, vm.id, capture, { log })
   }
   cycle.signal.throwIfAborted()
   const [at, began] = [new Date().toISOString(), performance.now()]
@@ -130,10 +150,10 @@ async function captureAndSend(context: ReplicationContext, cycle: Cycle, plan: P
     since,
     around,
     isFrequent: true,
-    prepare: async () => {},
+    prepare,
   })
   const signal = AbortSignal.any([cycle.signal, capture.signal])
-  const sources = capture.sources.map(source => withCarried(source, since))
+  const sources = await sourcesOf(capture)
   const sizes = Object.fromEntries(sources.map(({ name, sizeBytes }) => [name, sizeBytes]))
   const { json, digest } = await contentsOf(context, cycle, sizes)
   const reason = whyCompared(plan, sources)
@@ -156,6 +176,7 @@ async function captureAndSend(context: ReplicationContext, cycle: Cycle, plan: P
     backupId: replication.id,
     generationId: vm.config.generationId,
     sizes,
+    ...(Object.keys(carried).length > 0 && { carried }),
     auditedAt: since && sources.some(isTracked) ? since.auditedAt : at,
   })
   return { at, sentBytes, reason: reason ?? (compared.length > 0 ? REASONS.newVolume : null) }
@@ -186,14 +207,22 @@ export async function runCycle(context: ReplicationContext, cycle: Cycle): Promi
   let changes: Changes = hasStayedOff ? 'none' : 'unknown'
   if (since && !hasStayedOff && !needsCopy) changes = await driver.backups.changesSince(vm.id, disks, since)
 
-  const isCurrent = changes === 'none' && !isRequested && since && !since.carried && since.name === target?.checkpoint
-  if (isCurrent && position !== null && (await contentsOf(context, cycle, since.sizes)).digest === target.digest) {
+  const isAtBase = since !== undefined && since.name === target?.checkpoint
+  const isUnchanged = hasStayedOff || (changes === 'none' && !isRequested && !since?.carried)
+  if (
+    isAtBase &&
+    isUnchanged &&
+    position !== null &&
+    (await contentsOf(context, cycle, since.sizes)).digest === target.digest
+  ) {
     await ports.sites.call(config.siteId, CONFIRM, { id, position, ageMs: performance.now() - began }, toTarget)
     return { at, sentBytes: 0, reason: null }
   }
 
   using _lane = changes === 'unknown' && !isRequested ? await cycle.takeLane() : undefined
-  const plan = { disks, position, since, reason }
+  const sinceRequestMs = isRequested ? 0 : began - (cache.requestedAt ?? Number.NEGATIVE_INFINITY)
+  const snapshots = snapshotUse({ hasBitmaps: !wasOff && changes !== 'unknown', isAtBase, sinceRequestMs })
+  const plan = { disks, position, since, reason, snapshots }
   cache.offAs = undefined
   const outcome = await captureAndSend(context, cycle, plan)
     .catch(async error => {
@@ -202,7 +231,9 @@ export async function runCycle(context: ReplicationContext, cycle: Cycle): Promi
     })
     .finally(() => endCapture(context, vm, plan))
   cache.offAs = offAs
+  if (!isRequested) return outcome
+  cache.requestedAt = performance.now()
   // The target shows the new state before it responds.
-  if (isRequested) await askPosition()
+  await askPosition()
   return outcome
 }
