@@ -39,6 +39,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
     'file-restore': 'Single files from backups',
     replication: 'Replication of VMs to another host or site',
     'standby-vm': 'Standby VMs at another site',
+    'recovery-plan': 'Tests, failovers and failback between sites',
   },
   'Hosts:': {
     host: 'Hardware, settings, maintenance and updates',

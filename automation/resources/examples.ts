@@ -115,6 +115,11 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
     values: { name: 'spare', backup_target_id: 'earlier', source_vm_id: facts.sourceVmId, enabled: false },
     change: { max_lag_hours: 48 },
   },
+  recovery_plan: {
+    values: { name: 'shop', groups: [{ standby_vm_ids: ['spare'] }] },
+    change: { groups: [{ standby_vm_ids: ['spare'], delay_seconds: 30 }] },
+    after: ['standby_vm'],
+  },
   alert_rule: {
     values: { name: 'hot', target: 'hosts', metric: 'cpuPercent', threshold: 90.1 },
     change: { minutes: 9 },

@@ -53,6 +53,7 @@ import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, LostStoragePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
+import type { RecoveryPort } from './vms/recovery-plans/recovery.port.ts'
 import type { ReplicaPort, ReplicationPort } from './vms/replication/replication.port.ts'
 import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vms/vm.port.ts'
 import type { MappingTargets } from './vmware/mapping/targets.port.ts'
@@ -114,6 +115,7 @@ export interface Ports {
   readonly vmBackups: VmBackupPort
   readonly replication: ReplicationPort
   readonly replicas: ReplicaPort
+  readonly recovery: RecoveryPort
   readonly vmMoves: VmMovePort
   readonly failover: FailoverPort & LostStoragePort & TakeOverPreviewPort
   readonly protection: ProtectionPort & RegistrationPort

@@ -52,6 +52,7 @@ import { timelineFeature } from './timeline/index.ts'
 import { updateFeedFeature } from './update-feed/index.ts'
 import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
+import { recoveryPlansFeature } from './vms/recovery-plans/index.ts'
 import { replicationFeature } from './vms/replication/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
 import { standbysFeature } from './vms/standby/index.ts'
@@ -82,6 +83,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     vmBackups: () => features.vms.service.backups,
     replication: () => features.replication.service,
     replicas: () => features.replication.replicas,
+    recovery: () => features.recoveryPlans.service,
     vmMoves: () => features.vms.service.migration,
     guestShutdown: () => features.guestShutdown.service,
     extensions: () => features.extensions.service,
@@ -141,6 +143,10 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const vms = vmsFeature(context, ports)
   const hardware = hardwareFeature(context, ports)
   const standbys = standbysFeature(vms.service.backups.context, ports)
+  const replication = replicationFeature(context, vms.service.backups.context, ports, {
+    removeStandby: standbys.service.remove,
+    requireSuperseded: (vmId, siteId) => ports.recovery.requireSuperseded(vmId, siteId),
+  })
   /** In the order in which they start. */
   const features = {
     // The others may write to its store when they start.
@@ -179,9 +185,11 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     resourcePools: resourcePoolsFeature(context, ports),
     backups: backupsFeature(context, ports),
     standbys,
-    replication: replicationFeature(context, vms.service.backups.context, ports, {
-      removeStandby: standbys.service.remove,
-      requireSuperseded: () => Promise.reject(new Error('no VM of this site has been superseded')),
+    replication,
+    recoveryPlans: recoveryPlansFeature(context, ports, {
+      vms: vms.service,
+      standbys: standbys.service,
+      replication: replication.service,
     }),
     vmware: vmwareFeature(context, ports),
     logs: logsFeature(context, ports),

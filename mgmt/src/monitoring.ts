@@ -68,6 +68,7 @@ export const monitoringPort = (
   alerts: () => features().alerts.service.list(),
   backupProblems: async () => [
     ...(await features().backups.service.problems()),
+    ...(await features().recoveryPlans.service.problems()),
     ...(await features().standbys.service.problems()),
     ...(await features().replication.service.problems()),
   ],

@@ -106,6 +106,7 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
     patch('/backup-jobs/old-nightly', { excludedDisks: [{ vmId: vmName, id: disks[1]?.id }] }),
     patch('/backup-jobs/old-nightly', { reportChannelIds: ['old-hook'] }),
     patch('/standby-vms/old-standby', { sourceInstallationId }),
+    post('/recovery-plans', { name: 'shop', groups: [{ standbyVmIds: ['old-standby'] }] }),
     post(`/backup-targets/old-vault/backups/${backup?.id}/actions/hold`, { reason: 'Audit' }),
     post('/backup-targets/old-vault/actions/change-passphrase', { passphrase: 'a passphrase of level 3' }),
     put('/settings/customer-port', { enabled: false }),

@@ -52,7 +52,7 @@ export interface SitesPort {
   handle<Request, Response>(
     operation: SiteOperation<Request, Response>,
     handler: (request: Request, caller: SiteCaller) => Promise<NoInfer<Response>> | NoInfer<Response>,
-    options?: HandlerOptions<Request>,
+    options?: HandlerOptions<NoInfer<Request>>,
   ): void
   call<Request, Response>(
     siteId: string | null,
@@ -63,7 +63,7 @@ export interface SitesPort {
   handleStream<Request, Response>(
     operation: SiteOperation<Request, Response>,
     handler: (request: Request, caller: SiteCaller) => Promise<AcceptedStream<NoInfer<Response>>>,
-    options?: HandlerOptions<Request>,
+    options?: HandlerOptions<NoInfer<Request>>,
   ): void
   /**
    * A call that is followed by bytes in both directions, on a connection apart from that of pages and consoles. The end

@@ -37,6 +37,7 @@ export function vmsFeature(
     prepare: sim && (() => sim.seedVms(core, ports)),
     peers: () => ports.peers,
     repositories: () => ports.repositories,
+    siteGate: () => ports.recovery,
   })
   const openScreen = (id: string, signal: AbortSignal, holder: Holder) => service.openConsole(id, 'vnc', signal, holder)
   // Several simulations run on one computer.

@@ -24,6 +24,7 @@ import {
   RESTORING,
   STREAMING,
   SWITCHING_FILES,
+  startLockOf,
   type VmLocks,
   vmLocks,
 } from './context/vm.locks.ts'
@@ -237,6 +238,7 @@ export function createContext(
       isShuttingDown: shuttingDown.has(record.id),
       drift: drift(record.id),
       restoreProblem: taskId === null ? whyHeld(record.id) : undefined,
+      startLock: startLockOf(core, record.id),
       customisationProblem: record.config.customisation && customisationProblems.get(record.id),
       hasAgent: parts.hasAgent(record.id),
       highAvailability: ports.protection.protectionOf(record.id),

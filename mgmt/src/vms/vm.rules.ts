@@ -85,6 +85,7 @@ export function whyNot(
     return 'Not possible: it is a template; clone it, or convert it to a VM'
   if ((verb === 'delete' || verb === 'restore') && vm.state.phase === 'ready' && vm.config?.protected)
     return 'Not possible: it is protected; disable protection in its settings first'
+  if (verb === 'start' && vm.state.startLock) return 'Not possible: a failover to another site has locked it'
   const rule = VM_RULES[verb]
   return rule.states.includes(vm.state.power) ? undefined : `Not possible: ${rule.reason}`
 }

@@ -161,6 +161,9 @@ export const VmState = z.strictObject({
   addresses: z.array(z.string()).meta({ description: 'IP addresses learnt from DHCP leases or the guest agent' }),
   taskId: Id.nullable().meta({ description: 'task that holds the VM locked' }),
   problem: z.string().nullable().meta({ description: 'what is wrong and what to do, if anything' }),
+  startLock: z.enum(['failing-over', 'superseded']).optional().meta({
+    description: 'a failover to another site keeps it from starting',
+  }),
   restartRequired: z.boolean().meta({ description: 'the running guest differs from the config until it is restarted' }),
   pending: z.array(PendingChange).meta({ description: 'what a restart changes' }),
   heldSize: HeldSize.optional().meta({

@@ -10,6 +10,7 @@ import { cloneTo } from './clones/vm.clone-elsewhere.ts'
 import { frozenCopier } from './clones/vm.copy-frozen.ts'
 import { type ConsoleSessions, createConsoleSessions } from './console/console-sessions.ts'
 import { createScreenshots } from './console/screenshots.ts'
+import { type SiteGate, withSiteGate } from './context/start-gate.ts'
 import { vmChanges } from './context/vm.changes.ts'
 import { createChecks } from './context/vm.checks.ts'
 import { RESTORING } from './context/vm.locks.ts'
@@ -133,6 +134,7 @@ export interface VmServiceOptions {
   /** The other hosts of the cluster. */
   peers?: () => MemberPort
   repositories?: (() => RepositoryPort) | undefined
+  siteGate?: () => SiteGate
 }
 
 function standalone(): never {
@@ -179,7 +181,7 @@ export function createVmService(
     guestAddresses,
     layouts,
     sampler: { ...sampler, forget: metricsMoves.forget },
-    gate: { ...power, ...createAdmission(gateContext) },
+    gate: withSiteGate({ ...power, ...createAdmission(gateContext) }, options.siteGate),
     follow: changes.follow,
     hasAgent: seenAgents.has,
     refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, volumeId),

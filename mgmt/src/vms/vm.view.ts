@@ -2,6 +2,7 @@ import { inProjectOf } from '../core/api/project-id.ts'
 import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Volume } from '../storage/storage.schema.ts'
 import { shownCloudInit } from './cloud-init/cloud-init.ts'
+import { START_LOCKS } from './context/vm.locks.ts'
 import { shownCustomisation } from './customisation/customisation.schema.ts'
 import type { VmDisk, VmShownDisk } from './devices/device-config.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
@@ -36,6 +37,7 @@ export interface ViewContext extends ConfigContext {
   drift: string | undefined
   /** Why its disks are incomplete. */
   restoreProblem?: string | undefined
+  startLock?: Vm['state']['startLock']
   /** Why a clone did not get its own identity. */
   customisationProblem?: string | undefined
   /** A guest agent has responded in it before. */
@@ -73,6 +75,7 @@ function problemOf(record: StoredVm, around: ViewContext): string | null {
   if (record.phase === 'creating' && around.taskId === null) return 'It was created only partly. Delete it.'
   if (record.phase !== 'ready') return null
   if (!around.hypervisorKnown) return 'The virtualisation service of the host does not respond. Retrying.'
+  if (around.startLock !== undefined) return START_LOCKS[around.startLock]
   const { observed, drift } = around
   if (observed === undefined) {
     return 'Its definition is gone from the hypervisor. Start it to define it again; its disks are untouched.'
@@ -182,6 +185,7 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
       addresses: around.addresses,
       taskId: around.taskId,
       problem: problemOf(record, around),
+      ...(around.startLock && { startLock: around.startLock }),
       restartRequired: around.observed?.restartRequired ?? false,
       pending: pendingOf(around.observed),
     },

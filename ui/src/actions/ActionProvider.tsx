@@ -6,6 +6,7 @@ import { useProjects } from '../api/access-queries.ts'
 import { useSession, whyDenied } from '../api/can.ts'
 import { list } from '../api/list-queries.ts'
 import { queries } from '../api/queries.ts'
+import { useSites } from '../api/useSites.ts'
 import { useNavigateTo } from '../components/Link.tsx'
 import { reportFailure } from '../components/useAction.ts'
 import { splitByReason } from '../pages/vms/bulk.ts'
@@ -30,17 +31,18 @@ function useInventory(): Inventory {
     ...queries.pools(),
     select: pools => pools.filter(({ state }) => state.content.includes('volumes')).length,
   }).data
+  const hasSites = useSites().length > 0
   const hasProjects = useProjects().length > 1
   return useMemo(
     () => ({
       hasProjects,
-      hasOtherHosts: (cluster?.hostCount ?? 0) > 1,
+      hasOtherHosts: (cluster?.hostCount ?? 0) > 1 || hasSites,
       hasOtherPools: (poolCount ?? 0) > 1,
       vm: id => (id === undefined ? undefined : client.getQueryData(queries.vms().queryKey)?.find(vm => vm.id === id)),
       isLost: hostId => cluster?.lost.includes(hostId) ?? false,
       denied: permission => whyDenied(session, permission),
     }),
-    [client, session, cluster, poolCount, hasProjects],
+    [client, session, cluster, poolCount, hasProjects, hasSites],
   )
 }
 

@@ -9,6 +9,7 @@ export type Named = { id: string; name: string }
 
 /** What actions need to know besides their object. */
 export type Inventory = {
+  /** In this cluster, or at another site. */
   hasOtherHosts: boolean
   hasOtherPools: boolean
   hasProjects?: boolean

@@ -9,7 +9,7 @@ import { DeleteVmsDialog } from '../pages/vms/DeleteVmsDialog.tsx'
 import { EditTags } from '../pages/vms/EditTags.tsx'
 import { MoveVms } from '../pages/vms/folders/MoveVms.tsx'
 import { MoveToPool } from '../pages/vms/MoveToPool.tsx'
-import { MoveToHost } from '../pages/vms/move/MoveToHost.tsx'
+import { MigrateDialog } from '../pages/vms/move/MigrateDialog.tsx'
 import { snapshotApi } from '../pages/vms/snapshots/snapshot-api.ts'
 import { requestOf } from '../pages/vms/snapshots/snapshot-draft.ts'
 import { TakeSnapshot } from '../pages/vms/snapshots/TakeSnapshot.tsx'
@@ -40,7 +40,7 @@ export const Export = ({ item, onClose }: Props) => <ExportDialog of={item} kind
 export const File = ({ items, onClose }: Props) => <MoveVms vms={items} onClose={onClose} />
 
 export const Migrate = ({ items, targetId, onClose, onDone }: Props) => (
-  <MoveToHost vms={items} hostId={targetId} onClose={onClose} onMoved={onDone} />
+  <MigrateDialog vms={items} hostId={targetId} onClose={onClose} onMoved={onDone} />
 )
 
 export const MoveDisks = ({ items, targetId, onClose, onDone }: Props) => (

@@ -4983,9 +4983,188 @@ export type RecoveryCodes = {
   recoveryCodes: string[]
 }
 
+export type RecoveryGroup = {
+  /** they start together */
+  standbyVmIds: string[]
+  /** the next group waits until the guest agents respond, in those VMs that have one */
+  waitForAgents: boolean
+  /** and then for this time */
+  delaySeconds: number
+}
+
+export type RecoveryGroupInput = {
+  /** they start together */
+  standbyVmIds: string[]
+  /** the next group waits until the guest agents respond, in those VMs that have one */
+  waitForAgents?: boolean | undefined
+  /** and then for this time */
+  delaySeconds?: number | undefined
+}
+
 export type RecoveryKey = {
   /** Shown once, and not stored */
   recoveryKey: string
+}
+
+export type RecoveryNetworkMapping = {
+  /** name of a network at the source */
+  from: string
+  /** after a failover; null omits its adapters */
+  networkId: string | null
+  /** during a test; null for a temporary network that only connects the test VMs of one host */
+  testNetworkId: string | null
+}
+
+export type RecoveryNetworkMappingInput = {
+  /** name of a network at the source */
+  from: string
+  /** after a failover; null omits its adapters */
+  networkId: string | null
+  /** during a test; null for a temporary network that only connects the test VMs of one host */
+  testNetworkId?: string | null | undefined
+}
+
+export type RecoveryPlan = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: RecoveryPlanConfig
+  state: {
+    vms: RecoveryPlanVm[]
+    lastRun: RecoveryRunSummary | null
+    lastTest: RecoveryRunSummary | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type RecoveryPlanConfig = {
+  /** started in this order, shut down in reverse */
+  groups: RecoveryGroup[]
+  /** a network that is not listed maps as each standby VM specifies */
+  networkMappings: RecoveryNetworkMapping[]
+}
+
+export type RecoveryPlanCreate = {
+  /** started in this order, shut down in reverse */
+  groups: RecoveryGroupInput[]
+  /** a network that is not listed maps as each standby VM specifies */
+  networkMappings?: RecoveryNetworkMappingInput[] | undefined
+  name: string
+}
+
+export type RecoveryPlanFailover = {
+  /** planned shuts the source VMs down and loses nothing; unplanned starts from what this site has */
+  type: 'planned' | 'unplanned'
+  /** only these VMs of the plan, by name or id */
+  vms?: string[] | undefined
+  /** how long a guest may take to shut down */
+  shutdownSeconds?: number | undefined
+  /** stops a guest that takes longer, which loses what it has not written to its disks */
+  stopAfterTimeout?: boolean | undefined
+}
+
+export type RecoveryPlanList = {
+  items: RecoveryPlan[]
+  total: number
+  nextPage?: string | undefined
+}
+
+export type RecoveryPlanReverse = {
+  /** only these VMs of the plan, by name or id */
+  vms?: string[] | undefined
+  /** required if a superseded VM has snapshots, or writes that an unplanned failover has left behind */
+  discardChanges?: boolean | undefined
+}
+
+export type RecoveryPlanTest = {
+  /** only these VMs of the plan, by name or id */
+  vms?: string[] | undefined
+  /** how long a VM without a guest agent runs before its screenshot */
+  bootSeconds?: number | undefined
+  /** how long the test VMs keep running when the report is complete */
+  minutes?: number | undefined
+}
+
+export type RecoveryPlanUpdate = {
+  /** started in this order, shut down in reverse */
+  groups?: RecoveryGroupInput[] | undefined
+  /** a network that is not listed maps as each standby VM specifies */
+  networkMappings?: RecoveryNetworkMappingInput[] | undefined
+  name?: string | undefined
+}
+
+export type RecoveryPlanVm = {
+  /** of its standby VM */
+  id: string
+  name: string
+  /** counted from 1 */
+  group: number
+  /** reversed: it has failed over, and is replicated to its former site */
+  status: 'empty' | 'ready' | 'failed-over' | 'reversed' | 'failed-back' | 'deleted'
+  hostId: string | null
+  /** the site that replicates it; null for other standby VMs */
+  siteId: string | null
+  /** after its failover */
+  vmId: string | null
+  /** of the data that it starts from */
+  stateTime: string | null
+}
+
+export type RecoveryRun = {
+  /** Resource identifier (UUID) */
+  id: string
+  number: number
+  type: 'test' | 'planned' | 'unplanned' | 'reverse'
+  /** testing: the report of a test is complete, and its VMs are still running */
+  status: 'running' | 'testing' | 'succeeded' | 'failed' | 'cancelled' | 'interrupted'
+  error: string | null
+  requestor: string
+  /** the host that coordinates it */
+  hostId: string
+  taskId: string | null
+  startedAt: string
+  endedAt: string | null
+  vms: RecoveryRunVm[]
+}
+
+export type RecoveryRunList = {
+  items: RecoveryRun[]
+}
+
+export type RecoveryRunSummary = {
+  /** Resource identifier (UUID) */
+  id: string
+  number: number
+  type: 'test' | 'planned' | 'unplanned' | 'reverse'
+  /** testing: the report of a test is complete, and its VMs are still running */
+  status: 'running' | 'testing' | 'succeeded' | 'failed' | 'cancelled' | 'interrupted'
+  error: string | null
+  requestor: string
+  /** the host that coordinates it */
+  hostId: string
+  taskId: string | null
+  startedAt: string
+  endedAt: string | null
+}
+
+export type RecoveryRunVm = {
+  /** of its standby VM */
+  id: string
+  name: string
+  /** counted from 1 */
+  group: number
+  hostId: string | null
+  /** unconfirmed: it has started, but no guest agent has confirmed that it boots */
+  status: 'waiting' | 'running' | 'succeeded' | 'unconfirmed' | 'failed' | 'skipped'
+  message: string
+  /** the VM that was started; that of a test is deleted when the test ends */
+  vmId: string | null
+  /** the age of its data when the run began; 0 for a planned failover */
+  recoveryPointSeconds: number | null
+  /** from the beginning of the run until its guest agent responded, or else until it was started */
+  recoverySeconds: number | null
+  hasScreenshot: boolean
 }
 
 export type ReleaseDisk = {
@@ -7506,6 +7685,27 @@ export type VmMigrate = {
   reason?: string | undefined
 }
 
+export type VmMigrateToSite = {
+  /** id or name */
+  siteId: string
+  /** name or id of a host of that site */
+  targetHost?: string | undefined
+  /** name or id of a pool of that site */
+  targetPool?: string | undefined
+  /** a network that is not listed maps to the one with its name; null omits its adapters */
+  networkMappings?: Array<{
+    /** name of a network at the source */
+    from: string
+    to: string | null
+  }> | undefined
+  /** keeps the VM here too, locked against starts; required if it has snapshots or is protected */
+  keepSource?: boolean | undefined
+  /** how long a guest may take to shut down */
+  shutdownSeconds?: number | undefined
+  /** stops a guest that takes longer, which loses what it has not written to its disks */
+  stopAfterTimeout?: boolean | undefined
+}
+
 export type VmMoveDisks = {
   /** a pool that the host of the VM uses */
   poolId: string
@@ -7818,6 +8018,17 @@ export type VmShownNic = {
   pciSlot?: number | undefined
 }
 
+export type VmSiteOptions = {
+  /** why the VM cannot be migrated to that site now */
+  problem: string | null
+  /** why it requires `keepSource` */
+  deletionProblem: string | null
+  /** names of the networks that its adapters use */
+  sourceNetworks: string[]
+  /** names of the networks of that site */
+  targetNetworks: string[]
+}
+
 export type VmState = {
   power: PowerState
   phase: 'creating' | 'ready' | 'deleting'
@@ -7836,6 +8047,8 @@ export type VmState = {
   taskId: string | null
   /** what is wrong and what to do, if anything */
   problem: string | null
+  /** a failover to another site keeps it from starting */
+  startLock?: 'failing-over' | 'superseded' | undefined
   /** the running guest differs from the config until it is restarted */
   restartRequired: boolean
   /** what a restart changes */
@@ -9841,6 +10054,45 @@ export interface Operations {
       }
       response: Blob
     }
+    '/recovery-plans': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: RecoveryPlanList
+    }
+    '/recovery-plans/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: RecoveryPlan
+      etag: true
+    }
+    '/recovery-plans/{id}/runs': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: RecoveryRunList
+    }
+    '/recovery-plans/{id}/screenshot': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          run: number
+          vm: string
+        }
+      }
+      response: Blob
+    }
     '/replication-targets': {
       request: {
         query?: {
@@ -10379,6 +10631,17 @@ export interface Operations {
         }
       }
       response: VmSecureBoot
+    }
+    '/vms/{id}/site-options': {
+      request: {
+        params: {
+          id: string
+        }
+        query: {
+          siteId: string
+        }
+      }
+      response: VmSiteOptions
     }
     '/vms/{id}/snapshot-schedule': {
       request: {
@@ -11613,6 +11876,53 @@ export interface Operations {
       response: Project
       etag: true
     }
+    '/recovery-plans': {
+      request: {
+        body: RecoveryPlanCreate
+        idempotencyKey?: string
+      }
+      response: RecoveryPlan
+      etag: true
+    }
+    '/recovery-plans/{id}/actions/end-test': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
+    '/recovery-plans/{id}/actions/fail-over': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RecoveryPlanFailover
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/recovery-plans/{id}/actions/reverse': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RecoveryPlanReverse
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/recovery-plans/{id}/actions/test': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RecoveryPlanTest
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/replications': {
       request: {
         body: ReplicationCreate
@@ -11883,6 +12193,15 @@ export interface Operations {
       }
       response: ImportPreview
     }
+    '/vms/{id}/actions/allow-starts': {
+      request: {
+        params: {
+          id: string
+        }
+        idempotencyKey?: string
+      }
+      response: undefined
+    }
     '/vms/{id}/actions/back-up': {
       request: {
         params: {
@@ -11927,6 +12246,16 @@ export interface Operations {
           id: string
         }
         body: VmMigrate
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/migrate-to-site': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmMigrateToSite
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -12756,6 +13085,17 @@ export interface Operations {
       response: Project
       etag: true
     }
+    '/recovery-plans/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RecoveryPlanUpdate
+        ifMatch: string
+      }
+      response: RecoveryPlan
+      etag: true
+    }
     '/replications/{id}': {
       request: {
         params: {
@@ -13172,6 +13512,15 @@ export interface Operations {
       response: TaskAccepted
     }
     '/projects/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/recovery-plans/{id}': {
       request: {
         params: {
           id: string

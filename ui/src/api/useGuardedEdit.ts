@@ -9,6 +9,7 @@ type Collection =
   | 'cluster/placement-rules'
   | 'import-waves'
   | 'notification-channels'
+  | 'recovery-plans'
   | 'nvme-subsystems'
   | 'replications'
   | 'silences'

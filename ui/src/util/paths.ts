@@ -98,6 +98,8 @@ export function pathOf(ref: { kind: string; id: string }): string | undefined {
       return paths.backups('standby')
     case 'backup-targets':
       return paths.backups('targets')
+    case 'recovery-plans':
+      return paths.backups('plans')
     case 'tokens':
       return paths.settings('tokens')
     default:

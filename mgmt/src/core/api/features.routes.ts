@@ -87,6 +87,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   ups: 3,
   zones: 3,
   'lost-storage-failover': 3,
+  'recovery-plans': 3,
   'windows-setup': 3,
   'update-feed': 3,
   'vmware-sources': 3,

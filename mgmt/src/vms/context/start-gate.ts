@@ -14,3 +14,22 @@ export interface StartGate {
   /** `later` without quorum; `never` for a VM that only a user may start. */
   mayAutostart(vmId: string): Promise<'now' | 'later' | 'never'>
 }
+
+/** What replication to another site requires of a start. */
+export interface SiteGate extends Pick<StartGate, 'mayAutostart'> {
+  /** Throws `illegal_state` when another site has taken the VM over, or is about to. */
+  confirmStart(vmId: string): Promise<void>
+}
+
+export const withSiteGate = (gate: StartGate, site: (() => SiteGate) | undefined): StartGate => ({
+  ...gate,
+  async starting(vmId, start) {
+    // It may wait, so it comes before the claim of this host.
+    await site?.().confirmStart(vmId)
+    await gate.starting(vmId, start)
+  },
+  async mayAutostart(vmId) {
+    const when = (await site?.().mayAutostart(vmId)) ?? 'now'
+    return when === 'now' ? await gate.mayAutostart(vmId) : when
+  },
+})

@@ -3,7 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { assertOwn } from '../../core/store/own.ts'
 import type { Hold } from '../../core/tasks/locks.ts'
-import type { VmVerb } from '../vm.rules.ts'
+import { VM_RULES, type VmVerb } from '../vm.rules.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 
 type VmHold = Hold & { allows: readonly (VmVerb | 'background')[] }
@@ -33,6 +33,30 @@ export const STREAMING: VmHold = {
   operation: 'its disks are being imported',
   allows: ['shutdown', 'stop', 'reboot', 'reset', 'pause', 'resume', 'background'],
   refusal: () => new ApiError('illegal_state', NOT_IMPORTED),
+}
+
+export const START_LOCKS = {
+  'failing-over': 'It is failing over to another site, and stays off until that site reports the outcome.',
+  superseded:
+    'It has failed over to another site, and does not start here. To bring it back, reverse the replication there.',
+}
+
+/** Its disks and settings must stay as the last cycle of its replication finds them. */
+export const FAILING_OVER: VmHold = {
+  operation: 'it is failing over to another site',
+  allows: ['shutdown', 'stop', 'background'],
+  refusal: () => new ApiError('illegal_state', START_LOCKS['failing-over']),
+}
+
+export const SUPERSEDED: VmHold = {
+  operation: 'it has failed over to another site',
+  allows: [...(Object.keys(VM_RULES) as VmVerb[]).filter(verb => verb !== 'start' && verb !== 'revert'), 'background'],
+  refusal: () => new ApiError('illegal_state', START_LOCKS.superseded),
+}
+
+export function startLockOf({ tasks }: Pick<Core, 'tasks'>, id: string): keyof typeof START_LOCKS | undefined {
+  if (tasks.hasHold(id, SUPERSEDED)) return 'superseded'
+  return tasks.hasHold(id, FAILING_OVER) ? 'failing-over' : undefined
 }
 
 export const NOT_REPAIRED =

@@ -48,7 +48,12 @@ export interface IncomingVmPort {
   check(vm: IncomingVm): Promise<void>
   /** Runs a temporary VM on overlays of the volumes, and resolves when it has been deleted. */
   test(vm: CopiedVm, test: IsolatedTest): Promise<void>
-  removeUnusedTestNetworks(): Promise<void>
+  /** Temporary bridges that lead nowhere. Test VMs with the same `key` share them. */
+  readonly testNetworks: {
+    attach(key: string, vmId: string, networkId: string): Promise<{ bridge: string; vlan: number | string }>
+    detach(vmId: string): Promise<void>
+    removeUnused(): Promise<void>
+  }
   /** With `isStreamed`, the volumes are empty, and `stream` has to follow. */
   create(vmId: string, vm: CopiedVm, options: { isStreamed: boolean; requestor: string }): Promise<void>
   exists(vmId: string): boolean

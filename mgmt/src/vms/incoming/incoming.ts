@@ -42,7 +42,7 @@ export function createIncomingVms(context: BackupContext, host: IncomingDriver, 
     whenRecovered: context.whenRecovered,
     exists: vmId => records.find(vmId)?.phase === 'ready',
     test: createTestStarts(context, networks),
-    removeUnusedTestNetworks: networks.removeUnused,
+    testNetworks: networks,
     stream: createStreams(context, host),
 
     claim(key, claim) {

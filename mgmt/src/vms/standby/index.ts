@@ -9,7 +9,7 @@ export function standbysFeature(context: BackupContext, ports: Ports) {
   const standbys = createStandbyService({ ...context, ports }, ports)
   const scheduler = createStandbyScheduler(context, standbys, ports)
   return {
-    service: { problems: standbys.problems, remove: standbys.remove, tick: scheduler.tick },
+    service: { ...standbys, tick: scheduler.tick },
     routes: [standbyRoutes(standbys)],
     background: { 'standby-vms': scheduler },
   }

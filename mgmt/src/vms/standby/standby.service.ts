@@ -21,8 +21,8 @@ import {
   standbyRef,
   statusOf,
 } from './standby.rules.ts'
-import type { StandbyVm, StandbyVmConfig, StandbyVmFailover } from './standby.schema.ts'
-import { failOver, planFailover, startTest } from './start.ts'
+import type { StandbyVm, StandbyVmConfig } from './standby.schema.ts'
+import { type Failover, failOver, type PlanTest, planFailover, startTest } from './start.ts'
 import { deleteWithDisks, finishUpdate, update } from './update.ts'
 
 export const UPDATE = 'standby-vm.update'
@@ -217,11 +217,12 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
       return await startTask(standby, spec, by, task => finishUpdate(context, standby, task))
     },
 
-    async startTest(id: string, { minutes }: { minutes: number }, by: Requestor) {
+    async startTest(id: string, { minutes, ofPlan }: { minutes: number; ofPlan?: PlanTest }, by: Requestor) {
       const standby = await store.require(id)
       const end = new AbortController()
       await context.whenRecovered()
-      const started = await startTest(context, standby, { kind: TEST, seconds: minutes * 60, end: end.signal }, by)
+      const ends = AbortSignal.any(ofPlan ? [end.signal, ofPlan.end] : [end.signal])
+      const started = await startTest(context, standby, { kind: TEST, seconds: minutes * 60, end: ends, ofPlan }, by)
       tests.set(id, { vmId: started.vmId, end })
       const forget = () => void tests.delete(id)
       core.tasks.wait(started.task.id).then(forget, forget)
@@ -237,7 +238,7 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
       return task
     },
 
-    async failOver(id: string, wanted: StandbyVmFailover, by: Requestor) {
+    async failOver(id: string, wanted: Failover, by: Requestor) {
       const standby = await store.require(id)
       await context.whenRecovered()
       const replaced = replacedVmOf(context, standby)

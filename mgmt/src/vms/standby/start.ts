@@ -16,15 +16,27 @@ import type { StandbyContext } from './standby.context.ts'
 import type { Held, StoredStandby } from './standby.kind.ts'
 import { chosenNetworks, standbyRef, volumeOf } from './standby.rules.ts'
 import type { StandbyVmFailover } from './standby.schema.ts'
+import { recordingTakeover } from './takeover.ts'
 import { finishUpdate } from './update.ts'
 
 /** The two ways to start a standby: on overlays for a test, and on its own disks for good. */
 
-const AGENT_SECONDS = 600
+export const AGENT_SECONDS = 600
 const PROGRESS_MS = 1_000
 
+/** What a recovery plan adds to a test. */
+export interface PlanTest {
+  end: AbortSignal
+  /** Defines the temporary VM, with network adapters. */
+  define(plan: NewVm, contents: Contents): Promise<void>
+  onStarted(test: { vmId: string; stateTime: string }): void
+}
+
+/** With the attempt of a planned failover, which its source may have abandoned. */
+export type Failover = StandbyVmFailover & { attemptId?: string | null }
+
 /** `kind` is that of its task; `end` ends it early, without failing. */
-type StandbyTest = { kind: string; seconds: number; end: AbortSignal }
+type StandbyTest = { kind: string; seconds: number; end: AbortSignal; ofPlan: PlanTest | undefined }
 
 const withVolumes = (plan: NewVm, volumeIdOf: (diskId: string) => string): NewVm => ({
   ...plan,
@@ -75,21 +87,21 @@ export async function startTest(context: StandbyContext, standby: StoredStandby,
   const contents = parseContents(held.contents)
   const plan = await planBootTest(context, { ...contents, name: standby.name })
   const spec = { kind: test.kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] }
-  return await createInTask(context, plan, spec, async (created, task) => {
+  return await createInTask(context, plan, spec, async (vm, task) => {
     await finishUpdate(context, standby, task)
     const current = await standbys.requireHeld(standby)
     const diskIdsOf = ({ disks }: Held) => disks.map(({ id }) => id).join()
     // A replica is updated all the time, which only matters if its disks are others.
     if (standby.config.replication ? diskIdsOf(current) !== diskIdsOf(held) : current.backupTime !== held.backupTime)
       throw new ApiError('locked', `"${standby.name}" has just been updated. Try again.`)
-    const linked = await linkDisks(context, created, current, task)
-    const vm = await defineNewVm(
-      context,
-      withVolumes(plan, id => volumeOf(linked, id)),
-    )
-    await tools.prepareCpu(vm)
-    task.log(`Starting ${vm.name} from the state of ${current.backupTime}, without network adapters`)
+    const linked = await linkDisks(context, vm, current, task)
+    const onOverlays = withVolumes(plan, id => volumeOf(linked, id))
+    if (test.ofPlan) await test.ofPlan.define(onOverlays, contents)
+    else await tools.prepareCpu(await defineNewVm(context, onOverlays))
+    const isolation = test.ofPlan ? 'in test networks' : 'without network adapters'
+    task.log(`Starting ${vm.name} from the state of ${current.backupTime}, ${isolation}`)
     await driver.act(vm.id, 'start')
+    test.ofPlan?.onStarted({ vmId: vm.id, stateTime: current.backupTime })
     await observe(context, standby, { ...test, vmId: vm.id }, contents, task)
   })
 }
@@ -117,7 +129,7 @@ export async function planFailover(
 export async function failOver(
   context: StandbyContext,
   standby: StoredStandby,
-  wanted: StandbyVmFailover,
+  { attemptId = null, ...wanted }: Failover,
   by: Requestor,
   task: TaskContext,
 ): Promise<void> {
@@ -125,7 +137,10 @@ export async function failOver(
   if (standby.config.replication) await context.ports.replicas.seal(standby)
   await finishUpdate(context, standby, task)
   const replaced = replacedVmOf(context, standby)
-  if (replaced) return await replaceDisks(context, standby, replaced, wanted, task)
+  if (replaced)
+    return await recordingTakeover(context, standby, { vmId: replaced.id, attemptId }, () =>
+      replaceDisks(context, standby, replaced, wanted, task),
+    )
   const { plan, start, backupTime } = await planFailover(context, standby, wanted, by)
   for (const { disk } of plan.disks) await tools.storage.refuseIncomplete(disk.volumeId, undefined)
   task.signal.throwIfAborted()
@@ -139,9 +154,11 @@ export async function failOver(
     if (start) await runSteps(tools, id, [{ kind: 'start' }], own)
   }
   const spec = { kind: 'vm.restore', title: `Create ${name} from its standby`, by }
-  const { result } = await withResult(
-    core.tasks,
-    async keep => (await createInTask(context, plan, spec, (vm, own) => keep(complete(vm, own)))).task,
-  )
-  await result
+  await recordingTakeover(context, standby, { vmId: plan.record.id, attemptId }, async () => {
+    const { result } = await withResult(
+      core.tasks,
+      async keep => (await createInTask(context, plan, spec, (vm, own) => keep(complete(vm, own)))).task,
+    )
+    await result
+  })
 }

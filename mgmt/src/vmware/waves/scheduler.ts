@@ -96,7 +96,7 @@ export function createScheduler(context: WaveContext) {
       workers.recover('import-test-networks', {
         title: 'Removing the networks of interrupted tests',
         mayHang: true,
-        run: () => vms.whenRecovered().then(vms.removeUnusedTestNetworks),
+        run: () => vms.whenRecovered().then(vms.testNetworks.removeUnused),
       })
     },
     close: workers.close,

@@ -11,6 +11,7 @@ import { EmptyState } from '../../ui/EmptyState.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
+import { PlansTab } from '../recovery/PlansTab.tsx'
 import { CalendarTab } from './CalendarTab.tsx'
 import { JobDialog } from './jobs/JobDialog.tsx'
 import { JobsTab } from './jobs/JobsTab.tsx'
@@ -73,6 +74,7 @@ function AllBackups() {
     },
     { id: 'replication', label: 'Replication', content: <ReplicationTab /> },
     { id: 'standby', label: 'Standby VMs', content: <StandbyTab targets={targets} /> },
+    { id: 'plans', label: 'Recovery plans', content: <PlansTab /> },
     {
       id: 'targets',
       label: 'Targets',

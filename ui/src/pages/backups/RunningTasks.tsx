@@ -3,7 +3,7 @@ import { queries } from '../../api/queries.ts'
 import { isOpen } from '../../api/task-state.ts'
 import { TaskRow } from '../../components/TaskRow.tsx'
 
-const OF_BACKUPS = /^(backup-|replication\.|standby-vm\.|vm\.(backup|restore|boot-test)$)/
+const OF_BACKUPS = /^(backup-|recovery-plan\.|replication\.|standby-vm\.|vm\.(backup|restore|boot-test)$)/
 
 /** The backup tasks in progress. They are at the foot of the page, so that nothing moves as they come and go. */
 export function RunningTasks() {

@@ -39,7 +39,10 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'export',
     ],
   },
-  { title: 'Backups', pages: ['backup', 'backup-targets', 'restore', 'replication', 'standby-vms', 'site-loss'] },
+  {
+    title: 'Backups',
+    pages: ['backup', 'backup-targets', 'restore', 'replication', 'standby-vms', 'recovery-plans', 'site-loss'],
+  },
   {
     title: 'Storage',
     pages: [

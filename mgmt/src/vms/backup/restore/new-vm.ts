@@ -14,6 +14,7 @@ import { amountsOfVm } from '../../lifecycle/vm.quota.ts'
 import { runSteps } from '../../lifecycle/vm.steps.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
 import { type Caller, settingsToCopy } from '../../restrictions/restrictions.ts'
+import type { VmSpec } from '../../vm.driver.ts'
 import type { VmConfig } from '../../vm.schema.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
@@ -32,7 +33,10 @@ export interface NewVm {
 }
 
 /** The ids of adapters name switch ports, so they are new. Their addresses stay, and with them the guest's names for them. */
-function withNewNics(config: VmConfig, layout: Layout | undefined): { config: VmConfig; layout: Layout | undefined } {
+export function withNewNics(
+  config: VmConfig,
+  layout: Layout | undefined,
+): { config: VmConfig; layout: Layout | undefined } {
   const aliases = new Map<string, string>()
   const nics = config.nics.map(nic => {
     const id = newId()
@@ -97,11 +101,15 @@ export async function createInTask(
   })
 }
 
-/** Defines the VM, whose volumes exist. */
-export async function defineNewVm({ records, driver, tools }: BackupContext, plan: NewVm): Promise<StoredVm> {
+/** Defines the VM, whose volumes exist. `spec` replaces the definition that follows from its record. */
+export async function defineNewVm(
+  { records, driver, tools }: BackupContext,
+  plan: NewVm,
+  spec?: VmSpec,
+): Promise<StoredVm> {
   const disks = plan.disks.map(({ disk }) => disk)
   const vm = await records.update(plan.record.id, ({ config }) => ({ config: { ...config, disks } }))
-  await driver.define({ ...(await tools.specOf(vm)), layout: plan.layout }, { isNew: true })
+  await driver.define({ ...(spec ?? (await tools.specOf(vm))), layout: plan.layout }, { isNew: true })
   await unpackFirmware({ driver, layers: tools.storage.layers }, vm.id, plan.firmware)
   return vm
 }

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { migrationSettings } from '../../../api/placement-queries.ts'
 import { queries } from '../../../api/queries.ts'
 import type { Vm } from '../../../api/types.ts'
@@ -100,17 +100,19 @@ function Bandwidth({ text, onChange }: { text: string; onChange: (text: string) 
   )
 }
 
-type Props = {
+export type MigrateProps = {
   vms: readonly Vm[]
   /** The target that is selected at first. */
   hostId?: string | undefined
+  /** The choice between this cluster and other sites. */
+  destination?: ReactNode
   onClose: () => void
   /** Called when the dialog closes after it has started migrations. */
   onMoved?: (() => void) | undefined
 }
 
 /** Migrates VMs to another host of the cluster. */
-export function MoveToHost({ hostId, onClose, onMoved, ...props }: Props) {
+export function MoveToHost({ hostId, destination, onClose, onMoved, ...props }: MigrateProps) {
   // Callers pass the VMs that can be migrated, which they no longer are once this has started.
   const [vms] = useState(props.vms)
   const [choice, setChoice] = useState<Choice>({ hostId: hostId ?? null, poolId: null })
@@ -149,6 +151,7 @@ export function MoveToHost({ hostId, onClose, onMoved, ...props }: Props) {
         if (move.isSuccess) onMoved?.()
       }}
     >
+      {destination}
       {candidates.some(({ options }) => options.problem === null) && (
         <div className="-m-1 max-h-64 overflow-y-auto p-1">
           <HostChoice candidates={candidates} choice={choice} onChange={hostId => setChoice({ ...choice, hostId })} />

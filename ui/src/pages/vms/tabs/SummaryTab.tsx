@@ -3,6 +3,7 @@ import { useMayEverywhere } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
 import type { Vm } from '../../../api/types.ts'
 import { Notice } from '../../../ui/Notice.tsx'
+import { AllowStarts } from '../../recovery/AllowStarts.tsx'
 import { BottlenecksCard } from '../diagnosis/BottlenecksCard.tsx'
 import { SlowNotice } from '../diagnosis/SlowNotice.tsx'
 import { PendingChanges } from '../hardware/PendingChanges.tsx'
@@ -23,7 +24,11 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
     <div className="flex flex-col gap-4 p-5">
       {isLost && <LostHostNotice vm={vm} />}
       {!isLost && vm.state.problem && (
-        <Notice tone="warn" title="This virtual machine needs attention">
+        <Notice
+          tone="warn"
+          title="This virtual machine needs attention"
+          actions={vm.state.startLock && <AllowStarts vm={vm} />}
+        >
           {vm.state.problem}
         </Notice>
       )}

@@ -1,0 +1,84 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { hasHalted, watchBoot } from '../backup/restore/boot-test.ts'
+import { actOnVm, isOff } from '../power/vm.power.ts'
+import { StandbyVmFailover } from '../standby/standby.schema.ts'
+import type { StandbyService } from '../standby/standby.service.ts'
+import { AGENT_SECONDS, planFailover } from '../standby/start.ts'
+import { HOST } from './operations.ts'
+import { type PlanContext, succeeded, withinCluster } from './plan.context.ts'
+import type { RecoveryNetworkMapping } from './plan.schema.ts'
+import { takeoverStore } from './takeover.store.ts'
+
+const UNOBSERVED = { taskId: '', log() {}, progress() {}, unlock() {} }
+
+export const failoverWith = (mappings: readonly RecoveryNetworkMapping[]) =>
+  StandbyVmFailover.parse({
+    update: false,
+    start: false,
+    networkMappings: mappings.map(({ from, networkId }) => ({ from, networkId })),
+  })
+
+/** The steps of a failover that run on the host of a standby, or of the VM that it has become. Each can be repeated. */
+export function serveHostSteps(context: PlanContext, standbys: StandbyService): void {
+  const { core, sites, observer, replication } = context
+  const takeovers = takeoverStore(core)
+  const onItsHost = { hostOf: ({ vmId }: { vmId: string }) => context.records.find(vmId)?.hostId }
+
+  sites.handle(
+    HOST.check,
+    withinCluster(async ({ standbyId, networkMappings }) => {
+      const standby = await standbys.resources.store.require(standbyId)
+      await planFailover(context, standby, failoverWith(networkMappings), { isMember: false })
+      return {}
+    }),
+  )
+
+  sites.handle(
+    HOST.promote,
+    withinCluster(async ({ standbyId, attemptId, networkMappings, requestor }) => {
+      if ((await takeovers.getConfirmed(standbyId))?.status !== 'done')
+        await succeeded(
+          context,
+          await standbys.failOver(standbyId, { ...failoverWith(networkMappings), attemptId }, { name: requestor }),
+        )
+      const takeover = await takeovers.get(standbyId)
+      if (!takeover?.vm) throw new Error(`the failover of ${standbyId} was not recorded`)
+      return { ...takeover.vm, isLossless: takeover.attemptId !== null }
+    }),
+  )
+
+  sites.handle(
+    HOST.start,
+    withinCluster(async ({ vmId, requestor }, signal) => {
+      if (!isOff(await observer.refresh(vmId))) return {}
+      // Without admission control: a failover is what the reserved capacity is for.
+      const start = () => actOnVm(context, context.require(vmId), 'start', { name: requestor })
+      await succeeded(context, await core.tasks.whenFree(vmId, signal, start))
+      return {}
+    }),
+    onItsHost,
+  )
+
+  sites.handle(
+    HOST.watchBoot,
+    withinCluster(async ({ vmId, hasAgent, bootSeconds }, signal) => {
+      const limit = hasAgent ? AGENT_SECONDS : bootSeconds
+      const { status, message } = await watchBoot(context, vmId, { hasAgent, limit }, { ...UNOBSERVED, signal })
+      if (status === 'passed') return { status: 'succeeded' as const, message }
+      if (status === 'failed') return { status, message }
+      if (hasHalted(observer.get(vmId))) throw new ApiError('illegal_state', 'The VM stopped while it was booting.')
+      return { status, message: 'It has started. Without a guest agent, only its screen shows whether it has booted.' }
+    }),
+    onItsHost,
+  )
+
+  sites.handle(
+    HOST.replicate,
+    withinCluster(async ({ vmId, replicationId }, signal) => {
+      await replication.cycleNow(replicationId, { signal })
+      const { lastComparison, lastCycle } = (await replication.ofVm(vmId))?.state ?? {}
+      return { sentBytes: (lastComparison ?? lastCycle)?.sentBytes ?? 0 }
+    }),
+    onItsHost,
+  )
+}

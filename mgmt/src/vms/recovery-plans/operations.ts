@@ -1,0 +1,89 @@
+import { z } from 'zod'
+import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { keptSettings } from './plan.kind.ts'
+import { MAX_PLAN_VMS, RecoveryGroup, RecoveryPlanConfig, shutdownFields, VmMigrateToSite } from './plan.schema.ts'
+
+/** What hosts and sites ask of each other for a failover. */
+
+/** For steps that last as long as a guest or a copy takes. A broken link or a cancelled task ends them earlier. */
+export const UNTIL_DONE = { timeoutMs: 14 * 86_400_000 }
+
+const operation = <Request extends z.ZodRawShape, Response extends z.ZodRawShape>(
+  name: string,
+  request: Request,
+  response: Response,
+) => ({
+  name: `recovery.${name}`,
+  request: z.object(request),
+  response: z.object(response),
+})
+
+const { networkMappings } = RecoveryPlanConfig.shape
+const requestor = z.string().max(300)
+const replica = { vmId: Id, standbyId: Id }
+const started = { vmId: Id, hasAgent: z.boolean(), stateTime: Timestamp, isLossless: z.boolean() }
+const boot = { status: z.enum(['succeeded', 'unconfirmed', 'failed']), message: z.string().max(2000) }
+
+const Verdict = z.enum(['none', 'pending', 'superseded'])
+export type Verdict = z.infer<typeof Verdict>
+
+/** From the target, to the host of the source VM. */
+export const SOURCE = {
+  sync: operation('sync', { ...replica, lastOfAttemptId: Id.nullable() }, {}),
+  shutDown: operation('shut-down', { ...replica, attemptId: Id, ...shutdownFields }, { wasStopped: z.boolean() }),
+  /** Has it ask for the verdict now, and act on it. */
+  review: operation('review', replica, { isRunning: z.boolean() }),
+  describeSuperseded: operation(
+    'describe-superseded',
+    { vmId: Id, discardChanges: z.boolean() },
+    { settings: keptSettings },
+  ),
+  mirrorPlan: operation(
+    'mirror-plan',
+    {
+      planId: Id,
+      name: Name,
+      groups: z.array(RecoveryGroup).max(50),
+      seeds: z.array(z.object(replica)).max(MAX_PLAN_VMS),
+    },
+    {},
+  ),
+}
+
+/** From the source, to the target. */
+export const TARGET = {
+  verdicts: operation(
+    'verdicts',
+    { standbyIds: z.array(Id).max(10_000), abandon: z.boolean() },
+    { verdicts: z.array(Verdict) },
+  ),
+  checkArrival: operation(
+    'check-arrival',
+    { name: Name, standbyId: Id.nullable(), networkMappings: VmMigrateToSite.shape.networkMappings },
+    { networkMappings, networkNames: z.array(z.string()) },
+  ),
+  takeOver: operation(
+    'take-over',
+    { standbyId: Id, networkMappings, start: z.boolean(), requestor, ...shutdownFields },
+    { message: boot.message },
+  ),
+}
+
+/** From the host that coordinates a run, to others of its cluster. */
+export const HOST = {
+  check: operation('check', { standbyId: Id, networkMappings }, {}),
+  promote: operation('promote', { standbyId: Id, attemptId: Id.nullable(), networkMappings, requestor }, started),
+  start: operation('start', { vmId: Id, requestor }, {}),
+  startTest: operation(
+    'start-test',
+    { standbyId: Id, runId: Id, networkMappings, minutes: z.number(), requestor },
+    started,
+  ),
+  watchBoot: operation('watch-boot', { vmId: Id, hasAgent: z.boolean(), bootSeconds: z.number() }, boot),
+  saveScreenshot: operation('save-screenshot', { ...replica, runId: Id }, {}),
+  endTests: operation('end-tests', { runId: Id }, {}),
+  forgetScreenshots: operation('forget-screenshots', { runId: Id }, {}),
+  replicate: operation('replicate', { vmId: Id, replicationId: Id }, { sentBytes: z.number() }),
+  /** To the host that coordinates it. */
+  probeRun: operation('probe-run', { runId: Id, endsTest: z.boolean() }, { isActive: z.boolean() }),
+}

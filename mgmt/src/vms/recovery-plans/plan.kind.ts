@@ -1,0 +1,78 @@
+import { z } from 'zod'
+import { Id, Timestamp } from '../../core/api/common.schema.ts'
+import { defineKind, defineRecord, type Resource } from '../../core/kinds/declarations.ts'
+import { ReplicationConfig } from '../replication/replication.schema.ts'
+import { RecoveryPlanConfig, RecoveryRun } from './plan.schema.ts'
+
+export type StoredPlan = Resource<RecoveryPlanConfig>
+
+/** No host owns a plan, so that it can run while any of them is down. */
+export const planKind = defineKind({
+  name: 'recovery-plans',
+  noun: 'recovery plan',
+  scope: 'shared',
+  since: 3,
+  restore: { never: 'Its standby VMs are lost with its site.' },
+  config: RecoveryPlanConfig,
+  permissions: { read: 'backups:read', write: 'backups:write' },
+  references: {
+    // A failover deletes the standby.
+    standbyVmIds: { to: 'standby-vms', weak: true, ids: config => config.groups.flatMap(each => each.standbyVmIds) },
+    networkId: { to: 'networks', ids: config => config.networkMappings.map(each => each.networkId) },
+    testNetworkId: { to: 'networks', ids: config => config.networkMappings.map(each => each.testNetworkId) },
+  },
+})
+
+/** By the id of the plan and the number of the run. */
+export const runRecord = defineRecord({
+  key: 'settings/recovery-run-',
+  schema: RecoveryRun,
+  scope: { follows: 'recovery-plans' },
+})
+
+const Takeover = z.strictObject({
+  /** A planned failover is `prepared` before its source is locked, and can be abandoned until it is `promoting`. */
+  status: z.enum(['prepared', 'promoting', 'done']),
+  /** Null for an unplanned failover. */
+  attemptId: Id.nullable(),
+  /** The host that has written this status, and settles it after a crash. */
+  hostId: Id,
+  name: z.string(),
+  siteId: Id.nullable(),
+  sourceVmId: Id,
+  /** What the standby becomes; null while the failover is only prepared. */
+  vm: z.strictObject({ vmId: Id, hasAgent: z.boolean(), stateTime: Timestamp }).nullable(),
+})
+export type Takeover = z.infer<typeof Takeover>
+
+/** At the target, by the id of the standby. It alone decides at which site a VM may run (adr/0167). */
+export const takeoverRecord = defineRecord({ key: 'settings/takeover-', schema: Takeover, scope: 'shared' })
+
+/** A reversed replication keeps these. */
+export const keptSettings = ReplicationConfig.pick({
+  intervalSeconds: true,
+  maxLagSeconds: true,
+  quiesce: true,
+  bandwidthMiBps: true,
+})
+
+const StartLock = z.strictObject({
+  /** `lifted` prevents nothing: the failover was abandoned, and the VM has yet to be started again. */
+  status: z.enum(['failing-over', 'superseded', 'lifted']),
+  siteId: Id,
+  standbyId: Id,
+  attemptId: Id.nullable(),
+  settings: keptSettings,
+  wasRunning: z.boolean(),
+  /** The adapters that were disconnected because the superseded VM was running. */
+  nicIds: z.array(Id),
+  since: Timestamp,
+})
+export type StartLock = z.infer<typeof StartLock>
+
+/** At the source, by the id of the VM. */
+export const startLockRecord = defineRecord({
+  key: 'settings/start-lock-',
+  schema: StartLock,
+  scope: { follows: 'vms' },
+})

@@ -1,0 +1,119 @@
+import type { Problem } from '../../alerts/problems.rules.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Site } from '../../sites/site.schema.ts'
+import type { StartLock } from './plan.kind.ts'
+import {
+  MAX_PLAN_VMS,
+  type RecoveryGroup,
+  type RecoveryPlanConfig,
+  type RecoveryPlanVm,
+  type RecoveryRun,
+} from './plan.schema.ts'
+
+type Named = { id: string; name: string }
+
+const KEPT_RUNS = 10
+/** A planned failover that takes longer is probably stuck. */
+const OVERDUE_MS = 30 * 60_000
+
+const RUN_NOUNS: Record<RecoveryRun['type'], string> = {
+  test: 'Test',
+  planned: 'Planned failover',
+  unplanned: 'Unplanned failover',
+  reverse: 'Reversal of the replication',
+}
+
+export const sameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase()
+export const isNamed = ({ id, name }: Named, nameOrId: string) => id === nameOrId || sameName(name, nameOrId)
+export const memberIdsOf = (groups: readonly RecoveryGroup[]) => groups.flatMap(group => group.standbyVmIds)
+const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
+const hasDuplicates = (values: readonly string[]) => new Set(values).size < values.length
+
+/** `productionIds` are the networks that the VMs of the plan use after a failover. */
+export function checkPlan({ groups, networkMappings }: RecoveryPlanConfig, productionIds: readonly (string | null)[]) {
+  const ids = memberIdsOf(groups)
+  if (hasDuplicates(ids)) throw invalid('A standby VM can be in a plan only once.', 'groups')
+  if (ids.length > MAX_PLAN_VMS) throw invalid(`A plan can have up to ${MAX_PLAN_VMS} VMs.`, 'groups')
+  if (hasDuplicates(networkMappings.map(({ from }) => from.toLowerCase())))
+    throw invalid('A network can be mapped only once.', 'networkMappings')
+  const production = [...productionIds, ...networkMappings.map(each => each.networkId)]
+  const exposed = networkMappings.find(({ testNetworkId }) => testNetworkId && production.includes(testNetworkId))
+  if (exposed === undefined) return
+  const message = `The test network for "${exposed.from}" is also used after a failover. Choose one that is isolated from production.`
+  throw invalid(message, 'networkMappings')
+}
+
+/** Why a VM cannot take part in such a run. A repeated failover only starts the VMs that are here already. */
+export function whyNotIn(type: RecoveryRun['type'], { status, siteId }: RecoveryPlanVm): string | undefined {
+  if (status === 'deleted') return 'It has been deleted. Remove it from the plan.'
+  if (status === 'failed-back') return 'It has failed back. Reverse the replication at the site that runs it.'
+  const isHere = status === 'failed-over' || status === 'reversed'
+  const needsSite = type === 'reverse' || (type === 'planned' && !isHere)
+  if (needsSite && siteId === null) return 'It is not replicated from another site.'
+  if (type === 'reverse') return isHere ? undefined : 'It has not failed over.'
+  if (status === 'empty') return 'Its first copy is not complete yet.'
+  return type === 'test' && isHere ? 'It has already failed over.' : undefined
+}
+
+/** A planned failover is refused as a whole. Other runs go on without the VMs that cannot take part. */
+export function selectVms(type: RecoveryRun['type'], all: RecoveryPlanVm[], chosen: readonly string[] | undefined) {
+  const unknown = chosen?.find(each => !all.some(vm => isNamed(vm, each)))
+  if (unknown !== undefined) throw invalid(`The plan has no VM "${unknown}".`, 'vms')
+  const vms = all.filter(vm => chosen?.some(each => isNamed(vm, each)) ?? true)
+  const unable = vms.filter(vm => whyNotIn(type, vm) !== undefined)
+  const [first] = unable
+  if (first !== undefined && (type === 'planned' || unable.length === vms.length))
+    throw new ApiError('illegal_state', `Not possible for "${first.name}": ${whyNotIn(type, first)}`)
+  return vms
+}
+
+/** `runs` has the newest first. The last test is kept, however old it is. */
+export function expiredRuns(runs: readonly RecoveryRun[]): RecoveryRun[] {
+  const lastTest = runs.find(({ type }) => type === 'test')
+  return runs.slice(KEPT_RUNS).filter(run => run !== lastTest)
+}
+
+export function runProblem({ id, name }: Named, run: RecoveryRun | undefined): Problem | undefined {
+  if (run?.status !== 'failed' && run?.status !== 'interrupted') return undefined
+  return {
+    kind: 'backup',
+    subject: `${id} run`,
+    severity: run.type === 'planned' || run.type === 'unplanned' ? 'critical' : 'warning',
+    title: `${RUN_NOUNS[run.type]} of ${name} did not succeed`,
+    message: `${run.error} Check its report, and run it again.`,
+    resource: { kind: 'recovery-plans', id, name },
+    page: '/backups?tab=plans',
+  }
+}
+
+export function lockProblem(
+  { id, name }: Named,
+  lock: StartLock,
+  site: Site | undefined,
+  now: number,
+): Problem | undefined {
+  const there = site?.name ?? 'another site'
+  const about = {
+    kind: 'backup',
+    subject: `${id} ${lock.status}`,
+    resource: { kind: 'vms', id, name },
+    page: `/vms/${id}`,
+  } as const
+  if (lock.status === 'superseded') {
+    const wasRunning = lock.nicIds.length > 0
+    const effect = wasRunning
+      ? 'It was still running here, so its network adapters were disconnected.'
+      : 'It does not start here.'
+    const message = `${effect} Reverse the replication at ${there}, or delete this VM.`
+    return {
+      ...about,
+      severity: wasRunning ? 'critical' : 'warning',
+      title: `${name} has failed over to ${there}`,
+      message,
+    }
+  }
+  const isStuck = site?.state.status !== 'connected' || now - Date.parse(lock.since) > OVERDUE_MS
+  if (lock.status !== 'failing-over' || !isStuck) return undefined
+  const message = `It stays off until ${there} reports whether it has taken over. If it does not run there, allow starts on the page of the VM.`
+  return { ...about, severity: 'critical', title: `The failover of ${name} is undecided`, message }
+}

@@ -1,0 +1,115 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { findStandby, mappedNetworks, membersOf } from './members.ts'
+import type { PlanContext } from './plan.context.ts'
+import { planKind, type StoredPlan } from './plan.kind.ts'
+import { checkPlan, isNamed, memberIdsOf, runProblem, selectVms } from './plan.rules.ts'
+import type {
+  RecoveryPlan,
+  RecoveryPlanConfig,
+  RecoveryPlanFailover,
+  RecoveryPlanReverse,
+  RecoveryPlanTest,
+  RecoveryRun,
+} from './plan.schema.ts'
+import { rehearse } from './runs/rehearsal.ts'
+import { reverse } from './runs/reverse.ts'
+import type { RunSpec, Runs } from './runs/runs.ts'
+import type { Target } from './target.ts'
+
+export type PlanService = ReturnType<typeof createPlanService>
+
+function summaryOf(run: RecoveryRun | undefined) {
+  if (run === undefined) return null
+  const { vms: _, ...summary } = run
+  return summary
+}
+
+export function createPlanService(context: PlanContext, runs: Runs, target: Target) {
+  const check = async (config: RecoveryPlanConfig) => {
+    const productionIds: (string | null)[] = []
+    for (const id of memberIdsOf(config.groups)) {
+      const standby = await findStandby(context, id)
+      const networks = standby ? await mappedNetworks(context, standby, config.networkMappings) : []
+      productionIds.push(...networks.map(each => each.networkId))
+    }
+    checkPlan(config, productionIds)
+    return undefined
+  }
+
+  const viewOf = async ({ id, name, config, createdAt, updatedAt }: StoredPlan): Promise<RecoveryPlan> => {
+    const all = await runs.list(id)
+    const lastTest = summaryOf(all.find(({ type }) => type === 'test'))
+    const state = { vms: await membersOf(context, config.groups), lastRun: summaryOf(all[0]), lastTest }
+    return { id, name, config, state, createdAt, updatedAt }
+  }
+
+  const resources = createResourceService(context.core, planKind, {
+    limit: { max: 100, advice: 'Delete one first.' },
+    check: ({ config }) => check(config),
+    view: plans => Promise.all(plans.map(viewOf)),
+  })
+  const { store } = resources
+
+  const start = async (plan: StoredPlan, spec: Omit<RunSpec, 'vms'> & Pick<RecoveryPlanTest, 'vms'>, by: Requestor) => {
+    const vms = selectVms(spec.type, await membersOf(context, plan.config.groups), spec.vms)
+    return await runs.start(plan, { ...spec, vms }, by)
+  }
+
+  return {
+    resources,
+    runs: async (id: string) => await runs.list((await store.require(id)).id),
+
+    async test(id: string, wanted: RecoveryPlanTest, by: Requestor) {
+      const plan = await store.require(id)
+      // The mappings of its standby VMs may have changed since it was saved.
+      await check(plan.config)
+      return await start(plan, { ...wanted, type: 'test', work: execution => rehearse(execution, wanted) }, by)
+    },
+
+    async endTest(id: string) {
+      const plan = await store.require(id)
+      const [last] = await runs.list(id)
+      if (last?.type !== 'test' || last.endedAt !== null)
+        throw new ApiError('illegal_state', `No test of "${plan.name}" is running.`)
+      await runs.requireIdle(plan, { endsTest: true })
+    },
+
+    async failOver(id: string, wanted: RecoveryPlanFailover, by: Requestor) {
+      const options = { ...wanted, start: true, bootSeconds: 0 }
+      return await start(
+        await store.require(id),
+        { ...wanted, work: execution => target.failOver(execution, options) },
+        by,
+      )
+    },
+
+    async reverse(id: string, wanted: RecoveryPlanReverse, by: Requestor) {
+      const plan = await store.require(id)
+      return await start(
+        plan,
+        { ...wanted, type: 'reverse', work: execution => reverse(context, execution, plan, wanted) },
+        by,
+      )
+    },
+
+    async remove(id: string) {
+      await runs.requireIdle(await store.require(id), { endsTest: true })
+      await runs.forgetAll(id)
+      await store.delete(id)
+    },
+
+    /** Undefined when there is no such screenshot. */
+    async findScreenshot(id: string, wanted: { run: number; vm: string }) {
+      const run = (await runs.list(id)).find(({ number }) => number === wanted.run)
+      const vm = run?.vms.find(each => each.hasScreenshot && isNamed(each, wanted.vm))
+      return run && vm && { runId: run.id, standbyId: vm.id, hostId: vm.hostId ?? undefined }
+    },
+
+    async problems() {
+      const problems = (await store.list()).map(async plan => runProblem(plan, (await runs.list(plan.id))[0]) ?? [])
+      return (await Promise.all(problems)).flat()
+    },
+  }
+}

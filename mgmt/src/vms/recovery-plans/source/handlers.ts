@@ -1,0 +1,110 @@
+import { ApiError } from '../../../core/api/errors.ts'
+import type { TaskControl } from '../../../core/tasks/task-engine.ts'
+import type { SiteCaller } from '../../../sites/sites.port.ts'
+import { isOff, shutDown } from '../../power/vm.power.ts'
+import { SOURCE } from '../operations.ts'
+import { type PlanContext, requireAdministrator, succeeded } from '../plan.context.ts'
+import type { StartLocks } from './start-locks.ts'
+
+/** The source's part in a failover. A site can only ask this for the VMs that are replicated to it. */
+export function serveSource(context: PlanContext, locks: StartLocks, hasSnapshots: (vmId: string) => boolean) {
+  const { core, sites, replication, records, observer } = context
+  const onItsHost = { hostOf: ({ vmId }: { vmId: string }) => records.find(vmId)?.hostId }
+  const notReplicated = () => new ApiError('not_found', 'Its source VM has been deleted, or is no longer replicated.')
+
+  const requireSubject = async ({ vmId, standbyId }: { vmId: string; standbyId: string }, { siteId }: SiteCaller) => {
+    await context.whenRecovered()
+    const subject = context.own(vmId) && (await locks.subjectOf(vmId))
+    if (subject?.siteId !== siteId || subject.standbyId !== standbyId) throw notReplicated()
+    return subject
+  }
+
+  const requireHeldOff = async (vmId: string, attemptId: string) => {
+    const { lock } = (await locks.subjectOf(vmId)) ?? {}
+    if (lock?.status !== 'failing-over' || lock.attemptId !== attemptId || !isOff(await observer.refresh(vmId)))
+      throw new ApiError('illegal_state', 'Its source VM has been unlocked or started in the meantime.')
+  }
+
+  const requireSuperseded = async (vmId: string, siteId: string | null) => {
+    requireAdministrator(context, siteId)
+    const { lock } = (await locks.subjectOf(vmId)) ?? {}
+    if (lock?.status !== 'superseded' || lock.siteId !== siteId)
+      throw new ApiError('illegal_state', 'The VM at the former site is not superseded. Delete it there first.')
+    if (!isOff(await observer.refresh(vmId)))
+      throw new ApiError('illegal_state', 'The superseded VM is still running at the former site. Shut it down there.')
+  }
+
+  sites.handle(
+    SOURCE.sync,
+    async ({ lastOfAttemptId, ...request }, caller) => {
+      const { vmId } = await requireSubject(request, caller)
+      const current = await replication.ofVm(vmId)
+      if (current?.state.standby?.id !== request.standbyId) throw notReplicated()
+      await core.tasks.preempt(vmId, 'vm.backup')
+      if (lastOfAttemptId !== null) await requireHeldOff(vmId, lastOfAttemptId)
+      await replication.cycleNow(current.id, caller)
+      if (lastOfAttemptId !== null) await requireHeldOff(vmId, lastOfAttemptId)
+      return {}
+    },
+    onItsHost,
+  )
+
+  sites.handle(
+    SOURCE.shutDown,
+    async ({ attemptId, shutdownSeconds, stopAfterTimeout, ...request }, caller) => {
+      const subject = await requireSubject(request, caller)
+      const vm = context.require(subject.vmId)
+      let wasStopped = false
+      const run = async (task: TaskControl) => {
+        if ((await observer.refresh(vm.id))?.power === 'paused')
+          throw new ApiError('illegal_state', 'Its source VM is paused. Resume or stop it first.')
+        await locks.lock(subject, attemptId)
+        if (isOff(observer.get(vm.id))) return
+        try {
+          wasStopped = !(await shutDown(context, vm.id, task, 1000 * shutdownSeconds))
+        } catch (error) {
+          if (!stopAfterTimeout || task.signal.aborted) throw error
+          task.log('Stopping the VM, because its guest has not shut down')
+          await context.driver.act(vm.id, 'stop')
+          wasStopped = true
+        }
+      }
+      const title = `Shut down ${vm.name} for its failover to ${caller.name}`
+      const start = () => context.task('vm.shutdown', title, vm, { name: `site ${caller.name}` }, run)
+      await core.tasks.preempt(vm.id, 'vm.backup')
+      await succeeded(context, await core.tasks.whenFree(vm.id, caller.signal, start), caller.signal)
+      return { wasStopped }
+    },
+    onItsHost,
+  )
+
+  sites.handle(
+    SOURCE.review,
+    async (request, caller) => {
+      const { vmId } = await requireSubject(request, caller)
+      await locks.review(vmId)
+      return { isRunning: !isOff(await observer.refresh(vmId)) }
+    },
+    onItsHost,
+  )
+
+  sites.handle(
+    SOURCE.describeSuperseded,
+    async ({ vmId, discardChanges }, { siteId }) => {
+      requireAdministrator(context, siteId)
+      await context.whenRecovered()
+      context.require(vmId)
+      const lock = await locks.review(vmId)
+      await requireSuperseded(vmId, siteId)
+      if (lock === undefined) throw notReplicated()
+      if (!discardChanges && (lock.attemptId === null || hasSnapshots(vmId))) {
+        const what = hasSnapshots(vmId) ? 'has snapshots' : 'may have writes that were never replicated'
+        throw new ApiError('illegal_state', `The superseded VM ${what}. Confirm that they are discarded.`)
+      }
+      return { settings: lock.settings }
+    },
+    onItsHost,
+  )
+
+  return { requireSuperseded }
+}

@@ -1,0 +1,54 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { transact } from '../../core/kinds/transaction.ts'
+import type { StoredStandby } from '../standby/standby.kind.ts'
+import { type Takeover, takeoverRecord } from './plan.kind.ts'
+
+/** Each change is a compare-and-swap, so a failover is either abandoned or carried out, never both. */
+export function takeoverStore(core: Pick<Core, 'store' | 'hostId'>) {
+  const records = openRecords(core.store, takeoverRecord)
+  const begun = ({ name, config }: StoredStandby) => ({
+    name,
+    hostId: core.hostId,
+    siteId: config.replication?.siteId ?? null,
+    sourceVmId: config.sourceVmId,
+  })
+  /** The copy of the store on this host may be behind; a commit proves that it is not. */
+  const confirmed = async (id: string) => {
+    for (;;) {
+      const record = await records.get(id)
+      if ((await transact(core.store, [records.unchanged(id, record?.revision ?? 0)])) !== undefined) return record
+    }
+  }
+
+  return {
+    records,
+    get: async (id: string) => (await records.get(id))?.value,
+    getConfirmed: async (id: string) => (await confirmed(id))?.value,
+
+    /** Replaces an earlier attempt, which can then no longer promote. */
+    prepare: (standby: StoredStandby, attemptId: string) =>
+      records.change(standby.id, current => {
+        if (current !== undefined && current.value.status !== 'prepared')
+          throw new ApiError('illegal_state', `"${standby.name}" is already failing over.`)
+        return { ...begun(standby), status: 'prepared', attemptId, vm: null }
+      }),
+
+    /** Without an id, any attempt. */
+    async abandon(id: string, attemptId?: string): Promise<void> {
+      const record = await confirmed(id)
+      if (record?.value.status !== 'prepared') return
+      if (attemptId === undefined || attemptId === record.value.attemptId) await records.delete(id, record.revision)
+    },
+
+    async promote(standby: StoredStandby, attemptId: string | null, vm: Takeover['vm']): Promise<void> {
+      await confirmed(standby.id)
+      await records.change(standby.id, current => {
+        if (attemptId !== null && current?.value.attemptId !== attemptId)
+          throw new ApiError('illegal_state', `The planned failover of "${standby.name}" has been abandoned.`)
+        return { ...begun(standby), status: 'promoting', attemptId, vm }
+      })
+    },
+  }
+}

@@ -1,0 +1,179 @@
+import { useQuery } from '@tanstack/react-query'
+import { ArrowUp, Plus, Trash2 } from 'lucide-react'
+import { useState } from 'react'
+import { api } from '../../api/client.ts'
+import { queries } from '../../api/queries.ts'
+import type { RecoveryPlan, StandbyVm } from '../../api/types.ts'
+import { useGuardedEdit } from '../../api/useGuardedEdit.ts'
+import { FormDialog } from '../../components/FormDialog.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Card } from '../../ui/Card.tsx'
+import { Checkbox } from '../../ui/Checkbox.tsx'
+import { Field } from '../../ui/Field.tsx'
+import { IconButton } from '../../ui/IconButton.tsx'
+import { Input } from '../../ui/Input.tsx'
+import { MultiPicker } from '../../ui/MultiPicker.tsx'
+import { Select } from '../../ui/Select.tsx'
+import { byName } from '../../util/sort.ts'
+import { optionOf } from '../backups/backup-labels.ts'
+import { NumberField, Section } from '../backups/FormDialog.tsx'
+import { nameProblem } from '../names.ts'
+import { PLAN_KEYS } from './plan-queries.ts'
+
+type Group = RecoveryPlan['config']['groups'][number] & { key: number }
+type Mapping = RecoveryPlan['config']['networkMappings'][number]
+type Editing<T> = { value: readonly T[]; standbys: readonly StandbyVm[]; onChange: (value: T[]) => void }
+
+const EMPTY_GROUP = { standbyVmIds: [], waitForAgents: true, delaySeconds: 0 }
+const NO_ADAPTER = 'none'
+
+function Groups({ value, standbys, onChange, plan }: Editing<Group> & { plan: RecoveryPlan | undefined }) {
+  const known = [...standbys, ...(plan?.state.vms ?? [])]
+  const free = standbys.filter(({ id }) => !value.some(group => group.standbyVmIds.includes(id)))
+  const add = () => onChange([...value, { ...EMPTY_GROUP, key: Math.max(...value.map(({ key }) => key)) + 1 }])
+  const cardOf = (group: Group, at: number) => {
+    const change = (part: Partial<Group>) => onChange(value.with(at, { ...group, ...part }))
+    const others = value.toSpliced(at, 1)
+    const actions = (
+      <span className="flex gap-1">
+        {at > 0 && (
+          <IconButton
+            size="sm"
+            label="Start earlier"
+            icon={<ArrowUp />}
+            onClick={() => onChange(others.toSpliced(at - 1, 0, group))}
+          />
+        )}
+        {others.length > 0 && (
+          <IconButton size="sm" label="Remove group" icon={<Trash2 />} onClick={() => onChange(others)} />
+        )}
+      </span>
+    )
+    return (
+      <Card key={group.key} title={`Group ${at + 1}`} actions={actions}>
+        <div className="grid gap-4 sm:grid-cols-2">
+          <MultiPicker
+            label="Standby VMs"
+            nouns={['a standby VM', 'standby VMs']}
+            items={free.toSorted(byName).map(optionOf)}
+            nameOf={id => known.find(each => each.id === id)?.name ?? '(deleted)'}
+            value={group.standbyVmIds}
+            onChange={standbyVmIds => change({ standbyVmIds })}
+          />
+          <div className="flex flex-col gap-3">
+            <NumberField
+              label="Delay before the next group"
+              suffix="seconds"
+              min={0}
+              max={3600}
+              value={group.delaySeconds || null}
+              onChange={seconds => change({ delaySeconds: seconds ?? 0 })}
+            />
+            <Checkbox
+              label="Wait for guest agents"
+              checked={group.waitForAgents}
+              onChange={waitForAgents => change({ waitForAgents })}
+            />
+          </div>
+        </div>
+      </Card>
+    )
+  }
+  return (
+    <>
+      {value.map(cardOf)}
+      <div>
+        <Button size="sm" icon={<Plus />} onClick={add}>
+          Add group
+        </Button>
+      </div>
+    </>
+  )
+}
+
+function Networks({ value, standbys, onChange }: Editing<Mapping>) {
+  const networks = (useQuery(queries.networks()).data ?? []).map(optionOf)
+  const sources = new Map(
+    [...value, ...standbys.flatMap(({ state }) => state.networks)].map(each => [each.from, each.networkId]),
+  )
+  const rowOf = (from: string) => {
+    const mapping = value.find(each => each.from === from)
+    const others = value.filter(each => each !== mapping)
+    const networkId = sources.get(from) ?? null
+    const change = (part: Partial<Mapping>) =>
+      onChange([...others, { from, networkId, testNetworkId: null, ...mapping, ...part }])
+    const automatic = { value: '', label: mapping || networkId ? 'As each standby VM specifies' : 'Choose a network' }
+    return (
+      <div key={from} className="grid gap-4 sm:grid-cols-2">
+        <Field label={`${from} after a failover`}>
+          <Select
+            options={[automatic, ...networks, { value: NO_ADAPTER, label: 'Omit these adapters' }]}
+            value={mapping ? (mapping.networkId ?? NO_ADAPTER) : ''}
+            onChange={id => (id === '' ? onChange(others) : change({ networkId: id === NO_ADAPTER ? null : id }))}
+          />
+        </Field>
+        <Field label={`${from} during a test`}>
+          <Select
+            options={[{ value: '', label: 'Temporary isolated network' }, ...networks]}
+            value={mapping?.testNetworkId ?? ''}
+            onChange={id => change({ testNetworkId: id || null })}
+          />
+        </Field>
+      </div>
+    )
+  }
+  return sources.size > 0 && <Section title="Networks">{[...sources.keys()].sort().map(rowOf)}</Section>
+}
+
+type Props = { plan?: RecoveryPlan; standbys: readonly StandbyVm[]; onClose: () => void }
+
+export function EditPlan({ plan, standbys, onClose }: Props) {
+  const [name, setName] = useState(plan?.name ?? '')
+  const [groups, setGroups] = useState<Group[]>(
+    (plan?.config.groups ?? [EMPTY_GROUP]).map((group, key) => ({ ...group, key })),
+  )
+  const [networkMappings, setMappings] = useState(plan?.config.networkMappings ?? [])
+  const memberIds = groups.flatMap(group => group.standbyVmIds)
+  const members = standbys.filter(({ id }) => memberIds.includes(id))
+  const [unmapped] = members.flatMap(({ config, state }) =>
+    state.networks.filter(
+      ({ from, networkId }) =>
+        networkId === null && ![...networkMappings, ...config.networkMappings].some(each => each.from === from),
+    ),
+  )
+  const filled = groups.filter(group => group.standbyVmIds.length > 0)
+  const body = { name, groups: filled.map(({ key: _, ...group }) => group), networkMappings }
+  const title = plan ? `Edit ${plan.name}` : 'Create recovery plan'
+  const edit = useGuardedEdit('recovery-plans', plan)
+  const save = useAction({
+    title,
+    quiet: true,
+    run: () =>
+      plan
+        ? edit(body, ifMatch => api('PATCH', '/recovery-plans/{id}', { params: { id: plan.id }, body, ifMatch }))
+        : api('POST', '/recovery-plans', { body }),
+    refresh: PLAN_KEYS,
+    onSuccess: onClose,
+  })
+  const nameIssue = nameProblem(name, new Set(), 'recovery plan')
+  return (
+    <FormDialog
+      title={title}
+      description="The groups start one after another, and the VMs of a group together."
+      size="lg"
+      action={plan ? 'Save' : 'Create'}
+      reason={
+        nameIssue ?? (memberIds.length === 0 ? 'Add a standby VM' : unmapped && `Choose a network for ${unmapped.from}`)
+      }
+      submit={save}
+      onClose={onClose}
+    >
+      <Field label="Name" error={name === '' ? null : nameIssue}>
+        <Input value={name} onChange={event => setName(event.target.value.trim())} />
+      </Field>
+      <Groups value={groups} standbys={standbys} plan={plan} onChange={setGroups} />
+      <Networks value={networkMappings} standbys={members} onChange={setMappings} />
+    </FormDialog>
+  )
+}

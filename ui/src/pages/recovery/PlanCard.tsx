@@ -1,0 +1,110 @@
+import { Ellipsis } from 'lucide-react'
+import { useState } from 'react'
+import { useDenied } from '../../api/can.ts'
+import { api } from '../../api/client.ts'
+import type { RecoveryPlan, RecoveryPlanVm, StandbyVm } from '../../api/types.ts'
+import { Ago } from '../../components/Ago.tsx'
+import { TextLink } from '../../components/Link.tsx'
+import { useAction } from '../../components/useAction.ts'
+import { confirm } from '../../stores/confirm.ts'
+import { Button } from '../../ui/Button.tsx'
+import { Card } from '../../ui/Card.tsx'
+import { IconButton } from '../../ui/IconButton.tsx'
+import { Menu, MenuItem } from '../../ui/Menu.tsx'
+import { SimpleTable } from '../../ui/SimpleTable.tsx'
+import { StateBadge } from '../../ui/StateBadge.tsx'
+import { paths } from '../../util/paths.ts'
+import { EditPlan } from './EditPlan.tsx'
+import { RUN_STATUS, RUN_TYPES, VM_STATUS } from './plan-labels.ts'
+import { PLAN_KEYS } from './plan-queries.ts'
+import { FailOverPlan, ReversePlan, TestPlan } from './RunDialogs.tsx'
+import { RunReports } from './RunReports.tsx'
+
+function LastRuns({ state: { lastRun, lastTest } }: Pick<RecoveryPlan, 'state'>) {
+  const runs = [lastRun, lastRun?.type === 'test' ? null : lastTest].filter(run => run !== null)
+  return (
+    <div className="flex flex-wrap gap-x-6 gap-y-1 border-t border-line px-4 py-2 text-ink-2">
+      {runs.map(({ id, type, status, startedAt }) => (
+        <span key={id} className="flex items-center gap-2">
+          {RUN_TYPES[type]}: <StateBadge {...RUN_STATUS[status]} /> <Ago at={startedAt} />
+        </span>
+      ))}
+      {lastTest === null && <span>This plan has never been tested.</span>}
+    </div>
+  )
+}
+
+const cellsOf = ({ group, name, vmId, status, stateTime }: RecoveryPlanVm) => [
+  group,
+  vmId === null ? (
+    name
+  ) : (
+    <TextLink key="name" href={paths.vm(vmId)}>
+      {name}
+    </TextLink>
+  ),
+  <StateBadge key="status" {...VM_STATUS[status]} />,
+  status === 'ready' && stateTime !== null && <Ago key="time" at={stateTime} />,
+]
+
+export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: readonly StandbyVm[] }) {
+  const { id, name, state } = plan
+  const denied = useDenied('backups:write')
+  const [dialog, setDialog] = useState<'edit' | 'test' | 'fail-over' | 'reverse' | 'reports'>()
+  const close = () => setDialog(undefined)
+  const run = { plan, onClose: close, onStarted: () => setDialog('reports') }
+  const remove = useAction({
+    title: `Delete ${name}`,
+    run: () => api('DELETE', '/recovery-plans/{id}', { params: { id }, ifMatch: '*' }),
+    refresh: PLAN_KEYS,
+  })
+  const askToRemove = async () => {
+    const message = 'Its reports are deleted. Its VMs and standby VMs are not affected.'
+    if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete' })) remove.mutate()
+  }
+  const busy = state.lastRun?.endedAt === null ? 'The plan is running' : null
+  const notReady = state.vms.some(vm => vm.status === 'ready') ? null : 'None of its standby VMs is ready'
+  const canReverse = state.vms.some(vm => vm.siteId !== null && ['failed-over', 'reversed'].includes(vm.status))
+  const actions = (
+    <span className="flex flex-wrap gap-1">
+      <Button size="sm" disabledReason={state.lastRun ? null : 'It has not run yet'} onClick={run.onStarted}>
+        Reports
+      </Button>
+      <Button size="sm" disabledReason={denied ?? busy ?? notReady} onClick={() => setDialog('test')}>
+        Test…
+      </Button>
+      <Button size="sm" disabledReason={denied} onClick={() => setDialog('fail-over')}>
+        Fail over…
+      </Button>
+      {canReverse && (
+        <Button size="sm" disabledReason={denied ?? busy} onClick={() => setDialog('reverse')}>
+          Reverse replication…
+        </Button>
+      )}
+      <Menu trigger={<IconButton size="sm" label={`Actions for ${name}`} icon={<Ellipsis />} />}>
+        <MenuItem disabledReason={denied} onSelect={() => setDialog('edit')}>
+          Edit…
+        </MenuItem>
+        <MenuItem danger disabledReason={denied} onSelect={() => void askToRemove()}>
+          Delete…
+        </MenuItem>
+      </Menu>
+    </span>
+  )
+  return (
+    <Card title={name} actions={actions} padded={false}>
+      <SimpleTable
+        label={`VMs of ${name}`}
+        head={['Group', 'Name', 'Status', 'Recovery point']}
+        empty="No VMs."
+        rows={state.vms.map(vm => ({ key: vm.id, cells: cellsOf(vm) }))}
+      />
+      <LastRuns state={state} />
+      {dialog === 'edit' && <EditPlan plan={plan} standbys={standbys} onClose={close} />}
+      {dialog === 'test' && <TestPlan {...run} />}
+      {dialog === 'fail-over' && <FailOverPlan {...run} />}
+      {dialog === 'reverse' && <ReversePlan {...run} />}
+      {dialog === 'reports' && <RunReports plan={plan} onClose={close} />}
+    </Card>
+  )
+}

@@ -1,0 +1,26 @@
+import { Checkbox } from '../../ui/Checkbox.tsx'
+import { NumberField } from '../backups/FormDialog.tsx'
+
+type Shutdown = { shutdownSeconds: number | undefined; stopAfterTimeout: boolean }
+
+export const DEFAULT_SHUTDOWN: Shutdown = { shutdownSeconds: 300, stopAfterTimeout: false }
+
+export function ShutdownFields({ value, onChange }: { value: Shutdown; onChange: (value: Shutdown) => void }) {
+  return (
+    <>
+      <NumberField
+        label="Shutdown timeout"
+        suffix="seconds"
+        max={3600}
+        value={value.shutdownSeconds ?? null}
+        onChange={seconds => onChange({ ...value, shutdownSeconds: seconds ?? undefined })}
+      />
+      <Checkbox
+        label="Stop guests that take longer"
+        hint="They lose what they have not written to their disks. Otherwise, the VMs stay where they are."
+        checked={value.stopAfterTimeout}
+        onChange={stopAfterTimeout => onChange({ ...value, stopAfterTimeout })}
+      />
+    </>
+  )
+}
