@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { SimService } from '../../tests/lib/service.ts'
@@ -77,4 +77,21 @@ it('stops a VM in order to delete it, unless it is protected', async () => {
 it('replaces a damaged compile cache, and runs without one', async () => {
   await user.run('cd .cache/lqx; truncate -s -999 compiled; cp compiled damaged; lqx info; ! cmp compiled damaged')
   expect(await user.run('XDG_CACHE_HOME=$PWD/node.yaml lqx vm show node -c name')).toBe('node')
+})
+
+it('pairs with another site, and runs commands there', async () => {
+  const other = await SimService.start({ seed: 0, hosts: ['branch'] })
+  onTestFinished(() => other.stop())
+  const branch = await other.setUp()
+  const { code } = JSON.parse(await user.run('lqx site make-code --json'))
+  const pair = `lqx site create --address ${service.url} --code-file code.txt --accepts-role administrator`
+  await user.run(`echo ${code} > code.txt; ${pair}`, await lqxVariables(branch))
+  await user.run('lqx site edit sim-host --name branch')
+  await expect.poll(() => user.run('lqx site list')).toMatch(/^branch\s+connected\s.*administrator/m)
+
+  await user.run('lqx --site branch vm create till; lqx vm start till --site branch')
+  expect((await branch.get<Vm>('/api/v1/vms/till')).state.power).toBe('running')
+  expect(await user.run('lqx site find-vms branch --search til')).toContain('till')
+  expect(await user.run('LQX_URL=$LQX_URL/at/branch lqx vm list --columns name')).toBe('till')
+  expect((await user.attempt('lqx --site other vm list')).stderr).toContain('There is no site named "other"')
 })

@@ -24,6 +24,7 @@ import { benchPairs } from './pairs.ts'
 import { benchPermissions } from './permissions.ts'
 import { writeMeasurement } from './readme.ts'
 import { IS_BRIEF } from './scale.ts'
+import { benchSites } from './sites.ts'
 import { benchStore } from './store.ts'
 import { benchSuccess } from './success.ts'
 import { benchTerraform } from './terraform.ts'
@@ -41,6 +42,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   idle: benchIdleHost,
   api: benchApi,
   cluster: benchCluster,
+  sites: benchSites,
   lqx: benchCommandLine,
   permissions: benchPermissions,
   ui: benchUi,

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { connect } from 'node:http2'
 import { buffer } from 'node:stream/consumers'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import WebSocket from 'ws'
 import { z } from 'zod'
 import { ApiError } from '../core/api/errors.ts'
@@ -59,6 +60,26 @@ describe('a hub and an edge that has dialled it', LONG, () => {
     expect((await hq.api.get('/audit')).items).toEqual(
       expect.arrayContaining([entry('token:test-administrator', 'site.request'), entry('site:edge', 'site.pair')]),
     )
+  })
+
+  it('pass an upload on from a client with HTTP/2, also its refusal before the body is read', async () => {
+    const client = connect(`https://127.0.0.1:${hq.port}`, { rejectUnauthorized: false })
+    onTestFinished(() => client.destroy())
+    const send = async (method: string, path: string, body: Buffer | string, headers: object) => {
+      const target = { ':method': method, ':path': path, 'content-length': body.length }
+      const request = client.request({ ...target, ...(await hq.token('administrator')), ...headers }).end(body)
+      const [received] = await once(request.on('error', () => {}).resume(), 'response')
+      return received
+    }
+    const data = randomBytes(5 * 1024 ** 2)
+    const upload = JSON.stringify({ name: 'disk', kind: 'disk', sizeBytes: 2 * data.length })
+    const { location } = await send('POST', '/api/v1/sites/edge/api/uploads', upload, {
+      'content-type': 'application/json',
+    })
+    const append = () =>
+      send('PATCH', location, data, { 'content-type': 'application/octet-stream', 'upload-offset': 0 })
+    expect(await append()).toMatchObject({ ':status': 204, 'upload-offset': String(data.length) })
+    expect(await append()).toMatchObject({ ':status': 409 })
   })
 
   it('pass events on', async () => {

@@ -48,10 +48,16 @@ export function createConnections(options: {
       throw new Error('The connection was closed.')
     }
     const all = sessions.get(siteId) ?? new Set()
-    const session = startSession(socket, {
+    const session: Session = startSession(socket, {
       lane,
       serve: here === 'serves' ? (channel, from) => options.serve(siteId, channel, from) : undefined,
       onRetired: () => options.onLost(siteId),
+      onSilent() {
+        // Bulk connections on the same path would take minutes to notice.
+        const isBeside = (other: Session) =>
+          other.lane === 'bulk' && other.remoteAddress === session.remoteAddress && !other.isResponding()
+        for (const each of all) if (each === session || isBeside(each)) each.destroy()
+      },
       onClosed() {
         all.delete(session)
         if (all.size === 0) sessions.delete(siteId)
@@ -105,7 +111,8 @@ export function createConnections(options: {
 
     /** Dials the connections on which the other site reaches this one. */
     async offer({ id, config }: SiteRecord): Promise<void> {
-      const lanes: Lane[] = config.accepts.replicas === null ? ['control'] : ['bulk', 'control']
+      const { role, replicas } = config.accepts
+      const lanes: Lane[] = replicas !== null || role === 'administrator' ? ['bulk', 'control'] : ['control']
       await Promise.all(lanes.map(lane => connect(id, lane, 'serves')))
     },
     withdraw(siteId: string): void {

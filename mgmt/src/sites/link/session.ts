@@ -28,6 +28,8 @@ export interface Session {
   readonly open: (() => Duplex) | undefined
   /** Whether it takes new channels. */
   isUsable(): boolean
+  /** False while a ping is overdue. */
+  isResponding(): boolean
   /** Closes it when its channels have ended. */
   retire(): void
   destroy(): void
@@ -38,6 +40,8 @@ export interface SessionOptions {
   /** Without it, this side opens the channels. */
   serve: ((channel: Duplex, session: Session) => void) | undefined
   onRetired(): void
+  /** Pings get no response. The session has to be destroyed. */
+  onSilent(): void
   onClosed(): void
 }
 
@@ -55,7 +59,10 @@ function channelOn(stream: Duplex): Duplex {
   return asChannel(stream)
 }
 
-export function startSession(socket: TLSSocket, { lane, serve, onRetired, onClosed }: SessionOptions): Session {
+export function startSession(
+  socket: TLSSocket,
+  { lane, serve, onRetired, onSilent, onClosed }: SessionOptions,
+): Session {
   const { missedPings, ...settings } = LANES[lane]
   const options = { ...LIMITS, settings: { ...settings, enablePush: false } }
   const { remoteAddress = '' } = socket
@@ -74,6 +81,7 @@ export function startSession(socket: TLSSocket, { lane, serve, onRetired, onClos
     connectedAtMs: performance.now(),
     open: client && (() => channelOn(client.request({ ':method': 'POST' }))),
     isUsable: () => !http2.closed && !http2.destroyed,
+    isResponding: () => waited <= 1,
     retire() {
       http2.close()
       onRetired()
@@ -88,7 +96,7 @@ export function startSession(socket: TLSSocket, { lane, serve, onRetired, onClos
   let waited = 0
   const pings = repeatEvery(PING_EVERY_MS, () => {
     waited += 1
-    if (waited > missedPings) session.destroy()
+    if (waited > missedPings) onSilent()
     else if (waited === 1)
       http2.ping(() => {
         waited = 0

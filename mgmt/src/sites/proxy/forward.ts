@@ -3,7 +3,7 @@ import { type Duplex, Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { ACCESS_CHECK_MS, callerMay } from '../../core/api/access.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import { endWithResponse } from '../../core/api/stream-body.ts'
+import { BYTES, endWithResponse } from '../../core/api/stream-body.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
 import { repeatEvery } from '../../core/lib/repeat.ts'
 import type { Calls } from '../link/calls.ts'
@@ -22,6 +22,7 @@ const SWITCHING_PROTOCOLS = 101
 
 const roleOf = (request: FastifyRequest) => roleWith(permission => callerMay(request, permission))
 const isRead = ({ method }: FastifyRequest) => method === 'GET' || method === 'HEAD'
+const isFile = ({ headers, url }: FastifyRequest) => headers['content-type'] === BYTES || /\/content(\?|$)/.test(url)
 
 function headersOf(request: FastifyRequest): OutgoingHttpHeaders {
   const { 'content-length': length, ...headers } = requestHeaders(request.headers)
@@ -79,7 +80,7 @@ export const forwardToSites =
     }
     const site = store.require((request.params as { id: string }).id)
     const ended = new Promise(resolve => (request.ws ? raw.socket : reply.raw).once('close', resolve))
-    const channel = await calls.open(site.id, 'control')
+    const channel = await calls.open(site.id, isFile(request) ? 'bulk' : 'control')
     const check = repeatEvery(
       ACCESS_CHECK_MS,
       () => (request.stillAllowed() && roleOf(request) === role) || channel.destroy(),
