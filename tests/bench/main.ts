@@ -23,6 +23,7 @@ import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
 import { benchPermissions } from './permissions.ts'
 import { writeMeasurement } from './readme.ts'
+import { benchReplicaKills, benchReplication } from './replication.ts'
 import { IS_BRIEF } from './scale.ts'
 import { benchSites } from './sites.ts'
 import { benchStore } from './store.ts'
@@ -58,6 +59,8 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   migrations: benchMigrations,
   writes: benchWrites,
   backups: benchBackups,
+  replication: benchReplication,
+  'replica-kills': benchReplicaKills,
   vsphere: benchVsphere,
   ceph: benchCeph,
   'two-hosts': benchTwoHosts,

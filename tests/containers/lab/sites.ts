@@ -28,10 +28,10 @@ export async function untilConnected(siteId: string, ...sites: ApiClient[]): Pro
 }
 
 /** Each grants the other everything. Returns the id of the link. */
-export async function pairSites(first: ApiClient, second: ApiClient): Promise<string> {
+export async function pairSites(first: ApiClient, second: ApiClient, address = FIRST_ADDRESS): Promise<string> {
   const accepts: SiteGrant = { role: 'administrator', replicas: { poolIds: ['local'], maxBytes: null } }
   const { code } = await first.post<SiteCode>('/api/v1/sites/actions/make-code', { accepts })
-  const { id } = await second.post<Site>('/api/v1/sites', { address: FIRST_ADDRESS, code, accepts })
+  const { id } = await second.post<Site>('/api/v1/sites', { address, code, accepts })
   await untilConnected(id, first, second)
   return id
 }

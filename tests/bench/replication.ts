@@ -1,0 +1,66 @@
+import { SANDBOX_SWITCH } from '../../mgmt/src/system/systemd/sandbox.ts'
+import { replicateWithKills } from '../../mgmt/src/testing/replication/kills.ts'
+import { inRepo } from '../lib/paths.ts'
+import { type Figure, figure } from './goals.ts'
+import { measureInLab } from './in-lab.ts'
+import { sized } from './scale.ts'
+
+export const RESULT = inRepo('build/bench-replication.json')
+export const ROUND_TRIP_MS = 50
+
+/** What `replication.lab.ts` has measured. */
+export interface Replications {
+  age: { vms: number; seconds: number; oldestSeconds: number; load: number }
+  /** Milliseconds for each cycle, above the idle use of the hosts. */
+  cpu: { cycles: number; source: number; target: number; load: number }
+  workerMiB: number
+}
+
+export function replicationFigures({ age, cpu, workerMiB }: Replications): Figure[] {
+  const oldest = {
+    key: 'replication.age',
+    what: `age of replicas, ${age.vms} VMs on a host, ${ROUND_TRIP_MS} ms between the sites`,
+    goal: '≤ 60 s',
+    unit: 's',
+    note: `the oldest that the target listed within ${age.seconds} s, with a cycle every 30 s; load average ${age.load.toFixed(0)}`,
+  }
+  const cycle = {
+    key: 'replication.cpu',
+    what: 'CPU for a cycle with few changes on two disks',
+    goal: '≤ 100 ms',
+    unit: 'ms',
+    note: `${cpu.source.toFixed(0)} ms on the source and ${cpu.target.toFixed(0)} ms on the target: all processes, with QEMU, libvirt and applying the logs; mean of ${cpu.cycles}; load average ${cpu.load.toFixed(0)}`,
+  }
+  const memory = {
+    key: 'replication.memory',
+    what: 'memory of the worker',
+    goal: 'none stated',
+    unit: 'MiB',
+    note: 'anonymous, on the target at the end; before the first replication, neither host had one',
+  }
+  return [
+    figure(oldest, age.oldestSeconds, { atMost: 60 }),
+    figure(cycle, cpu.source + cpu.target, { atMost: 100 }),
+    figure(memory, workerMiB, null),
+  ]
+}
+
+/** Two sites in containers. Needs root. */
+export const benchReplication = async (): Promise<Figure[]> => replicationFigures(measureInLab('replication', RESULT))
+
+export async function benchReplicaKills(): Promise<Figure[]> {
+  process.env[SANDBOX_SWITCH] = 'off'
+  const { kills, inconsistent, checked, inFirstCopy, lostAcknowledgements, byPhase } = await replicateWithKills(
+    1,
+    sized(1000, 2),
+  )
+  const phases = Object.entries(byPhase).map(([phase, count]) => `${phase} ${count}`)
+  const fields = {
+    key: 'replication.kills',
+    what: `inconsistent replicas after ${kills} kills and cut links`,
+    goal: 'none',
+    unit: '',
+    note: `${phases.join(', ')}; ${checked} replicas compared with the guest's history, ${lostAcknowledgements} lost acknowledgements, ${inFirstCopy} interrupted first copies`,
+  }
+  return [figure(fields, inconsistent, { atMost: 0 })]
+}
