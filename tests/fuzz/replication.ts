@@ -66,6 +66,7 @@ const access: DiskAccess = {
 }
 const newReplica: Parameters<typeof receive>[2] = {
   state: () => ({ commit: null, queuedLogs: 0, queuedBytes: 0, isApplyDue: false, isSealed: false }),
+  uses: () => false,
   apply: async () => ({ commit: null, note: undefined }),
   commit: (_base, _request, fill) => fill(async () => {}),
 }

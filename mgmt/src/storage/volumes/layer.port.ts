@@ -51,7 +51,12 @@ export interface LayerPort {
   /** Changes the content of a volume that no VM uses. Throws `no_space` when only the reserve of its pool is left. */
   write(volumeId: string, signal: AbortSignal, use: (writer: VolumeWriter) => Promise<void>): Promise<void>
   /** The same for another process: `use` makes one NBD connection and ends it, or throws. */
-  serve(volumeId: string, signal: AbortSignal, use: (socket: string) => Promise<void>): Promise<void>
+  serve(
+    volumeId: string,
+    signal: AbortSignal,
+    use: (socket: string) => Promise<void>,
+    mayUseReserve?: boolean,
+  ): Promise<void>
   /** Size of the volume, and the free space of its pool: in total, and above the reserve for running VMs. */
   space(volumeId: string): Promise<{ sizeBytes: number; availableBytes: number; spareBytes: number; isThick?: boolean }>
   /**

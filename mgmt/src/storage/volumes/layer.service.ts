@@ -34,6 +34,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     volumeId: string,
     signal: AbortSignal,
     write: (driver: PoolDriver, file: DiskFile, until: AbortSignal) => Promise<void>,
+    mayUseReserve = false,
   ) => {
     const { record, driver, layers } = await open(volumeId)
     const file = await layers.behind(driver.currentFile(record))
@@ -41,7 +42,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     if (builtOn(await layers.list(), volumeId).length > 0)
       throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
     const space = await driver.space()
-    if (space.isThick) return await write(driver, file, signal)
+    if (space.isThick || mayUseReserve) return await write(driver, file, signal)
     // A short write would end before the first periodic check.
     if (usableBytesIn(space) === 0) throw reserveReached()
     await aboveReserve(
@@ -120,8 +121,8 @@ export function createLayerService(context: StorageContext): LayerPort {
     },
     write: (volumeId, signal, use) =>
       change(volumeId, signal, (driver, file, until) => driver.writeVolume(file, until, use)),
-    serve: (volumeId, signal, use) =>
-      change(volumeId, signal, (driver, file, until) => driver.serveVolume(file, until, use)),
+    serve: (volumeId, signal, use, mayUseReserve) =>
+      change(volumeId, signal, (driver, file, until) => driver.serveVolume(file, until, use), mayUseReserve),
     async space(volumeId) {
       const { record, driver } = await open(volumeId)
       const space = await driver.space()

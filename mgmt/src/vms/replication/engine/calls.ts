@@ -25,7 +25,7 @@ export type ServiceCalls = {
   verify: Call<{ socket: string }>
   progress: Call<{ socket: string; done: number; total: number }>
   /** Returns the socket of its NBD server. */
-  openVolume: Call<string, Promise<string>>
+  openVolume: Call<{ volumeId: string; mayUseReserve: boolean }, Promise<string>>
   /** After an orderly disconnect the server ends by itself; otherwise it is stopped. */
   closeVolume: Call<{ socket: string; isOrderly: boolean }>
 }

@@ -15,7 +15,11 @@ export interface DiskAccess {
   /** With an NBD metadata context. */
   openSource(source: DiskSource, context: string, signal: AbortSignal): Promise<Disk>
   /** With the context of allocation. `release` resolves when the volume is closed. */
-  openVolume(volumeId: string, signal: AbortSignal): Promise<{ disk: Disk; release(): Promise<void> }>
+  openVolume(
+    volumeId: string,
+    signal: AbortSignal,
+    mayUseReserve: boolean,
+  ): Promise<{ disk: Disk; release(): Promise<void> }>
 }
 
 /** The hashes of this much are requested at a time. */

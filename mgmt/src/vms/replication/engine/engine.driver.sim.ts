@@ -36,9 +36,9 @@ export function createSimEngine(directory: string, layers: Pick<LayerPort, 'serv
       const pattern = hash('shake128', name, { outputEncoding: 'buffer', outputLength: CHANGED_BYTES / 2 })
       return diskInMemory(Buffer.alloc(CHUNK_BYTES, pattern), sizeBytes, context)
     },
-    async openVolume(volumeId, signal) {
+    async openVolume(volumeId, signal, mayUseReserve) {
       // For the refusals of the pool.
-      await layers.serve(volumeId, signal, async () => {})
+      await layers.serve(volumeId, signal, async () => {}, mayUseReserve)
       const content = volumes.get(volumeId) ?? Buffer.alloc(CHUNK_BYTES)
       volumes.set(volumeId, content)
       return { disk: diskInMemory(content, (await layers.space(volumeId)).sizeBytes), release: async () => {} }

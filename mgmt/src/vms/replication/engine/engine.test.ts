@@ -35,6 +35,7 @@ async function setUp() {
     volume,
     second,
     disk,
+    access,
     engine: createEngine(directory, access),
     path: (name = '') => join(directory, 'r', name),
     restart() {
@@ -108,6 +109,27 @@ describe('a transfer', () => {
     expect(await site.cycle('2', both)).toMatchObject({ compared: ['b'] })
     expect([site.volume.equals(site.first), site.second.equals(site.guest)]).toEqual([true, true])
     await site.expectApplied()
+  })
+
+  it('moves to a new volume while the former one cannot be written', async () => {
+    const site = await withReplica()
+    await site.cycle('2')
+    vi.spyOn(site.disk, 'write').mockRejectedValue(new Error('I/O error'))
+    await expect(site.engine.apply('r', signal)).rejects.toThrow('I/O error')
+    await site.cycle('3', { disks: [{ ...diskOf('a'), volumeId: 'b' }] })
+    expect(await site.engine.apply('r', signal)).toMatchObject({ commit: { checkpoint: '3' } })
+    expect(site.second.equals(site.guest)).toBe(true)
+  })
+
+  it('may use the reserve of the pool only for a failover', async () => {
+    const site = await withReplica()
+    const openVolume = vi.spyOn(site.access, 'openVolume')
+    for (const isSealed of [false, true]) {
+      await site.cycle(String(isSealed))
+      await site.engine.setSealed('r', isSealed)
+      await site.expectApplied()
+      expect(openVolume).toHaveBeenLastCalledWith('a', expect.anything(), isSealed)
+    }
   })
 
   it('writes no zeros where the volume has them', async () => {

@@ -34,8 +34,8 @@ export const Heading = z.object({
 })
 export type Heading = z.infer<typeof Heading>
 
-export function openingFrames(heading: Heading, note: string | undefined): Frame[] {
-  const first = jsonFrame(FRAME.heading, { ...heading, hasNote: note !== undefined })
+export function openingFrames({ sequence, commit }: Heading, note: string | undefined): Frame[] {
+  const first = jsonFrame(FRAME.heading, { sequence, commit, hasNote: note !== undefined })
   if (note === undefined) return [first]
   const payload = Buffer.from(note)
   if (payload.length > MAX_NOTE_BYTES) throw new ApiError('too_large', 'The settings of the VM are too large.')

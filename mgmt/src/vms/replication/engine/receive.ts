@@ -67,7 +67,7 @@ async function takeChanges(
 export async function receive(
   channel: Channel,
   access: DiskAccess,
-  replica: Pick<Replica, 'state' | 'apply' | 'commit'>,
+  replica: Pick<Replica, 'state' | 'uses' | 'apply' | 'commit'>,
   request: ReceiveRequest,
   signal: AbortSignal,
 ): Promise<Transfer> {
@@ -81,11 +81,12 @@ export async function receive(
         'in_use',
         'The disks have to be compared, which waits until the test of the replica has ended.',
       )
-    await replica.apply(signal)
+    // A copy to new volumes also works when the former ones cannot be written.
+    if (disks.some(disk => disk.isCompared && replica.uses(disk.volumeId))) await replica.apply(signal)
   }
   await channel.write(jsonFrame(FRAME.plan, { compared }))
   const totals = await replica.commit(last, { ...request, disks }, append =>
-    withVolumes(access, signal, volumes => takeChanges(channel, disks, volumes, append)),
+    withVolumes(access, { signal }, volumes => takeChanges(channel, disks, volumes, append)),
   )
   return { ...totals, compared }
 }

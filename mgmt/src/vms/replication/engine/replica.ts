@@ -22,6 +22,8 @@ const BATCH = { logs: 20, bytes: 64 * 1024 ** 2 }
 
 const logName = ({ sequence }: Pick<Heading, 'sequence'>) => `${sequence}.log`
 
+const hasVolume = ({ commit }: Heading, volumeId: string) => commit.disks.some(disk => disk.volumeId === volumeId)
+
 const unlessDamaged = <T>(work: Promise<T>) =>
   work.catch(error => (isDamage(error) ? undefined : Promise.reject(error)))
 
@@ -74,6 +76,11 @@ export class Replica {
     }
   }
 
+  /** Whether any commit that is still stored has this volume. */
+  uses(volumeId: string): boolean {
+    return [this.applied, ...this.queue].some(log => log !== undefined && hasVolume(log, volumeId))
+  }
+
   note(): Promise<string | undefined> {
     return this.changing(() => this.noteAfter(this.queue))
   }
@@ -87,8 +94,10 @@ export class Replica {
     const { note, maxQueuedBytes = Number.POSITIVE_INFINITY } = request
     const heading = Heading.parse({ sequence: this.lastSequence + 1, hasNote: note !== undefined, commit: request })
     const admit = async (sizeBytes: number) => {
-      if (usableBytesIn(await files.spaceOf(this.directory)) === 0) throw noSpaceForLogs()
-      if (this.state().queuedBytes + sizeBytes > maxQueuedBytes)
+      const queuedBytes = this.state().queuedBytes + sizeBytes
+      // Logs leave as much space as they take: the volumes may be here too, and grow before the logs are deleted.
+      if (usableBytesIn(await files.spaceOf(this.directory)) < queuedBytes) throw noSpaceForLogs()
+      if (queuedBytes > maxQueuedBytes)
         throw new ApiError('no_space', 'The queued changes exceed the space that this replica may use.')
     }
     if (base === null) await this.makeDirectory()
@@ -118,9 +127,12 @@ export class Replica {
       const [last, note] = [logs.at(-1), await this.changing(() => this.noteAfter(logs))]
       if (last === undefined) return { commit: this.applied?.commit ?? null, note }
       await files.replaceFile(this.path(BEGUN), String(last.sequence))
-      await withVolumes(this.access, signal, async volumes => {
+      // A sealed replica is about to be a running VM, for which the reserve is kept.
+      await withVolumes(this.access, { signal, mayUseReserve: this.isSealed }, async volumes => {
         for (const log of logs) {
-          await readLog(this.path(logName(log)), (disk, change) => volumes.write(disk, change, dataIn(change)))
+          await readLog(this.path(logName(log)), async (disk, change) => {
+            if (hasVolume(last, disk.volumeId)) await volumes.write(disk, change, dataIn(change))
+          })
           await volumes.settle()
         }
       })

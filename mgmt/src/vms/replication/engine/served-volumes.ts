@@ -8,10 +8,10 @@ export function servedVolumes(layers: Pick<LayerPort, 'serve'>) {
   const abandoned = new Error('the worker has abandoned the volume')
 
   const calls: Pick<ServiceCalls, 'openVolume' | 'closeVolume'> = {
-    openVolume: (volumeId, signal) =>
+    openVolume: ({ volumeId, mayUseReserve }, signal) =>
       new Promise((resolve, reject) => {
         const used = Promise.withResolvers<boolean>()
-        const server = layers.serve(volumeId, signal, async socket => {
+        const use = async (socket: string) => {
           closers.set(socket, async isOrderly => {
             closers.delete(socket)
             used.resolve(isOrderly)
@@ -19,7 +19,8 @@ export function servedVolumes(layers: Pick<LayerPort, 'serve'>) {
           })
           resolve(socket)
           if (!(await used.promise)) throw abandoned
-        })
+        }
+        const server: Promise<void> = layers.serve(volumeId, signal, use, mayUseReserve)
         servers.set(server, () => used.resolve(false))
         void server.catch(reject).finally(() => servers.delete(server))
       }),

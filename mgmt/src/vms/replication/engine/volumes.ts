@@ -21,7 +21,7 @@ async function clear(disk: Disk, range: ByteRange): Promise<void> {
 /** Opens the volumes of a replica when `use` first needs them. They are flushed and closed when this resolves. */
 export async function withVolumes<T>(
   access: DiskAccess,
-  signal: AbortSignal,
+  { signal, mayUseReserve = false }: { signal: AbortSignal; mayUseReserve?: boolean },
   use: (volumes: Volumes) => Promise<T>,
 ): Promise<T> {
   const opened = new Map<string, Awaited<ReturnType<DiskAccess['openVolume']>>>()
@@ -29,7 +29,7 @@ export async function withVolumes<T>(
   const volumes: Volumes = {
     async open({ name, volumeId, sizeBytes }) {
       signal.throwIfAborted()
-      const volume = opened.get(volumeId) ?? (await access.openVolume(volumeId, signal))
+      const volume = opened.get(volumeId) ?? (await access.openVolume(volumeId, signal, mayUseReserve))
       opened.set(volumeId, volume)
       if (volume.disk.sizeBytes < sizeBytes)
         throw new ApiError('illegal_state', `The replica's volume is smaller than the disk ${name}.`)

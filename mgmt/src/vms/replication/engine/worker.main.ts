@@ -10,8 +10,8 @@ import { createEngine } from './engine.ts'
 
 const access: DiskAccess = {
   openSource: ({ socket, exportName }, context, signal) => NbdClient.open(socket, exportName, context, signal),
-  async openVolume(volumeId, signal) {
-    const socket = await service.call('openVolume', volumeId, signal)
+  async openVolume(volumeId, signal, mayUseReserve) {
+    const socket = await service.call('openVolume', { volumeId, mayUseReserve }, signal)
     const disk = await NbdClient.open(socket, '', ALLOCATION, signal).catch(async error => {
       await service.call('closeVolume', { socket, isOrderly: false })
       throw error
