@@ -1,0 +1,224 @@
+import { beforeAll, expect, it } from 'vitest'
+import type { Replication, ReplicationTargets } from '../../mgmt/src/vms/replication/replication.schema.ts'
+import { REASONS } from '../../mgmt/src/vms/replication/source/cycle.rules.ts'
+import type { StandbyVm } from '../../mgmt/src/vms/standby/standby.schema.ts'
+import { controlsOf } from '../lib/controls.ts'
+import { until } from '../lib/wait.ts'
+import { administratorAt } from '../system/administrator.ts'
+import { BackupRequests } from '../system/backup-requests.ts'
+import { StageContext } from '../system/context.ts'
+import { SERVICE, waitForRestart } from '../system/kill-service.ts'
+import { BLOCK, expectDisks, ModelledVm } from '../system/modelled-vm.ts'
+import { setUp } from '../system/saved-host.ts'
+import { BRAVO, CHARLIE, soon } from '../system/three-hosts.ts'
+import { KILLED_SERVICE, tolerate } from './lab/health.ts'
+import { onContainers } from './lab/suite.ts'
+
+const MIB = 1024 ** 2
+const OFTEN = { ...soon, everyMs: 200 }
+
+onContainers('replication between two sites', { name: 'replication' }, hosts => {
+  /** The source accepts no connections from the target. */
+  const [source, target] = [new BackupRequests(new StageContext()), new BackupRequests(new StageContext())]
+  let vm: ModelledVm
+
+  const state = async (name = 'shop') =>
+    (await source.context.api.get<Replication>(`/api/v1/replications/${name}`)).state
+  const standby = async (name = 'shop') =>
+    (await target.context.api.get<StandbyVm>(`/api/v1/standby-vms/${name}`)).state
+  const change = (body: object) => source.context.api.change('PATCH', '/api/v1/replications/shop', body)
+  /** Waits for a scheduled cycle that begins from now on. */
+  const nextCycle = async () => {
+    const now = new Date().toISOString()
+    await until('a cycle has run', async () => ((await state()).replicaTime ?? '') > now, OFTEN)
+  }
+  /** Has the target get and apply the changes, and reads its disks. Returns why they were compared. */
+  const synchronise = async (of = vm, name = 'shop') => {
+    await target.done(target.post(`/standby-vms/${name}/actions/refresh`))
+    await expectDisks(target, { config: await standby(name) }, of.disks)
+    return (await state(name)).lastCycle?.reason
+  }
+  const untilLinked = async () => {
+    for (const { context } of [source, target]) {
+      const sites = () => hosts.list<{ state: { status: string } }>('sites', context.api)
+      await until('the sites are connected', async () => (await sites())[0]?.state.status === 'connected', OFTEN)
+    }
+  }
+  /** Begins a cycle of 8 MiB at 1 MiB/s, and resolves when the target is writing its log. */
+  const beginSlowCycle = async () => {
+    await vm.power(false)
+    await vm.scramble()
+    await vm.power(true)
+    await change({ bandwidthMiBps: 1 })
+    const accepted = await source.post('/replications/shop/actions/run')
+    const hasLog = async () => (await target.context.run('find /srv/local/replica-logs -type f -size +900k')) !== ''
+    await until('data arrives', hasLog, OFTEN)
+    return accepted
+  }
+
+  beforeAll(async () => {
+    Object.assign(source.context, { machine: hosts.first, api: hosts.api })
+    target.context.machine = await hosts.boot(BRAVO)
+    await setUp(target.context.machine)
+    target.context.api = await hosts.loggedIn(BRAVO)
+    const rule = `type filter hook input priority -10; ip saddr ${BRAVO.address} tcp flags == syn drop;`
+    await source.context.run(`nft 'add table inet behind-nat; add chain inet behind-nat input { ${rule} }'`)
+    const accepts = { role: null, replicas: { poolIds: [await target.localPoolId()], maxBytes: null } }
+    const { code } = await target.context.api.post<{ code: string }>('/api/v1/sites/actions/make-code', { accepts })
+    await source.post('/sites', { address: BRAVO.address, code, accepts: { role: null, replicas: null } })
+    await untilLinked()
+    const poolId = await source.localPoolId()
+    const nics = [{ networkId: (await source.context.network('nat')).id, model: 'virtio' as const }]
+    vm = await ModelledVm.create(source, [poolId, poolId], { name: 'shop', tpm: true, nics })
+    await vm.power(true)
+    await vm.writeElsewhere()
+  })
+
+  it('a user replicates a VM with the presets', async () => {
+    await using visitor = await administratorAt(source.context.api.url)
+    const { click, choose, fill } = controlsOf({ visitor })
+    await visitor.page.goto('/backups?tab=replication')
+    await click('Replicate VMs')
+    await visitor.page.getByRole('checkbox', { name: 'shop' }).check()
+    await visitor.page.getByRole('option', { name: /^local on/ }).waitFor({ state: 'attached' })
+    await visitor.screenshot('replication create')
+    await click('Replicate')
+    await visitor.page.getByRole('table').getByText('Ready', { exact: true }).waitFor()
+    await visitor.screenshot('replication list')
+    expect(await visitor.findingsInBothThemes()).toEqual([])
+    await choose('the replication of shop', 'Edit…')
+    await fill('Interval', '5')
+    await click('Save')
+    await visitor.page.getByText('Every 5 s').waitFor()
+    expect(visitor.problems).toEqual([])
+  })
+
+  it('sends changes on schedule, and captures nothing while there are none', async () => {
+    const bitmaps = () =>
+      source.context.virsh(`qemu-monitor-command shop query-named-block-nodes | grep -o 'lqx-backup-[^"]*'`)
+    await vm.writeElsewhere()
+    await nextCycle()
+    // The firmware may still change the state of its TPM, which causes a capture.
+    const isSkipped = async () => {
+      const [before, { backupTime }] = [await bitmaps(), await standby()]
+      await nextCycle()
+      return (
+        before.split('\n').length === 2 && (await bitmaps()) === before && (await standby()).backupTime !== backupTime
+      )
+    }
+    await until('a cycle renews the replica without a new bitmap', isSkipped, OFTEN)
+    await change({ enabled: false })
+    expect(await synchronise()).toBeNull()
+    expect((await standby()).writtenBytes).toBe(0)
+  })
+
+  it('keeps tracking across a backup, a snapshot and a shutdown', async () => {
+    await source.addTarget()
+    await vm.backUp()
+    await vm.writeElsewhere()
+    expect(await synchronise()).toBeNull()
+    await vm.writeElsewhere()
+    expect((await vm.backUp()).read).toBe('the changed, the changed')
+    await vm.snapshot()
+    await vm.writeElsewhere()
+    expect(await synchronise()).toBeNull()
+    expect((await standby()).writtenBytes).toBe(4 * BLOCK)
+    await vm.discard(4)
+    await vm.power(false)
+    expect(await synchronise()).toBeNull()
+  })
+
+  it('compares after a revert, a resize and a crash, and sends only what differs', async () => {
+    const [snapshot = ''] = vm.snapshots.keys()
+    await vm.revert(snapshot)
+    expect(await synchronise()).toBe(REASONS.newGeneration)
+    await vm.power(true)
+    await vm.write(60, 1)
+    await vm.merge(snapshot)
+    await vm.grow()
+    await vm.write(130)
+    expect(await synchronise()).toBe(REASONS.resized)
+    await vm.write(70)
+    await vm.kill()
+    expect(await synchronise()).toBe(REASONS.lostTracking)
+    expect((await standby()).writtenBytes).toBeLessThanOrEqual(MIB)
+  })
+
+  it('gives way to a task of the VM', async () => {
+    const accepted = await beginSlowCycle()
+    await change({ bandwidthMiBps: null })
+    await vm.snapshot()
+    await source.done(accepted)
+    expect(await synchronise()).toBeNull()
+  })
+
+  it.each([
+    ['source', source],
+    ['target', target],
+  ])('needs no comparison after the %s is killed during a cycle', async (_, { context }) => {
+    tolerate(KILLED_SERVICE)
+    const pid = await context.run(SERVICE)
+    await beginSlowCycle()
+    await context.run(`kill -9 ${pid}`)
+    await vm.writeElsewhere()
+    await waitForRestart(context, pid)
+    await untilLinked()
+    await change({ bandwidthMiBps: null })
+    expect(await synchronise()).toBeNull()
+    expect(await source.leftovers()).toBe('')
+  })
+
+  it('a user fails over, and gets the queued changes and the TPM state', async () => {
+    await vm.writeElsewhere()
+    await vm.power(false)
+    await source.done(source.post('/replications/shop/actions/run'))
+    await using visitor = await administratorAt(target.context.api.url)
+    const { click, choose, field } = controlsOf({ visitor })
+    await visitor.page.goto('/backups?tab=standby')
+    await choose('shop', 'Fail over…')
+    await field('Adapters on nat').selectOption({ label: 'uplink' })
+    await visitor.page.getByRole('checkbox', { name: 'Start the VM' }).uncheck()
+    await visitor.screenshot('replica fail over')
+    await click('Fail over')
+    await visitor.page.getByText('No standby VMs', { exact: true }).waitFor()
+    await expectDisks(target, await target.vm(vm.id), vm.disks)
+    const tpm = `sha256sum /var/lib/libvirt/swtpm/${vm.id}/tpm2/tpm2-00.permall`
+    expect(await target.context.run(tpm)).toBe(await source.context.run(tpm))
+    await until(
+      'its logs are deleted',
+      async () => (await target.context.run('ls /srv/local/replica-logs')) === '',
+      OFTEN,
+    )
+    await until('its task has ended', async () => (await target.vm(vm.id)).state.taskId === null, OFTEN)
+    await target.context.act(vm.id, 'start')
+    expect(visitor.problems).toEqual([])
+  })
+
+  if (process.env.FULL !== '1') return
+  it('follows a live migration, and fails over within a cluster', async () => {
+    await hosts.bootAndJoin(CHARLIE)
+    const { hostId } = await hosts.cluster()
+    const db = await ModelledVm.create(source, [await source.localPoolId()], { name: 'db', firmware: 'uefi', hostId })
+    const [site] = await hosts.list<{ id: string }>('sites')
+    await db.power(true)
+    await source.post('/replications', { name: 'db', vmId: db.id, siteId: site?.id, enabled: false })
+    await synchronise(db, 'db')
+    await db.writeElsewhere()
+    const { pools } = await hosts.api.get<ReplicationTargets>('/api/v1/replication-targets')
+    const poolId = pools.find(({ hostName }) => hostName === CHARLIE.name)?.id
+    await source.done(source.post('/vms/db/actions/migrate', { hostId: CHARLIE.name, poolId, live: true }))
+    await synchronise(db, 'db')
+    await expect.poll(() => state('db')).toMatchObject({ lastCycle: { reason: null } })
+
+    await source.context.api.change('DELETE', '/api/v1/replications/db')
+    await source.post('/replications', { name: 'db', vmId: db.id })
+    await until('it is ready', async () => (await state('db')).status === 'ready', OFTEN)
+    await db.power(false)
+    await source.done(source.post('/standby-vms/db/actions/fail-over', {}))
+    expect(await source.context.virsh('domstate db')).toBe('running')
+    await expectDisks(source, await source.vm(db.id), db.disks)
+    const isDiscarded = async () =>
+      !(await hosts.machineOf(CHARLIE).sh('virsh list --all --uuid')).output.includes(db.id)
+    await until('its former host has discarded it', isDiscarded, soon)
+  })
+})
