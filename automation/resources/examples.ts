@@ -109,7 +109,7 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
   replication: {
     values: { name: 'web', vm_id: 'web', enabled: false },
     change: { interval_seconds: 60 },
-    after: ['cluster_member', 'vm'],
+    after: ['cluster_member', 'pool', 'vm'],
   },
   standby_vm: {
     values: { name: 'spare', backup_target_id: 'earlier', source_vm_id: facts.sourceVmId, enabled: false },

@@ -107,6 +107,15 @@ it('raises an alert at both sites for an old replica, and captures nothing while
   await expect.poll(standby, SOON).toMatchObject({ status: 'paused' })
 })
 
+it('freezes the guest for a capture if that is asked for', async () => {
+  const { guests } = vmsOf(edge)
+  using freeze = vi.spyOn(guests, 'freeze')
+  using thaw = vi.spyOn(guests, 'thaw')
+  await edge.api.send('PATCH', '/replications/web', { quiesce: true })
+  await cycle()
+  expect([freeze.mock.calls.length, thaw.mock.calls.length]).toEqual([1, 1])
+})
+
 describe('the replica follows', () => {
   it('without a comparison when the source has not recorded a commit', async () => {
     const { core } = edge.deps
@@ -158,6 +167,7 @@ describe('the replica follows', () => {
   })
 
   it('into another pool, once that is granted and has space', async () => {
+    await done(hub, '/standby-vms/web/actions/refresh')
     const { config } = (await hub.api.send('PATCH', '/standby-vms/web', { poolId: 'nas' })).json()
     await expect(cycle()).rejects.toThrow('does not allow this site to use the pool')
     await grant({ poolIds: [config.poolId] })
@@ -190,7 +200,7 @@ describe('the replica follows', () => {
 it('takes no log during a failover, and starts no VM unless all logs are applied', async () => {
   await cycle()
   const opening = Promise.withResolvers<never>()
-  using serve = vi.spyOn(vmsOf(hub).tools.storage.layers, 'serve').mockReturnValue(opening.promise)
+  using serve = vi.spyOn(vmsOf(hub).tools.storage.layers, 'serve').mockReturnValueOnce(opening.promise)
   const wanted = { update: false, networkMappings: [{ from: 'uplink', networkId: null }] }
   const { taskId } = (await hub.api.send('POST', '/standby-vms/web/actions/fail-over', wanted)).json()
   await vi.waitFor(() => expect(serve).toHaveBeenCalled(), SOON)
@@ -198,7 +208,6 @@ it('takes no log during a failover, and starts no VM unless all logs are applied
   opening.reject(new ApiError('unavailable', 'The pool is offline.'))
   expect((await hub.deps.core.tasks.wait(taskId)).error?.message).toContain('The pool is offline.')
   expect((await hub.api.get('/vms')).total).toBe(0)
-  serve.mockRestore()
   expect((await vi.waitFor(cycle, SOON))?.reason).toBeNull()
 })
 

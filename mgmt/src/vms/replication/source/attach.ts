@@ -8,7 +8,7 @@ import { lagLimitOf } from '../replication.rules.ts'
 import type { ReplicaLocation } from '../replication.schema.ts'
 
 /** The target may have to delete the VM whose disks it reuses. */
-const ATTACH_MS = 120_000
+export const ATTACH_MS = 120_000
 
 /** Has the target create the standby, once: a standby that is gone may have failed over, and must not come back. */
 export async function attach(

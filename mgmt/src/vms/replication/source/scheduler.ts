@@ -15,7 +15,7 @@ import { explain, type ReplicationContext } from '../replication.context.ts'
 import { replicationKind, type StoredReplication } from '../replication.kind.ts'
 import type { CycleWatcher } from '../replication.port.ts'
 import type { ReplicationActivity } from '../replication.schema.ts'
-import { attach } from './attach.ts'
+import { ATTACH_MS, attach } from './attach.ts'
 import { CHECKPOINT_ID, type Cycle, type CycleCache, pruneCheckpoints, runCycle } from './cycle.ts'
 
 /** For each site. More would only slow down each other, and the guests. */
@@ -139,6 +139,9 @@ export function createScheduler(context: ReplicationContext) {
       locals.delete(id)
       return again(ELSEWHERE_MS)
     }
+    // The request that creates it is still choosing a host for the standby, and this one might choose another.
+    const isNew = Math.abs(Date.now() - Date.parse(replication.createdAt)) < ATTACH_MS
+    if (isNew && (await progress.get(id)).standby === null) return again(RESUME_MS)
     const local = localOf(replication)
     if (!enabled) return await announcePause(replication, signal).catch(() => again(RETRY_MS))
     const intervalMs = intervalSeconds * 1000
