@@ -38,6 +38,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
     'backup-target': 'Where backups are stored',
     'file-restore': 'Single files from backups',
     replication: 'Replication of VMs to another host or site',
+    'replication-target': 'Pools that can take replicas',
     'standby-vm': 'Standby VMs at another site',
     'recovery-plan': 'Tests, failovers and failback between sites',
   },
