@@ -41,6 +41,11 @@ export const arrivalRecord = defineRecord({
 /** A VM that a failed host has to discard when it returns. The id is that of the VM, followed by that of the host. */
 export const leftoverRecord = defineRecord({
   key: 'settings/failover-leftover-',
-  schema: z.strictObject({ vmId: Id, hostId: Id }),
+  schema: z.strictObject({
+    vmId: Id,
+    hostId: Id,
+    /** Deleted snapshots whose saved states the host still has. Requires level 3. */
+    snapshotIds: z.array(Id).optional(),
+  }),
   scope: 'cluster',
 })

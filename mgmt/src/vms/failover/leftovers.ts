@@ -38,6 +38,7 @@ export function createLeftovers(context: FailoverContext) {
       for (const { id, value, revision } of await records.listReadable()) {
         if (!core.owns(value)) continue
         await discard(value.vmId)
+        for (const snapshotId of value.snapshotIds ?? []) await context.tools.storage.layers.removeState(snapshotId)
         await records.delete(id, revision)
       }
     },

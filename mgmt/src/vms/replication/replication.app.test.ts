@@ -211,6 +211,34 @@ it('takes no log during a failover, and starts no VM unless all logs are applied
   expect((await vi.waitFor(cycle, SOON))?.reason).toBeNull()
 })
 
+it.each([
+  ['pauses the standby', (isOn: boolean) => hub.api.send('PATCH', '/standby-vms/web', { enabled: isOn })],
+  [
+    'withdraws its grant',
+    async (isOn: boolean) => grant(isOn ? { poolIds: [await hub.api.idOf('/pools', 'nas')] } : null),
+  ],
+])('ends an open transfer, and refuses the deletion, when the target %s', async (_, allow) => {
+  const { call, openStream } = edge.deps.features.sites.service
+  const { stream } = await openStream(siteId, TRANSFER, { id, position: 'a', ageMs: 0 })
+  stream.resume()
+  await allow(false)
+  await expect.poll(() => stream.destroyed || stream.readableEnded, SOON).toBe(true)
+  await call(siteId, DETACH, { id }).catch(() => {})
+  expect((await standby()).disks).toHaveLength(2)
+  await allow(true)
+})
+
+it('refuses settings that would fill the store of the target', async () => {
+  const contents = JSON.stringify({ ...(await heldContents()), firmware: { tpm: 'A'.repeat(500_000) } })
+  const opening = edge.deps.features.sites.service.openStream(siteId, TRANSFER, {
+    id,
+    position: 'a',
+    ageMs: 0,
+    contents,
+  })
+  await expect(opening).rejects.toMatchObject({ code: 'too_large' })
+})
+
 describe('a second site', () => {
   const replicate = async () => {
     const created = (await shop.api.send('POST', '/replications', { name: 'web', vmId: 'web', siteId: shopId })).json()
@@ -267,4 +295,25 @@ it('gives a VM of another site no host devices and no unmapped networks, and tak
   })
   const late = edge.deps.features.sites.service.openStream(siteId, TRANSFER, { id, position: 'a', ageMs: 0 })
   await expect(late).rejects.toThrow('has failed over')
+})
+
+it('fails over to another pool of the same host, and defines the VM again if the handover is refused', async () => {
+  const { driver, records } = vmsOf(hub)
+  const vm = await hub.api.createVm({ name: 'files', memoryMiB: 256, disks: [{ sizeGiB: 1 }] })
+  await hub.api.send('POST', '/replications', { name: 'files', vmId: vm.id, targetHost: 'hub', enabled: false })
+  await done(hub, '/replications/files/actions/run')
+  const { undefine } = driver
+  using restore = vi.spyOn(driver, 'restoreFirmware')
+  using _changed = vi.spyOn(driver, 'undefine').mockImplementationOnce(async vmId => {
+    await undefine(vmId)
+    await records.update(vmId, {})
+  })
+  const path = '/standby-vms/files/actions/fail-over'
+  const { taskId } = (await hub.api.send('POST', path, { update: false })).json()
+  expect((await hub.deps.core.tasks.wait(taskId)).error?.message).toContain('changed in the meantime')
+  await vi.waitFor(() => expect(restore).toHaveBeenCalled(), SOON)
+  await expect.poll(() => hub.api.get('/vms/files'), SOON).toMatchObject({ config: vm.config, state: { taskId: null } })
+  await done(hub, path, { update: false })
+  const disks = [{ poolId: await hub.api.idOf('/pools', 'nas') }]
+  expect(await hub.api.get('/vms/files')).toMatchObject({ id: vm.id, config: { disks }, state: { power: 'running' } })
 })

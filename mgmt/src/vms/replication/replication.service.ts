@@ -58,7 +58,8 @@ export function createReplicationService(context: ReplicationContext, { cycleNow
       await attach(context, replication)
       return replication
     } catch (error) {
-      // The standby may have taken the disks of its seed by now.
+      // Without a response, the standby may have taken the disks of its seed. The next cycle asks again.
+      if (seedVmId !== null && error instanceof ApiError && error.code === 'unavailable') throw error
       await remove(id, { keepsStandby: seedVmId !== null })
       await progress.forget(id)
       throw error

@@ -12,6 +12,7 @@ import { settingsFor } from '../backup/restore/settings.ts'
 import { VmRestore } from '../backup/restore.schema.ts'
 import { unchanged } from '../failover/failover.context.ts'
 import { leftoverRecord } from '../failover/failover.kind.ts'
+import { packFirmware } from '../migration/firmware.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import { replicationKind } from '../replication/replication.kind.ts'
@@ -27,6 +28,8 @@ import type { StandbyVmFailover } from './standby.schema.ts'
 /** The lists of other hosts follow a shutdown with a delay. */
 const SHUTDOWN = { everyMs: 200, forMs: 2_000 }
 const ARRIVAL = { everyMs: 200, forMs: 300_000 }
+
+const DEFINING = { phase: 'defining', sourceName: 'its replica', afterFailure: false } as const
 
 const refusal = (message: string) => new ApiError('illegal_state', message)
 
@@ -61,6 +64,20 @@ export async function planReplacement(
   return { config: { ...config, disks }, firmware: contents.firmware, notes, time: held.backupTime }
 }
 
+/**
+ * A definition on this host would name the former files. Its firmware state is deleted with it, so a record is written
+ * first that restores both, unless the handover replaces it.
+ */
+async function undefineOwn(context: StandbyContext, { id, name, hostId }: StoredVm): Promise<void> {
+  const { core, driver, observer, tools } = context
+  if (!isOff(await observer.refresh(id)) || (await migrationStore(core).get(id)) !== undefined)
+    throw refusal(`"${name}" has just been started or migrated. Try again.`)
+  const hostState = await packFirmware({ driver, layers: tools.storage.layers }, id)
+  await migrationStore(core).put(id, { ...DEFINING, hostId, hostState, start: false })
+  await driver.undefine(id)
+  await observer.refresh(id)
+}
+
 /** The former volumes stay, detached: they may have writes that the replica lacks. */
 export async function replaceDisks(
   context: StandbyContext,
@@ -69,7 +86,7 @@ export async function replaceDisks(
   wanted: StandbyVmFailover,
   task: TaskContext,
 ): Promise<void> {
-  const { core, driver, observer, tools } = context
+  const { core, observer, tools } = context
   const { config, firmware, notes, time } = await planReplacement(context, standby, vm, wanted)
   const [migrations, snapshots, volumes] = [
     migrationStore(core),
@@ -87,22 +104,14 @@ export async function replaceDisks(
     const leftover = openRecords(core.store, leftoverRecord).putting(`${vm.id}-${vm.hostId}`, {
       vmId: vm.id,
       hostId: vm.hostId,
+      snapshotIds: ofVm.map(({ id }) => id),
     })
-    // A definition on this host would name the former files.
-    await driver.undefine(vm.id)
-    await observer.refresh(vm.id)
+    if (core.owns(vm)) await undefineOwn(context, vm)
     await migrations.handOver({
       vm: { ...vm, config },
       config,
       snapshots: [],
-      next: {
-        phase: 'defining',
-        hostId: standby.hostId,
-        sourceName: 'its replica',
-        hostState: firmware,
-        start,
-        afterFailure: false,
-      },
+      next: { ...DEFINING, hostId: standby.hostId, hostState: firmware, start },
       revision: (await migrations.get(vm.id))?.revision ?? 0,
       conditions: [unchanged(context, vm), leftover, ...ofVm.map(snapshots.deleting)],
     })

@@ -79,7 +79,9 @@ export async function planNewVm(
   // Undoing a creation deletes all volumes of that id, also those that were kept when the original was deleted.
   const isIdFree = async () =>
     (await tools.storage.volumesOwnedBy(contents.id)).length === 0 && (await driver.get(contents.id)) === undefined
-  if (!isCopy && (await isIdFree()))
+  const nicIds = new Set(config.nics.map(({ id }) => id))
+  const isPortTaken = [...records.complete()].some(vm => vm.config.nics.some(({ id }) => nicIds.has(id)))
+  if (!isCopy && !isPortTaken && (await isIdFree()))
     return { ...common, layout: contents.layout, record: { id: contents.id, name, projectId, hostId, config } }
   const { protected: _, ...copy } = withOwnIdentity(config)
   const own = withNewNics(isCopy ? { ...copy, autostart: false } : { ...config, biosUuid }, contents.layout)

@@ -39,13 +39,14 @@ type Base = { since: Checkpoint; reason?: undefined } | { since?: undefined; rea
 export function baseOf(
   stored: Checkpoint | undefined,
   target: Position | undefined,
-  { generationId, now }: { generationId: string | undefined; now: number },
+  { generationId, now, mayAudit }: { generationId: string | undefined; now: number; mayAudit: boolean },
 ): Base {
   if (target === undefined) return { reason: REASONS.firstCopy }
   if (stored === undefined) return { reason: REASONS.reset }
   if (stored.generationId !== generationId) return { reason: REASONS.newGeneration }
   if (stored.name !== target.checkpoint && stored.name !== target.parent) return { reason: REASONS.otherState }
-  return Math.abs(now - Date.parse(stored.auditedAt)) > AUDIT_MS ? { reason: REASONS.audit } : { since: stored }
+  const isAuditDue = Math.abs(now - Date.parse(stored.auditedAt)) > AUDIT_MS
+  return mayAudit && isAuditDue ? { reason: REASONS.audit } : { since: stored }
 }
 
 /** Why a disk has no bitmap since a valid checkpoint. */

@@ -3,6 +3,7 @@ import { isTracked } from '../../../backups/engine/source.rules.ts'
 import type { DiskSource } from '../../../backups/repository.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import { newId } from '../../../core/lib/id.ts'
+import type { Lanes } from '../../../core/lib/lanes.ts'
 import { YIELDED } from '../../../core/tasks/locks.ts'
 import { prepareVolumes } from '../../backup/back-up.ts'
 import { type Checkpoint, checkpointStore } from '../../backup/checkpoint.store.ts'
@@ -37,6 +38,8 @@ import {
 export const CHECKPOINT_ID = 'replication'
 /** The target may have to create volumes, or finish applying a large log. */
 const ACCEPT_MS = 300_000
+/** After an audit that was interrupted or refused, the changes are sent for this long. */
+const AUDIT_RETRY_MS = 86_400_000
 
 /** What a cycle leaves for the next one, to save it work. */
 export interface CycleCache {
@@ -45,6 +48,7 @@ export interface CycleCache {
   offAs?: string | undefined
   /** When the last requested cycle ended. */
   requestedAt?: number
+  auditBeganAt?: number
 }
 
 export interface Cycle {
@@ -55,8 +59,8 @@ export interface Cycle {
   isRequested: boolean
   cache: CycleCache
   signal: AbortSignal
-  /** Waits for its turn to read whole disks. */
-  takeLane(): Promise<Disposable | undefined>
+  /** For reading whole disks. */
+  lanes: Lanes
   report(message: string, bytes?: { done: number; total: number }): void
 }
 
@@ -185,7 +189,7 @@ async function captureAndSend(context: ReplicationContext, cycle: Cycle, plan: P
 /** Brings the replica up to date once (adr/0165). The caller has locked the VM. */
 export async function runCycle(context: ReplicationContext, cycle: Cycle): Promise<Outcome> {
   const { core, driver, observer, ports, tools } = context
-  const { replication, vm, isRequested, cache, signal } = cycle
+  const { replication, vm, isRequested, cache, lanes, signal } = cycle
   const { id, config } = replication
   const toTarget = { hostId: cycle.targetHostId, signal }
   const askPosition = () =>
@@ -195,7 +199,10 @@ export async function runCycle(context: ReplicationContext, cycle: Cycle): Promi
   const { position, needsCopy } = await askPosition()
   const target = position === null ? undefined : decodePosition(position)
   const stored = (await checkpointStore(core).of(vm.id)).find(each => each.id === CHECKPOINT_ID)
-  const { since, reason } = baseOf(stored, target, { generationId: vm.config.generationId, now: Date.now() })
+  const now = Date.now()
+  const mayAudit = !isRequested && !lanes.isFull() && now - (cache.auditBeganAt ?? 0) > AUDIT_RETRY_MS
+  const { since, reason } = baseOf(stored, target, { generationId: vm.config.generationId, now, mayAudit })
+  if (reason === REASONS.audit) cache.auditBeganAt = now
 
   const [at, began] = [new Date().toISOString(), performance.now()]
   const wasOff = isOff(observer.get(vm.id))
@@ -219,7 +226,9 @@ export async function runCycle(context: ReplicationContext, cycle: Cycle): Promi
     return { at, sentBytes: 0, reason: null }
   }
 
-  using _lane = changes === 'unknown' && !isRequested ? await cycle.takeLane() : undefined
+  const needsLane = changes === 'unknown' && !isRequested
+  if (needsLane && lanes.isFull()) cycle.report('Waiting until the disks of other VMs have been compared.')
+  using _lane = needsLane ? await lanes.take(signal) : undefined
   const sinceRequestMs = isRequested ? 0 : began - (cache.requestedAt ?? Number.NEGATIVE_INFINITY)
   const snapshots = snapshotUse({ hasBitmaps: !wasOff && changes !== 'unknown', isAtBase, sinceRequestMs })
   const plan = { disks, position, since, reason, snapshots }

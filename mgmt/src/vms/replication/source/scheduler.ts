@@ -68,12 +68,8 @@ export function createScheduler(context: ReplicationContext) {
       const vm = context.own(vmId)
       if (vm?.phase !== 'ready') throw YIELDED
       how.report('Waiting for the target.')
-      const takeLane = () => {
-        if (lanes.isFull()) how.report('Waiting until the disks of other VMs have been compared.')
-        return lanes.take(signal)
-      }
       const began = performance.now()
-      const cycle = { ...how, replication, vm, targetHostId, signal, takeLane, cache: localOf(replication).cache }
+      const cycle = { ...how, replication, vm, targetHostId, signal, lanes, cache: localOf(replication).cache }
       const outcome = await runCycle(context, cycle).catch(error => {
         throw signal.aborted ? signal.reason : error
       })
@@ -132,7 +128,7 @@ export function createScheduler(context: ReplicationContext) {
   const run = async (id: string, { signal, again }: RunContext) => {
     const replication = await store.get(id)
     if (replication === undefined) return await stopTracking(id, signal)
-    const { vmId, enabled, intervalSeconds } = replication.config
+    const { vmId, enabled, intervalSeconds, quiesce } = replication.config
     // The standby of a deleted VM stays: it may be the only copy.
     if (!(await readKind(core.store, vmKind).has(vmId))) return await store.delete(id)
     if (context.own(vmId) === undefined) {
@@ -155,7 +151,9 @@ export function createScheduler(context: ReplicationContext) {
     } catch (error) {
       // A comparison that keeps ending in a full target must not read the disks all the time.
       const restMs = error instanceof ApiError && error.code === 'no_space' ? performance.now() - began : 0
-      again(error === YIELDED ? RESUME_MS : Math.max(restMs, Math.min(intervalMs, RETRY_MS)))
+      // A guest is frozen no more often than its user has chosen.
+      const retryMs = quiesce ? intervalMs : Math.min(intervalMs, RETRY_MS)
+      again(error === YIELDED ? RESUME_MS : Math.max(restMs, retryMs))
     }
   }
   const worker = workers.addKeyed('replications', { title: 'Replicating VMs', mayHang: true, run })

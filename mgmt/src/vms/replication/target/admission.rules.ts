@@ -16,7 +16,7 @@ type Caller = Pick<SiteCaller, 'siteId' | 'accepts'>
 const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
 
 /** Undefined for a host of this cluster, which has no limits. */
-function grantOf({ siteId, accepts }: Caller) {
+export function requireGrant({ siteId, accepts }: Caller) {
   if (siteId === null) return undefined
   if (accepts?.replicas) return accepts.replicas
   throw new ApiError(
@@ -26,13 +26,13 @@ function grantOf({ siteId, accepts }: Caller) {
 }
 
 export function requirePools(caller: Caller, poolIds: readonly string[]): void {
-  const granted = grantOf(caller)?.poolIds
+  const granted = requireGrant(caller)?.poolIds
   if (granted === undefined || poolIds.every(id => granted.includes(id))) return
   throw new ApiError('illegal_state', 'The target does not allow this site to use the pool of the replica.')
 }
 
 export function requireBytes(caller: Caller, totalBytes: number): void {
-  const maxBytes = grantOf(caller)?.maxBytes ?? Number.POSITIVE_INFINITY
+  const maxBytes = requireGrant(caller)?.maxBytes ?? Number.POSITIVE_INFINITY
   if (totalBytes <= maxBytes) return
   const message = `The target allows ${formatSize(maxBytes)} for the replicas of this site, and they would need ${formatSize(totalBytes)}.`
   throw new ApiError('quota_exceeded', message)
@@ -44,7 +44,7 @@ export function placesFor(
   pools: readonly Pool[],
   hosts: readonly { id: string; name: string }[],
 ): Place[] {
-  const granted = grantOf(caller)?.poolIds
+  const granted = requireGrant(caller)?.poolIds
   const isUsable = ({ id, config, state }: Pool) =>
     (granted?.includes(id) ?? true) &&
     state.status === 'online' &&

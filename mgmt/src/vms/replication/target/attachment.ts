@@ -15,11 +15,11 @@ import { NO_BACKUP_TARGET, type StandbyVmConfig, StandbyVmCreate } from '../../s
 import type { StoredVm } from '../../vm.store.ts'
 import { ATTACH, type Attachment, DETACH, LIST_TARGETS } from '../protocol.rules.ts'
 import type { ReplicationContext } from '../replication.context.ts'
-import { choosePlace, type Place, placesFor, requireBytes, requirePools } from './admission.rules.ts'
+import { choosePlace, type Place, placesFor, requireBytes, requireGrant, requirePools } from './admission.rules.ts'
 import { bytesBeside, replicasOf } from './volumes.ts'
 
 /** Bounds the records that another site can add to the store. */
-const MAX_REPLICAS = 2_000
+const MAX_REPLICAS = 1_000
 
 export interface AttachmentParts {
   removeStandby(id: string): Promise<void>
@@ -105,6 +105,7 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
 
   const attach = async (wanted: Attachment, caller: SiteCaller) => {
     await context.whenRecovered()
+    requireGrant(caller)
     const existing = await store.get(wanted.id)
     // The id names a lock too, so it must not be that of a VM or a volume.
     const isTaken = records.find(wanted.id) !== undefined || ports.storage.describeVolume(wanted.id) !== undefined
@@ -134,11 +135,12 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
 
   ports.sites.handle(
     DETACH,
-    ({ id }, { siteId }) =>
+    ({ id }, caller) =>
       inTurn(id, async () => {
+        requireGrant(caller)
         const config = (await store.get(id))?.config
         // An administrator pauses a replica to protect it from its source.
-        if (config?.replication?.siteId === siteId && config.enabled) await parts.removeStandby(id)
+        if (config?.replication?.siteId === caller.siteId && config.enabled) await parts.removeStandby(id)
         return {}
       }),
     { hostOf: async ({ id }) => (await store.get(id))?.hostId },

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { ApiError } from '../../../core/api/errors.ts'
 import { openKind } from '../../../core/kinds/kind-store.ts'
+import { isSameValue } from '../../../core/kinds/unknown-fields.ts'
 import { inTurnsByKey } from '../../../core/lib/in-turn.ts'
 import type { RunContext } from '../../../core/workers/workers.ts'
 import type { SiteCaller } from '../../../sites/sites.port.ts'
@@ -11,7 +12,7 @@ import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
 import { isHandedOver } from '../../standby/update.ts'
 import { CONFIRM, GET_POSITION, TRANSFER, type TransferRequest } from '../protocol.rules.ts'
 import { explain, type ReplicationContext } from '../replication.context.ts'
-import { confined, requirePools } from './admission.rules.ts'
+import { confined, requireGrant, requirePools } from './admission.rules.ts'
 import type { ReplicaStates } from './replica-state.ts'
 import { poolOf, volumeProvider } from './volumes.ts'
 
@@ -19,17 +20,23 @@ const OPERATION = 'its disks are being updated'
 const RETRY_MS = 10_000
 /** Beside the size of the disks, for the headers and settings in queued logs. */
 const QUEUE_MARGIN_BYTES = 256 * 1024 ** 2
+/** They go into the store. With UEFI variables and a TPM, they usually have a small part of this. */
+const MAX_SETTINGS_BYTES = 384 * 1024
+const MAX_NETWORK_NAME = 100
 
 const timeBefore = (ageMs: number) => new Date(Date.now() - ageMs).toISOString()
 
 function readSent(json: string | undefined, { config }: StoredStandby): Contents {
+  if (Buffer.byteLength(json ?? '') > MAX_SETTINGS_BYTES)
+    throw new ApiError('too_large', 'The settings and the firmware state of the VM are too large to be replicated.')
   try {
     const contents = parseContents(json ?? '')
     const { disks } = contents.config
     const isSize = (bytes: number) => bytes > 0 && bytes <= LIMITS.diskGiB.max * 2 ** 30
     const valid = disks.filter(({ id }) => isSize(volumeIn(contents, id).sizeBytes)).map(({ id }) => diskName(id))
-    if (contents.id === config.sourceVmId && new Set(valid).size === disks.length) return contents
-    throw new Error('they describe another VM, or impossible disks')
+    const hasShortNames = Object.values(contents.networks).every(name => name.length <= MAX_NETWORK_NAME)
+    if (hasShortNames && contents.id === config.sourceVmId && new Set(valid).size === disks.length) return contents
+    throw new Error('they describe another VM, or impossible disks or networks')
   } catch (cause) {
     throw new ApiError('invalid_request', 'The target cannot read the settings of the VM. Update its hosts.', { cause })
   }
@@ -46,6 +53,7 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
 
   /** To a source, the replicas of other sources do not exist. */
   const requireOwn = async (id: string, caller: SiteCaller) => {
+    requireGrant(caller)
     await context.whenRecovered()
     const standby = await store.get(id)
     if (standby?.config.replication?.siteId === caller.siteId && core.owns(standby)) return standby
@@ -116,6 +124,21 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     if (state.isApplyDue || (await standbys.get(standby)).spareVolumeIds.length > 0) upkeep.wake(id)
   }
 
+  /** Ends a transfer when its standby is paused, or its site's grant changes. Returns the function that stops watching. */
+  const watchConsent = (id: string, { siteId, accepts }: SiteCaller, transfer: AbortController) => {
+    const check = async () => {
+      refusePaused(await store.require(id))
+      if (siteId !== null && !isSameValue(ports.sites.find(siteId)?.config.accepts.replicas, accepts?.replicas))
+        throw new ApiError('illegal_state', 'The target has changed what it accepts from this site.')
+    }
+    const review = () => void check().catch(error => transfer.abort(error))
+    return core.events.subscribe(
+      undefined,
+      event => void (event.type === 'resource' && (event.id === id || event.id === siteId) && review()),
+      review,
+    )
+  }
+
   ports.sites.handleStream(TRANSFER, async (request, caller) => {
     const { id } = await requireOwn(request.id, caller)
     const capturedAt = timeBefore(request.ageMs)
@@ -128,12 +151,16 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     const current = new AbortController()
     transfers.get(id)?.abort(new ApiError('locked', 'A newer cycle has begun.'))
     transfers.set(id, current)
+    const stopWatching = watchConsent(id, caller, current)
     const until = AbortSignal.any([workers.signal, current.signal])
     const run = (isFrozen: boolean) => (signal: AbortSignal) =>
       receive(request, { caller, capturedAt, isFrozen, signal }, accept)
     const done = inTurn(id, () =>
       core.tasks.isLocked(id) ? run(true)(until) : core.tasks.whileIdle([id], OPERATION, until, run(false)),
-    ).finally(() => transfers.get(id) === current && transfers.delete(id))
+    ).finally(() => {
+      stopWatching()
+      if (transfers.get(id) === current) transfers.delete(id)
+    })
     await Promise.race([accepted.promise, done])
     const use = async (stream: Duplex) => {
       opened.resolve(stream)
@@ -151,21 +178,24 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     refusePaused(standby)
     const commit = await states.publish(standby)
     const { held, error } = await standbys.get(standby)
-    if (error !== null) {
-      upkeep.wake(id)
-      throw new ApiError('unavailable', `The target cannot apply the changes. ${error}`)
-    }
     const disks = held?.disks.map(disk => ({ ...disk, poolId: poolOf(context, standby, disk.id) })) ?? []
     requirePools(
       caller,
       disks.map(({ poolId }) => poolId),
     )
     const needsCopy = disks.some(({ volumeId, poolId }) => ports.storage.describeVolume(volumeId)?.poolId !== poolId)
+    // Another pool is the way out of one that is full or lost.
+    if (error !== null && !needsCopy) {
+      upkeep.wake(id)
+      throw new ApiError('unavailable', `The target cannot apply the changes. ${error}`)
+    }
     return { position: commit?.checkpoint ?? null, needsCopy }
   })
 
   ports.sites.handle(CONFIRM, async ({ id, position, ageMs }, caller) => {
-    await states.confirm(await requireOwn(id, caller), position, timeBefore(ageMs))
+    const standby = await requireOwn(id, caller)
+    refusePaused(standby)
+    await states.confirm(standby, position, timeBefore(ageMs))
     if ((await engine.state(id)).isApplyDue) upkeep.wake(id)
     return {}
   })

@@ -97,12 +97,14 @@ export function volumeProvider(context: ReplicationContext) {
       throw new ApiError('in_use', 'The disks of the VM have changed, which has to wait until its test has ended.')
     if (allVolumeIds(state).some(id => isOfVm(context, id)))
       throw new ApiError('in_use', 'A VM at the target still uses the disks of the replica.')
-    const isIn = (all: readonly HeldDisk[], { volumeId }: HeldDisk) => all.some(each => each.volumeId === volumeId)
+    const isIn = (all: readonly { volumeId: string }[], { volumeId }: HeldDisk) =>
+      all.some(each => each.volumeId === volumeId)
     await inTurn(async () => {
       const ownBytes = disks.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
       requireBytes(caller, ownBytes + (await bytesBeside(context, caller, standby.id)))
-      // No commit has these, so no log refers to them.
-      for (const disk of unfinished) if (!isIn(disks, disk)) await storage.deleteVolume(disk.volumeId)
+      // No commit has these, so no log refers to them. Those of a superseded VM stay, detached: they may be the only copy.
+      const kept = [...disks, ...(state.formerVm?.config.disks ?? [])]
+      for (const disk of unfinished) if (!isIn(kept, disk)) await storage.deleteVolume(disk.volumeId)
       await standbys.change(standby, { incoming: disks.filter(disk => !isIn(held, disk)) })
       for (const [at, disk] of disks.entries()) await provide(standby, disk, at + 1, signal)
     })
