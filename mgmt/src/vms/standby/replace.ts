@@ -36,8 +36,11 @@ const refusal = (message: string) => new ApiError('illegal_state', message)
 export const replacedVmOf = ({ records }: StandbyContext, { config }: StoredStandby): StoredVm | undefined =>
   config.replication?.siteId === null ? records.find(config.sourceVmId) : undefined
 
-async function requireStopped({ ports: { placement } }: StandbyContext, { id, name, hostId }: StoredVm): Promise<void> {
-  if ((await placement.whoReaches(hostId)) === undefined) {
+async function requireStopped(
+  { core, ports: { placement } }: StandbyContext,
+  { id, name, hostId }: StoredVm,
+): Promise<void> {
+  if (!core.owns({ hostId }) && (await placement.whoReaches(hostId)) === undefined) {
     if (!(await placement.awaitingFailover(hostId)).includes(id)) return
     throw refusal(`"${name}" is protected: high availability restarts it automatically.`)
   }
