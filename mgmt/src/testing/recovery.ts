@@ -94,6 +94,8 @@ export function recoverySites() {
     },
     async reconnect() {
       sites.hq.restore()
+      for (const { api } of [sites.hq, sites.dr])
+        await vi.waitFor(() => api.get(`/replication-targets?siteId=${sites.siteId}`), SOON)
       await untilConnected(sites.siteId, sites.hq, sites.dr)
     },
     /** At `hq`, and at `dr`. */

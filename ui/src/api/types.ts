@@ -5073,7 +5073,7 @@ export type RecoveryPlanList = {
 export type RecoveryPlanReverse = {
   /** only these VMs of the plan, by name or id */
   vms?: string[] | undefined
-  /** required if a superseded VM has snapshots, or writes that an unplanned failover has left behind */
+  /** required if a superseded VM has snapshots or unreplicated writes, is protected, or its successor is off */
   discardChanges?: boolean | undefined
 }
 

@@ -5,7 +5,7 @@ import { StandbyVmFailover } from '../standby/standby.schema.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { AGENT_SECONDS, planFailover } from '../standby/start.ts'
 import { HOST } from './operations.ts'
-import { type PlanContext, succeeded, withinCluster } from './plan.context.ts'
+import { copyPatiently, type PlanContext, succeeded, withinCluster } from './plan.context.ts'
 import type { RecoveryNetworkMapping } from './plan.schema.ts'
 import { takeoverStore } from './takeover.store.ts'
 
@@ -34,12 +34,17 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
   )
 
   sites.handle(
+    HOST.readClock,
+    withinCluster(async () => ({ now: new Date().toISOString() })),
+  )
+
+  sites.handle(
     HOST.promote,
-    withinCluster(async ({ standbyId, attemptId, networkMappings, requestor }) => {
+    withinCluster(async ({ standbyId, attempt, networkMappings, requestor }) => {
       if ((await takeovers.getConfirmed(standbyId))?.status !== 'done')
         await succeeded(
           context,
-          await standbys.failOver(standbyId, { ...failoverWith(networkMappings), attemptId }, { name: requestor }),
+          await standbys.failOver(standbyId, { ...failoverWith(networkMappings), attempt }, { name: requestor }),
         )
       const takeover = await takeovers.get(standbyId)
       if (!takeover?.vm) throw new Error(`the failover of ${standbyId} was not recorded`)
@@ -60,6 +65,12 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
   )
 
   sites.handle(
+    HOST.readPower,
+    withinCluster(async ({ vmId }) => ({ isRunning: !hasHalted(await observer.refresh(vmId)) })),
+    onItsHost,
+  )
+
+  sites.handle(
     HOST.watchBoot,
     withinCluster(async ({ vmId, hasAgent, bootSeconds }, signal) => {
       const limit = hasAgent ? AGENT_SECONDS : bootSeconds
@@ -75,7 +86,7 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
   sites.handle(
     HOST.replicate,
     withinCluster(async ({ vmId, replicationId }, signal) => {
-      await replication.cycleNow(replicationId, { signal })
+      await copyPatiently(context, replicationId, { signal })
       const { lastComparison, lastCycle } = (await replication.ofVm(vmId))?.state ?? {}
       return { sentBytes: (lastComparison ?? lastCycle)?.sentBytes ?? 0 }
     }),

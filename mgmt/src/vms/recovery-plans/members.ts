@@ -31,7 +31,7 @@ async function memberOf(context: PlanContext, id: string, group: number): Promis
   const gone = {
     id,
     group,
-    name: id,
+    name: `deleted-${id.slice(-6)}`,
     status: 'deleted',
     hostId: null,
     siteId: null,

@@ -24,7 +24,8 @@ const replica = { vmId: Id, standbyId: Id }
 const started = { vmId: Id, hasAgent: z.boolean(), stateTime: Timestamp, isLossless: z.boolean() }
 const boot = { status: z.enum(['succeeded', 'unconfirmed', 'failed']), message: z.string().max(2000) }
 
-const Verdict = z.enum(['none', 'pending', 'superseded'])
+/** `stalled`: the host that was promoting the replica is lost, and only it knows the outcome. */
+const Verdict = z.enum(['none', 'pending', 'stalled', 'superseded'])
 export type Verdict = z.infer<typeof Verdict>
 
 /** From the target, to the host of the source VM. */
@@ -35,7 +36,7 @@ export const SOURCE = {
   review: operation('review', replica, { isRunning: z.boolean() }),
   describeSuperseded: operation(
     'describe-superseded',
-    { vmId: Id, discardChanges: z.boolean() },
+    { vmId: Id, attemptId: Id.nullable(), discardChanges: z.boolean() },
     { settings: keptSettings },
   ),
   mirrorPlan: operation(
@@ -54,12 +55,12 @@ export const SOURCE = {
 export const TARGET = {
   verdicts: operation(
     'verdicts',
-    { standbyIds: z.array(Id).max(10_000), abandon: z.boolean() },
+    { standbyIds: z.array(Id).max(2_000), abandon: z.boolean() },
     { verdicts: z.array(Verdict) },
   ),
   checkArrival: operation(
     'check-arrival',
-    { name: Name, standbyId: Id.nullable(), networkMappings: VmMigrateToSite.shape.networkMappings },
+    { vmId: Id, name: Name, standbyId: Id.nullable(), networkMappings: VmMigrateToSite.shape.networkMappings },
     { networkMappings, networkNames: z.array(z.string()) },
   ),
   takeOver: operation(
@@ -72,8 +73,14 @@ export const TARGET = {
 /** From the host that coordinates a run, to others of its cluster. */
 export const HOST = {
   check: operation('check', { standbyId: Id, networkMappings }, {}),
-  promote: operation('promote', { standbyId: Id, attemptId: Id.nullable(), networkMappings, requestor }, started),
+  readClock: operation('read-clock', {}, { now: Timestamp }),
+  promote: operation(
+    'promote',
+    { standbyId: Id, attempt: z.object({ id: Id, offSince: Timestamp }).optional(), networkMappings, requestor },
+    started,
+  ),
   start: operation('start', { vmId: Id, requestor }, {}),
+  readPower: operation('read-power', { vmId: Id }, { isRunning: z.boolean() }),
   startTest: operation(
     'start-test',
     { standbyId: Id, runId: Id, networkMappings, minutes: z.number(), requestor },

@@ -1,9 +1,10 @@
 import { ErrorBody } from '../../core/api/error-body.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { retry } from '../../core/lib/retry.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
 import type { SiteCaller, SitesPort } from '../../sites/sites.port.ts'
-import type { ReplicationPort } from '../replication/replication.port.ts'
+import type { CycleWatcher, ReplicationPort } from '../replication/replication.port.ts'
 import type { StandbyContext } from '../standby/standby.context.ts'
 
 export interface PlanContext extends StandbyContext {
@@ -25,6 +26,16 @@ export async function succeeded({ core }: PlanContext, task: Task, signal?: Abor
     ? new ApiError(ErrorBody.shape.code.safeParse(error.code).data ?? 'unavailable', error.message)
     : CANCELLED
 }
+
+/** A copy may take hours, so it resumes after breaks of the link, which may add up to about ten minutes. */
+export const copyPatiently = ({ replication }: PlanContext, id: string, watcher: CycleWatcher): Promise<void> =>
+  retry(() => replication.cycleNow(id, watcher), {
+    everyMs: 1_000,
+    maxEveryMs: 30_000,
+    attempts: 25,
+    signal: watcher.signal,
+    when: error => error instanceof ApiError && error.code === 'unavailable',
+  })
 
 /** For an operation that the hosts of one cluster ask of each other. */
 export const withinCluster =

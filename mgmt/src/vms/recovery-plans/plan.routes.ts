@@ -6,6 +6,7 @@ import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
+import { homeOf } from '../../sites/proxy/access.rules.ts'
 import {
   RecoveryPlan,
   RecoveryPlanCreate,
@@ -24,6 +25,8 @@ import type { SiteMigration } from './source/migrate.ts'
 import type { StartLocks } from './source/start-locks.ts'
 
 type ReadScreenshot = (runId: string, standbyId: string) => Promise<Buffer | undefined>
+
+const starterOf = (request: FastifyRequest) => ({ ...requestorOf(request), homeSiteId: homeOf(request.principal) })
 
 export function planRoutes(plans: PlanService, readScreenshot: ReadScreenshot): Routes {
   const resources = resourceRoutes(plans.resources, {
@@ -90,7 +93,7 @@ export function planRoutes(plans: PlanService, readScreenshot: ReadScreenshot): 
         config: writes('fail-over'),
       },
       async (request, reply) =>
-        accepted(reply, await plans.failOver(request.params.id, request.body, requestorOf(request))),
+        accepted(reply, await plans.failOver(request.params.id, request.body, starterOf(request))),
     )
 
     api.post(
@@ -105,7 +108,7 @@ export function planRoutes(plans: PlanService, readScreenshot: ReadScreenshot): 
         config: writes('reverse'),
       },
       async (request, reply) =>
-        accepted(reply, await plans.reverse(request.params.id, request.body, requestorOf(request))),
+        accepted(reply, await plans.reverse(request.params.id, request.body, starterOf(request))),
     )
 
     api.get(

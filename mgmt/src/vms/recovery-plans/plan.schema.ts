@@ -144,7 +144,8 @@ export type RecoveryPlanFailover = z.infer<typeof RecoveryPlanFailover>
 export const RecoveryPlanReverse = z.strictObject({
   vms: selection,
   discardChanges: z.boolean().default(false).meta({
-    description: 'required if a superseded VM has snapshots, or writes that an unplanned failover has left behind',
+    description:
+      'required if a superseded VM has snapshots or unreplicated writes, is protected, or its successor is off',
   }),
 })
 export type RecoveryPlanReverse = z.infer<typeof RecoveryPlanReverse>

@@ -20,6 +20,9 @@ import type { Target } from './target.ts'
 
 export type PlanService = ReturnType<typeof createPlanService>
 
+/** `homeSiteId` is that of a user who has come through a link. */
+type Starter = Requestor & { homeSiteId?: string | undefined }
+
 function summaryOf(run: RecoveryRun | undefined) {
   if (run === undefined) return null
   const { vms: _, ...summary } = run
@@ -52,8 +55,12 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
   })
   const { store } = resources
 
-  const start = async (plan: StoredPlan, spec: Omit<RunSpec, 'vms'> & Pick<RecoveryPlanTest, 'vms'>, by: Requestor) => {
-    const vms = selectVms(spec.type, await membersOf(context, plan.config.groups), spec.vms)
+  const start = async (plan: StoredPlan, spec: Omit<RunSpec, 'vms'> & Pick<RecoveryPlanTest, 'vms'>, by: Starter) => {
+    const members = await membersOf(context, plan.config.groups)
+    const vms = selectVms(spec.type, members, spec.vms)
+    // A reversal also updates the plans at the sites of the VMs that are not selected.
+    if (by.homeSiteId && members.some(({ siteId }) => siteId !== null && siteId !== by.homeSiteId))
+      throw new ApiError('forbidden', 'This plan has VMs of a third site. Log in at the site of the plan to run it.')
     return await runs.start(plan, { ...spec, vms }, by)
   }
 
@@ -61,7 +68,7 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
     resources,
     runs: async (id: string) => await runs.list((await store.require(id)).id),
 
-    async test(id: string, wanted: RecoveryPlanTest, by: Requestor) {
+    async test(id: string, wanted: RecoveryPlanTest, by: Starter) {
       const plan = await store.require(id)
       // The mappings of its standby VMs may have changed since it was saved.
       await check(plan.config)
@@ -76,7 +83,7 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
       await runs.requireIdle(plan, { endsTest: true })
     },
 
-    async failOver(id: string, wanted: RecoveryPlanFailover, by: Requestor) {
+    async failOver(id: string, wanted: RecoveryPlanFailover, by: Starter) {
       const options = { ...wanted, start: true, bootSeconds: 0 }
       return await start(
         await store.require(id),
@@ -85,7 +92,7 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
       )
     },
 
-    async reverse(id: string, wanted: RecoveryPlanReverse, by: Requestor) {
+    async reverse(id: string, wanted: RecoveryPlanReverse, by: Starter) {
       const plan = await store.require(id)
       return await start(
         plan,

@@ -17,6 +17,8 @@ it('refuses a plan that has a VM twice, or tests in a production network', async
 
 it('tests a plan beside production, and keeps a report with screenshots', async () => {
   const { hq, dr } = sites
+  const groups = [{ standbyVmIds: ['dns'], delaySeconds: 1 }, { standbyVmIds: ['shop'] }]
+  await dr.api.send('PATCH', PLAN, { groups })
   await post(dr, `${PLAN}/actions/test`, { minutes: 5 })
   await expect.poll(() => lastRun(dr, 'retail'), SOON).toMatchObject({ status: 'testing' })
   expect(await refusal(dr, `${PLAN}/actions/test`, {})).toContain('is running')
@@ -35,12 +37,13 @@ it('shuts down in reverse order, starts in order, and locks the sources', async 
   const { error, log } = await ended(dr, `${PLAN}/actions/fail-over`, { type: 'planned' })
   expect(error).toBeNull()
   expect(
-    log.flatMap(({ message }) => /^\w+: (Shutting down|Starting|The guest agent)/.exec(message)?.[0] ?? []),
+    log.flatMap(({ message }) => /^\w+: (Shutting down|Starting|The guest agent)|^Waiting.*/.exec(message)?.[0] ?? []),
   ).toEqual([
     'shop: Shutting down',
     'dns: Shutting down',
     'dns: Starting',
     'dns: The guest agent',
+    'Waiting for 1 s',
     'shop: Starting',
     'shop: The guest agent',
   ])

@@ -25,6 +25,8 @@ export function takeoverStore(core: Pick<Core, 'store' | 'hostId'>) {
   return {
     records,
     get: async (id: string) => (await records.get(id))?.value,
+    /** After any commit, the copy has all earlier ones. */
+    catchUp: async () => void (await confirmed('none')),
     getConfirmed: async (id: string) => (await confirmed(id))?.value,
 
     /** Replaces an earlier attempt, which can then no longer promote. */

@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
+import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { standbyRef } from '../standby/standby.rules.ts'
 import { settleTakeover } from '../standby/takeover.ts'
@@ -43,20 +44,40 @@ export function serveTarget(context: PlanContext, arrivalSeconds: number) {
     await failOver(context, execution, options).finally(() => attemptIds.delete(execution.run.id))
   }
 
-  sites.handle(TARGET.verdicts, async ({ standbyIds, abandon }, { siteId }) => {
-    const verdictOn = async (id: string): Promise<Verdict> => {
-      if (abandon && (await takeovers.getConfirmed(id))?.siteId === siteId) await takeovers.abandon(id)
-      const takeover = await takeovers.getConfirmed(id)
-      if (takeover?.siteId !== siteId) return 'none'
-      if (takeover.status === 'done') return 'superseded'
-      settler.wake(id)
-      return 'pending'
-    }
-    return { verdicts: await Promise.all(standbyIds.map(verdictOn)) }
-  })
+  const isLost = async (hostId: string) => {
+    const host = (await context.ports.placement.hostStatuses()).find(({ id }) => id === hostId)
+    return hostId !== core.hostId && (host === undefined || host.state.status === 'offline')
+  }
 
-  sites.handle(TARGET.checkArrival, async ({ name, standbyId, networkMappings }, { siteId }) => {
+  const verdictOn = async (id: string, siteId: string | null, abandon: boolean): Promise<Verdict> => {
+    const takeover = await takeovers.get(id)
+    if (takeover?.siteId !== siteId) return 'none'
+    if (takeover.status === 'done') return 'superseded'
+    settler.wake(id)
+    const isStalled = await isLost(takeover.hostId)
+    if (takeover.status === 'promoting') return isStalled ? 'stalled' : 'pending'
+    if (!abandon && !isStalled) return 'pending'
+    await takeovers.abandon(id, takeover.attemptId ?? undefined)
+    return (await takeovers.getConfirmed(id)) === undefined ? 'none' : 'pending'
+  }
+
+  // Any paired site can ask, so each gets one commit at a time.
+  const inTurn = inTurnsByKey()
+  sites.handle(TARGET.verdicts, ({ standbyIds, abandon }, { siteId, signal }) =>
+    inTurn(siteId ?? '', async () => {
+      signal.throwIfAborted()
+      await takeovers.catchUp()
+      const verdicts: Verdict[] = []
+      for (const id of standbyIds) verdicts.push(await verdictOn(id, siteId, abandon))
+      return { verdicts }
+    }),
+  )
+
+  sites.handle(TARGET.checkArrival, async ({ vmId, name, standbyId, networkMappings }, { siteId }) => {
     requireAdministrator(context, siteId)
+    const twin = context.records.find(vmId)
+    if (twin)
+      throw new ApiError('in_use', `The other site still has this VM, as "${twin.name}". Delete it there first.`)
     if ([...context.records.complete()].some(vm => sameName(vm.name, name)))
       throw new ApiError('name_taken', `The other site already has a VM named "${name}". Rename one of them.`)
     const networks = await allNetworks(context)
@@ -97,6 +118,11 @@ export function serveTarget(context: PlanContext, arrivalSeconds: number) {
         const execution = createExecution(context, run, { groups, networkMappings }, task, () => {})
         await attempt(execution, { ...options, bootSeconds: arrivalSeconds })
         execution.requireSuccess()
+        if ((await takeovers.get(standbyId))?.attemptId !== run.id)
+          throw new ApiError(
+            'illegal_state',
+            'Another failover has taken the VM over, perhaps without its last writes.',
+          )
       }
       const spec = { kind: 'vm.receive', title: `Receive ${vm.name} from the site ${caller.name}`, targets: [] }
       await succeeded(

@@ -16,7 +16,7 @@ import type { StandbyContext } from './standby.context.ts'
 import type { Held, StoredStandby } from './standby.kind.ts'
 import { chosenNetworks, standbyRef, volumeOf } from './standby.rules.ts'
 import type { StandbyVmFailover } from './standby.schema.ts'
-import { recordingTakeover } from './takeover.ts'
+import { type Attempt, announceTakeover, recordingTakeover } from './takeover.ts'
 import { finishUpdate } from './update.ts'
 
 /** The two ways to start a standby: on overlays for a test, and on its own disks for good. */
@@ -32,8 +32,7 @@ export interface PlanTest {
   onStarted(test: { vmId: string; stateTime: string }): void
 }
 
-/** With the attempt of a planned failover, which its source may have abandoned. */
-export type Failover = StandbyVmFailover & { attemptId?: string | null }
+export type Failover = StandbyVmFailover & { attempt?: Attempt | undefined }
 
 /** `kind` is that of its task; `end` ends it early, without failing. */
 type StandbyTest = { kind: string; seconds: number; end: AbortSignal; ofPlan: PlanTest | undefined }
@@ -116,10 +115,12 @@ export async function planFailover(
   const contents = parseContents(held.contents)
   const nics = chosenNetworks(standby.config, contents, wanted)
   const start = wanted.start && !contents.config.template
+  // Its source is superseded, so it must not become a copy with other addresses.
+  const identity = standby.config.replication?.siteId ? 'takeover' : undefined
   const plan = await planNewVm(
     context,
     contents,
-    VmRestore.parse({ name: wanted.name ?? standby.name, nics, start }),
+    VmRestore.parse({ name: wanted.name ?? standby.name, nics, start, identity }),
     by,
   )
   return { plan: withVolumes(plan, id => volumeOf(held, id)), start, backupTime: held.backupTime }
@@ -129,7 +130,7 @@ export async function planFailover(
 export async function failOver(
   context: StandbyContext,
   standby: StoredStandby,
-  { attemptId = null, ...wanted }: Failover,
+  { attempt, ...wanted }: Failover,
   by: Requestor,
   task: TaskContext,
 ): Promise<void> {
@@ -138,7 +139,7 @@ export async function failOver(
   await finishUpdate(context, standby, task)
   const replaced = replacedVmOf(context, standby)
   if (replaced)
-    return await recordingTakeover(context, standby, { vmId: replaced.id, attemptId }, () =>
+    return await recordingTakeover(context, standby, { vmId: replaced.id, attempt }, () =>
       replaceDisks(context, standby, replaced, wanted, task),
     )
   const { plan, start, backupTime } = await planFailover(context, standby, wanted, by)
@@ -151,10 +152,11 @@ export async function failOver(
     await defineNewVm(context, plan)
     await runSteps(tools, id, [{ kind: 'setReady' }], own)
     await standbys.forget(standby)
+    await announceTakeover(context, standby)
     if (start) await runSteps(tools, id, [{ kind: 'start' }], own)
   }
   const spec = { kind: 'vm.restore', title: `Create ${name} from its standby`, by }
-  await recordingTakeover(context, standby, { vmId: plan.record.id, attemptId }, async () => {
+  await recordingTakeover(context, standby, { vmId: plan.record.id, attempt }, async () => {
     const { result } = await withResult(
       core.tasks,
       async keep => (await createInTask(context, plan, spec, (vm, own) => keep(complete(vm, own)))).task,

@@ -1,9 +1,17 @@
+import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { parseContents } from '../backup/contents.ts'
+import { SOURCE } from '../recovery-plans/operations.ts'
 import { takeoverStore } from '../recovery-plans/takeover.store.ts'
+import type { StandbyContext } from './standby.context.ts'
 import { type StoredStandby, standbyKind } from './standby.kind.ts'
 import { isHandedOver } from './update.ts'
+
+/** A planned failover. Its source has been off since this time, by the clock of the standby's host. */
+export type Attempt = { id: string; offSince: string }
+
+const NOTIFY_MS = 5_000
 
 /** Records how a promotion has ended. The caller has the lock of the standby. */
 export async function settleTakeover(context: BackupContext, standbyId: string): Promise<void> {
@@ -23,12 +31,25 @@ export async function settleTakeover(context: BackupContext, standbyId: string):
 export async function recordingTakeover(
   context: BackupContext,
   standby: StoredStandby,
-  { vmId, attemptId }: { vmId: string; attemptId: string | null },
+  { vmId, attempt }: { vmId: string; attempt: Attempt | undefined },
   promote: () => Promise<void>,
 ): Promise<void> {
   if (context.core.level.current() < 3) return await promote()
   const { contents, backupTime: stateTime } = await context.standbys.requireHeld(standby)
+  // A replica with a damaged log goes back to an earlier state.
+  if (attempt && stateTime < attempt.offSince)
+    throw new ApiError('illegal_state', `The replica of "${standby.name}" has lost its last changes. Try again.`)
   const { hasAgent } = parseContents(contents)
-  await takeoverStore(context.core).promote(standby, attemptId, { vmId, hasAgent, stateTime })
+  await takeoverStore(context.core).promote(standby, attempt?.id ?? null, { vmId, hasAgent, stateTime })
   await promote().finally(() => settleTakeover(context, standby.id))
+}
+
+/** Lets a source that still responds disconnect its VM before the new one starts. A silent one asks by itself later. */
+export async function announceTakeover(context: StandbyContext, { id, config }: StoredStandby): Promise<void> {
+  if (!config.replication?.siteId) return
+  await settleTakeover(context, id)
+  const source = { vmId: config.sourceVmId, standbyId: id }
+  await context.ports.sites
+    .call(config.replication.siteId, SOURCE.review, source, { timeoutMs: NOTIFY_MS })
+    .catch(() => {})
 }

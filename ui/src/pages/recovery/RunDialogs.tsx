@@ -148,9 +148,10 @@ export function ReversePlan({ plan, onStarted, onClose }: Props) {
       submit={reverse}
       onClose={onClose}
     >
+      <Notice tone="warn">Until the disks have been compared, the former site has no copy that it could start.</Notice>
       <Checkbox
         label="Discard what only the superseded VMs have"
-        hint="Their snapshots and, after an unplanned failover, their last writes. Without this, such VMs are refused."
+        hint="Their snapshots and, after an unplanned failover, their last writes. Also required for VMs that are protected there, or off here."
         checked={discardChanges}
         onChange={setDiscard}
       />

@@ -1,5 +1,6 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { together } from '../../../core/lib/together.ts'
+import type { Attempt } from '../../standby/takeover.ts'
 import { findStandby } from '../members.ts'
 import { HOST, SOURCE, UNTIL_DONE } from '../operations.ts'
 import { type PlanContext, siteName } from '../plan.context.ts'
@@ -9,9 +10,6 @@ import { type Execution, isOpen } from './execution.ts'
 
 type Shutdown = Pick<RecoveryPlanFailover, 'shutdownSeconds' | 'stopAfterTimeout'>
 type Source = { siteId: string; vmId: string; standbyId: string }
-
-/** An unplanned failover tells a source that still responds before it starts the VM, but waits no longer for it. */
-const NOTIFY_MS = 5_000
 
 /** The order of these steps is what keeps a VM from running at both sites (adr/0167). */
 export async function failOver(
@@ -24,11 +22,10 @@ export async function failOver(
   const { networkMappings } = execution.config
   const { requestor } = run
   const takeovers = takeoverStore(core)
-  const attemptId = run.type === 'planned' ? run.id : null
   const patiently = { ...UNTIL_DONE, signal: execution.signal }
   const stopped = new Set<RecoveryRunVm>()
   const prepared = new Set<RecoveryRunVm>()
-  const deleted = () => new ApiError('not_found', 'Its standby VM has been deleted.')
+  const attempts = new Map<RecoveryRunVm, Attempt>()
 
   /** Of the replicas that have yet to fail over. */
   const sources = new Map<RecoveryRunVm, Source>()
@@ -56,25 +53,28 @@ export async function failOver(
 
   const shutDown = async ({ siteId, ...source }: Source, vm: RecoveryRunVm) => {
     const standby = await findStandby(context, vm.id)
-    if (standby === undefined) throw deleted()
+    if (standby === undefined) throw new ApiError('not_found', 'Its standby VM has been deleted.')
     prepared.add(vm)
     await takeovers.prepare(standby, run.id)
     const request = { ...source, attemptId: run.id, shutdownSeconds, stopAfterTimeout }
     if ((await sites.call(siteId, SOURCE.shutDown, request, patiently)).wasStopped) stopped.add(vm)
+    attempts.set(vm, { id: run.id, offSince: (await onHost(vm, HOST.readClock, {})).now })
   }
 
   /** Undefined when the source does not respond: it then asks by itself. */
-  const notify = ({ siteId, ...source }: Source, options = {}) =>
-    sites.call(siteId, SOURCE.review, source, options).catch(() => undefined)
+  const notify = ({ siteId, ...source }: Source) => sites.call(siteId, SOURCE.review, source).catch(() => undefined)
 
   /** Cancelling does not interrupt this, which would leave the VM off at both sites. */
   const takeOver = async (vm: RecoveryRunVm) => {
     const { signal } = core.workers
-    const result = await onHost(vm, HOST.promote, { standbyId: vm.id, attemptId, networkMappings, requestor }, signal)
+    const result = await onHost(
+      vm,
+      HOST.promote,
+      { standbyId: vm.id, attempt: attempts.get(vm), networkMappings, requestor },
+      signal,
+    )
     const { vmId } = result
     report(vm, { vmId })
-    const source = sources.get(vm)
-    if (source !== undefined) await notify(source, { timeoutMs: NOTIFY_MS })
     if (start) await onHost(vm, HOST.start, { vmId, requestor }, signal)
     else report(vm, { status: 'succeeded', message: 'It has been created, and stays off.' })
     return result
@@ -104,13 +104,13 @@ export async function failOver(
   }
 
   try {
-    if (attemptId !== null) {
+    if (run.type === 'planned') {
       await atSources(run.vms, 'Replicating', sync(null))
       await atSources(run.vms, 'Checking', ({ standbyId }, vm) =>
         onHost(vm, HOST.check, { standbyId, networkMappings }),
       )
       for (const { vms } of execution.groups.toReversed()) await atSources(vms, 'Shutting down', shutDown)
-      await atSources(run.vms, 'Replicating the last changes', sync(attemptId))
+      await atSources(run.vms, 'Replicating the last changes', sync(run.id))
     }
     await execution.startInOrder({ start: takeOver, bootSeconds })
   } finally {

@@ -29,18 +29,24 @@ export async function reverse(
   const { run, step, onHost, report } = execution
 
   const directionOf = async (standbyId: string) => {
-    const { siteId, sourceVmId, vm } = (await takeoverStore(core).get(standbyId)) ?? {}
+    const { siteId, sourceVmId, vm, attemptId = null } = (await takeoverStore(core).get(standbyId)) ?? {}
     if (!siteId || !sourceVmId || !vm) return undefined
-    return { siteId, seedVmId: sourceVmId, vmId: vm.vmId, current: await replication.ofVm(vm.vmId) }
+    return { siteId, attemptId, seedVmId: sourceVmId, vmId: vm.vmId, current: await replication.ofVm(vm.vmId) }
   }
 
-  const create = async ({ id }: RecoveryRunVm) => {
-    const direction = await directionOf(id)
+  const create = async (vm: RecoveryRunVm) => {
+    const direction = await directionOf(vm.id)
     if (direction === undefined) throw new ApiError('illegal_state', 'It has not failed over from another site.')
-    const { siteId, seedVmId, vmId, current } = direction
+    const { siteId, seedVmId, vmId, attemptId, current } = direction
     if (current?.config.siteId === siteId) return
+    const { isRunning } = await onHost(vm, HOST.readPower, { vmId })
+    if (!isRunning && !discardChanges)
+      throw new ApiError(
+        'illegal_state',
+        'It is not running here, so the superseded VM may be the only good copy. Start it first.',
+      )
     const seed = await sites
-      .call(siteId, SOURCE.describeSuperseded, { vmId: seedVmId, discardChanges })
+      .call(siteId, SOURCE.describeSuperseded, { vmId: seedVmId, attemptId, discardChanges })
       .catch(error => {
         // Without the superseded VM, everything is copied.
         if (error instanceof ApiError && error.code === 'not_found') return undefined

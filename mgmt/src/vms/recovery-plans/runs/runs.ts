@@ -183,9 +183,11 @@ export function createRuns(context: PlanContext) {
       try {
         if ((await records.put(keyOf(plan.id, run), run, 0)) === undefined)
           throw new ApiError('locked', `"${plan.name}" has just been started by another request.`)
-        return await core.tasks.whenFree(plan.id, core.workers.signal, () =>
+        const started = await core.tasks.whenFree(plan.id, core.workers.signal, () =>
           core.tasks.start(task, own => execute(plan, entry, spec, own)),
         )
+        run.taskId = started.id
+        return started
       } catch (error) {
         active.delete(run.id)
         throw error

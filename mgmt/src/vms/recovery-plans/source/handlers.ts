@@ -1,6 +1,7 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { TaskControl } from '../../../core/tasks/task-engine.ts'
 import type { SiteCaller } from '../../../sites/sites.port.ts'
+import { refuseOriginal } from '../../lifecycle/vm.original.ts'
 import { isOff, shutDown } from '../../power/vm.power.ts'
 import { SOURCE } from '../operations.ts'
 import { type PlanContext, requireAdministrator, succeeded } from '../plan.context.ts'
@@ -32,6 +33,7 @@ export function serveSource(context: PlanContext, locks: StartLocks, hasSnapshot
       throw new ApiError('illegal_state', 'The VM at the former site is not superseded. Delete it there first.')
     if (!isOff(await observer.refresh(vmId)))
       throw new ApiError('illegal_state', 'The superseded VM is still running at the former site. Shut it down there.')
+    await refuseOriginal(context, context.require(vmId))
   }
 
   sites.handle(
@@ -90,17 +92,22 @@ export function serveSource(context: PlanContext, locks: StartLocks, hasSnapshot
 
   sites.handle(
     SOURCE.describeSuperseded,
-    async ({ vmId, discardChanges }, { siteId }) => {
+    async ({ vmId, attemptId, discardChanges }, { siteId }) => {
       requireAdministrator(context, siteId)
       await context.whenRecovered()
-      context.require(vmId)
+      const { config } = context.require(vmId)
       const lock = await locks.review(vmId)
       await requireSuperseded(vmId, siteId)
       if (lock === undefined) throw notReplicated()
-      if (!discardChanges && (lock.attemptId === null || hasSnapshots(vmId))) {
-        const what = hasSnapshots(vmId) ? 'has snapshots' : 'may have writes that were never replicated'
-        throw new ApiError('illegal_state', `The superseded VM ${what}. Confirm that they are discarded.`)
-      }
+      // An unplanned failover may have followed the attempt that locked the VM.
+      const wasPlanned = attemptId !== null && attemptId === lock.attemptId
+      const [objection] = [
+        !wasPlanned && 'may have writes that were never replicated',
+        hasSnapshots(vmId) && 'has snapshots',
+        config.protected && 'is protected against deletion',
+      ].filter(Boolean)
+      if (objection && !discardChanges)
+        throw new ApiError('illegal_state', `The superseded VM ${objection}. Confirm that it may be discarded.`)
       return { settings: lock.settings }
     },
     onItsHost,

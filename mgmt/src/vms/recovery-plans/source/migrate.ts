@@ -4,10 +4,11 @@ import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { startLockOf } from '../../context/vm.locks.ts'
 import { deleteVm } from '../../lifecycle/vm.create.ts'
+import { refuseOriginal } from '../../lifecycle/vm.original.ts'
 import { isOff } from '../../power/vm.power.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import { TARGET, UNTIL_DONE } from '../operations.ts'
-import { type PlanContext, reasonOf, siteName, succeeded } from '../plan.context.ts'
+import { copyPatiently, type PlanContext, reasonOf, siteName, succeeded } from '../plan.context.ts'
 import { sameName } from '../plan.rules.ts'
 import type { VmMigrateToSite, VmSiteOptions } from '../plan.schema.ts'
 import type { StartLocks } from './start-locks.ts'
@@ -21,9 +22,10 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
     if (hasSnapshots(id)) return `"${name}" has snapshots, which are not migrated. Delete them, or keep the source VM.`
     return config.protected ? `"${name}" is protected against deletion. Disable that, or keep the source VM.` : null
   }
-  const requireDeletable = (vm: StoredVm) => {
+  const requireDeletable = async (vm: StoredVm) => {
     const reason = whyNotDelete(vm)
     if (reason !== null) throw new ApiError('illegal_state', reason)
+    await refuseOriginal(context, vm)
   }
 
   const checkSource = async (vm: StoredVm, siteId: string) => {
@@ -47,15 +49,24 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
     const networkMappings = (await networksOf(vm)).map(
       from => wanted.networkMappings.find(each => sameName(each.from, from)) ?? { from, to: from },
     )
-    return await sites.call(wanted.siteId, TARGET.checkArrival, { name: vm.name, standbyId, networkMappings })
+    return await sites.call(wanted.siteId, TARGET.checkArrival, {
+      vmId: vm.id,
+      name: vm.name,
+      standbyId,
+      networkMappings,
+    })
   }
 
   /** Says where the VM is after a failure. A replication that was only created for the migration is removed. */
-  const explain = async (vmId: string, site: string, temporaryId: string | undefined): Promise<string> => {
+  const explain = async (vmId: string, siteId: string, temporaryId: string | undefined): Promise<string> => {
+    const site = siteName(context, siteId)
     const lock = await locks.review(vmId, { abandon: true })
     if (lock?.status === 'superseded')
       return `The VM belongs to ${site} now; check it there. The source VM is kept, and locked against starts.`
     if (lock?.status === 'failing-over') return `The VM stays off here until ${site} reports whether it has taken over.`
+    // Removing the replication now would leave its replica behind.
+    if (sites.find(siteId)?.state.status !== 'connected')
+      return `The VM stays at this site, with its replication to ${site}.`
     if (temporaryId !== undefined) await replication.remove(temporaryId)
     return 'The VM stays at this site.'
   }
@@ -72,7 +83,7 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
       const standbyId = state.standby.id
       const { networkMappings } = await checkTarget(vm, wanted, standbyId)
       task.log(`Copying the disks to ${site}`)
-      await replication.cycleNow(id, task)
+      await copyPatiently(context, id, task)
       const start = !isOff(await observer.refresh(vm.id))
       task.log(start ? `Shutting the VM down, and starting it at ${site}` : `Creating the VM at ${site}`)
       const request = { standbyId, networkMappings, start, requestor: by.name, shutdownSeconds, stopAfterTimeout }
@@ -81,13 +92,13 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
       if ((await locks.review(vm.id))?.status !== 'superseded')
         throw new ApiError('unavailable', `${site} has not confirmed the migration.`)
       if (wanted.keepSource) return task.log('The source VM is kept, and locked against starts')
-      requireDeletable(context.require(vm.id))
+      await requireDeletable(context.require(vm.id))
       task.log('Deleting the source VM')
       const remove = () => deleteVm(context, context.require(vm.id), true, by)
       await succeeded(context, await core.tasks.whenFree(vm.id, task.signal, remove))
     } catch (cause) {
       if (core.workers.signal.aborted) throw cause
-      const where = await explain(vm.id, site, existing ? undefined : id)
+      const where = await explain(vm.id, siteId, existing ? undefined : id)
       task.log(where)
       task.signal.throwIfAborted()
       throw new ApiError('illegal_state', `${reasonOf(context, cause)} ${where}`, { cause })
@@ -101,6 +112,7 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
       try {
         await checkSource(vm, siteId)
         const target = await sites.call(siteId, TARGET.checkArrival, {
+          vmId: vm.id,
           name: vm.name,
           standbyId: null,
           networkMappings: [],
@@ -114,7 +126,7 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
     async start(vmId: string, wanted: VmMigrateToSite, by: Requestor): Promise<Task> {
       const vm = context.require(vmId)
       await checkSource(vm, wanted.siteId)
-      if (!wanted.keepSource) requireDeletable(vm)
+      if (!wanted.keepSource) await requireDeletable(vm)
       await checkTarget(vm, wanted, null)
       const title = `Migrate ${vm.name} to the site ${siteName(context, wanted.siteId)}`
       return await context.task('vm.migrate-to-site', title, vm, by, async task => {

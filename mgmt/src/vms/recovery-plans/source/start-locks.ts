@@ -152,7 +152,7 @@ export function createStartLocks(context: PlanContext) {
     if (lock !== undefined && lock.status !== 'lifted') return lock.status
     const [verdict] = await ask(siteId, [subject])
     if (verdict !== undefined)
-      return ({ none: 'free', pending: 'failing-over', superseded: 'superseded' } as const)[verdict]
+      return ({ none: 'free', stalled: 'free', pending: 'failing-over', superseded: 'superseded' } as const)[verdict]
     return heardSiteIds.has(siteId) || performance.now() - startedAt > TARGET_WAIT_MS ? 'free' : 'unknown'
   }
 
@@ -214,7 +214,7 @@ export function createStartLocks(context: PlanContext) {
       if (subject === undefined || lock === undefined || lock.status === 'lifted')
         throw new ApiError('illegal_state', `"${name}" is not locked by a failover.`)
       if (lock.status === 'superseded') await endReplication(vmId, lock)
-      else if ((await ask(lock.siteId, [subject], true)).some(verdict => verdict !== 'none'))
+      else if ((await ask(lock.siteId, [subject], true)).some(verdict => verdict !== 'none' && verdict !== 'stalled'))
         throw new ApiError(
           'illegal_state',
           `${siteName(context, lock.siteId)} has just taken "${name}" over. Check it there first.`,

@@ -66,6 +66,9 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
       onClose={onClose}
     >
       <SourceNotice source={source} isReplaced={isReplaced} />
+      {config.replication?.siteId && (
+        <Notice tone="info">To lose no data, or to fail back without a full copy, use a recovery plan instead.</Notice>
+      )}
       {state.excludedDisks && (
         <Notice tone="warn" title={`Not in the standby: ${state.excludedDisks.join(', ')}`}>
           The job of the source VM excludes these disks, so the new VM lacks them.
