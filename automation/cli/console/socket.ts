@@ -9,7 +9,7 @@ const CLOSE_CODES: Record<number, string> = { 4401: 'unauthenticated', 4404: 'no
 
 /** Connects to a console over the port of the API. `closed` rejects with the host's reason, unless the VM closed it. */
 export function openConsole(client: Client, vmId: string, kind: 'serial' | 'vnc') {
-  const socket = new WebSocket(`${client.origin}${client.base}/vms/${vmId}/console/${kind}`, {
+  const socket = new WebSocket(`${client.origin}${client.base}/vms/${encodeURIComponent(vmId)}/console/${kind}`, {
     agent: client.agent,
     headers: client.credentials,
     handshakeTimeout: 30_000,

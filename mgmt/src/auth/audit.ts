@@ -90,10 +90,10 @@ export function auditStore<Details = never>(
 
   return {
     /** Returns false when the record was dropped because its caller has had too many refusals. */
-    record(entry: Omit<AuditRecord, 'id' | 'at'>, details?: Details): boolean {
+    record({ group, ...entry }: Omit<AuditRecord, 'id' | 'at'> & { group?: string }, details?: Details): boolean {
       if (entry.who === '' && entry.outcome !== 'ok' && tooManyAnonymous()) return false
       const who = entry.who === '' ? 'anonymous' : entry.who
-      const user = userBehind(who)
+      const user = group ?? userBehind(who)
       const kind = entry.action === REFUSED_READ ? 'reads' : 'changes'
       if (entry.who !== '' && entry.outcome === 'refused' && tooManyRefusals(user, kind)) return false
       const record = write({ ...entry, who, at: new Date(now()).toISOString() }, details)

@@ -3,13 +3,14 @@ import type { IncomingMessage, Server } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { FastifyInstance } from 'fastify'
-import type { AuditLog } from '../core/http/audit-hook.ts'
+import { type AuditLog, outcomeOf } from '../core/http/audit-hook.ts'
 import { clientBehind, NO_PROXIES } from '../core/http/client-address.ts'
 import { markAuthenticated } from '../core/http/limits.ts'
 import { serveProtocol } from '../core/http/upgrades.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
-import { CALL_MS, createCalls, Head, RELAY_PATH } from './link/calls.ts'
+import { budgetBySite } from './link/budget.ts'
+import { CALL_MS, createCalls, Head, RELAY_PATH, type SiteAudit } from './link/calls.ts'
 import { createConnections } from './link/connections.ts'
 import { receive } from './link/messages.ts'
 import type { Session } from './link/session.ts'
@@ -27,6 +28,9 @@ import { type Watch, watchSites } from './watch.ts'
 
 const RETRY_MS = 5_000
 const SIM_RETRY_MS = 500
+/** For the requests that one site has in progress, each of which counts with its size and a flat amount. */
+const SITE_BYTES = 64 * 1024 ** 2
+const CHANNEL_BYTES = 96 * 1024
 
 export interface SitesFeature extends Feature<SitesPort>, Pick<ReturnType<typeof createVisitors>, 'identify'> {
   /** Lets other sites connect to the application, and their users send requests. It precedes the guard. */
@@ -41,16 +45,32 @@ export function sitesFeature(context: FeatureContext, ports: Ports): SitesFeatur
   setMaxListeners(0, signal)
   const store = siteStore(core)
   const own = ownSite(context, ports)
-  const visitors = createVisitors(store, async () => (await own.identity()).name)
+  const visitors = createVisitors(core, store, async () => (await own.identity()).name)
   /** This site dials while its features start, but serves other sites no earlier than its own users. */
   const listening = Promise.withResolvers<void>()
 
+  const claimMemory = budgetBySite(SITE_BYTES)
+  let auditLog: AuditLog | undefined
+  const audit: SiteAudit = (site, { status, from = '', ...entry }) => {
+    const outcome = outcomeOf(status)
+    try {
+      auditLog?.record({ ...entry, who: `site:${site.name}`, from, status, outcome, requestId: newId() })
+    } catch (err) {
+      core.log.error({ err, action: entry.action }, 'audit record was not written')
+    }
+  }
+
   const serve = async (siteId: string, channel: Duplex, session: Session): Promise<void> => {
-    const head = await receive(channel, Head, CALL_MS)
+    using claim = claimMemory(siteId)
+    const closed = new Promise(resolve => channel.once('close', resolve))
+    const charge = (bytes: number) => claim.take(bytes) || channel.destroy()
+    charge(CHANNEL_BYTES)
+    const head = await receive(channel, Head, CALL_MS, charge)
     await listening.promise
     if (channel.destroyed) return
     if (head.name === API_CHANNEL) visitors.serve(siteId, channel, head.request, session)
     else await calls.serve(siteId, channel, head, session.lane)
+    await closed
   }
   const connections = createConnections({
     store,
@@ -59,7 +79,7 @@ export function sitesFeature(context: FeatureContext, ports: Ports): SitesFeatur
     onArrived: id => watch.wake(id),
     onLost: id => void (store.contactOf(id)?.status === 'connected' && watch.wake(id)),
   })
-  const calls = createCalls({ core, peers, store, connections, signal })
+  const calls = createCalls({ core, peers, store, connections, audit, signal })
   const retryMs = sim ? SIM_RETRY_MS : RETRY_MS
   const watch: Watch = watchSites({ core, peers, store, connections, calls, workers, retryMs })
   const pairing = createPairing({ core, setup, store, identity: own.identity, signal })
@@ -71,16 +91,14 @@ export function sitesFeature(context: FeatureContext, ports: Ports): SitesFeatur
     watch.wake(id)
   }
 
-  const take = async (server: Server, audit: AuditLog, { url = '' }: IncomingMessage, socket: Socket) => {
+  const take = async (server: Server, { url = '' }: IncomingMessage, socket: Socket) => {
     const isOnCustomerPort = socket.localPort !== (server.address() as AddressInfo).port
     if (isOnCustomerPort || !url.startsWith(LINK_PATH)) return void socket.destroy()
     const path = url.slice(LINK_PATH.length)
     if (path !== PAIRING_PATH) return void ((await connections.take(path, socket)) && markAuthenticated(server, socket))
     const from = clientBehind(socket.remoteAddress ?? '', undefined, NO_PROXIES)
     const site = await pairing.take(socket)
-    if (site === undefined) return
-    const entry = { who: `site:${site.name}`, from, action: 'site.pair', target: `sites/${site.id}` }
-    audit.record({ ...entry, outcome: 'ok', status: 201, requestId: newId() })
+    if (site !== undefined) audit(site, { from, action: 'site.pair', target: `sites/${site.id}`, status: 201 })
   }
 
   return {
@@ -96,10 +114,11 @@ export function sitesFeature(context: FeatureContext, ports: Ports): SitesFeatur
     background: { sites: { start: () => store.follow(onChange, signal), close: () => workers.close() } },
     supportData: { sites: sites.list },
     identify: visitors.identify,
-    attach(app, upgrades, audit) {
+    attach(app, upgrades, log) {
+      auditLog = log
       visitors.attach(app, upgrades)
       serveProtocol(app.server, PROTOCOL, (request, socket) => {
-        take(app.server, audit, request, socket).catch(err => {
+        take(app.server, request, socket).catch(err => {
           core.log.debug({ err }, 'a connection of a site was refused')
           socket.destroy()
         })

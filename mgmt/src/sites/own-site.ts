@@ -50,10 +50,10 @@ export function ownSite(
     report: async (granted: SiteGrant): Promise<SiteReport> => ({
       version,
       level: SUPPORTED_LEVEL,
-      hostIds: ports.peers.hostIds(),
-      endpoints: await endpoints(),
       granted,
       summary: granted.role === null ? null : await summaryInTime(),
+      hostIds: ports.peers.hostIds(),
+      endpoints: await endpoints(),
     }),
   }
 }

@@ -118,6 +118,24 @@ describe('a link', LONG, () => {
       expect((await hq.api.send('GET', `/sites/edge/api/${path}`)).statusCode, path).toBe(403)
   })
 
+  it('changes no replicas between the other site and a third', async () => {
+    const ways = [
+      [edge, 'third', 'replications'],
+      [third, 'edge', 'standby-vms'],
+    ] as const
+    for (const [{ api }, to, collection] of ways) {
+      const vm = await api.createVm({ name: `to-${to}`, disks: [{ sizeGiB: 1 }] })
+      const created = await api.send('POST', '/replications', { name: vm.name, vmId: vm.id, siteId: to })
+      expect(created.statusCode, created.body).toBe(201)
+      const { id } = created.json()
+      expect((await hq.api.send('DELETE', `/sites/edge/api/${collection}/${id}`)).statusCode).toBe(403)
+      await expect.poll(async () => (await api.send('DELETE', `/replications/${id}`)).statusCode, LONG).toBe(404)
+    }
+    expect((await edge.api.get('/audit')).items).toContainEqual(
+      expect.objectContaining({ who: 'site:third', action: 'replication.attach' }),
+    )
+  })
+
   it('that was removed while it was down can be made again once both sides have removed it', async () => {
     third.cut()
     await edge.api.send('DELETE', '/sites/third')

@@ -8,6 +8,8 @@ export interface SiteOperation<Request, Response> {
   readonly name: string
   readonly request: z.ZodType<Request>
   readonly response: z.ZodType<Response>
+  /** What it changes, such as `vms/<id>`. With this, the audit log records the calls of other sites under `name`. */
+  auditTarget?(request: NoInfer<Request>): string
 }
 
 /** Every paired site reaches every handler: the handler decides what this caller may do. */

@@ -29,7 +29,8 @@ const ACTORS = new Map([
   ['anonymous', 'An unauthenticated client'],
   ['console', 'A user at the console'],
 ])
-const actor = (user: string) => ACTORS.get(user) ?? user.replace(/^token:/, 'The API token ')
+const actor = (user: string) =>
+  ACTORS.get(user) ?? user.replace(/^token:/, 'The API token ').replace(/^site:/, 'The site ')
 
 /** The objects in the path of a request: `vms/<id>/disks/<id>`, `users/ada`. */
 export function objectsIn(target: string): { kind: string; id: string }[] {

@@ -93,7 +93,9 @@ async function send(method: Method, path: string, given: AnyOptions = {}): Promi
   })
   if (response.ok) return response
   const failure = await failureOf(response)
-  if (failure.code === 'unauthenticated' || failure.code === 'second_factor_required') onUnauthenticated()
+  // By the status, because another site can put any code into a body.
+  if (response.status === 401 && ['unauthenticated', 'second_factor_required'].includes(failure.code))
+    onUnauthenticated()
   throw failure
 }
 

@@ -7,6 +7,7 @@ it('finds the site in a path', () => {
 })
 
 it('keeps a link that another site has supplied below that site', () => {
+  expect(atSite('edge', '/../%2e%2e/vms?tab=a')).toBe('/at/edge/vms?tab=a')
   expect(atSite('edge', 'https://other.example/')).toBe('/at/edge/https://other.example/')
 })
 

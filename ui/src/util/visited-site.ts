@@ -7,8 +7,12 @@ export const siteIn = (pathname: string): string | undefined => /^\/at\/([a-z\d]
 /** The name or the id in the URL; undefined at home. */
 export const visitedSite = siteIn(globalThis.location?.pathname ?? '')
 
-export const atSite = (site: string | undefined, href: string): string =>
-  site === undefined ? href : `/at/${site}/${href.replace(/^\//, '')}`
+/** The other site supplies some links, so neither ".." nor another host leads out of it. */
+export function atSite(site: string | undefined, href: string): string {
+  if (site === undefined) return href
+  const { pathname, search, hash } = new URL(`https://host/${href.replace(/^\//, '')}`)
+  return `/at/${site}${pathname}${search}${hash}`
+}
 
 /** The address that the browser needs for one of `paths`. */
 export const browserHref = (href: string): string => atSite(visitedSite, href)

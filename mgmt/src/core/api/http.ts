@@ -59,6 +59,8 @@ export interface Principal {
   readonly name: string
   readonly role: Role
   readonly via: 'session' | 'token'
+  /** For callers whose names another site chooses: the audit log limits the refusals of the whole group. */
+  readonly group?: string
 }
 
 /** The fastify instance for routes: params, query and body get their types from zod schemas. */

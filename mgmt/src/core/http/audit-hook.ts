@@ -12,6 +12,8 @@ export interface AuditEntry {
   outcome: 'ok' | 'refused' | 'failed'
   status: number
   requestId: string
+  /** Whose refusals this counts among, if not those of `who`. */
+  group?: string
 }
 
 export interface AuditLog<Details = never> {
@@ -32,6 +34,9 @@ const PIECES = new Set(['upload.append', 'timeline.copy'])
 const SWITCHING_PROTOCOLS = 101
 /** Log at most one line in this time, so that a flood does not displace other entries. */
 const WARN_EVERY_MS = 60_000
+
+export const outcomeOf = (status: number): AuditEntry['outcome'] =>
+  status < 400 ? 'ok' : status < 500 ? 'refused' : 'failed'
 
 /** The resource in the request's URL, or the URL itself. */
 function targetOf(request: FastifyRequest): string {
@@ -64,7 +69,7 @@ export function auditRequests<Details>(
   const omitted = new Map<string, number>()
   const leaveOut = (first: AuditEntry) => {
     const isFirst = omitted.size === 0
-    const who = first.who || 'anonymous'
+    const who = first.group ?? (first.who || 'anonymous')
     omitted.set(who, (omitted.get(who) ?? 0) + 1)
     if (!isFirst) return
     setTimeout(() => {
@@ -77,11 +82,21 @@ export function auditRequests<Details>(
     }, WARN_EVERY_MS).unref()
   }
   const record = (request: FastifyRequest, action: string, status: number, payload: unknown) => {
-    const outcome = status < 400 ? 'ok' : status < 500 ? 'refused' : 'failed'
+    const outcome = outcomeOf(status)
     if (PIECES.has(action) && (outcome === 'ok' || request.principal?.name === 'system')) return
     const who = request.principal?.name ?? ''
     const target = targetOf(request)
-    const entry = { who, from: request.callerAddress, action, target, outcome, status, requestId: request.id } as const
+    const group = request.principal?.group
+    const entry = {
+      ...(group && { group }),
+      who,
+      from: request.callerAddress,
+      action,
+      target,
+      outcome,
+      status,
+      requestId: request.id,
+    } as const
     if (!audit.record(entry, observer?.after(request, target, status, payload))) leaveOut(entry)
   }
   const tryRecord = (request: FastifyRequest, action: string, status: number, payload?: unknown) => {

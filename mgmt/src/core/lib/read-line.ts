@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 const MAX_LENGTH = 1024 ** 2
 
 /** The next line of a stream. What follows stays in the stream. Rejects when it ends before. */
-export function readLine(stream: Duplex, signal?: AbortSignal): Promise<string> {
+export function readLine(stream: Duplex, signal?: AbortSignal, onRead?: (bytes: number) => void): Promise<string> {
   return new Promise((resolve, reject) => {
     const pieces: Buffer[] = []
     let length = 0
@@ -19,6 +19,7 @@ export function readLine(stream: Duplex, signal?: AbortSignal): Promise<string> 
         const end = piece.indexOf('\n')
         pieces.push(end < 0 ? piece : piece.subarray(0, end))
         length += piece.length
+        onRead?.(end < 0 ? piece.length : end)
         if (end < 0 && length <= MAX_LENGTH) continue
         if (end < 0) return finish(() => reject(new Error('the line is too long')))
         const rest = piece.subarray(end + 1)

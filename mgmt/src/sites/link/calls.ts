@@ -35,6 +35,11 @@ interface Handler<Request = unknown> extends HandlerOptions<Request> {
   run(request: Request, caller: SiteCaller): Promise<AcceptedStream<unknown>>
 }
 
+export type SiteAudit = (
+  site: { name: string },
+  entry: { action: string; target: string; status: number; from?: string },
+) => void
+
 const hangUp = (channel: Duplex) => void channel.end().resume()
 
 /** Both ends of a channel within this host. */
@@ -53,6 +58,7 @@ export function createCalls(options: {
   peers: StreamPort & Pick<MemberPort, 'hostIds'>
   store: SiteStore
   connections: Connections
+  audit: SiteAudit
   signal: AbortSignal
 }) {
   const { core, peers, store, connections, signal } = options
@@ -84,6 +90,19 @@ export function createCalls(options: {
     return { siteId, name: site.name, accepts: site.config.accepts, signal: ended.signal }
   }
 
+  const runAudited = async ({ operation, run }: Handler, request: unknown, caller: SiteCaller) => {
+    const target = caller.siteId === null ? undefined : operation.auditTarget?.(request)
+    let status = 200
+    try {
+      return await run(request, caller)
+    } catch (error) {
+      status = error instanceof ApiError ? error.status : 500
+      throw error
+    } finally {
+      if (target !== undefined) options.audit(caller, { action: operation.name, target, status })
+    }
+  }
+
   const dispatch = async (siteId: string | null, channel: Duplex, head: Head, from: Lane | 'member') => {
     const handler = handlers.get(head.name)
     if (handler === undefined)
@@ -99,7 +118,7 @@ export function createCalls(options: {
       send(onward, head)
       return joinStreams(channel, onward)
     }
-    const accepted = await handler.run(request, caller)
+    const accepted = await runAudited(handler, request, caller)
     send(channel, { result: accepted.response })
     Promise.try(() => accepted.use(channel)).catch(() => channel.destroy())
   }

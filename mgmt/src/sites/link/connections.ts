@@ -60,6 +60,9 @@ export function createConnections(options: {
       },
       onClosed() {
         all.delete(session)
+        // If the other host has rebooted, the next stream would be the first to find out.
+        const dials = typeof store.linked(siteId)?.config.address === 'string'
+        if (dials && lane === 'control') for (const each of all) if (each.lane === 'bulk') each.retire()
         if (all.size === 0) sessions.delete(siteId)
         options.onLost(siteId)
       },

@@ -35,11 +35,16 @@ function validated<T>(schema: z.ZodType<T>, value: unknown): T {
 }
 
 /** Rejects with a sentence about the other side. */
-export async function receive<T>(channel: Duplex, schema: z.ZodType<T>, timeoutMs: number): Promise<T> {
+export async function receive<T>(
+  channel: Duplex,
+  schema: z.ZodType<T>,
+  timeoutMs: number,
+  onRead?: (bytes: number) => void,
+): Promise<T> {
   const late = new AbortController()
   const timer = setTimeout(() => late.abort(), timeoutMs)
   try {
-    return validated(schema, JSON.parse(await readLine(channel, late.signal)))
+    return validated(schema, JSON.parse(await readLine(channel, late.signal, onRead)))
   } catch (cause) {
     if (late.signal.aborted) throw new Error(`It sent no response within ${timeoutMs / 1000} seconds.`)
     throw channel.readable ? invalid() : new Error('The connection was closed.', { cause })

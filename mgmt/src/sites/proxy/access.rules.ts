@@ -13,10 +13,14 @@ export const roleWith = (has: (permission: Permission) => boolean): SiteRole | u
 export const lowerRole = (a: SiteRole, b: SiteRole): SiteRole =>
   HIGHEST_FIRST.indexOf(a) > HIGHEST_FIRST.indexOf(b) ? a : b
 
-/** A visitor counts as a token that this site has never issued, so no account or grant of the same name applies. */
+/**
+ * The visitors of a site count as one token that this site has never issued: no account or grant of the same name
+ * applies, and they share their limits. `token:ada/ci` would be taken for a personal token of this site's user.
+ */
 export const visitorOf = (site: { id: string; name: string }, user: string, role: Principal['role']): Principal => ({
-  id: `site:${site.id}:${user}`,
-  name: `${user}@${site.name}`,
+  id: `site:${site.id}`,
+  group: `site:${site.name}`,
+  name: `${user.replaceAll('/', ':')}@${site.name}`,
   role,
   via: 'token',
 })

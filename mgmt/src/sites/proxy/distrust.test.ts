@@ -111,6 +111,17 @@ describe('a user of another site', LONG, () => {
     await expect.poll(confirm, LONG).toMatchObject({ status: 'confirmed' })
   })
 
+  it('cannot use up the channels of the link', async () => {
+    const released = Promise.withResolvers<object>()
+    respond = () => released.promise
+    const requests = Array.from({ length: 260 }, () => hq.api.send('GET', '/sites/edge/api/probe'))
+    expect((await Promise.race(requests)).statusCode).toBe(429)
+    await hq.api.get('/sites/edge/vms')
+    released.resolve({})
+    await Promise.all(requests)
+    await hq.api.get('/sites/edge/api/vms')
+  })
+
   it('gains nothing from an account of the same name', async () => {
     await edge.logIn()
     await edge.api.send('PATCH', '/sites/hq', { accepts: { role: 'viewer' } })
@@ -133,6 +144,19 @@ describe('a site', LONG, () => {
       replyTo(FIND_VMS, reply)
       expect((await hq.api.send('GET', '/sites/edge/vms')).statusCode).toBe(503)
     }
+  })
+
+  it('cannot keep more than 64 MiB of calls in progress', async () => {
+    const WAIT = { name: 'test.wait', request: z.string(), response: z.null() }
+    const released = Promise.withResolvers<null>()
+    const call = () => edge.deps.features.sites.service.call(siteId, WAIT, 'x'.repeat(1e6), { timeoutMs: LONG.timeout })
+    hq.deps.features.sites.service.handle(WAIT, () => released.promise)
+    const calls = Array.from({ length: 70 }, call)
+    await expect(Promise.race(calls)).rejects.toMatchObject({ code: 'unavailable' })
+    released.resolve(null)
+    await Promise.allSettled(calls)
+    await expect.poll(call, LONG).toBeNull()
+    await untilConnected(siteId, hq, edge)
   })
 
   it('that falls silent delays no list, and its requests end', async () => {

@@ -6,6 +6,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { BYTES, endWithResponse } from '../../core/api/stream-body.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
 import { repeatEvery } from '../../core/lib/repeat.ts'
+import { budgetBySite } from '../link/budget.ts'
 import type { Calls } from '../link/calls.ts'
 import { send } from '../link/messages.ts'
 import { notResponding } from '../site.rules.ts'
@@ -18,6 +19,8 @@ import { API_CHANNEL, type Visitor } from './visitors.ts'
 const SMALL = 64 * 1024
 /** `/api/v1/sites/{id}/api` */
 const PREFIX = /^(?:\/[^/?]+){5}/
+/** Leaves channels of the connection to the checks of the link, and to replication. */
+const MAX_REQUESTS = 192
 const SWITCHING_PROTOCOLS = 101
 
 const roleOf = (request: FastifyRequest) => roleWith(permission => callerMay(request, permission))
@@ -30,6 +33,12 @@ function headersOf(request: FastifyRequest): OutgoingHttpHeaders {
   if (isRead(request)) return headers
   if (length !== undefined) return { ...headers, 'content-length': length }
   return 'content-type' in headers ? { ...headers, 'transfer-encoding': 'chunked' } : headers
+}
+
+/** Also resolves if the client has left before the handler began. */
+function endOf({ ws, raw }: FastifyRequest, reply: FastifyReply): Promise<unknown> {
+  if (raw.socket?.destroyed) return Promise.resolve()
+  return new Promise(resolve => (ws ? raw.socket : reply.raw).once('close', resolve))
 }
 
 function exchange(channel: Duplex, request: FastifyRequest): Promise<IncomingMessage> {
@@ -67,9 +76,9 @@ async function bodyOf(response: IncomingMessage, request: FastifyRequest): Promi
 export type Forward = ReturnType<typeof forwardToSites>
 
 /** Passes a request, an upload, a stream of events or a console on to another site. */
-export const forwardToSites =
-  (store: SiteStore, calls: Pick<Calls, 'open'>) =>
-  async (request: FastifyRequest, reply: FastifyReply): Promise<unknown> => {
+export function forwardToSites(store: SiteStore, calls: Pick<Calls, 'open'>) {
+  const claimRequest = budgetBySite(MAX_REQUESTS)
+  return async (request: FastifyRequest, reply: FastifyReply): Promise<unknown> => {
     const { raw, principal } = request
     const role = roleOf(request)
     if (role === undefined || principal === undefined)
@@ -79,7 +88,14 @@ export const forwardToSites =
       reply.raw.once('finish', () => void raw.unpipe().resume())
     }
     const site = store.require((request.params as { id: string }).id)
-    const ended = new Promise(resolve => (request.ws ? raw.socket : reply.raw).once('close', resolve))
+    const ended = endOf(request, reply)
+    const claim = claimRequest(site.id)
+    void ended.then(claim[Symbol.dispose])
+    if (!claim.take(1))
+      throw new ApiError(
+        'rate_limited',
+        `Too many requests and consoles of the site ${site.name} are open. Close some.`,
+      )
     const channel = await calls.open(site.id, isFile(request) ? 'bulk' : 'control')
     const check = repeatEvery(
       ACCESS_CHECK_MS,
@@ -107,3 +123,4 @@ export const forwardToSites =
       .headers(responseHeaders(response.headers, `/api/v1/sites/${site.id}/api`))
       .send(body)
   }
+}

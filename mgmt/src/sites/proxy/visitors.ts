@@ -4,8 +4,12 @@ import type { Duplex } from 'node:stream'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Core } from '../../core/api/ports.ts'
 import type { Identity } from '../../core/http/auth-guard.ts'
 import { passUpgrade } from '../../core/http/upgrades.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { replicationKind } from '../../vms/replication/replication.kind.ts'
+import { standbyKind } from '../../vms/standby/standby.kind.ts'
 import type { Session } from '../link/session.ts'
 import { grantsNoAccess } from '../site.rules.ts'
 import { SiteRole } from '../site.schema.ts'
@@ -26,8 +30,19 @@ const onlyThere = () =>
     'Accounts, keys, new hosts and other sites cannot be managed through a link. Log in at that site itself.',
   )
 
+/** The sites that a request names, and the one at the other end of a replica that it changes. */
+async function sitesIn({ store }: Pick<Core, 'store'>, request: FastifyRequest): Promise<unknown[]> {
+  const named = [request.body, request.query].map(each => Object(each).siteId)
+  const { id } = request.params as { id: string }
+  const changes = ({ name }: { name: string }) =>
+    request.method !== 'GET' && request.routeOptions.url?.startsWith(`${API}/${name}/:id`)
+  if (changes(replicationKind)) named.push((await readKind(store, replicationKind).get(id))?.config.siteId)
+  if (changes(standbyKind)) named.push((await readKind(store, standbyKind).get(id))?.config.replication?.siteId)
+  return named
+}
+
 /** Serves the requests of other sites' users with the same application as all others. */
-export function createVisitors(store: SiteStore, ownName: () => Promise<string>) {
+export function createVisitors(core: Pick<Core, 'store'>, store: SiteStore, ownName: () => Promise<string>) {
   const visits = new WeakMap<object, Identity & { session: Session }>()
   let server: Server | undefined
 
@@ -70,10 +85,10 @@ export function createVisitors(store: SiteStore, ownName: () => Promise<string>)
         else done(isOpen(request) ? undefined : onlyThere())
       })
       // Also on a host that the request was forwarded to, because only that one reads the body.
-      app.addHook('preHandler', ({ principal, body, query }, _reply, done) => {
-        const home = homeOf(principal)
-        const namesThirdSite = home !== undefined && [body, query].some(each => (Object(each).siteId ?? home) !== home)
-        done(namesThirdSite ? onlyThere() : undefined)
+      app.addHook('preHandler', (request, _reply, done) => {
+        const home = homeOf(request.principal)
+        if (home === undefined) return done()
+        sitesIn(core, request).then(ids => done(ids.some(id => (id ?? home) !== home) ? onlyThere() : undefined), done)
       })
     },
   }

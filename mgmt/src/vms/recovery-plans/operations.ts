@@ -31,7 +31,10 @@ export type Verdict = z.infer<typeof Verdict>
 /** From the target, to the host of the source VM. */
 export const SOURCE = {
   sync: operation('sync', { ...replica, lastOfAttemptId: Id.nullable() }, {}),
-  shutDown: operation('shut-down', { ...replica, attemptId: Id, ...shutdownFields }, { wasStopped: z.boolean() }),
+  shutDown: {
+    ...operation('shut-down', { ...replica, attemptId: Id, ...shutdownFields }, { wasStopped: z.boolean() }),
+    auditTarget: ({ vmId }: { vmId: string }) => `vms/${vmId}`,
+  },
   /** Has it ask for the verdict now, and act on it. */
   review: operation('review', replica, { isRunning: z.boolean() }),
   describeSuperseded: operation(
@@ -39,16 +42,19 @@ export const SOURCE = {
     { vmId: Id, attemptId: Id.nullable(), discardChanges: z.boolean() },
     { settings: keptSettings },
   ),
-  mirrorPlan: operation(
-    'mirror-plan',
-    {
-      planId: Id,
-      name: Name,
-      groups: z.array(RecoveryGroup).max(50),
-      seeds: z.array(z.object(replica)).max(MAX_PLAN_VMS),
-    },
-    {},
-  ),
+  mirrorPlan: {
+    ...operation(
+      'mirror-plan',
+      {
+        planId: Id,
+        name: Name,
+        groups: z.array(RecoveryGroup).max(50),
+        seeds: z.array(z.object(replica)).max(MAX_PLAN_VMS),
+      },
+      {},
+    ),
+    auditTarget: ({ planId }: { planId: string }) => `recovery-plans/${planId}`,
+  },
 }
 
 /** From the source, to the target. */
@@ -63,11 +69,14 @@ export const TARGET = {
     { vmId: Id, name: Name, standbyId: Id.nullable(), networkMappings: VmMigrateToSite.shape.networkMappings },
     { networkMappings, networkNames: z.array(z.string()) },
   ),
-  takeOver: operation(
-    'take-over',
-    { standbyId: Id, networkMappings, start: z.boolean(), requestor, ...shutdownFields },
-    { message: boot.message },
-  ),
+  takeOver: {
+    ...operation(
+      'take-over',
+      { standbyId: Id, networkMappings, start: z.boolean(), requestor, ...shutdownFields },
+      { message: boot.message },
+    ),
+    auditTarget: ({ standbyId }: { standbyId: string }) => `standby-vms/${standbyId}`,
+  },
 }
 
 /** From the host that coordinates a run, to others of its cluster. */

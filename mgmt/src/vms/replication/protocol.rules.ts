@@ -20,22 +20,28 @@ const AgeMs = z.number().min(0).max(86_400_000)
 export const LIST_TARGETS = operation('list-targets', {}, ReplicationTargets.shape)
 
 /** Creates the standby, unless it exists. */
-export const ATTACH = operation(
-  'attach',
-  {
-    id: Id,
-    ...ReplicationConfig.pick({ vmId: true, targetHost: true, targetPool: true }).shape,
-    vmName: Name,
-    sizeBytes: z.number().min(0),
-    maxLagSeconds: MaxLagSeconds.nullable(),
-    seedVmId: Id.nullable(),
-    nics: z.array(z.object({ mac: z.string().max(17), network: z.string().min(1).max(100) })).max(LIMITS.nics.max),
-  },
-  ReplicaLocation.shape,
-)
+export const ATTACH = {
+  ...operation(
+    'attach',
+    {
+      id: Id,
+      ...ReplicationConfig.pick({ vmId: true, targetHost: true, targetPool: true }).shape,
+      vmName: Name,
+      sizeBytes: z.number().min(0),
+      maxLagSeconds: MaxLagSeconds.nullable(),
+      seedVmId: Id.nullable(),
+      nics: z.array(z.object({ mac: z.string().max(17), network: z.string().min(1).max(100) })).max(LIMITS.nics.max),
+    },
+    ReplicaLocation.shape,
+  ),
+  auditTarget: ({ id }: { id: string }) => `standby-vms/${id}`,
+}
 export type Attachment = z.infer<typeof ATTACH.request>
 
-export const DETACH = operation('detach', { id: Id }, {})
+export const DETACH = {
+  ...operation('detach', { id: Id }, {}),
+  auditTarget: ({ id }: { id: string }) => `standby-vms/${id}`,
+}
 
 /** Begins each cycle. `needsCopy`: some volume has to be filled, even if the guest has written nothing. */
 export const GET_POSITION = operation(

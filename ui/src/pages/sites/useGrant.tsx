@@ -31,13 +31,11 @@ export function useGrant(initial: Grant) {
   const poolIds = chosen ?? (pools.length === 1 ? pools.map(({ id }) => id) : [])
   const accepts: Grant = { role, replicas: takesReplicas ? { poolIds, ...limit.values } : null }
   const incomplete = poolIds.length === 0 ? 'Choose a pool for replicas' : limit.reason
-  const items = pools
-    .toSorted(byName)
-    .map(({ id, name, state }) => ({
-      value: id,
-      label: name,
-      description: `${formatBytes(state.availableBytes)} free`,
-    }))
+  const items = pools.toSorted(byName).map(({ id, name, state }) => ({
+    value: id,
+    label: name,
+    description: `${formatBytes(state.availableBytes)} free`,
+  }))
   return {
     accepts,
     reason: takesReplicas ? incomplete : null,
