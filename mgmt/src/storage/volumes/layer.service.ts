@@ -2,7 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
-import { hasFiles, type PoolDriver } from '../storage.driver.ts'
+import { hasFiles, type VolumeDriver } from '../storage.driver.ts'
 import type { DiskFile } from '../storage.port.ts'
 import { checkNewVolume, reserveReached, usableBytesIn } from '../storage.rules.ts'
 import type { LayerPort, VolumeLayer } from './layer.port.ts'
@@ -33,7 +33,7 @@ export function createLayerService(context: StorageContext): LayerPort {
   const change = async (
     volumeId: string,
     signal: AbortSignal,
-    write: (driver: PoolDriver, file: DiskFile, until: AbortSignal) => Promise<void>,
+    write: (driver: VolumeDriver, file: DiskFile, until: AbortSignal) => Promise<void>,
     mayUseReserve = false,
   ) => {
     const { record, driver, layers } = await open(volumeId)
