@@ -6,6 +6,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { openSingleton } from '../core/kinds/record-store.ts'
 import { joinStreams } from '../core/lib/join-streams.ts'
 import { oneTimeCertificate } from '../system/openssl.ts'
+import { setLevel } from '../testing/api-client.ts'
+import { freePort } from '../testing/ports.ts'
 import { pairSites, type TestSite, testSite, untilConnected, untilStatus } from '../testing/sites.ts'
 import { send } from './link/messages.ts'
 import { accept, dial } from './link/transport.ts'
@@ -55,6 +57,19 @@ describe('pairing', LONG, () => {
     await openSingleton(hq.deps.core.store, pairingRecord).change(now => now && { ...now.value, validUntil })
     expect((await pair(edge, addressOf(hq), code)).message).toContain('has expired')
     expect(await counts()).toEqual([0, 0, 0])
+  })
+
+  it('is refused below feature level 3, and on the customer port', async () => {
+    const code = await codeOf(third)
+    setLevel(edge, 2)
+    expect((await pair(edge, addressOf(third), code)).details.requiredLevel).toBe(3)
+    expect((await edge.api.send('POST', '/sites/actions/make-code', {})).json().details.requiredLevel).toBe(3)
+    setLevel(edge, 3)
+    const port = await freePort()
+    expect(
+      (await third.api.send('PUT', '/settings/customer-port', { enabled: true, port, sources: [] })).statusCode,
+    ).toBe(200)
+    expect((await pair(edge, addressOf({ port }), code)).message).toContain('closed the connection')
   })
 
   it('is refused through a host in between, and with one that only claims to know the code', async () => {

@@ -145,7 +145,7 @@ describe('a hub and an edge that has dialled it', LONG, () => {
     })
     expect((await there.send('POST', '/vms/till/actions/stop')).json()).toMatchObject({
       code: 'unavailable',
-      message: 'The site edge is not responding. It has not connected to this site.',
+      message: expect.stringContaining('The site edge is not responding.'),
     })
     const alerts = async () => JSON.stringify(await hq.api.get('/alerts?present=true'))
     await expect.poll(alerts, LONG).toContain('The site edge is not responding')

@@ -19,12 +19,15 @@ export function SiteSwitcher() {
   const open = (site: string | undefined) =>
     window.location.assign(atSite(site, hrefElsewhere(site, section) ? '/' : section))
   return (
-    <Select
-      aria-label="Current site"
-      className="w-40 max-sm:w-28"
-      options={[{ value: '', label: 'Home site' }, ...options]}
-      value={sites.find(isVisited)?.name ?? ''}
-      onChange={name => open(name || undefined)}
-    />
+    // Phones have no space for it, and switch on the page Sites.
+    <span className="max-sm:hidden">
+      <Select
+        aria-label="Current site"
+        className="w-40"
+        options={[{ value: '', label: 'Home site' }, ...options]}
+        value={sites.find(isVisited)?.name ?? ''}
+        onChange={name => open(name || undefined)}
+      />
+    </span>
   )
 }

@@ -41,14 +41,18 @@ function endOf({ ws, raw }: FastifyRequest, reply: FastifyReply): Promise<unknow
   return new Promise(resolve => (ws ? raw.socket : reply.raw).once('close', resolve))
 }
 
-function exchange(channel: Duplex, request: FastifyRequest): Promise<IncomingMessage> {
+function exchange(channel: Duplex, request: FastifyRequest, visitor: Visitor): Promise<IncomingMessage> {
   const { method, url, raw } = request
   const path = url.replace(PREFIX, '/api/v1')
+  // Corked, so that the line and the request leave in one packet.
+  channel.cork()
+  send(channel, { name: API_CHANNEL, request: visitor })
   return new Promise((resolve, reject) => {
     const outgoing = sendRequest(
       { method, path, headers: headersOf(request), createConnection: () => channel },
       resolve,
     )
+    outgoing.once('socket', () => process.nextTick(() => channel.uncork()))
     outgoing.on('error', reject).once('upgrade', (response, _channel, head) => {
       if (head.length > 0) channel.unshift(head)
       resolve(response)
@@ -109,8 +113,7 @@ export function forwardToSites(store: SiteStore, calls: Pick<Calls, 'open'>) {
       throw notResponding(site.name, 'The connection was closed, or its response is not valid.')
     }
 
-    send(channel, { name: API_CHANNEL, request: { user: principal.name, role } satisfies Visitor })
-    const response = await exchange(channel, request).catch(broken)
+    const response = await exchange(channel, request, { user: principal.name, role }).catch(broken)
     const { statusCode = 0 } = response
     if (request.ws && statusCode === SWITCHING_PROTOCOLS) {
       reply.hijack()
