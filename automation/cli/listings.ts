@@ -10,6 +10,8 @@ export const COLUMNS: Record<string, string> = {
   listCloudImages: 'name,title',
   listBackups: 'id,vmName,time,backupTargetId,consistency,sizeBytes,verification',
   listImportWaves: 'name,status,method,config.vms',
+  listRecoveryPlans: 'name,lastRun.type,lastRun.status,lastTest.status,lastTest.startedAt',
+  listRecoveryRuns: 'number,type,status,startedAt,requestor,error',
   listSites: 'name,status,version,granted.role,summary.vms,summary.activeAlerts',
   listTasks: 'id,status,createdAt,requestor,title',
   listAlerts: 'id,severity,raisedAt,resource,title',
