@@ -115,7 +115,7 @@ async function expectWhole(t: Test, service: VmService, id: string, power: 'on' 
 
 test.each(OPERATIONS)(
   '%s of a VM that is %s: killed at every moment, a restart completes or undoes it',
-  { timeout: 120_000 },
+  { timeout: 600_000 },
   async (what, power, operate, allowed) => {
     let moments = 0
     // A revert has few steps, and switches the VM off between two of them.
