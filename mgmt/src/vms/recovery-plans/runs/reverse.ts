@@ -27,6 +27,7 @@ export async function reverse(
 ) {
   const { core, sites, replication } = context
   const { run, step, onHost, report } = execution
+  let isStandbyUnknown = false
 
   const directionOf = async (standbyId: string) => {
     const { siteId, sourceVmId, vm, attemptId = null } = (await takeoverStore(core).get(standbyId)) ?? {}
@@ -38,7 +39,10 @@ export async function reverse(
     const direction = await directionOf(vm.id)
     if (direction === undefined) throw new ApiError('illegal_state', 'It has not failed over from another site.')
     const { siteId, seedVmId, vmId, attemptId, current } = direction
-    if (current?.config.siteId === siteId) return
+    if (current?.config.siteId === siteId) {
+      isStandbyUnknown ||= current.state.standby === null
+      return
+    }
     const { isRunning } = await onHost(vm, HOST.readPower, { vmId })
     if (!isRunning && !discardChanges)
       throw new ApiError(
@@ -80,6 +84,8 @@ export async function reverse(
       message: `It is replicated to ${siteName(context, siteId)}. ${formatSize(sentBytes)} were sent.`,
     })
   })
+  // An earlier run has lost the response of the former site, and only the cycle has asked again.
+  if (isStandbyUnknown) await mirror()
 }
 
 /** A VM that has been here before returns to its place in its plans. The others get a plan like the caller's. */

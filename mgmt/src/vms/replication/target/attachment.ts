@@ -38,6 +38,8 @@ async function takeDisks(context: ReplicationContext, standby: StoredStandby, vm
       const sizeBytes = ports.storage.describeVolume(volumeId)?.sizeBytes ?? 0
       return { id, volumeId, sizeBytes, overlay: null }
     })
+    // In LVM-thin and Ceph pools, the snapshots that tracked its changes would keep all that the replica overwrites.
+    for (const { volumeId } of incoming) await ports.storage.tracking.keep(volumeId, [])
     const { cloudInit: _secrets, customisation: _identity, ...config } = vm.config
     await standbys.change(standby, { incoming, formerVm: { projectId: vm.projectId, config } })
     // The VM can only return with its id if no volume is left that was created for that id.
@@ -99,7 +101,9 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
     )
     const { name, ...defaults } = StandbyVmCreate.parse({ name: vmName, backupTargetId: NO_BACKUP_TARGET, sourceVmId })
     const replication = { id, siteId: caller.siteId, maxLagSeconds }
-    const config: StandbyVmConfig = { ...defaults, ...mappings, poolId, replication }
+    // A disk with a mapping would not follow a later change of the pool.
+    const diskMappings = mappings?.diskMappings.filter(each => each.poolId !== poolId) ?? []
+    const config: StandbyVmConfig = { ...defaults, ...mappings, diskMappings, poolId, replication }
     return await withFreeName(name, id, free => store.create({ id, name: free, config, hostId, phase: 'ready' }))
   }
 

@@ -7,6 +7,7 @@ import type { Held, StoredStandby } from '../../standby/standby.kind.ts'
 import { allVolumeIds, volumeIdsOf } from '../../standby/standby.store.ts'
 import type { Commit } from '../engine/engine.driver.ts'
 import type { ReplicationContext } from '../replication.context.ts'
+import { discardVolume } from './volumes.ts'
 
 function heldOf(commit: Commit, note: string): Held {
   const { config, networks } = parseContents(note)
@@ -27,7 +28,7 @@ export type ReplicaStates = ReturnType<typeof replicaStates>
 
 /** Keeps the records of replicas in line with the engine, whose commit alone decides what a replica holds. */
 export function replicaStates(context: ReplicationContext) {
-  const { engine, standbys, tools } = context
+  const { engine, standbys } = context
   const inTurn = inTurnsByKey()
 
   const storeHeld = async (standby: StoredStandby, held: Held | null) => {
@@ -37,10 +38,13 @@ export function replicaStates(context: ReplicationContext) {
     const unheld = [...(before.incoming ?? []), ...(held ? [] : (before.held?.disks ?? []))]
     const incoming = unheld.filter(({ volumeId }) => !volumeIdsOf(held).includes(volumeId))
     const kept = [...volumeIdsOf(held), ...incoming.map(({ volumeId }) => volumeId)]
+    const spareVolumeIds = allVolumeIds(before).filter(id => !kept.includes(id))
+    // The error may be that of a pool which the replica has just left.
     await standbys.change(standby, {
       held,
       incoming,
-      spareVolumeIds: allVolumeIds(before).filter(id => !kept.includes(id)),
+      spareVolumeIds,
+      ...(spareVolumeIds.length > 0 && { error: null }),
     })
   }
 
@@ -91,7 +95,7 @@ export function replicaStates(context: ReplicationContext) {
       if (unused.length === 0) return
       await inTurn(standby.id, async () => {
         const { spareVolumeIds } = await standbys.change(standby)
-        for (const id of spareVolumeIds) if (unused.includes(id)) await tools.storage.deleteVolume(id)
+        for (const id of spareVolumeIds) if (unused.includes(id)) await discardVolume(context, id)
         await standbys.change(standby, { spareVolumeIds: spareVolumeIds.filter(id => !unused.includes(id)) })
       })
     },

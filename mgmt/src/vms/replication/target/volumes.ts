@@ -37,6 +37,16 @@ export async function bytesBeside(context: ReplicationContext, caller: SiteCalle
   return total
 }
 
+/** A lost pool must not hold up a replica, so a volume there stays as a detached one. */
+export async function discardVolume({ core, tools }: ReplicationContext, id: string): Promise<void> {
+  try {
+    await tools.storage.deleteVolume(id)
+  } catch (err) {
+    if (!(err instanceof ApiError) || err.code !== 'unavailable') throw err
+    core.log.warn({ err, volume: id }, 'a former volume of a replica was not deleted')
+  }
+}
+
 interface Wanted {
   contents: Contents
   caller: SiteCaller
@@ -99,13 +109,19 @@ export function volumeProvider(context: ReplicationContext) {
       throw new ApiError('in_use', 'A VM at the target still uses the disks of the replica.')
     const isIn = (all: readonly { volumeId: string }[], { volumeId }: HeldDisk) =>
       all.some(each => each.volumeId === volumeId)
+    const ownBytes = disks.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+    const checkLimit = async () => requireBytes(caller, ownBytes + (await bytesBeside(context, caller, standby.id)))
     await inTurn(async () => {
-      const ownBytes = disks.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-      requireBytes(caller, ownBytes + (await bytesBeside(context, caller, standby.id)))
+      await checkLimit()
       // No commit has these, so no log refers to them. Those of a superseded VM stay, detached: they may be the only copy.
       const kept = [...disks, ...(state.formerVm?.config.disks ?? [])]
-      for (const disk of unfinished) if (!isIn(kept, disk)) await storage.deleteVolume(disk.volumeId)
+      for (const disk of unfinished) if (!isIn(kept, disk)) await discardVolume(context, disk.volumeId)
       await standbys.change(standby, { incoming: disks.filter(disk => !isIn(held, disk)) })
+      // After its own commit, this host sees all earlier claims of the others.
+      await checkLimit().catch(async error => {
+        await standbys.change(standby, { incoming: unfinished.filter(disk => isIn(disks, disk)) })
+        throw error
+      })
       for (const [at, disk] of disks.entries()) await provide(standby, disk, at + 1, signal)
     })
     return disks
