@@ -61,21 +61,23 @@ function Groups({ value, standbys, onChange, plan }: Editing<Group> & { plan: Re
             value={group.standbyVmIds}
             onChange={standbyVmIds => change({ standbyVmIds })}
           />
-          <div className="flex flex-col gap-3">
-            <NumberField
-              label="Delay before the next group"
-              suffix="seconds"
-              min={0}
-              max={3600}
-              value={group.delaySeconds || null}
-              onChange={seconds => change({ delaySeconds: seconds ?? 0 })}
-            />
-            <Checkbox
-              label="Wait for guest agents"
-              checked={group.waitForAgents}
-              onChange={waitForAgents => change({ waitForAgents })}
-            />
-          </div>
+          {at < value.length - 1 && (
+            <div className="flex flex-col gap-3">
+              <NumberField
+                label="Delay before the next group"
+                suffix="seconds"
+                min={0}
+                max={3600}
+                value={group.delaySeconds || null}
+                onChange={seconds => change({ delaySeconds: seconds ?? 0 })}
+              />
+              <Checkbox
+                label="Wait for guest agents"
+                checked={group.waitForAgents}
+                onChange={waitForAgents => change({ waitForAgents })}
+              />
+            </div>
+          )}
         </div>
       </Card>
     )

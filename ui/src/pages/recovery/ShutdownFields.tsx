@@ -17,7 +17,7 @@ export function ShutdownFields({ value, onChange }: { value: Shutdown; onChange:
       />
       <Checkbox
         label="Stop guests that take longer"
-        hint="They lose what they have not written to their disks. Otherwise, the VMs stay where they are."
+        hint="A stopped guest loses its unsaved data. Without this option, a timeout leaves the VMs at their source."
         checked={value.stopAfterTimeout}
         onChange={stopAfterTimeout => onChange({ ...value, stopAfterTimeout })}
       />

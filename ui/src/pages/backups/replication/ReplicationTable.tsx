@@ -60,7 +60,7 @@ export function ReplicationTable({ replications }: { replications: readonly Repl
     <Card padded={false}>
       <SimpleTable
         label="Replications"
-        head={['Replication', 'Status', 'Replica', 'Target', 'Last comparison', '']}
+        head={['Replication', 'Status', 'Recovery point', 'Target', 'Last comparison', '']}
         empty="No replications."
         rows={replications.toSorted(byName).map(replication => ({ key: replication.id, cells: cellsOf(replication) }))}
       />
