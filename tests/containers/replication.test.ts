@@ -1,4 +1,4 @@
-import { beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Replication, ReplicationTargets } from '../../mgmt/src/vms/replication/replication.schema.ts'
 import { REASONS } from '../../mgmt/src/vms/replication/source/cycle.rules.ts'
 import type { StandbyVm } from '../../mgmt/src/vms/standby/standby.schema.ts'
@@ -10,7 +10,7 @@ import { StageContext } from '../system/context.ts'
 import { SERVICE, waitForRestart } from '../system/kill-service.ts'
 import { BLOCK, expectDisks, ModelledVm } from '../system/modelled-vm.ts'
 import { setUp } from '../system/saved-host.ts'
-import { BRAVO, CHARLIE, soon } from '../system/three-hosts.ts'
+import { BRAVO, CHARLIE, type NfsExport, soon } from '../system/three-hosts.ts'
 import { KILLED_SERVICE, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
@@ -20,6 +20,7 @@ const OFTEN = { ...soon, everyMs: 200 }
 onContainers('replication between two sites', { name: 'replication' }, hosts => {
   /** The source accepts no connections from the target. */
   const [source, target] = [new BackupRequests(new StageContext()), new BackupRequests(new StageContext())]
+  const shares: NfsExport[] = []
   let vm: ModelledVm
 
   const state = async (name = 'shop') =>
@@ -72,6 +73,9 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     vm = await ModelledVm.create(source, [poolId, poolId], { name: 'shop', tpm: true, nics })
     await vm.power(true)
     await vm.writeElsewhere()
+  })
+  afterAll(async () => {
+    for (const share of shares) await share.stop()
   })
 
   it('a user replicates a VM with the presets', async () => {
@@ -194,6 +198,41 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     expect(visitor.problems).toEqual([])
   })
 
+  it('replicates from one NFS pool to another, also during a test, and fails over', async () => {
+    const addPool = async (site: BackupRequests) => {
+      const share = await hosts.startNfs()
+      shares.push(share)
+      return (await site.done(site.post('/pools', { name: 'nas', source: share.source }))).id
+    }
+    const [from, to] = [await addPool(source), await addPool(target)]
+    const [site] = await hosts.list<{ id: string }>('sites')
+    const accepts = { role: null, replicas: { poolIds: [await target.localPoolId(), to], maxBytes: null } }
+    await target.context.api.change('PATCH', `/api/v1/sites/${site?.id}`, { accepts })
+    const files = await ModelledVm.create(source, [from], { name: 'files' })
+    await files.power(true)
+    await files.writeElsewhere()
+    const wanted = { name: 'files', vmId: files.id, siteId: site?.id, targetPool: 'nas', enabled: false }
+    await source.post('/replications', wanted)
+    expect(await synchronise(files, 'files')).toBe(REASONS.firstCopy)
+
+    await target.post('/standby-vms/files/actions/test', {})
+    await until('its test runs', async () => (await target.context.virsh('list --name')).includes('files'), OFTEN)
+    await files.writeElsewhere()
+    await source.done(source.post('/replications/files/actions/run'))
+    await target.done(target.post('/standby-vms/files/actions/end-test'))
+    await files.discard(4)
+    await files.power(false)
+    expect(await synchronise(files, 'files')).toBeNull()
+
+    await files.writeElsewhere()
+    await target.done(target.post('/standby-vms/files/actions/fail-over', {}))
+    expect(await target.vm(files.id)).toMatchObject({
+      config: { disks: [{ poolId: to }] },
+      state: { power: 'running' },
+    })
+    await expectDisks(target, await target.vm(files.id), files.disks)
+  })
+
   if (process.env.FULL !== '1') return
   it('follows a live migration, and fails over within a cluster', async () => {
     await hosts.bootAndJoin(CHARLIE)
@@ -205,13 +244,13 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     await synchronise(db, 'db')
     await db.writeElsewhere()
     const { pools } = await hosts.api.get<ReplicationTargets>('/api/v1/replication-targets')
-    const poolId = pools.find(({ hostName }) => hostName === CHARLIE.name)?.id
+    const poolId = pools.find(({ name, hostName }) => hostName === CHARLIE.name && name !== 'nas')?.id
     await source.done(source.post('/vms/db/actions/migrate', { hostId: CHARLIE.name, poolId, live: true }))
     await synchronise(db, 'db')
     await expect.poll(() => state('db')).toMatchObject({ lastCycle: { reason: null } })
 
     await source.context.api.change('DELETE', '/api/v1/replications/db')
-    await source.post('/replications', { name: 'db', vmId: db.id })
+    await source.post('/replications', { name: 'db', vmId: db.id, targetPool: 'local' })
     await until('it is ready', async () => (await state('db')).status === 'ready', OFTEN)
     await db.power(false)
     await source.done(source.post('/standby-vms/db/actions/fail-over', {}))
