@@ -44,14 +44,14 @@ onContainers('two sites, one of which accepts no connections', { name: 'sites' }
     const code = await page
       .getByRole('dialog')
       .getByText(/^\w{4,}(-\w{4,}){2,}$/)
-      .innerText()
+      .textContent()
     await atHome.screenshot('sites code')
 
     const atBranch = await logInAt(branch.url)
     await atBranch.page.getByRole('button', { name: 'Pair with site' }).click()
     const dialog = atBranch.page.getByRole('dialog')
     await dialog.getByLabel('Address').fill(FIRST_ADDRESS)
-    await dialog.getByLabel('Pairing code').fill(code)
+    await dialog.getByLabel('Pairing code').fill(code ?? '')
     await dialog.getByLabel('Accept replicas of its VMs').check()
     await atBranch.screenshot('sites pair')
     await dialog.getByRole('button', { name: 'Pair', exact: true }).click()
