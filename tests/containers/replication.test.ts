@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Replication, ReplicationTargets } from '../../mgmt/src/vms/replication/replication.schema.ts'
 import { REASONS } from '../../mgmt/src/vms/replication/source/cycle.rules.ts'
 import type { StandbyVm } from '../../mgmt/src/vms/standby/standby.schema.ts'
@@ -231,6 +232,33 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
       state: { power: 'running' },
     })
     await expectDisks(target, await target.vm(files.id), files.disks)
+    await target.context.act(files.id, 'stop')
+  })
+
+  it('leaves a lost pool with changes still queued, and fails over', async () => {
+    // The host keeps trying to mount it.
+    tolerate(/^systemd: limiquantix-run-\S+ Failed with result/)
+    const [site] = await hosts.list<{ id: string }>('sites')
+    const mail = await ModelledVm.create(source, [await source.localPoolId()], { name: 'mail' })
+    await source.post('/replications', {
+      name: 'mail',
+      vmId: mail.id,
+      siteId: site?.id,
+      targetPool: 'nas',
+      enabled: false,
+    })
+    await synchronise(mail, 'mail')
+    await mail.writeElsewhere()
+    await source.done(source.post('/replications/mail/actions/run'))
+    const pool = () => target.context.api.get<Pool>('/api/v1/pools/nas')
+    const mountPoint = `/run/limiquantix-pools/${(await pool()).id}`
+    await target.context.run(`mount --bind /usr/bin/false /usr/sbin/mount.nfs && umount --lazy ${mountPoint}`)
+    await until('the pool is lost', async () => (await pool()).state.status !== 'online', OFTEN)
+    await target.context.api.change('PATCH', '/api/v1/standby-vms/mail', { poolId: await target.localPoolId() })
+    expect(await synchronise(mail, 'mail')).toBe(REASONS.newVolume)
+    await target.done(target.post('/standby-vms/mail/actions/fail-over', { start: false }))
+    await target.context.run('umount /usr/sbin/mount.nfs')
+    await until('the pool is back', async () => (await pool()).state.status === 'online', OFTEN)
   })
 
   if (process.env.FULL !== '1') return
