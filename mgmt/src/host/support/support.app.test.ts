@@ -44,6 +44,7 @@ const DATA = [
   'interface-tuning',
   'vmware-sources',
   'import-waves',
+  'sites',
 ]
 const FILES = bundlePlan(Object.fromEntries(DATA.map(name => [name, () => undefined]))).map(({ file }) => file)
 
