@@ -83,11 +83,11 @@ describe('a cluster that dials one site, and is dialled by another', LONG, () =>
 
   it('keeps them when the next holder leaves, which takes none along', async () => {
     const confirmName = (await third.cluster()).members.find(({ id }) => id === holder.id)?.name
-    const done = { status: 'succeeded' }
-    expect(
-      await third.run('POST', `/cluster/members/${holder.id}/actions/declare-gone`, { confirmName }),
-    ).toMatchObject(done)
-    await third.api('DELETE', `/cluster/members/${second.id}`)
+    const declareGone = () => third.run('POST', `/cluster/members/${holder.id}/actions/declare-gone`, { confirmName })
+    // The links can move before gossip reports the host as offline, and until then this is refused.
+    expect(await vi.waitFor(declareGone, PATIENTLY)).toMatchObject({ status: 'succeeded' })
+    const remove = () => third.api('DELETE', `/cluster/members/${second.id}`)
+    await vi.waitFor(async () => expect(await remove()).toMatchObject({ status: 202 }), PATIENTLY)
     await vi.waitFor(async () => expect((await second.cluster()).id).toBeNull(), PATIENTLY)
     await vi.waitFor(() => expect(linkOf(second).list()).toEqual([]), PATIENTLY)
     await expectLinked(third)
