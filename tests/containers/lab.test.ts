@@ -6,7 +6,7 @@ import { inRepo } from '../lib/paths.ts'
 import { until } from '../lib/wait.ts'
 import { GUARD, HANG_GUARD } from '../system/guard.ts'
 import { soon } from '../system/three-hosts.ts'
-import { faultsIn } from './lab/health.rules.ts'
+import { faultsIn, removedVoterFilter } from './lab/health.rules.ts'
 import { tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 
@@ -63,10 +63,14 @@ onContainers('a host in a container', { name: 'lab' }, hosts => {
   })
 })
 
-it('excuses only the failure of a voter that was removed', () => {
+it('excuses only one failure and one restart of a voter that was removed', () => {
   const entry = (MESSAGE: string) => ({ __CURSOR: '', SYSLOG_IDENTIFIER: 'systemd', MESSAGE })
   const removed = entry('panic: failed to find local ID in cluster members')
   const failed = entry("limiquantix-etcd.service: Failed with result 'exit-code'.")
-  expect(faultsIn([removed, failed])).toEqual([])
-  expect(faultsIn([failed, removed, failed, failed])).toHaveLength(2)
+  const restarted = entry('limiquantix-etcd.service: Scheduled restart job, restart counter is at 1.')
+  const faultsOf = (...parts: (typeof failed)[][]) => faultsIn(parts.flatMap(removedVoterFilter()))
+  expect(faultsOf([removed, failed, restarted])).toEqual([])
+  expect(faultsOf([failed, removed], [restarted])).toEqual([])
+  expect(faultsOf([failed, restarted])).toHaveLength(2)
+  expect(faultsOf([removed, failed, restarted], [failed, restarted])).toHaveLength(2)
 })

@@ -17,16 +17,26 @@ const OF_A_UNIT =
 
 /** A voter that was just removed may end with this, instead of cleanly: issue 21966 of etcd. */
 const REMOVED_VOTER = 'panic: failed to find local ID in cluster members'
-const FAILED_VOTER = "limiquantix-etcd.service: Failed with result 'exit-code'."
+/** Unless the service stops that voter within a second, systemd restarts it, and it then ends cleanly. */
+const AFTER_ITS_PANIC = [
+  "limiquantix-etcd.service: Failed with result 'exit-code'.",
+  'limiquantix-etcd.service: Scheduled restart job',
+]
 
-/** Each such panic excuses one failure. A voter that is restarted afterwards remains a fault. */
-function withoutRemovedVoters(entries: readonly JournalEntry[]): JournalEntry[] {
-  let isRemoved = false
-  return entries.filter(({ MESSAGE }) => {
-    const isExcused = isRemoved && MESSAGE === FAILED_VOTER
-    isRemoved = MESSAGE === REMOVED_VOTER || (isRemoved && !isExcused)
-    return !isExcused
-  })
+/**
+ * A filter for the successive parts of one host's journal: each such panic excuses one failure and one restart. The
+ * journal may list systemd's message before the program's output, and the restart may come in the next part.
+ */
+export function removedVoterFilter(): (entries: readonly JournalEntry[]) => JournalEntry[] {
+  const excuses: string[] = []
+  return entries => {
+    excuses.push(...entries.flatMap(({ MESSAGE }) => (MESSAGE === REMOVED_VOTER ? AFTER_ITS_PANIC : [])))
+    return entries.filter(({ MESSAGE }) => {
+      const index = excuses.findIndex(start => String(MESSAGE).startsWith(start))
+      if (index >= 0) excuses.splice(index, 1)
+      return index < 0
+    })
+  }
 }
 
 function errorOfService(message: string): string | undefined {
@@ -37,7 +47,7 @@ function errorOfService(message: string): string | undefined {
 
 /** What went wrong, as `program: message`. */
 export function faultsIn(entries: readonly JournalEntry[]): string[] {
-  return withoutRemovedVoters(entries).flatMap(({ MESSAGE, PRIORITY, SYSLOG_IDENTIFIER, _COMM }) => {
+  return entries.flatMap(({ MESSAGE, PRIORITY, SYSLOG_IDENTIFIER, _COMM }) => {
     const program = SYSLOG_IDENTIFIER ?? _COMM
     const message = Array.isArray(MESSAGE) ? Buffer.from(MESSAGE).toString() : (MESSAGE ?? '')
     const isFault = Number(PRIORITY) <= ERROR_PRIORITY || (program === 'systemd' && OF_A_UNIT.test(message))

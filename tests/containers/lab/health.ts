@@ -2,7 +2,7 @@ import { afterAll, afterEach, type RunnerTestSuite } from 'vitest'
 import { STAND_INS } from '../../../image/containers/stand-ins.ts'
 import { hasFailed } from '../../lib/artifacts.ts'
 import type { Container } from './container.ts'
-import { faultsIn, type JournalEntry } from './health.rules.ts'
+import { faultsIn, type JournalEntry, removedVoterFilter } from './health.rules.ts'
 
 /** Logged as errors on any healthy host. */
 const ORDINARY = [
@@ -45,6 +45,7 @@ export const KILLED_SERVICE = killed('limiquantixd')
  */
 export function watchHealth(hosts: () => readonly Container[], tolerated: readonly RegExp[]): void {
   const cursors = new Map<Container, string>()
+  const filters = new Map<Container, ReturnType<typeof removedVoterFilter>>()
 
   const newFaults = async (host: Container) => {
     // A host that is just booting or ending has written what it has.
@@ -55,7 +56,9 @@ export function watchHealth(hosts: () => readonly Container[], tolerated: readon
     const last = entries.at(-1)
     if (last !== undefined) cursors.set(host, last.__CURSOR)
     const known = [...ORDINARY, ...OF_STAND_INS, ...tolerated, ...ofThisTest]
-    return faultsIn(entries)
+    const withoutRemovedVoters = filters.get(host) ?? removedVoterFilter()
+    filters.set(host, withoutRemovedVoters)
+    return faultsIn(withoutRemovedVoters(entries))
       .filter(fault => !known.some(pattern => pattern.test(fault)))
       .map(fault => `[${host.name}] ${fault}`)
   }
