@@ -25,12 +25,14 @@ export function processesOf(host: string, unit: string, executable?: string): nu
   return pids.filter(pid => ofProcess(() => basename(readlinkSync(`/proc/${pid}/exe`))) === executable)
 }
 
-/** The running services of a host, with their control groups. */
-export const unitsOf = (host: string): { name: string; group: string }[] =>
-  globSync(`${groupOf(host)}/**/system.slice/*.service`).map(group => ({ name: basename(group, '.service'), group }))
-
 export const groupMicroseconds = (group: string): number =>
   Number(/\d+/.exec(readFileSync(`${group}/cpu.stat`, 'utf8'))?.[0])
+
+/** The running services of a host, with the CPU time that each has used. One that is just ending is left out. */
+export const unitsOf = (host: string): { name: string; microseconds: number }[] =>
+  globSync(`${groupOf(host)}/**/system.slice/*.service`).flatMap(
+    group => ofProcess(() => ({ name: basename(group, '.service'), microseconds: groupMicroseconds(group) })) ?? [],
+  )
 
 export const microsecondsOf = (pids: readonly number[]): number =>
   pids.reduce((sum, pid) => sum + cpuMicroseconds(pid), 0)

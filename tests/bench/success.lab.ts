@@ -108,17 +108,17 @@ async function createAndBoot(): Promise<Pick<Successes, 'creations' | 'boots'>> 
 async function overheadOf({ name }: Container): Promise<Overhead> {
   const guests = processesOf(name, '*', QEMU)
   const used = () => groupMicroseconds(groupOf(name)) - microsecondsOf(guests)
-  const unitsBefore = new Map(unitsOf(name).map(({ group }) => [group, groupMicroseconds(group)]))
+  const unitsBefore = new Map(unitsOf(name).map(unit => [unit.name, unit.microseconds]))
   const [before, guestsBefore, elapsed] = [used(), microsecondsOf(guests), stopwatch()]
   await delay(IDLE_SECONDS * 1000)
   const cores = (used() - before) / 1e6 / elapsed()
   const others = processesOf(name, '*').filter(pid => !guests.includes(pid))
-  const units = unitsOf(name).map(({ name: unit, group }) => {
+  const units = unitsOf(name).map(({ name: unit, microseconds: total }) => {
     const { guest = [], own = [] } = Object.groupBy(processesOf(name, `${unit}.service`), pid =>
       guests.includes(pid) ? 'guest' : 'own',
     )
     const ofGuests = guest.length > 0 ? microsecondsOf(guests) - guestsBefore : 0
-    const microseconds = groupMicroseconds(group) - (unitsBefore.get(group) ?? 0) - ofGuests
+    const microseconds = total - (unitsBefore.get(unit) ?? 0) - ofGuests
     return { name: unit, cores: microseconds / 1e6 / elapsed(), residentMiB: memoryMiBOf(own, 'VmRSS') }
   })
   return { cores, units, residentMiB: memoryMiBOf(others, 'VmRSS'), anonymousMiB: memoryMiBOf(others, 'RssAnon') }
