@@ -7,7 +7,7 @@ import { controlsOf } from '../lib/controls.ts'
 import { until } from '../lib/wait.ts'
 import { administratorAt } from '../system/administrator.ts'
 import { BackupRequests } from '../system/backup-requests.ts'
-import { StageContext } from '../system/context.ts'
+import { StageContext, TASK_MS } from '../system/context.ts'
 import { SERVICE, waitForRestart } from '../system/kill-service.ts'
 import { BLOCK, expectDisks, ModelledVm } from '../system/modelled-vm.ts'
 import { setUp } from '../system/saved-host.ts'
@@ -80,7 +80,7 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
   })
 
   it('a user replicates a VM with the presets', async () => {
-    await using visitor = await administratorAt(source.context.api.url)
+    await using visitor = await administratorAt(source.context.api.url, TASK_MS)
     const { click, choose, fill } = controlsOf({ visitor })
     await visitor.page.goto('/backups?tab=replication')
     await click('Replicate VMs')
@@ -177,7 +177,7 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     await vm.writeElsewhere()
     await vm.power(false)
     await source.done(source.post('/replications/shop/actions/run'))
-    await using visitor = await administratorAt(target.context.api.url)
+    await using visitor = await administratorAt(target.context.api.url, TASK_MS)
     const { click, choose, field } = controlsOf({ visitor })
     await visitor.page.goto('/backups?tab=standby')
     await choose('shop', 'Fail over…')
@@ -257,7 +257,7 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     await target.context.api.change('PATCH', '/api/v1/standby-vms/mail', { poolId: await target.localPoolId() })
     expect(await synchronise(mail, 'mail')).toBe(REASONS.newVolume)
     await target.done(target.post('/standby-vms/mail/actions/fail-over', { start: false }))
-    await target.context.run('umount /usr/sbin/mount.nfs')
+    await target.context.run('umount --lazy /usr/sbin/mount.nfs')
     await until('the pool is back', async () => (await pool()).state.status === 'online', OFTEN)
   })
 

@@ -115,7 +115,7 @@ onContainers('two zones and a witness', { name: 'zones', tolerated }, hosts => {
     expect(hosts.all.filter(({ resets }) => resets.length > 0).map(({ name }) => name)).toEqual([bravo.name])
 
     for (const host of south()) await run(host, 'nft delete table inet split')
-    await run(hosts.first, 'umount /usr/sbin/mount.nfs')
+    await run(hosts.first, 'umount --lazy /usr/sbin/mount.nfs')
     await hosts.boot(BRAVO)
     await hosts.allOnline()
     await untilProtectedIn('charlie', 'delta')
