@@ -7,11 +7,14 @@ import { taskDone } from '../lib/tasks.ts'
 import { lqxVariables, Workstation } from '../lib/workstation.ts'
 import type { StageContext } from '../system/context.ts'
 import { agentResponds, runInGuest } from '../system/guest-agent.ts'
+import { tolerate } from './lab/health.ts'
 import { onContainer } from './lab/suite.ts'
 
 const MACS = ['00:50:56:00:00:71', '00:50:56:00:00:72'] as const
 const DISK_UUID = '6000C29a-1b2c-3d4e-5f60-718293a4b5c6'
 const SERIAL = '6000c29a1b2c3d4e5f60718293a4b5c6'
+/** A guest changes the receive filter of an adapter as it releases it, and libvirt may handle that after the removal. */
+const LATE_FILTER_EVENT = /^libvirtd: internal error: no device found with alias ua-nic-/
 
 const withSetting = (device: string, key: string, value: string) =>
   device.replace('</Item>', `${setting(key, value)}</Item>`)
@@ -53,7 +56,9 @@ function guestIdentity(context: StageContext): void {
     await taskDone(context.api, accepted, context.taskMs)
   }
 
-  it('an imported guest has its interface names, MAC addresses, UUID and serial numbers', async () => {
+  it('an imported guest has its interface names, MAC addresses, UUID and serial numbers', {
+    timeout: 1_500_000,
+  }, async () => {
     using user = new Workstation()
     user.write('vm.ovf', DESCRIPTOR)
     user.write('system.qcow2', readFileSync(GUESTS.cloud))
@@ -71,11 +76,11 @@ function guestIdentity(context: StageContext): void {
 
     await agentResponds(context, vm.id)
     await expect.poll(interfaces).toEqual(['ens161', 'ens192'])
-    const seen = await inGuest(
-      'cd /sys && cat class/net/ens192/address class/net/ens161/address class/dmi/id/product_uuid block/vda/serial',
-    )
-    expect(seen.split('\n')).toEqual([...MACS, '5c241f42-a87f-fa60-6af6-a46351ced071', vm.config.disks[0]?.serial])
-    expect(await inGuest('cat /sys/bus/scsi/devices/*/vpd_pg80 | tr -cd 0-9a-z')).toContain(SERIAL)
+    // The guest is still booting, and may be too busy for its agent.
+    const files = 'class/net/ens192/address class/net/ens161/address class/dmi/id/product_uuid block/vda/serial'
+    const seen = async () => (await inGuest(`cd /sys && cat ${files}`)).split('\n')
+    await expect.poll(seen).toEqual([...MACS, '5c241f42-a87f-fa60-6af6-a46351ced071', vm.config.disks[0]?.serial])
+    await expect.poll(() => inGuest('cat /sys/bus/scsi/devices/*/vpd_pg80 | tr -cd 0-9a-z')).toContain(SERIAL)
     expect((await context.vm('vm')).state).toMatchObject({ problem: null, restartRequired: false })
   })
 
@@ -90,6 +95,7 @@ function guestIdentity(context: StageContext): void {
     const { disks, nics } = (await context.vm('vm')).config
     await expect.poll(() => inGuest('ls /dev/disk/by-id')).toContain(`virtio-${disks[2]?.serial}`)
 
+    tolerate(LATE_FILTER_EVENT)
     await change('DELETE', `nics/${nics[1]?.id}`)
     await taskDone(context.api, await change('DELETE', `disks/${disks[2]?.id}`), context.taskMs)
     await expect.poll(interfaces).toEqual([expect.stringMatching(/^enp/), 'ens192'])
