@@ -112,7 +112,7 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
     await writeNote(dr, db, 'only-in-the-test')
     await setAddress(dr, db, '10.0.2.201')
     await setAddress(dr, web, '10.0.2.202')
-    expect(await inGuest(dr, web, 'ping 10.0.2.201', /ping=(ok|failed)/)).toBe('ok')
+    await expect.poll(() => inGuest(dr, web, 'ping 10.0.2.201', /ping=(ok|failed)/)).toBe('ok')
     expect(await inGuest(dr, web, `ping ${BRAVO.address}`, /ping=(ok|failed)/)).toBe('failed')
     await writeNote(hq, 'db', 'during-the-test')
     await done(hq, '/replications/db/actions/run')

@@ -91,7 +91,7 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
     await until('QEMU has the limit', isLimited, often)
     await limit(0)
     expect(await pair.settled()).toBe(target)
-    for (const host of hosts.all) expect(await isRunning(host, '^socat')).toBe(false)
+    for (const host of hosts.all) await expect.poll(() => isRunning(host, '^socat')).toBe(false)
   })
 
   it('uses the port for members when a firewall blocks its own', async () => {

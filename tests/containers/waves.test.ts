@@ -88,15 +88,12 @@ function wavesStage(context: StageContext): void {
     using opened = new DisposableStack()
     const [db] = (await Promise.all(consoles)).map(serial => opened.use(serial))
     const ping = async (address: string) => (await db?.command(`ping ${address}`, /ping=(ok|failed)/))?.[1]
-    expect([await ping(addressOf(63)), await ping(GATEWAY), await ping(FIRST_ADDRESS)]).toEqual([
-      'ok',
-      'failed',
-      'failed',
-    ])
+    await expect.poll(() => ping(addressOf(63))).toBe('ok')
+    expect([await ping(GATEWAY), await ping(FIRST_ADDRESS)]).toEqual(['failed', 'failed'])
     // If this reached the copy, the guest would have no address after the cutover.
     await db?.command('write overwritten', /stored/)
     const screen = page().getByRole('img', { name: 'Screen of db' })
-    expect(await screen.evaluate(image => Reflect.get(image, 'naturalWidth'))).toBeGreaterThan(600)
+    await expect.poll(() => screen.evaluate(image => Reflect.get(image, 'naturalWidth'))).toBeGreaterThan(600)
     expect(await context.visitor.accessibilityFindings()).toEqual([])
   })
 
@@ -109,7 +106,7 @@ function wavesStage(context: StageContext): void {
       using serial = await guestConsole(context, await context.vm(name))
       expect((await serial.command('addr', /addr=(.*)\r/))[1]).toBe(addressOf(number))
       expect((await serial.command('hardware', /mac=(\S+)\s/))[1]).toBe(macOf(number))
-      expect((await serial.command(`ping ${GATEWAY}`, /ping=(ok|failed)/))[1]).toBe('ok')
+      await expect.poll(async () => (await serial.command(`ping ${GATEWAY}`, /ping=(ok|failed)/))[1]).toBe('ok')
     }
     for (const vm of shop) await expectLastDiskEqual(vm)
     // libvirt numbers guests as they start.

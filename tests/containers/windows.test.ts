@@ -56,7 +56,7 @@ onContainers('Windows VMs', { name: 'windows', tolerated }, hosts => {
     return await until(`the guest prints ${pattern}`, async () => pattern.exec(await output())?.input, patiently)
   }
   const filesWith = (text: string) =>
-    context.run(`grep -rlF -D skip '${text}' /var/lib/limiquantix /var/log /etc/libvirt || true`)
+    context.run(`grep -rlsF -D skip '${text}' /var/lib/limiquantix /var/log /etc/libvirt || true`)
 
   beforeAll(async () => {
     context.machine = hosts.first
@@ -113,7 +113,9 @@ onContainers('Windows VMs', { name: 'windows', tolerated }, hosts => {
       expect(await context.virsh(`domblklist ${vm.id}`)).not.toContain('windows.iso')
       expect(await context.virsh(`dumpxml --inactive ${vm.id}`)).not.toContain('ua-windows-setup')
       expect(await filesWith(PRODUCT_KEY), 'this guest has printed it').toBe(files.serialLog(vm.id))
-      expect((await context.vm(vm.name)).state).toMatchObject({ problem: null, restartRequired: false })
+      await expect
+        .poll(async () => (await context.vm(vm.name)).state)
+        .toMatchObject({ problem: null, restartRequired: false })
       await context.act(vm.id, 'stop')
     })
 

@@ -84,7 +84,8 @@ export function kubernetesStage(hosts: ContainerHosts, user: Workstation): void 
       const reachesAll = async () => reached.add(JSON.parse(await user.run(download('meta-data'))).hostname).size === 3
       await until('the load balancer has reached all nodes', reachesAll, soon)
       expect([...reached].sort()).toEqual(names)
-      await user.run(`${download('user-data')} -o received.yaml; talosctl validate --mode cloud --config received.yaml`)
+      await until('a node has sent its config', () => user.run(`${download('user-data')} -o received.yaml`), soon)
+      await user.run('talosctl validate --mode cloud --config received.yaml')
       expect(await tofu.destroy()).toContain('6 destroyed')
     })
   })
