@@ -7,14 +7,11 @@ import { taskDone } from '../lib/tasks.ts'
 import { lqxVariables, Workstation } from '../lib/workstation.ts'
 import type { StageContext } from '../system/context.ts'
 import { agentResponds, runInGuest } from '../system/guest-agent.ts'
-import { tolerate } from './lab/health.ts'
 import { onContainer } from './lab/suite.ts'
 
 const MACS = ['00:50:56:00:00:71', '00:50:56:00:00:72'] as const
 const DISK_UUID = '6000C29a-1b2c-3d4e-5f60-718293a4b5c6'
 const SERIAL = '6000c29a1b2c3d4e5f60718293a4b5c6'
-/** A guest changes the receive filter of an adapter as it releases it, and libvirt may handle that after the removal. */
-const LATE_FILTER_EVENT = /^libvirtd: internal error: no device found with alias ua-nic-/
 
 const withSetting = (device: string, key: string, value: string) =>
   device.replace('</Item>', `${setting(key, value)}</Item>`)
@@ -95,7 +92,6 @@ function guestIdentity(context: StageContext): void {
     const { disks, nics } = (await context.vm('vm')).config
     await expect.poll(() => inGuest('ls /dev/disk/by-id')).toContain(`virtio-${disks[2]?.serial}`)
 
-    tolerate(LATE_FILTER_EVENT)
     await change('DELETE', `nics/${nics[1]?.id}`)
     await taskDone(context.api, await change('DELETE', `disks/${disks[2]?.id}`), context.taskMs)
     await expect.poll(interfaces).toEqual([expect.stringMatching(/^enp/), 'ens192'])

@@ -40,6 +40,4 @@ export const FENCING_FAULTS = [
   // The paused QEMU holds its locks until the guard has killed it, and does not respond.
   /^libvirtd: .*Failed to get (shared )?"write" lock/s,
   /^libvirtd: .*(Timed out during operation|Cannot start job)/,
-  // libvirt finds the process of a VM gone that the guard has killed.
-  /^libvirtd: .*process \d+.*: No such (file|process)/,
 ]

@@ -15,6 +15,9 @@ const ORDINARY = [
   // A VM ends while its statistics or its screen are read.
   /^libvirtd: .*(Interface not found|domain is not running|Domain not found|Unable to (read from|write to) monitor)/,
   /^libvirtd: .*(Missing monitor reply object|End of file from qemu monitor|domain is no longer running)/,
+  /^libvirtd: .*process \d+.*: No such (file|process)/,
+  // A guest changes the receive filter of an adapter as it releases it, and libvirt handles that after the removal.
+  /^libvirtd: internal error: no device found with alias ua-nic-/,
   // A VM ends, and libvirt notices that at the socket of its agent first.
   /^libvirtd: .*(End of file from agent socket|Unable to (read from|write to) agent)/,
   // At the end of a backup, libvirt stops the NBD server once for each disk.
