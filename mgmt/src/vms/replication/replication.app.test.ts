@@ -126,6 +126,25 @@ describe('the replica follows', () => {
     expect((await cycle())?.reason).toBeNull()
   })
 
+  it('when the target commits an interrupted cycle after the next one has begun', async () => {
+    const { core, features } = edge.deps
+    const before = await checkpointStore(core).of(web.id)
+    const { call } = features.sites.service
+    const outdated = [await call(siteId, GET_POSITION, { id, maxLagSeconds: null })]
+    using _bitmapsStay = vi.spyOn(vmsOf(edge).driver.backups, 'keepCheckpoints').mockResolvedValueOnce()
+    await cycle()
+    for (const checkpoint of before) await checkpointStore(core).add(web.id, checkpoint)
+    using _late = vi
+      .spyOn(features.sites.service, 'call')
+      .mockImplementation(
+        async (to, operation, ...rest) =>
+          (operation.name === GET_POSITION.name && outdated.pop()) || (await call(to, operation, ...rest)),
+      )
+    using transfer = vi.spyOn(features.sites.service, 'openStream')
+    expect((await cycle())?.reason).toBeNull()
+    expect(transfer).toHaveBeenCalledTimes(2)
+  })
+
   it('a new disk, a larger one and the removal of the middle one, within the granted bytes', async () => {
     await done(edge, '/vms/web/disks', { sizeGiB: 3 })
     await grant({ maxBytes: 5 * GIB })

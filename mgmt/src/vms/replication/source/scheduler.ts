@@ -29,6 +29,12 @@ const ELSEWHERE_MS = 10_000
 /** Each pause is shortened by up to this part, so that cycles that began together drift apart. */
 const JITTER = 0.1
 const OPERATION = 'it is being replicated'
+/** The target may still commit an interrupted cycle after it has told the next one its position. */
+const AFTER_LATE_COMMIT = {
+  attempts: 2,
+  everyMs: 0,
+  when: (error: unknown) => error instanceof ApiError && error.code === 'offset_mismatch',
+}
 
 /** What this host knows of a replication whose VM it has. */
 interface Local {
@@ -70,7 +76,7 @@ export function createScheduler(context: ReplicationContext) {
       how.report('Waiting for the target.')
       const began = performance.now()
       const cycle = { ...how, replication, vm, targetHostId, signal, lanes, cache: localOf(replication).cache }
-      const outcome = await runCycle(context, cycle).catch(error => {
+      const outcome = await retry(() => runCycle(context, cycle), { ...AFTER_LATE_COMMIT, signal }).catch(error => {
         throw signal.aborted ? signal.reason : error
       })
       return { ...outcome, seconds: Math.round(performance.now() - began) / 1000 }
