@@ -100,6 +100,13 @@ describe('a planned failover', () => {
     await becomes('second', AT_TARGET)
   })
 
+  it('succeeds when another task is already starting the VM', async () => {
+    await protect('eager', 'eager')
+    atStep(sites.dr, 'before', 'start', () => post(sites.dr, '/vms/eager/actions/start'))
+    expect((await planned('eager')).error).toBeNull()
+    await becomes('eager', AT_TARGET)
+  })
+
   it('does not start a VM that an administrator has taken back after its last cycle', async () => {
     await protect('back', 'back')
     atStep(sites.dr, 'before', 'promote', async () => {

@@ -1,11 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { hasHalted, watchBoot } from '../backup/restore/boot-test.ts'
-import { actOnVm, isOff } from '../power/vm.power.ts'
 import { StandbyVmFailover } from '../standby/standby.schema.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { AGENT_SECONDS, planFailover } from '../standby/start.ts'
 import { HOST } from './operations.ts'
-import { copyPatiently, type PlanContext, succeeded, withinCluster } from './plan.context.ts'
+import { copyPatiently, type PlanContext, startUnlessRunning, succeeded, withinCluster } from './plan.context.ts'
 import type { RecoveryNetworkMapping } from './plan.schema.ts'
 import { takeoverStore } from './takeover.store.ts'
 
@@ -55,10 +54,9 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
   sites.handle(
     HOST.start,
     withinCluster(async ({ vmId, requestor }, signal) => {
-      if (!isOff(await observer.refresh(vmId))) return {}
       // Without admission control: a failover is what the reserved capacity is for.
-      const start = () => actOnVm(context, context.require(vmId), 'start', { name: requestor })
-      await succeeded(context, await core.tasks.whenFree(vmId, signal, start))
+      const task = await startUnlessRunning(context, vmId, { name: requestor }, signal)
+      if (task !== undefined) await succeeded(context, task)
       return {}
     }),
     onItsHost,
@@ -86,6 +84,8 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
   sites.handle(
     HOST.replicate,
     withinCluster(async ({ vmId, replicationId }, signal) => {
+      // Another host may have created the replication just now.
+      await takeovers.catchUp()
       await copyPatiently(context, replicationId, { signal })
       const { lastComparison, lastCycle } = (await replication.ofVm(vmId))?.state ?? {}
       return { sentBytes: (lastComparison ?? lastCycle)?.sentBytes ?? 0 }

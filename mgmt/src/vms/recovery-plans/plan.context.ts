@@ -1,9 +1,11 @@
 import { ErrorBody } from '../../core/api/error-body.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
 import { retry } from '../../core/lib/retry.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
 import type { SiteCaller, SitesPort } from '../../sites/sites.port.ts'
+import { actOnVm, isOff } from '../power/vm.power.ts'
 import type { CycleWatcher, ReplicationPort } from '../replication/replication.port.ts'
 import type { StandbyContext } from '../standby/standby.context.ts'
 
@@ -25,6 +27,20 @@ export async function succeeded({ core }: PlanContext, task: Task, signal?: Abor
   throw error
     ? new ApiError(ErrorBody.shape.code.safeParse(error.code).data ?? 'unavailable', error.message)
     : CANCELLED
+}
+
+/** It waits for the lock of the VM, whose holder may be another start, such as the autostart after a boot. */
+export async function startUnlessRunning(
+  context: PlanContext,
+  vmId: string,
+  by: Requestor,
+  signal: AbortSignal,
+): Promise<Task | undefined> {
+  const { core, observer } = context
+  if (!isOff(await observer.refresh(vmId))) return undefined
+  return await core.tasks.whenFree(vmId, signal, async () =>
+    isOff(observer.get(vmId)) ? await actOnVm(context, context.require(vmId), 'start', by) : undefined,
+  )
 }
 
 /** A copy may take hours, so it resumes after breaks of the link, which may add up to about ten minutes. */

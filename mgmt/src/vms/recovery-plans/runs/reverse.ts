@@ -92,10 +92,12 @@ export async function reverse(
 export function serveMirroredPlans(context: PlanContext): void {
   const { core, sites } = context
   const plans = openKind(core, planKind)
-  const takeovers = takeoverStore(core).records
+  const { records: takeovers, catchUp } = takeoverStore(core)
 
   sites.handle(SOURCE.mirrorPlan, async ({ planId, name, seeds, ...wanted }, caller) => {
     const siteId = requireAdministrator(context, caller.siteId)
+    // Other hosts may have created the standby VMs just now.
+    await catchUp()
     const mirrorId = idFromName(`${siteId} ${planId}`)
     const successors = new Map<string, string>()
     for (const { id, value } of await takeovers.listReadable()) {

@@ -7,10 +7,10 @@ import type { SiteGate } from '../../context/start-gate.ts'
 import { FAILING_OVER, START_LOCKS, SUPERSEDED } from '../../context/vm.locks.ts'
 import { BY_THE_SERVICE } from '../../context/vm.tasks.ts'
 import { updateNic } from '../../devices/vm.devices.ts'
-import { actOnVm, isOff, SHUTDOWN_MS } from '../../power/vm.power.ts'
+import { isOff, SHUTDOWN_MS } from '../../power/vm.power.ts'
 import { replicationKind } from '../../replication/replication.kind.ts'
 import { TARGET, type Verdict } from '../operations.ts'
-import { type PlanContext, siteName } from '../plan.context.ts'
+import { type PlanContext, siteName, startUnlessRunning } from '../plan.context.ts'
 import { type StartLock, startLockRecord } from '../plan.kind.ts'
 import { lockProblem } from '../plan.rules.ts'
 
@@ -115,9 +115,9 @@ export function createStartLocks(context: PlanContext) {
       showLock(vmId, lock)
       if (lock.status === 'superseded') return await isolate(vmId).then(() => endReplication(vmId, lock))
       if (lock.wasRunning && isOff(await observer.refresh(vmId))) {
-        const start = () => actOnVm(context, context.require(vmId), 'start', BY_THE_SERVICE)
+        const task = await startUnlessRunning(context, vmId, BY_THE_SERVICE, signal)
         // A failed task of the service raises an alert.
-        await core.tasks.wait((await core.tasks.whenFree(vmId, signal, start)).id, signal)
+        if (task !== undefined) await core.tasks.wait(task.id, signal)
       }
       // A guest completes a shutdown that is no longer needed.
       else if (lock.wasRunning && Date.now() - Date.parse(lock.since) < SHUTDOWN_MS) return again(SOON_MS)
