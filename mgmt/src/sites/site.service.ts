@@ -14,8 +14,10 @@ import type { SiteStore } from './site.store.ts'
 import type { SiteCaller, SitesPort } from './sites.port.ts'
 import type { Watch } from './watch.ts'
 
-/** A site that misses a notice finds out at its next check. */
-const NOTICE_MS = 2_000
+/** A site that misses a change finds out at its next check. */
+const CHANGE_NOTICE = { timeoutMs: 2_000 }
+/** A site that misses its removal takes it for an outage. */
+const REMOVAL_NOTICE = { timeoutMs: 10_000 }
 const FIRST_CONTACT_MS = 3_000
 const SEARCH_MS = 10_000
 
@@ -63,7 +65,6 @@ export function createSiteService(parts: {
     })
     return null
   })
-  const notify = (id: string, notice: typeof CHANGED) => succeeds(link.call(id, notice, null, { timeoutMs: NOTICE_MS }))
 
   return {
     list: async () => (await store.records.list()).map(store.view),
@@ -91,14 +92,15 @@ export function createSiteService(parts: {
         throw invalidField('address', 'To change which site connects to the other, remove the site and pair again.')
       if (address !== null) endpointOf(address)
       const changed = await store.records.update(id, { name, config: { ...config, address, accepts } }, revision)
-      if (changes.accepts !== undefined) await notify(id, CHANGED)
+      if (changes.accepts !== undefined) await succeeds(link.call(id, CHANGED, null, CHANGE_NOTICE))
       return changed
     },
 
     async remove(site: SiteRecord): Promise<void> {
       // The notice needs the link, so it comes first. Preparing the deletion throws `in_use` before that.
       await store.records.deleting(site)()
-      if (store.contactOf(site.id)?.status === 'connected') await notify(site.id, REMOVED)
+      if (store.contactOf(site.id)?.status === 'connected')
+        await succeeds(link.call(site.id, REMOVED, null, REMOVAL_NOTICE))
       await store.records.delete(site.id)
     },
   }
