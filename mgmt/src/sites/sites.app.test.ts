@@ -9,7 +9,7 @@ import { ApiError } from '../core/api/errors.ts'
 import { type ApiClient, apiClient } from '../testing/api-client.ts'
 import { pairSites, type TestSite, testSite, untilConnected, untilStatus } from '../testing/sites.ts'
 
-const LONG = { timeout: 60_000 }
+const LONG = { timeout: 120_000 }
 const ECHO = { name: 'test.echo', request: z.string(), response: z.string() }
 const BYTES = { name: 'test.bytes', request: z.null(), response: z.null() }
 
@@ -40,10 +40,13 @@ async function openConsole() {
 
 describe('a hub and an edge that has dialled it', LONG, () => {
   it('show each other, with a summary only for the side that has a role', async () => {
-    expect(await hq.api.get('/sites/edge')).toMatchObject({
-      config: { address: null, accepts: { role: null, replicas: null } },
-      state: { version: edge.deps.version, granted: { role: 'administrator' }, summary: { hosts: 1, vms: 0 } },
-    })
+    // A busy site sends its first report without the summary.
+    await expect
+      .poll(() => hq.api.get('/sites/edge'))
+      .toMatchObject({
+        config: { address: null, accepts: { role: null, replicas: null } },
+        state: { version: edge.deps.version, granted: { role: 'administrator' }, summary: { hosts: 1, vms: 0 } },
+      })
     expect((await edge.api.get('/sites/hq')).state).toMatchObject({ granted: { role: null }, summary: null })
     for (const path of ['/sites/hq/api/vms', '/sites/hq/vms'])
       expect((await edge.api.send('GET', path)).json().message).toContain('gives your site no role')

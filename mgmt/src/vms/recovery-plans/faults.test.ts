@@ -119,6 +119,8 @@ describe('a planned failover', () => {
 
   it('does not start a replica that lacks the last cycle', async () => {
     await protect('stale', 'stale')
+    // A scheduled cycle could bring the last changes.
+    await sites.hq.api.send('PATCH', '/replications/stale', { enabled: false })
     atStep(sites.dr, 'after', 'shut-down', () =>
       vi.spyOn(sites.hq.deps.features.replication.service, 'cycleNow').mockResolvedValue(),
     )

@@ -1,7 +1,6 @@
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { done, ended, lastRun, post, problemsOf, recoverySites, refusal, SOON } from '../../testing/recovery.ts'
 
-vi.setConfig({ testTimeout: 120_000 })
 const sites = recoverySites()
 const { statesOf } = sites
 const PLAN = '/recovery-plans/retail'

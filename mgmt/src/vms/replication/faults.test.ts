@@ -7,7 +7,6 @@ import type { TestSite } from '../../testing/sites.ts'
 import { standbyKind } from '../standby/standby.kind.ts'
 import { ATTACH } from './protocol.rules.ts'
 
-vi.setConfig({ testTimeout: 120_000 })
 const sites = recoverySites()
 const GIB = 2 ** 30
 
@@ -97,6 +96,7 @@ describe('a reversed replication', () => {
   const failedOver = async (name: string) => {
     await sites.protect(name, name)
     await done(sites.dr, action(name, 'fail-over'), { type: 'planned' })
+    await expect.poll(() => sites.statesOf(name), SOON).toEqual(['off superseded', 'running'])
   }
 
   it('leaves a disk that only the superseded VM has as a detached volume', async () => {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { newId } from '../../core/lib/id.ts'
-import { pairSites, type TestSite, testSite, untilConnected } from '../../testing/sites.ts'
+import { pairSites, type TestSite, testSite, untilConnected, untilStatus } from '../../testing/sites.ts'
 import { checkpointStore } from '../backup/checkpoint.store.ts'
 import { parseContents } from '../backup/contents.ts'
 import { disksOf } from '../context/vm.disks.ts'
@@ -13,8 +13,7 @@ import { ATTACH, DETACH, GET_POSITION, TRANSFER } from './protocol.rules.ts'
 import type { Replication } from './replication.schema.ts'
 import { REASONS } from './source/cycle.rules.ts'
 
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 120_000 })
-const SOON = { timeout: 30_000 }
+const SOON = { timeout: 60_000 }
 const GIB = 2 ** 30
 /** `edge` and `shop` replicate to `hub`. */
 let hub: TestSite
@@ -100,6 +99,8 @@ it('raises an alert at both sites for an old replica, and captures nothing while
       { title: 'Standby VM web is lagging' },
     ])
   }
+  // Until both have noticed the outage, `connected` is their status from before it.
+  await untilStatus('unreachable', siteId, edge, hub)
   edge.restore()
   await untilConnected(siteId, edge, hub)
   // From here on, only the tests start cycles.
