@@ -173,8 +173,12 @@ export function createStorageService(
     deleteVolume: volumes.deleteVolume,
     volumesOwnedBy: volumes.volumesOwnedBy,
     async growVolume(id, sizeBytes) {
-      const { config, revision } = await volumes.get(id)
-      if (config.sizeBytes < sizeBytes) await volumes.update(id, { sizeBytes }, revision)
+      const volume = await volumes.get(id)
+      if (volume.config.sizeBytes >= sizeBytes) return
+      await pools.usable(volume.config.poolId)
+      // LVM rounds up to whole extents, and a size below the actual one would be refused as shrinking.
+      const actualBytes = (await pools.driverOf(volume.config.poolId).volumeInfo(volume))?.virtualSizeBytes ?? 0
+      await volumes.update(id, { sizeBytes: Math.max(sizeBytes, actualBytes) }, volume.revision)
     },
     disownVolume: async id => void (await records.volumes.update(id, { owner: null })),
     imageForVm: images.imageForVm,

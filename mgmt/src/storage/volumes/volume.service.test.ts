@@ -101,6 +101,16 @@ describe('volumes', () => {
     expect(t.grown).toEqual([])
   })
 
+  it('of replicas grow by less than their pool has rounded them up', async () => {
+    await using t = await testStorage()
+    const { task, volumeId: id } = await t.storage.volumes.create(create('data'), who)
+    await t.core.tasks.wait(task.id)
+    await t.pool.growVolume({ id }, 12 * MIB)
+    await t.storage.growVolume(id, 9 * MIB)
+    expect((await t.storage.volumes.get(id)).config.sizeBytes).toBe(12 * MIB)
+    expect((await t.pool.volumeInfo({ id }))?.virtualSizeBytes).toBe(12 * MIB)
+  })
+
   it('are not deleted while a VM uses them', async () => {
     await using t = await testStorage()
     const { task, volumeId: id } = await t.storage.volumes.create(create('data'), who)
