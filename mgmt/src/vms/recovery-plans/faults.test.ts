@@ -238,6 +238,22 @@ describe('after a failover', () => {
   })
 })
 
+it('a site forgets the completed failovers that neither a plan nor a paired site can ask about', async () => {
+  const { dr, siteId } = sites
+  const records = () => takeoverStore(dr.deps.core).records
+  await protect('listed', 'listed')
+  const { id: plannedId } = await dr.api.get('/standby-vms/listed')
+  const common = { attemptId: null, hostId: newId(), name: 'old', sourceVmId: newId(), vm: null }
+  await records().put(plannedId, { ...common, status: 'done', siteId: null })
+  await records().put(newId(), { ...common, status: 'done', siteId })
+  await records().put(newId(), { ...common, status: 'promoting', siteId: null })
+  const kept = await records().ids()
+  for (const unpaired of [null, newId()]) await records().put(newId(), { ...common, status: 'done', siteId: unpaired })
+  await dr.restart()
+  await sites.reconnect()
+  await expect.poll(() => records().ids(), SOON).toEqual(kept)
+})
+
 it('a user of the source can run the plan through the link, and one of a third site cannot', async () => {
   await protect('remote', 'remote')
   const third = await testSite('third')

@@ -12,6 +12,7 @@ import { createRuns } from './runs/runs.ts'
 import { serveSource } from './source/handlers.ts'
 import { createSiteMigration } from './source/migrate.ts'
 import { createStartLocks } from './source/start-locks.ts'
+import { takeoverStore } from './takeover.store.ts'
 import { serveTarget } from './target.ts'
 import { serveTestVms } from './test-vms.ts'
 
@@ -46,6 +47,7 @@ export function recoveryPlansFeature(
     const planIds = await plans.resources.store.ids()
     for (const id of planIds) await runs.closeInterrupted(id)
     if (planIds.length > 0) await context.whenRecovered().then(testNetworks.removeUnused)
+    await takeoverStore(core).forgetUnused()
   }
   const start = async () => {
     await locks.start()

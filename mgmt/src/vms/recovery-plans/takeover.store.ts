@@ -1,9 +1,12 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
+import { siteKind } from '../../sites/site.kind.ts'
 import type { StoredStandby } from '../standby/standby.kind.ts'
-import { type Takeover, takeoverRecord } from './plan.kind.ts'
+import { planKind, type Takeover, takeoverRecord } from './plan.kind.ts'
+import { memberIdsOf } from './plan.rules.ts'
 
 /** Each change is a compare-and-swap, so a failover is either abandoned or carried out, never both. */
 export function takeoverStore(core: Pick<Core, 'store' | 'hostId'>) {
@@ -44,6 +47,16 @@ export function takeoverStore(core: Pick<Core, 'store' | 'hostId'>) {
       if (attemptId === undefined || attemptId === record.value.attemptId) await records.delete(id, record.revision)
     },
 
+    /** Plans show their VMs by these records, and a source can ask for as long as its site is paired. */
+    async forgetUnused(): Promise<void> {
+      const done = (await records.listReadable()).filter(({ value }) => value.status === 'done')
+      // Read second, so that the plans are no older than the records.
+      const planned = (await readKind(core.store, planKind).list()).flatMap(({ config }) => memberIdsOf(config.groups))
+      for (const { id, value, revision } of done) {
+        const isPaired = value.siteId !== null && (await readKind(core.store, siteKind).has(value.siteId))
+        if (!isPaired && !planned.includes(id)) await records.delete(id, revision)
+      }
+    },
     async promote(standby: StoredStandby, attemptId: string | null, vm: Takeover['vm']): Promise<void> {
       await confirmed(standby.id)
       await records.change(standby.id, current => {
