@@ -4,7 +4,14 @@ import { StandbyVmFailover } from '../standby/standby.schema.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { AGENT_SECONDS, planFailover } from '../standby/start.ts'
 import { HOST } from './operations.ts'
-import { copyPatiently, type PlanContext, startUnlessRunning, succeeded, withinCluster } from './plan.context.ts'
+import {
+  copyPatiently,
+  onHostOfVm,
+  type PlanContext,
+  startUnlessRunning,
+  succeeded,
+  withinCluster,
+} from './plan.context.ts'
 import type { RecoveryNetworkMapping } from './plan.schema.ts'
 import { takeoverStore } from './takeover.store.ts'
 
@@ -21,7 +28,7 @@ export const failoverWith = (mappings: readonly RecoveryNetworkMapping[]) =>
 export function serveHostSteps(context: PlanContext, standbys: StandbyService): void {
   const { core, sites, observer, replication } = context
   const takeovers = takeoverStore(core)
-  const onItsHost = { hostOf: ({ vmId }: { vmId: string }) => context.records.find(vmId)?.hostId }
+  const onItsHost = onHostOfVm(context)
 
   sites.handle(
     HOST.check,

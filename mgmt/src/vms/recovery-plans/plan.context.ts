@@ -53,6 +53,11 @@ export const copyPatiently = ({ replication }: PlanContext, id: string, watcher:
     when: error => error instanceof ApiError && error.code === 'unavailable',
   })
 
+/** For an operation that the host of its VM serves. */
+export const onHostOfVm = ({ records }: PlanContext) => ({
+  hostOf: ({ vmId }: { vmId: string }) => records.find(vmId)?.hostId,
+})
+
 /** For an operation that the hosts of one cluster ask of each other. */
 export const withinCluster =
   <Request, Response>(handler: (request: Request, signal: AbortSignal) => Promise<Response>) =>

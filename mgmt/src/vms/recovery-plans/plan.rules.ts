@@ -1,6 +1,7 @@
 import type { Problem } from '../../alerts/problems.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Site } from '../../sites/site.schema.ts'
+import { sameName } from '../standby/standby.rules.ts'
 import type { StartLock } from './plan.kind.ts'
 import {
   MAX_PLAN_VMS,
@@ -23,7 +24,6 @@ const RUN_NOUNS: Record<RecoveryRun['type'], string> = {
   reverse: 'Reversal of the replication',
 }
 
-export const sameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase()
 export const isNamed = ({ id, name }: Named, nameOrId: string) => id === nameOrId || sameName(name, nameOrId)
 export const memberIdsOf = (groups: readonly RecoveryGroup[]) => groups.flatMap(group => group.standbyVmIds)
 const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })

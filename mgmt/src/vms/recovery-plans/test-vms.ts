@@ -6,13 +6,13 @@ import { defineNewVm, type NewVm, withNewNics } from '../backup/restore/new-vm.t
 import { withoutAddresses } from '../devices/device-config.ts'
 import type { IncomingVmPort } from '../incoming/incoming.port.ts'
 import type { StoredStandby } from '../standby/standby.kind.ts'
+import { sameName } from '../standby/standby.rules.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { planFailover } from '../standby/start.ts'
 import { failoverWith } from './host-steps.ts'
 import { mappedNetworks } from './members.ts'
 import { HOST } from './operations.ts'
 import { type PlanContext, succeeded, withinCluster } from './plan.context.ts'
-import { sameName } from './plan.rules.ts'
 import type { RecoveryNetworkMapping } from './plan.schema.ts'
 
 type Test = { runId: string; networkMappings: readonly RecoveryNetworkMapping[] }

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { newId } from '../../core/lib/id.ts'
+import { done, refusal, SOON } from '../../testing/recovery.ts'
 import { pairSites, type TestSite, testSite, untilConnected, untilStatus } from '../../testing/sites.ts'
 import { checkpointStore } from '../backup/checkpoint.store.ts'
 import { parseContents } from '../backup/contents.ts'
@@ -13,7 +14,6 @@ import { ATTACH, DETACH, GET_POSITION, TRANSFER } from './protocol.rules.ts'
 import type { Replication } from './replication.schema.ts'
 import { REASONS } from './source/cycle.rules.ts'
 
-const SOON = { timeout: 60_000 }
 const GIB = 2 ** 30
 /** `edge` and `shop` replicate to `hub`. */
 let hub: TestSite
@@ -24,9 +24,6 @@ let shopId: string
 let web: Vm
 let id: string
 
-const done = ({ api }: TestSite, path: string, body?: object) => api.completed(api.send('POST', path, body))
-const refusal = async ({ api }: TestSite, path: string, body: object) =>
-  (await api.send('POST', path, body)).json().message
 const state = async (): Promise<Replication['state']> => (await edge.api.get('/replications/web')).state
 const standby = async (): Promise<StandbyVm['state']> => (await hub.api.get(`/standby-vms/${id}`)).state
 const vmsOf = ({ deps }: TestSite) => deps.features.vms.service.backups.context

@@ -22,7 +22,7 @@ export interface Judged {
 
 export const standbyRef = ({ id, name }: Named): ResourceRef => ({ kind: 'standby-vms', id, name })
 
-const sameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase()
+export const sameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase()
 
 export const mappingOf = ({ networkMappings = [] }: Mappings, networkName: string) =>
   networkMappings.find(({ from }) => sameName(from, networkName))

@@ -73,9 +73,11 @@ export function createRuns(context: PlanContext) {
   /** A host that is down has no test VMs when it returns. */
   const cleanUp = async ({ id: runId, type, vms }: RecoveryRun, operation: typeof HOST.endTests) => {
     const hostIds = type === 'test' ? [...new Set(vms.flatMap(vm => vm.hostId ?? []))] : []
-    await Promise.allSettled(
-      hostIds.map(hostId => sites.call(null, operation, { runId }, { hostId, timeoutMs: CLEANUP_MS })),
-    )
+    const onHost = (hostId: string) =>
+      sites
+        .call(null, operation, { runId }, { hostId, timeoutMs: CLEANUP_MS })
+        .catch(err => core.log.info({ err, hostId, call: operation.name }, 'a host has not cleaned up after a test'))
+    await Promise.all(hostIds.map(onHost))
   }
   const forget = async (planId: string, run: RecoveryRun) => {
     await cleanUp(run, HOST.forgetScreenshots)

@@ -4,13 +4,13 @@ import type { SiteCaller } from '../../../sites/sites.port.ts'
 import { refuseOriginal } from '../../lifecycle/vm.original.ts'
 import { isOff, shutDown } from '../../power/vm.power.ts'
 import { SOURCE } from '../operations.ts'
-import { type PlanContext, requireAdministrator, succeeded } from '../plan.context.ts'
+import { onHostOfVm, type PlanContext, requireAdministrator, succeeded } from '../plan.context.ts'
 import type { StartLocks } from './start-locks.ts'
 
 /** The source's part in a failover. A site can only ask this for the VMs that are replicated to it. */
 export function serveSource(context: PlanContext, locks: StartLocks, hasSnapshots: (vmId: string) => boolean) {
-  const { core, sites, replication, records, observer } = context
-  const onItsHost = { hostOf: ({ vmId }: { vmId: string }) => records.find(vmId)?.hostId }
+  const { core, sites, replication, observer } = context
+  const onItsHost = onHostOfVm(context)
   const notReplicated = () => new ApiError('not_found', 'Its source VM has been deleted, or is no longer replicated.')
 
   const requireSubject = async ({ vmId, standbyId }: { vmId: string; standbyId: string }, { siteId }: SiteCaller) => {
@@ -34,6 +34,7 @@ export function serveSource(context: PlanContext, locks: StartLocks, hasSnapshot
     if (!isOff(await observer.refresh(vmId)))
       throw new ApiError('illegal_state', 'The superseded VM is still running at the former site. Shut it down there.')
     await refuseOriginal(context, context.require(vmId))
+    return lock
   }
 
   sites.handle(
@@ -96,9 +97,8 @@ export function serveSource(context: PlanContext, locks: StartLocks, hasSnapshot
       requireAdministrator(context, siteId)
       await context.whenRecovered()
       const { config } = context.require(vmId)
-      const lock = await locks.review(vmId)
-      await requireSuperseded(vmId, siteId)
-      if (lock === undefined) throw notReplicated()
+      await locks.review(vmId)
+      const lock = await requireSuperseded(vmId, siteId)
       // An unplanned failover may have followed the attempt that locked the VM.
       const wasPlanned = attemptId !== null && attemptId === lock.attemptId
       const [objection] = [
