@@ -38,8 +38,9 @@ fetch_once() (
 extract_native() (
   directory=$1
   shift
-  mkdir "$directory/packages"
-  apt-get -qq -y --no-install-recommends --download-only --reinstall -o APT::Sandbox::User=root \
+  mkdir -p "$directory/packages/partial"
+  # Only the directory changes. With dpkg's lock, this would fail while any other apt-get runs.
+  apt-get -qq -y --no-install-recommends --download-only --reinstall -o APT::Sandbox::User=root -o Debug::NoLocking=1 \
     -o "Dir::Cache::archives=$directory/packages" install "$@" || die "$* cannot be downloaded; run apt-get update"
   for package in "$directory"/packages/*.deb; do dpkg -x "$package" "$directory"; done
 )
