@@ -31,14 +31,26 @@ async function bootChanged(change: (image: string) => void, kernelArguments: str
   return appliance
 }
 
+function addState(image: string, content: string): void {
+  execFileSync('truncate', ['--size=16G', image])
+  execFileSync('sfdisk', ['--append', image], { input: 'start=6GiB, size=4GiB, name=state', stdio: 'pipe' })
+  execFileSync('dd', [`if=${content}`, `of=${image}`, 'bs=1M', 'seek=6144', 'conv=notrunc', 'status=none'])
+}
+
 /** An encrypted state partition without a file system. */
 function addEmptyState(image: string): void {
   const header = `${image}.luks`
   const key = ['--object', `secret,id=key,data=${PASSPHRASE}`, '-o', 'key-secret=key,iter-time=10']
   execFileSync('qemu-img', ['create', '-f', 'luks', ...key, header, '1M'])
-  execFileSync('truncate', ['--size=16G', image])
-  execFileSync('sfdisk', ['--append', image], { input: 'start=6GiB, size=4GiB, name=state', stdio: 'pipe' })
-  execFileSync('dd', [`if=${header}`, `of=${image}`, 'bs=1M', 'seek=6144', 'conv=notrunc', 'status=none'])
+  addState(image, header)
+}
+
+/** A state partition with a feature that neither e2fsck nor the kernel knows, and without a backup superblock. */
+function addUnmountableState(image: string): void {
+  const fileSystem = `${image}.ext4`
+  execFileSync('mkfs.ext4', ['-q', '-b', '4096', '-L', 'state', fileSystem, '16M'])
+  execFileSync('debugfs', ['-w', '-R', 'feature FEATURE_I30', fileSystem], { stdio: 'pipe' })
+  addState(image, fileSystem)
 }
 
 async function expectOnBothConsoles(appliance: Appliance, text: string): Promise<void> {
@@ -60,6 +72,11 @@ describe('a machine whose only serial port is COM2', { timeout: 2 * BOOT_MS }, (
     await expectOnBothConsoles(appliance, 'Please enter passphrase for disk')
     await appliance.type(`${PASSPHRASE}\r`)
     await expectOnBothConsoles(appliance, 'which has no readable file system')
+  })
+
+  it('shows why its state partition cannot be mounted, and reboots', async () => {
+    const appliance = await bootChanged(addUnmountableState)
+    await appliance.waitForSerial(/The boot has failed.*Failed: sysroot-var\.mount.*BdsDxe/s, BOOT_MS)
   })
 
   it('shows its setup code and opens the console menu there', async () => {

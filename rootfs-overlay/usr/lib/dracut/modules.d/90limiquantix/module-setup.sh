@@ -77,4 +77,6 @@ install() {
     inst_simple "$moddir/$unit" "$systemdsystemunitdir/$unit"
     systemctl -q --root "$initdir" add-wants initrd-fs.target "$unit"
   done
+  # The service cannot start without its state. A failed boot shows the reason, and rolls an update back.
+  systemctl -q --root "$initdir" add-requires initrd-fs.target sysroot-var.mount
 }
