@@ -4,7 +4,7 @@ import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import { GUEST_MTU } from '../../mgmt/src/network/overlay/mtu.rules.ts'
 import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
 import type { NetworkTrace } from '../../mgmt/src/network/security/trace.schema.ts'
-import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import type { Vm, VmCreate } from '../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'
 import { HOST_NAME, StageContext } from './context.ts'
@@ -46,6 +46,7 @@ export function routedSite(hosts: ThreeHosts, { isStandalone = false, mtu = GUES
   const probes = probesOf(context)
   const hostIds = new Map<string, string>()
   const vms = new Map<string, Vm>()
+  let cdromImageId: string
   const vmOf = (name: string) => vms.get(name) ?? expect.fail(`${name} did not start`)
   const inGuest = async (name: string, line: string) => (await probes.inGuest({ vm: vmOf(name) }, line)).trim()
   const outside = async (line: string, seconds = 2) => {
@@ -54,34 +55,44 @@ export function routedSite(hosts: ThreeHosts, { isStandalone = false, mtu = GUES
   }
   const state = async () => (await hosts.api.get<Router>(ROUTER_PATH)).state
 
+  async function createGuest(name: string, host: string, networkId: string, settings: Partial<VmCreate> = {}) {
+    const nics = [{ networkId, model: 'virtio' as const }]
+    const vm = { name, hostId: hostIds.get(host) ?? '', memoryMiB: 128, disks: [], nics, cdromImageId, start: true }
+    vms.set(name, await context.createVm({ ...vm, ...settings }))
+  }
+
+  /** Waits for the guest's address first, and returns it. */
+  async function startServers(name: string) {
+    const address = await probes.leasedAddress({ vm: vmOf(name) })
+    const script = `printf '#!/bin/sh\\necho; echo $REMOTE_ADDR' >cgi-bin/peer; chmod +x cgi-bin/peer`
+    await inGuest(name, `mkdir -p /tmp/www/cgi-bin; cd /tmp/www; ${script}; echo ${name} >name; touch health`)
+    await inGuest(name, `httpd -p 0.0.0.0:8080 -h /tmp/www; nc -ll -p 22 -e echo ${name} & true`)
+    return address
+  }
+
   return {
     context,
     isStandalone,
     vmOf,
     inGuest,
     outside,
+    createGuest,
+    startServers,
     hostId: (name: string) => hostIds.get(name),
 
     async build() {
       Object.assign(context, { machine: hosts.first, api: hosts.api, taskMs: BUSY_MS })
       for (const { id, name } of await hosts.list<Host>('hosts')) hostIds.set(name, id)
-      const { id: cdromImageId } = await uploadImage(hosts.api, { name: 'routed', kind: 'iso', path: GUESTS.iso })
+      cdromImageId = (await uploadImage(hosts.api, { name: 'routed', kind: 'iso', path: GUESTS.iso })).id
       for (const [name, host, network, subnet] of [
         ['web', HOST_NAME, 'front', '10.90.1.0/24'],
         ['app', isStandalone ? HOST_NAME : BRAVO.name, 'back', '10.90.2.0/24'],
       ] as const) {
         const body = { name: network, config: { type: 'overlay', subnet, mtu } }
         const created = await hosts.api.call<Network>('POST', '/api/v1/networks', { body, timeoutMs: BUSY_MS })
-        const nics = [{ networkId: created.body.id, model: 'virtio' as const }]
-        const vm = { name, hostId: hostIds.get(host) ?? '', memoryMiB: 128, disks: [], tags: ['pool'], nics }
-        vms.set(name, await context.createVm({ ...vm, cdromImageId, start: true }))
+        await createGuest(name, host, created.body.id, { tags: ['pool'] })
       }
-      for (const [name, vm] of vms) {
-        expect(await probes.leasedAddress({ vm })).toBe(name === 'web' ? WEB : APP)
-        const script = `printf '#!/bin/sh\\necho; echo $REMOTE_ADDR' >cgi-bin/peer; chmod +x cgi-bin/peer`
-        await inGuest(name, `mkdir -p /tmp/www/cgi-bin; cd /tmp/www; ${script}; echo ${name} >name; touch health`)
-        await inGuest(name, `httpd -p 0.0.0.0:8080 -h /tmp/www; nc -ll -p 22 -e echo ${name} & true`)
-      }
+      for (const name of vms.keys()) expect(await startServers(name)).toBe(name === 'web' ? WEB : APP)
     },
 
     change: (config: object) => hosts.api.change<Router>('PATCH', ROUTER_PATH, config),

@@ -18,14 +18,17 @@ const NODES = [
 ] as const
 type Node = (typeof NODES)[number]
 
+export const keepalivedPath = () => execFileSync(inRepo('scripts/keepalived.sh'), { encoding: 'utf8' }).trim()
+
+export function keepalivedConfig(address: string, priority: number): string {
+  const instance = ['interface eth0', 'virtual_router_id 50', `priority ${priority}`]
+  return ['vrrp_instance pair {', ...instance, `virtual_ipaddress {\n${address}/24\n}`, '}\n'].join('\n')
+}
+
 function startKeepalived({ name, priority }: Node): ChildProcess {
   const file = (suffix: string) => join(SHARED, `${name}.${suffix}`)
-  const instance = ['interface eth0', 'virtual_router_id 50', `priority ${priority}`]
-  writeFileSync(
-    file('conf'),
-    ['vrrp_instance pair {', ...instance, `virtual_ipaddress {\n${VIRTUAL}/24\n}`, '}\n'].join('\n'),
-  )
-  const program = execFileSync(inRepo('scripts/keepalived.sh'), { encoding: 'utf8' }).trim()
+  writeFileSync(file('conf'), keepalivedConfig(VIRTUAL, priority))
+  const program = keepalivedPath()
   const files = [`--use-file=${file('conf')}`, `--pid=${file('pid')}`, `--vrrp_pid=${file('vrrp.pid')}`]
   return spawn('nsenter', [`--net=${file('net')}`, program, '--dont-fork', '--vrrp', '--no-syslog', ...files], {
     stdio: 'inherit',

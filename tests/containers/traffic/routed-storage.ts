@@ -10,9 +10,9 @@ import { startPeer } from './peer.ts'
 import { ADDRESSES, type TrafficSite } from './site.ts'
 import { tcp, verdictsOf } from './verdicts.ts'
 
-const ARRAY = '10.31.0.5'
-const ROUTE = { destination: '10.31.0.0/24', gateway: '10.30.0.1' }
-const NETWORK = {
+export const ARRAY = '10.31.0.5'
+export const ROUTE = { destination: '10.31.0.0/24', gateway: '10.30.0.1' }
+export const NETWORK = {
   name: 'storage',
   purposes: ['storage'],
   subnet: '10.30.0.0/24',
@@ -21,9 +21,10 @@ const NETWORK = {
     { hostId: BRAVO.name, address: '10.30.0.12' },
   ],
 }
+export const CALL_ARRAY = `timeout 2 bash -c 'exec 3<>/dev/tcp/${ARRAY}/80; echo request 1 >&3; head -n 1 <&3'`
 
 /** A server behind a router, until the test ends. It has no route back yet. */
-function startArray() {
+export function startArray() {
   const [router, array] = [startPeer('san-router', ROUTE.gateway), startPeer('array', ARRAY)]
   for (const peer of [router, array]) onTestFinished(() => void peer.stop())
   router.plugIntoLan()
@@ -35,9 +36,7 @@ function startArray() {
 
 export function routedStorageStage(hosts: ContainerHosts, site: TrafficSite): void {
   const api = hostNetworksOf(() => hosts.api)
-  const callArray = async (host: string) =>
-    (await site.machine(host).sh(`timeout 2 bash -c 'exec 3<>/dev/tcp/${ARRAY}/80; echo request 1 >&3; head -n 1 <&3'`))
-      .output
+  const callArray = async (host: string) => (await site.machine(host).sh(CALL_ARRAY)).output
 
   it('reaches storage behind a router through the storage network only', LONG, async () => {
     const array = startArray()
