@@ -19,6 +19,13 @@ const NOTE = 'written on the first host'
 
 const BLOCKS = /blocks=(\d+)\s/
 
+/** A migration also succeeds when its relays fail, only more slowly. */
+function expectDirectConnection(log: Task['log']): void {
+  const text = log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n')
+  console.log(text)
+  expect(text).not.toContain('No direct connection')
+}
+
 /** A guest that runs all the time moves between two hosts, with its disk on an NFS server. */
 export function movingRunningVmsStage(hosts: ThreeHosts): void {
   describe('a running VM', () => {
@@ -114,7 +121,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       expect(options).toMatchObject({ liveProblem: null, hosts: [{ name: BRAVO.name, liveProblem: null }] })
       const before = await uptime()
       const { log } = await taskDone(hosts.api, await migrate(BRAVO.name), BUSY_MS)
-      console.log(log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n'))
+      expectDirectConnection(log)
       await expectOn(BRAVO.name)
       expect(await uptime()).toBeGreaterThan(before)
       using serial = await guestConsole(context, vm)
@@ -191,7 +198,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       }
       startedAt = await startTime()
       const { log } = await taskDone(hosts.api, await migrate(BRAVO.name, await ownPool(BRAVO.name)), BUSY_MS)
-      console.log(log.map(({ at, message }) => `  ${at.slice(11, 23)} ${message}`).join('\n'))
+      expectDirectConnection(log)
       await expectOn(BRAVO.name)
       await expectNothingOn(hosts.first)
       using serial = await guestConsole(context, vm)
