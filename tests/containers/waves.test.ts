@@ -1,5 +1,4 @@
-import { hash, randomBytes } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { ImportWave } from '../../mgmt/src/vmware/waves/wave.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
@@ -10,7 +9,7 @@ import type { StageContext } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { FIRST_ADDRESS } from './lab/container.ts'
 import { onContainer } from './lab/suite.ts'
-import { addGuest, addressOf, MIB, macOf } from './lab/waves.ts'
+import { addGuest, addressOf, expectCutOver, MIB, macOf } from './lab/waves.ts'
 
 const GATEWAY = '10.0.2.2'
 const SHOP = [
@@ -18,8 +17,6 @@ const SHOP = [
   ['app', 62],
   ['web', 63],
 ] as const
-
-const digestOf = ({ disks }: PeerVm) => hash('md5', readFileSync(disks.at(-1)?.file ?? ''))
 
 function wavesStage(context: StageContext): void {
   const { click, fill, choose } = controlsOf(context)
@@ -30,16 +27,6 @@ function wavesStage(context: StageContext): void {
   const page = () => context.visitor.page
   const shopVms = async () => (await context.api.get<ImportWave>('/api/v1/import-waves/shop')).state.vms
   const allShow = (text: string) => page().getByRole('table').getByText(text, { exact: true }).nth(2).waitFor()
-
-  /** Read by qemu-img, not by our own code. */
-  async function expectLastDiskEqual(source: PeerVm) {
-    const { volumeId } = (await context.vm(source.name)).config.disks.at(-1) ?? {}
-    const digest = await context.run(
-      `qemu-img convert -U /srv/local/volumes/${volumeId}.qcow2 /tmp/raw && md5sum /tmp/raw`,
-    )
-    expect(digest).toContain(digestOf(source))
-    expect([source.power, source.startsConnected, source.snapshots.size, peer.leases()]).toEqual(['off', false, 0, []])
-  }
 
   beforeAll(async () => {
     peer = await startVspherePeer({ host: GATEWAY })
@@ -108,7 +95,7 @@ function wavesStage(context: StageContext): void {
       expect((await serial.command('hardware', /mac=(\S+)\s/))[1]).toBe(macOf(number))
       await expect.poll(async () => (await serial.command(`ping ${GATEWAY}`, /ping=(ok|failed)/))[1]).toBe('ok')
     }
-    for (const vm of shop) await expectLastDiskEqual(vm)
+    for (const vm of shop) await expectCutOver(context, peer, vm)
     // libvirt numbers guests as they start.
     expect((await context.virsh('list --all --name')).split(/\s+/)).toEqual(['db', 'app', 'web'])
     expect(await context.run('ovs-vsctl list-br')).not.toContain('lqt')
@@ -137,7 +124,7 @@ function wavesStage(context: StageContext): void {
     await lqx('copy old')
     await lqx('cut-over old --no-start --yes')
     expect(await lqx('list')).toContain('old\tcomplete\tcold\tOld Wiki')
-    await expectLastDiskEqual({ ...vm, name: 'Old-Wiki' })
+    await expectCutOver(context, peer, { ...vm, name: 'Old-Wiki' })
   })
 }
 
