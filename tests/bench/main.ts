@@ -26,6 +26,7 @@ import { writeMeasurement } from './readme.ts'
 import { benchReplicaKills, benchReplication } from './replication.ts'
 import { IS_BRIEF } from './scale.ts'
 import { benchSites } from './sites.ts'
+import { benchStartAtOnce } from './start-at-once.ts'
 import { benchStore } from './store.ts'
 import { benchSuccess } from './success.ts'
 import { benchTerraform } from './terraform.ts'
@@ -62,6 +63,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   replication: benchReplication,
   'replica-kills': benchReplicaKills,
   vsphere: benchVsphere,
+  cutover: benchStartAtOnce,
   ceph: benchCeph,
   'two-hosts': benchTwoHosts,
   lifecycle: benchLifecycle,
