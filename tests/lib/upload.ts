@@ -5,6 +5,8 @@ import type { ApiClient } from './api.ts'
 import { taskDone } from './tasks.ts'
 
 const CHUNK = 8 * 1024 * 1024
+/** An emulated host that runs beside another needs minutes. */
+const CONVERSION_MS = 600_000
 
 /** Sends `bytes` to an upload from `offset` on, in chunks. */
 export async function sendBytes(api: ApiClient, id: string, bytes: Buffer, offset = 0): Promise<void> {
@@ -33,7 +35,7 @@ export async function uploadImage(
   })
   await sendBytes(api, upload.id, bytes)
   const accepted = await api.post<{ taskId: string }>(`/api/v1/uploads/${upload.id}/actions/complete`)
-  await taskDone(api, accepted)
+  await taskDone(api, accepted, CONVERSION_MS)
   const images = await api.get<{ items: Image[] }>('/api/v1/images?limit=1000')
   const image = images.items.find(item => item.name === input.name)
   if (image === undefined) throw new Error(`the completed upload "${input.name}" is not among the images`)
