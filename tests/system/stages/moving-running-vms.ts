@@ -151,6 +151,12 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
           if (killed === BRAVO.name) await untilSettled(hosts.api, vm, accepted)
         })
         await hosts.allOnline()
+        // Each host notices by itself that the other is back.
+        const hasTarget = async () => {
+          const options = await hosts.api.get<VmMoveOptions>(`/api/v1/vms/${vm.id}/move-options`)
+          return options.hosts.some(({ name, problem }) => name === HOST_NAME && problem === null)
+        }
+        await until('its host reaches the other one', hasTarget, soon)
         const isFree = async () => {
           const { taskId, power } = (await now()).state
           return taskId === null && power === 'running'
