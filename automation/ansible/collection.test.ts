@@ -1,6 +1,7 @@
 import { hash, X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/api-types.ts'
 import { isoWith } from '../../mgmt/src/testing/files.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { Ansible } from '../../tests/lib/automation/ansible.ts'
@@ -8,7 +9,6 @@ import { lossyProxy } from '../../tests/lib/automation/lossy-proxy.ts'
 import { accessTo, exampleOf } from '../../tests/lib/automation/workspace.ts'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { SimService } from '../../tests/lib/service.ts'
-import type { Vm } from '../../ui/src/api/types.ts'
 
 let service: SimService
 let api: ApiClient

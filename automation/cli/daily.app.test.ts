@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import type { Vm } from '../../mgmt/api-types.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { SimService } from '../../tests/lib/service.ts'
 import { lqxVariables, Workstation } from '../../tests/lib/workstation.ts'
-import type { Vm } from '../../ui/src/api/types.ts'
 import { installedFiles } from './bundle.ts'
 
 const user = new Workstation()

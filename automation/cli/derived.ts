@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import type { Cluster } from '../../ui/src/api/types.ts'
+import type { Cluster } from '../../mgmt/api-types.ts'
 import { hasCode } from '../client/errors.ts'
 import { type CommandSpec, nameFieldOf } from '../commands/derive.ts'
 import { isValues, keepCurrent, UsageError, type Values, valueAt } from '../commands/values.ts'

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
-import type { Session as WebSession } from '../../ui/src/api/types.ts'
+import type { Session as WebSession } from '../../mgmt/api-types.ts'
 import { Client } from '../client/client.ts'
 import { failure, hasCode } from '../client/errors.ts'
 import { type Access, settingsOf } from '../client/settings.ts'

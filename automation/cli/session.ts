@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { Task } from '../../ui/src/api/types.ts'
+import type { Task } from '../../mgmt/api-types.ts'
 import { Client } from '../client/client.ts'
 import { type Settings, settingsOf } from '../client/settings.ts'
 import { isValues, UsageError, type Values } from '../commands/values.ts'

@@ -4,7 +4,7 @@ import type {
   HostNetworkProbes,
   HostNetworkTest,
   UpdateFeed,
-} from '../../ui/src/api/types.ts'
+} from '../../mgmt/api-types.ts'
 
 /** Tests respond with status 200 even when they fail. These functions return why one has failed, by operation. */
 export const VERDICTS: Record<string, (result: never) => string | null> = {

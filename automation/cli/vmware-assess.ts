@@ -11,7 +11,7 @@ import { ASSUMPTIONS, type Assumptions } from '../../mgmt/src/vmware/assessment/
 import { assessmentCsv } from '../../mgmt/src/vmware/assessment/csv.rules.ts'
 import { counted } from '../../mgmt/src/vmware/assessment/figures.rules.ts'
 import { summarise } from '../../mgmt/src/vmware/assessment/summary.rules.ts'
-import { formatDuration } from '../../ui/src/util/time.ts'
+import { formatDuration } from '../commands/text.ts'
 import { UsageError } from '../commands/values.ts'
 import { assessExport, type ExportFile, isSpreadsheet } from '../rvtools/read.ts'
 import { formatBytes, printable } from './format.ts'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { open } from 'node:fs/promises'
-import type { Upload } from '../../ui/src/api/types.ts'
+import type { Upload } from '../../mgmt/api-types.ts'
 import type { Client } from './client.ts'
 import { failure, hasCode } from './errors.ts'
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/api-types.ts'
 import { isoWith } from '../../mgmt/src/testing/files.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
 import {
@@ -13,7 +14,6 @@ import {
 import { accessTo, type Environment } from '../../tests/lib/automation/workspace.ts'
 import { SimService } from '../../tests/lib/service.ts'
 import { taskDone } from '../../tests/lib/tasks.ts'
-import type { Vm } from '../../ui/src/api/types.ts'
 import type { Values } from '../resources/model.ts'
 
 let service: SimService

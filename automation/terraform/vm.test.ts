@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import type { Vm } from '../../mgmt/api-types.ts'
 import document from '../../mgmt/openapi.json' with { type: 'json' }
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { withTerraform } from '../../tests/lib/automation/device-tools.ts'
@@ -9,7 +10,6 @@ import { APPLY, PLAN, TOFU, Tofu } from '../../tests/lib/automation/tofu.ts'
 import { accessTo, exampleOf } from '../../tests/lib/automation/workspace.ts'
 import { SimService } from '../../tests/lib/service.ts'
 import { until } from '../../tests/lib/wait.ts'
-import type { Vm } from '../../ui/src/api/types.ts'
 import { terraformSnippet } from './snippet.ts'
 
 let service: SimService

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Cluster, Vm } from '../../ui/src/api/types.ts'
+import type { Cluster, Vm } from '../../mgmt/api-types.ts'
 import { ApiClient } from '../lib/api.ts'
 import { Ansible } from '../lib/automation/ansible.ts'
 import { lossyProxy } from '../lib/automation/lossy-proxy.ts'

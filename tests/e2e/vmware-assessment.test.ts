@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
+import type { VmwareMapping } from '../../mgmt/api-types.ts'
 import { demoInventory } from '../../mgmt/src/vmware/sources/estate.sim.ts'
-import type { VmwareMapping } from '../../ui/src/api/types.ts'
 import { artifactPath } from '../lib/artifacts.ts'
 import { applyMapping, checkSource, connectAndAssess } from '../lib/vmware/pages.ts'
 import { rvtoolsSheets, workbookOf } from '../lib/vmware/rvtools.ts'

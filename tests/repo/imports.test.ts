@@ -214,3 +214,8 @@ it('every driver interface has a real and a simulated implementation', () => {
     expect(textOf(path)).toMatch(/\/\*\*/)
   }
 })
+
+it('the command line, Terraform and Ansible import nothing from the UI', () => {
+  const imported = importsBelow('automation/').map(({ to }) => to)
+  expect(someOf(imported, 'imports').filter(path => path.startsWith('ui/'))).toEqual([])
+})

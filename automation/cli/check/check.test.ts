@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Alert, BackupCoverage, Host, Pool } from '../../../ui/src/api/types.ts'
+import type { Alert, BackupCoverage, Host, Pool } from '../../../mgmt/api-types.ts'
 import { checkmkOutput, pluginOutput, statusOf } from './report.ts'
 import { checkAlerts, checkBackups, checkHosts, checkPools } from './rules.ts'
 

@@ -1,5 +1,5 @@
 import { Argument, type Command, InvalidArgumentError } from 'commander'
-import type { Alert, BackupCoverage, Host, Pool, Vm } from '../../../ui/src/api/types.ts'
+import type { Alert, BackupCoverage, Host, Pool, Vm } from '../../../mgmt/api-types.ts'
 import { Client } from '../../client/client.ts'
 import { hasCode } from '../../client/errors.ts'
 import { wholeNumber } from '../options.ts'

@@ -1,4 +1,4 @@
-import type { Alert, BackupCoverage, Cluster, Host, Pool, Vm } from '../../../ui/src/api/types.ts'
+import type { Alert, BackupCoverage, Cluster, Host, Pool, Vm } from '../../../mgmt/api-types.ts'
 import type { Problem, Report } from './report.ts'
 
 const warning = (text: string): Problem => ({ status: 'WARNING', text })

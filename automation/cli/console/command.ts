@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import type { Vm } from '../../../ui/src/api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { wholeNumber } from '../options.ts'
 import { Session, segment } from '../session.ts'
 import { listenForViewers, openViewer } from './graphical.ts'

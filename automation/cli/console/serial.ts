@@ -1,4 +1,4 @@
-import type { Vm } from '../../../ui/src/api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import type { Client } from '../../client/client.ts'
 import { isInteractive, say } from '../terminal.ts'
 import { openConsole } from './socket.ts'

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { CloudImage, Image } from '../../../ui/src/api/types.ts'
+import type { CloudImage, Image } from '../../../mgmt/api-types.ts'
 import { hasCode } from '../../client/errors.ts'
 import type { CommandSpec } from '../../commands/derive.ts'
 import { UNITS } from '../../commands/fields.ts'

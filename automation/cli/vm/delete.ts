@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { Vm } from '../../../ui/src/api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import type { CommandSpec } from '../../commands/derive.ts'
 import { derive } from '../derived.ts'
 import { say } from '../terminal.ts'

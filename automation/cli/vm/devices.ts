@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { Vm, Volume } from '../../../ui/src/api/types.ts'
+import type { Vm, Volume } from '../../../mgmt/api-types.ts'
 import { failure } from '../../client/errors.ts'
 import type { CommandSpec } from '../../commands/derive.ts'
 import { parseSize } from '../../commands/values.ts'

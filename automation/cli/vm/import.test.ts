@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { BESIDE_VMX, esxiDisk, type Files, vmx } from '../../../mgmt/src/testing/vmware.ts'
 import type { ApiClient } from '../../../tests/lib/api.ts'
 import { inRepo } from '../../../tests/lib/paths.ts'
 import { SimService } from '../../../tests/lib/service.ts'
 import { lqxVariables, Workstation } from '../../../tests/lib/workstation.ts'
-import type { Vm } from '../../../ui/src/api/types.ts'
 import { bundleLqx, SHEBANG } from '../bundle.ts'
 
 const user = new Workstation()

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import type { ImportPreview, Pool, Upload } from '../../../mgmt/api-types.ts'
 import { Bytes } from '../../../mgmt/src/storage/content/bytes.rules.ts'
 import { compressionOf } from '../../../mgmt/src/storage/content/content.rules.ts'
 import {
@@ -8,7 +9,6 @@ import {
 } from '../../../mgmt/src/storage/content/exported-vm.rules.ts'
 import { runInspection } from '../../../mgmt/src/storage/content/inspection.ts'
 import { filesToSend } from '../../../mgmt/src/storage/content/selection.rules.ts'
-import type { ImportPreview, Pool, Upload } from '../../../ui/src/api/types.ts'
 import { failure } from '../../client/errors.ts'
 import { sendContent } from '../../client/upload.ts'
 import type { CommandSpec } from '../../commands/derive.ts'

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
-import type { Vm } from '../../../ui/src/api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { failure } from '../../client/errors.ts'
 import { wholeNumber } from '../options.ts'
 import { Session, segment } from '../session.ts'

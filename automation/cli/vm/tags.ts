@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { Vm } from '../../../ui/src/api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { hasCode } from '../../client/errors.ts'
 import { Session, segment } from '../session.ts'
 import { say } from '../terminal.ts'

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ApiInfo, Change, Task, Upload } from '../../../ui/src/api/types.ts'
+import type { ApiInfo, Change, Task, Upload } from '../../../mgmt/api-types.ts'
 import { Client } from '../../client/client.ts'
 import { ApiFailure, hasCode } from '../../client/errors.ts'
 import type { Reply } from '../../client/http.ts'

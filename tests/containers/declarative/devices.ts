@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Vm } from '../../../ui/src/api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { Ansible } from '../../lib/automation/ansible.ts'
 import { withAnsible, withTerraform } from '../../lib/automation/device-tools.ts'
 import { createNetworks, EditRun } from '../../lib/automation/random-edits.ts'

@@ -1,4 +1,4 @@
-import type { Vm } from '../../../ui/src/api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { ConsoleClient } from '../../lib/console.ts'
 import { GUEST_MS } from '../../system/context.ts'
 import type { ThreeHosts } from '../../system/three-hosts.ts'

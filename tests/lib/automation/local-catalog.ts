@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
+import type { CloudImage } from '../../../mgmt/api-types.ts'
 import { fileServer } from '../../../mgmt/src/testing/file-server.ts'
-import type { CloudImage } from '../../../ui/src/api/types.ts'
 import type { ApiClient } from '../api.ts'
 import { reverseProxy } from './reverse-proxy.ts'
 

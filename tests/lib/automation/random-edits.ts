@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import { itemsOf, type Values, valuesOf } from '../../../automation/resources/model.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { randomFrom } from '../../../mgmt/src/testing/simulation/random.ts'
-import type { Vm } from '../../../ui/src/api/types.ts'
 import type { ApiClient } from '../api.ts'
 import { taskDone } from '../tasks.ts'
 import { type Design, type Edit, Editor, type Entry, LISTS, type List, NETWORKS } from './device-edits.ts'

@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from 'react-dom/server'
 import { expect, it, vi } from 'vitest'
-import type { Vm } from '../api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 
 vi.stubGlobal('matchMedia', () => ({ matches: false }))
 const { RowActions } = await import('./ActionMenu.tsx')

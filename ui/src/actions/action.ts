@@ -1,8 +1,8 @@
 import type { QueryKey } from '@tanstack/react-query'
 import type { LucideIcon } from 'lucide-react'
 import type { ComponentType } from 'react'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
-import type { Vm } from '../api/types.ts'
 import type { ConfirmRequest } from '../stores/confirm.ts'
 
 export type Named = { id: string; name: string }

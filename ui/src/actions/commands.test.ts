@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Vm } from '../api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import type { Inventory } from './action.ts'
 import { commandsFor } from './commands.ts'
 import { menuSections, sharedReasons } from './menu-entries.ts'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Host } from '../../../mgmt/api-types.ts'
 import { api } from '../api/client.ts'
 import { hostMaintenance } from '../api/placement-queries.ts'
-import type { Host } from '../api/types.ts'
 import { useAction } from '../components/useAction.ts'
 import { ExitMaintenanceDialog } from '../pages/hosts/ExitMaintenanceDialog.tsx'
 import { HostPowerDialog } from '../pages/hosts/HostPowerDialog.tsx'

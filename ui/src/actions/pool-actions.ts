@@ -1,5 +1,5 @@
 import { Activity, FileSearch, FolderInput, HardDrive, KeyRound, LockOpen, Pencil, Trash2, Wrench } from 'lucide-react'
-import type { Pool } from '../api/types.ts'
+import type { Pool } from '../../../mgmt/api-types.ts'
 import { hasPassphrase } from '../pages/pools/encryption.ts'
 import { poolApi } from '../pages/pools/pool-api.ts'
 import {

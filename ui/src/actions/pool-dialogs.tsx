@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Pool } from '../../../mgmt/api-types.ts'
 import { queries } from '../api/queries.ts'
-import type { Pool } from '../api/types.ts'
 import { AddDisks } from '../pages/pools/AddDisks.tsx'
 import { CephPanel } from '../pages/pools/CephPanel.tsx'
 import { EditPool } from '../pages/pools/EditPool.tsx'

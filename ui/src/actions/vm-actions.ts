@@ -24,9 +24,9 @@ import {
   Tags,
   Trash2,
 } from 'lucide-react'
+import type { Vm, VmUpdate } from '../../../mgmt/api-types.ts'
 import { VM_RULES, type VmVerb, whyNot } from '../../../mgmt/src/vms/vm.rules.ts'
 import type { VmAction } from '../../../mgmt/src/vms/vm.schema.ts'
-import type { Vm, VmUpdate } from '../api/types.ts'
 import { whyNotMove } from '../pages/vms/move/move-plan.ts'
 import { whyNoSnapshot } from '../pages/vms/snapshots/snapshot-draft.ts'
 import { vmApi } from '../pages/vms/vm-api.ts'

@@ -1,5 +1,5 @@
 import { useLocation } from '@tanstack/react-router'
-import type { Vm } from '../api/types.ts'
+import type { Vm } from '../../../mgmt/api-types.ts'
 import { useNavigateTo } from '../components/Link.tsx'
 import { useAction } from '../components/useAction.ts'
 import { ReplicateVms } from '../pages/backups/replication/ReplicateVms.tsx'

@@ -1,5 +1,5 @@
 import { ArrowRightLeft, BriefcaseBusiness, Copy, Download, Expand, Pencil, Trash2, Unplug } from 'lucide-react'
-import type { Vm, Volume } from '../api/types.ts'
+import type { Vm, Volume } from '../../../mgmt/api-types.ts'
 import { volumeApi } from '../pages/volumes/volume-api.ts'
 import {
   whyBusy,

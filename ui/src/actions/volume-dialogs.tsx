@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { Volume } from '../../../mgmt/api-types.ts'
 import { queries } from '../api/queries.ts'
-import type { Volume } from '../api/types.ts'
 import { EditDialog } from '../pages/EditDialog.tsx'
 import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
 import { AttachVolume } from '../pages/volumes/AttachVolume.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Project } from '../../../mgmt/api-types.ts'
 import { list } from './list-queries.ts'
 import { read, readAll, readTagged } from './query.ts'
-import type { Project } from './types.ts'
 
 /** Without any of them, the installation. */
 export type GrantScope = { projectId?: string; folderId?: string; vmId?: string }

@@ -1,7 +1,7 @@
 import { queryOptions } from '@tanstack/react-query'
+import type { Alert } from '../../../mgmt/api-types.ts'
 import { listAll } from './client.ts'
 import { readAll } from './query.ts'
-import type { Alert } from './types.ts'
 
 /** The service reports a change of any alert as one of this setting. */
 export const ALERTS_KEY = ['settings', 'one', 'alerts'] as const

@@ -1,8 +1,8 @@
 import { queryOptions } from '@tanstack/react-query'
+import type { Backup, BackupCoverage } from '../../../mgmt/api-types.ts'
 import { api } from './client.ts'
 import { list } from './list-queries.ts'
 import { read, readAll } from './query.ts'
-import type { Backup, BackupCoverage } from './types.ts'
 
 /** Which VMs a job selects, and whether it is late, changes without an event about backups. */
 const INTERVAL_MS = 10_000

@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { createContext, useContext } from 'react'
+import type { Session } from '../../../mgmt/api-types.ts'
 import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
 import { queries } from './queries.ts'
-import type { Session } from './types.ts'
 
 /** The current session; undefined until it is known. */
 export function useSession(): Session | undefined {

@@ -1,6 +1,6 @@
 import { afterEach, expect, expectTypeOf, it, vi } from 'vitest'
+import type { TaskAccepted, Vm } from '../../../mgmt/api-types.ts'
 import { api, apiUrl, getTagged, listAll } from './client.ts'
-import type { TaskAccepted, Vm } from './types.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 

@@ -1,4 +1,4 @@
-import type { ErrorBody } from './types.ts'
+import type { ErrorBody } from '../../../mgmt/api-types.ts'
 
 /**
  * `network`: no response; `unexpected`: not a response of the API; `file_changed`: a selected local file has changed.

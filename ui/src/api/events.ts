@@ -1,8 +1,8 @@
 import type { QueryClient } from '@tanstack/react-query'
+import type { ApiEvent, Task } from '../../../mgmt/api-types.ts'
 import { createStore } from '../stores/create-store.ts'
 import { apiUrl } from './client.ts'
 import { createInvalidator } from './invalidate.ts'
-import type { ApiEvent, Task } from './types.ts'
 
 /** State of the event stream. The UI warns when it is `lost`, because its data may be outdated. */
 export const connectionStore = createStore<'connecting' | 'live' | 'lost'>('connecting')

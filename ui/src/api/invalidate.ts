@@ -1,4 +1,5 @@
 import type { QueryClient, QueryKey } from '@tanstack/react-query'
+import type { ApiEvent, Network, Task } from '../../../mgmt/api-types.ts'
 import { isListed } from './chosen-project.ts'
 import { api } from './client.ts'
 import { ApiFailure } from './errors.ts'
@@ -14,7 +15,6 @@ import {
 } from './list-updates.ts'
 import { hostOf } from './shown-names.ts'
 import { isOpen } from './task-state.ts'
-import type { ApiEvent, Network, Task } from './types.ts'
 
 /** Events arrive in bursts, which are handled together. */
 const BATCH_MS = 250

@@ -1,11 +1,11 @@
 import { type QueryClient, queryOptions, skipToken } from '@tanstack/react-query'
+import type { Session } from '../../../mgmt/api-types.ts'
 import { byName } from '../util/sort.ts'
 import { isListed } from './chosen-project.ts'
 import { type Page, readPages } from './client.ts'
 import type { ItemOf, PagedPath } from './operations.ts'
 import { read } from './query.ts'
 import { type HostBound, spansHosts, withHostNames } from './shown-names.ts'
-import type { Session } from './types.ts'
 
 /** Kinds of resources that are listed at `/<kind>`. */
 type Kind = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import type { Task } from '../../../mgmt/api-types.ts'
 import { addEvent, type Change, countingKinds, isPatchable, noChanges, patchList, patchTasks } from './list-updates.ts'
-import type { Task } from './types.ts'
 
 const at = '2026-03-01T12:00:00Z'
 const task = (id: string, status: Task['status']): Task => ({

@@ -1,4 +1,4 @@
-import type { ApiEvent, Task } from './types.ts'
+import type { ApiEvent, Task } from '../../../mgmt/api-types.ts'
 
 export type Change = Extract<ApiEvent, { type: 'resource' }>['change']
 

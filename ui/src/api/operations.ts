@@ -1,4 +1,4 @@
-import type { Operations } from './types.ts'
+import type { Operations } from '../../../mgmt/api-types.ts'
 
 /* What the compiler knows about a request from its method and path. */
 

@@ -1,6 +1,6 @@
+import type { Change } from '../../../mgmt/api-types.ts'
 import { api } from './client.ts'
 import { toFailure } from './errors.ts'
-import type { Change } from './types.ts'
 
 /** The service closes a connection that is too old to confirm a change; the browser's next request opens a new one. */
 const ATTEMPTS = 4

@@ -1,7 +1,7 @@
 import { keepPreviousData, queryOptions, useQuery } from '@tanstack/react-query'
+import type { Cluster } from '../../../mgmt/api-types.ts'
 import { queries } from './queries.ts'
 import { read, readAll } from './query.ts'
-import type { Cluster } from './types.ts'
 
 /** Where VMs run changes without an event about the rules. */
 const INTERVAL_MS = 5000

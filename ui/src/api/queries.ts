@@ -1,4 +1,5 @@
 import { infiniteQueryOptions, keepPreviousData, queryOptions } from '@tanstack/react-query'
+import type { Session, TaskStatus } from '../../../mgmt/api-types.ts'
 import type { LogFilter } from '../../../mgmt/src/host/logs/log.schema.ts'
 import { LIMITS } from '../../../mgmt/src/vms/hardware/limits.rules.ts'
 import { api, setCsrfToken } from './client.ts'
@@ -7,7 +8,6 @@ import { isOpenChange } from './pending-change.ts'
 import { read, readAll, readItems, readTagged } from './query.ts'
 import { queryClient } from './query-client.ts'
 import { asVisitor } from './site-queries.ts'
-import type { Session, TaskStatus } from './types.ts'
 
 /*
  * Every query of the UI. Keys begin with the resource kind of the event stream (`vms`, `images`, …), so that an

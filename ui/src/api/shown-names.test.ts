@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import type { Network, Pool } from '../../../mgmt/api-types.ts'
 import { poolNameOn, withApiName, withHostNames } from './shown-names.ts'
-import type { Network, Pool } from './types.ts'
 
 const HOSTS = ['alpha', 'bravo'].map(name => ({ id: name, name }))
 const pool = (name: string, hostId: string, type = 'directory') =>

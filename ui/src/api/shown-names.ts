@@ -1,4 +1,4 @@
-import type { Network, Pool } from './types.ts'
+import type { Network, Pool } from '../../../mgmt/api-types.ts'
 
 /*
  * Each host has a default pool and a NAT network, which get a suffix when it joins a cluster. The lists of pools and

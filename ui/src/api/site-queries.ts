@@ -1,4 +1,5 @@
 import { queryOptions } from '@tanstack/react-query'
+import type { Session, Site } from '../../../mgmt/api-types.ts'
 import { ROLE_PERMISSIONS } from '../../../mgmt/src/core/api/permissions.ts'
 import { SUPPORTED_LEVEL } from '../../../mgmt/src/core/level/level.rules.ts'
 import { lowerRole, roleWith } from '../../../mgmt/src/sites/proxy/access.rules.ts'
@@ -6,7 +7,6 @@ import { visitedSite } from '../util/visited-site.ts'
 import { readPages } from './client.ts'
 import { read, readAll } from './query.ts'
 import { queryClient } from './query-client.ts'
-import type { Session, Site } from './types.ts'
 
 const POLL_MS = 10_000
 

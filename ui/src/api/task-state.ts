@@ -1,5 +1,5 @@
+import type { Task, TaskStatus } from '../../../mgmt/api-types.ts'
 import type { Tone } from '../ui/Badge.tsx'
-import type { Task, TaskStatus } from './types.ts'
 
 /** Colour and label of each status. */
 export const TASK_TONES: Record<TaskStatus, { tone: Tone; label: string }> = {

@@ -1,13 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import {
-  CHUNK_BYTES,
-  chunkBytesAfter,
-  MIN_CHUNK_BYTES,
-  nameFromFile,
-  nextChunk,
-  retryDelay,
-  transferRate,
-} from './upload-plan.ts'
+import { CHUNK_BYTES, chunkBytesAfter, MIN_CHUNK_BYTES, nextChunk, retryDelay, transferRate } from './upload-plan.ts'
 
 describe('nextChunk', () => {
   it('covers a file exactly once, from any offset', () => {
@@ -56,14 +48,4 @@ it('calculates the speed only after half a second', () => {
       { at: 3000, bytes: 300 },
     ]),
   ).toBe(100)
-})
-
-it.each([
-  ['debian-13.1.0-amd64-netinst.iso', 'debian-13.1.0-amd64-netinst'],
-  ['My Disk (1).QCOW2', 'My-Disk-1'],
-  ['haos_ova-16.2.qcow2.xz', 'haos_ova-16.2'],
-  ['../../etc/passwd', 'etc-passwd'],
-  ['日本.img', 'image'],
-])('makes a name of %s', (file, name) => {
-  expect(nameFromFile(file)).toBe(name)
 })

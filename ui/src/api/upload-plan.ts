@@ -32,15 +32,3 @@ export function transferRate(samples: readonly { at: number; bytes: number }[]):
   if (!first || !last || last.at - first.at < 500) return null
   return ((last.bytes - first.bytes) / (last.at - first.at)) * 1000
 }
-
-/** Derives a valid resource name from a file name: removes extensions, replaces invalid characters by dashes. */
-export function nameFromFile(fileName: string): string {
-  const stem = fileName.replace(/(\.(iso|img|qcow2?|raw|vmdk|vhdx?|vdi|gz|xz|zst|bz2|lz4|lz))+$/i, '')
-  return (
-    stem
-      .replace(/[^A-Za-z0-9._-]+/g, '-')
-      .replace(/^[^A-Za-z0-9]+/, '')
-      .slice(0, 63)
-      .replace(/[^A-Za-z0-9]+$/, '') || 'image'
-  )
-}

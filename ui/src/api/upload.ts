@@ -1,7 +1,7 @@
+import type { TaskAccepted, Upload } from '../../../mgmt/api-types.ts'
 import { api } from './client.ts'
 import { ApiFailure, isProxyLimit } from './errors.ts'
 import { sendBytes } from './send-bytes.ts'
-import type { TaskAccepted, Upload } from './types.ts'
 import {
   CHUNK_BYTES,
   type Chunk,

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Cluster, Host } from '../../../mgmt/api-types.ts'
 import { runsVms, standInOf } from '../../../mgmt/src/cluster/roles/role.rules.ts'
 import { queries } from './queries.ts'
-import type { Cluster, Host } from './types.ts'
 
 const withoutWitnesses = (hosts: readonly Host[]) => hosts.filter(({ state }) => runsVms(state))
 

@@ -1,4 +1,4 @@
-import type { Host } from '../api/types.ts'
+import type { Host } from '../../../mgmt/api-types.ts'
 import { cx } from '../util/cx.ts'
 import { formatPercent } from '../util/units.ts'
 

@@ -1,4 +1,4 @@
-import type { Metrics } from '../api/types.ts'
+import type { Metrics } from '../../../mgmt/api-types.ts'
 import { Chart } from '../ui/Chart.tsx'
 import type { ChartMarker, ChartSeries } from '../ui/chart-options.ts'
 import {

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { Pool } from '../api/types.ts'
+import type { Pool } from '../../../mgmt/api-types.ts'
 import { Notice } from '../ui/Notice.tsx'
 
 /** The problem of a pool; nothing when there is none. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import type { Session } from '../../../mgmt/api-types.ts'
 import { type Permission, ROLE_PERMISSIONS, type Role } from '../../../mgmt/src/core/api/permissions.ts'
-import type { Session } from '../api/types.ts'
 import { isCurrent, offeredGroups, offeredPages, SECTIONS } from './nav-items.ts'
 import { offeredItems } from './palette-items.ts'
 

@@ -25,9 +25,9 @@ import {
   ShieldCheck,
   Waypoints,
 } from 'lucide-react'
+import type { Session } from '../../../mgmt/api-types.ts'
 import type { Permission } from '../../../mgmt/src/core/api/permissions.ts'
 import { whyDenied } from '../api/can.ts'
-import type { Session } from '../api/types.ts'
 import { paths } from '../util/paths.ts'
 
 export type NavPage = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Task, Vm } from '../api/types.ts'
+import type { Task, Vm } from '../../../mgmt/api-types.ts'
 import {
   FIXED,
   helpItems,

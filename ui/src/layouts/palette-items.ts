@@ -24,10 +24,10 @@ import {
   Upload,
   UserRound,
 } from 'lucide-react'
+import type { Session, SnapshotOfVm, Task, Vm } from '../../../mgmt/api-types.ts'
 import { type Command, UNNAMED } from '../actions/commands.ts'
 import { withApiName } from '../api/shown-names.ts'
 import { TASK_TONES } from '../api/task-state.ts'
-import type { Session, SnapshotOfVm, Task, Vm } from '../api/types.ts'
 import type { HelpPage } from '../pages/help/help-pages.ts'
 import { ACCOUNT_TABS, SETTINGS_TABS } from '../pages/settings/settings-tabs.ts'
 import { paths } from '../util/paths.ts'

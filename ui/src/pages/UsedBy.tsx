@@ -1,4 +1,4 @@
-import type { ResourceRef } from '../api/types.ts'
+import type { ResourceRef } from '../../../mgmt/api-types.ts'
 import { TextLink } from '../components/Link.tsx'
 import { pathOf } from '../util/paths.ts'
 

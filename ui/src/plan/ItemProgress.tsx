@@ -1,7 +1,7 @@
 import { useQueries } from '@tanstack/react-query'
+import type { Task } from '../../../mgmt/api-types.ts'
 import { queries } from '../api/queries.ts'
 import { isOpen, TASK_TONES, taskShare } from '../api/task-state.ts'
-import type { Task } from '../api/types.ts'
 import { CancelTask } from '../components/TaskRow.tsx'
 import { ProgressBar } from '../ui/ProgressBar.tsx'
 import { StateBadge } from '../ui/StateBadge.tsx'

@@ -1,4 +1,4 @@
-import type { Obstacle } from '../api/types.ts'
+import type { Obstacle } from '../../../mgmt/api-types.ts'
 import type { Tone } from '../ui/Badge.tsx'
 import { byName } from '../util/sort.ts'
 import { plural } from '../util/units.ts'

@@ -1,6 +1,6 @@
+import type { Obstacle, TaskAccepted } from '../../../mgmt/api-types.ts'
 import { api, getTagged } from '../api/client.ts'
 import { isOpen } from '../api/task-state.ts'
-import type { Obstacle, TaskAccepted } from '../api/types.ts'
 
 /** Waits for a task that a remedy has started. Throws unless it succeeds. */
 export type Follow = (started: TaskAccepted) => Promise<void>

@@ -1,6 +1,6 @@
+import type { TaskAccepted } from '../../../mgmt/api-types.ts'
 import { toFailure } from '../api/errors.ts'
 import { isRecording } from '../api/recording.ts'
-import type { TaskAccepted } from '../api/types.ts'
 import type { PlanItem, PlanStep } from './plan.ts'
 
 type Outcome = Pick<PlanItem, 'taskId' | 'status'>

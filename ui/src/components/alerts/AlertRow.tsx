@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { Alert } from '../../api/types.ts'
+import type { Alert } from '../../../../mgmt/api-types.ts'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { Ago } from '../Ago.tsx'
 import { TextLink } from '../Link.tsx'

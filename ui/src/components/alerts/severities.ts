@@ -1,4 +1,4 @@
-import type { Alert } from '../../api/types.ts'
+import type { Alert } from '../../../../mgmt/api-types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export const SEVERITIES: Record<Alert['severity'], { tone: Tone; label: string }> = {

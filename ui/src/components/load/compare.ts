@@ -1,4 +1,4 @@
-import type { Metrics } from '../../api/types.ts'
+import type { Metrics } from '../../../../mgmt/api-types.ts'
 import type { ChartSpec, LoadSubject } from './load-charts.ts'
 
 const COLORS = [1, 2, 3, 4] as const

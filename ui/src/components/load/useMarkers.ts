@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
+import type { TimelineEntry } from '../../../../mgmt/api-types.ts'
 import { newestEntries } from '../../api/timeline-queries.ts'
-import type { TimelineEntry } from '../../api/types.ts'
 import type { ChartMarker } from '../../ui/chart-options.ts'
 import type { LoadSubject } from './load-charts.ts'
 import type { TimeRange } from './time-range.ts'

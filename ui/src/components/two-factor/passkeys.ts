@@ -1,5 +1,5 @@
+import type { PasskeyAssertion, PasskeyAttestation } from '../../../../mgmt/api-types.ts'
 import { ApiFailure } from '../../api/errors.ts'
-import type { PasskeyAssertion, PasskeyAttestation } from '../../api/types.ts'
 
 /** Null when this page can use passkeys. */
 export function whyNoPasskeys(): string | null {

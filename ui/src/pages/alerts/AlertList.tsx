@@ -1,6 +1,6 @@
 import { type ReactNode, useState } from 'react'
+import type { Alert } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
-import type { Alert } from '../../api/types.ts'
 import { AlertRow } from '../../components/alerts/AlertRow.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'

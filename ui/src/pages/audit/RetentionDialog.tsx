@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { AuditRetention } from '../../../../mgmt/api-types.ts'
 import { api, type Tagged } from '../../api/client.ts'
-import type { AuditRetention } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Field } from '../../ui/Field.tsx'

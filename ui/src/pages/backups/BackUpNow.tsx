@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { BackupTarget } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { BackupTarget } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'

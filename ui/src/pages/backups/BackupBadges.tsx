@@ -1,4 +1,4 @@
-import type { Backup } from '../../api/types.ts'
+import type { Backup } from '../../../../mgmt/api-types.ts'
 import { Badge } from '../../ui/Badge.tsx'
 import { plural } from '../../util/units.ts'
 import { originOf } from './backup-labels.ts'

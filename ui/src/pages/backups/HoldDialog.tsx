@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Backup } from '../../../../mgmt/api-types.ts'
 import { BACKUP_KEYS, paramsOf } from '../../api/backup-queries.ts'
 import { api } from '../../api/client.ts'
-import type { Backup } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Field } from '../../ui/Field.tsx'

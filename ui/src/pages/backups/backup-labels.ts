@@ -1,4 +1,4 @@
-import type { Backup, BackupBootTest, BackupCoverage, BackupJob, BackupTarget } from '../../api/types.ts'
+import type { Backup, BackupBootTest, BackupCoverage, BackupJob, BackupTarget } from '../../../../mgmt/api-types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 type Shown = { tone: Tone; label: string }

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../api/types.ts'
+import type { Cluster } from '../../../../mgmt/api-types.ts'
 import { Card } from '../../ui/Card.tsx'
 import { CopyText } from '../../ui/CopyText.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
+import type { Cluster } from '../../../../mgmt/api-types.ts'
 import { useRecommendationCount } from '../../api/placement-queries.ts'
-import type { Cluster } from '../../api/types.ts'
 import { useSearchParam } from '../../components/page.ts'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { AvailableVersion } from '../hosts/updates/AvailableVersion.tsx'

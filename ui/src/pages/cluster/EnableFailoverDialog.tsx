@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Cluster } from '../../../../mgmt/api-types.ts'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { api } from '../../api/client.ts'
-import type { Cluster } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { askEach, FRESH, ifSupported } from '../../plan/check.ts'
 import { PlanDialog } from '../../plan/PlanDialog.tsx'

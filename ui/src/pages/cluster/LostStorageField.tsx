@@ -1,5 +1,5 @@
+import type { LostStorageResponse } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { LostStorageResponse } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'

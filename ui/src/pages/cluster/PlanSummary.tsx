@@ -1,4 +1,4 @@
-import type { JoinPlan } from '../../api/types.ts'
+import type { JoinPlan } from '../../../../mgmt/api-types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 
 const List = ({ items }: { items: readonly string[] }) => (

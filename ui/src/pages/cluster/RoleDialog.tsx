@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { ClusterMember } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { ClusterMember } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { RoleField } from './RoleField.tsx'

@@ -1,4 +1,4 @@
-import type { HostRole } from '../../api/types.ts'
+import type { HostRole } from '../../../../mgmt/api-types.ts'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { ROLE_LABELS } from './cluster-labels.ts'
 

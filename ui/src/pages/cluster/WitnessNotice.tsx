@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Cluster } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
-import type { Cluster } from '../../api/types.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Notice } from '../../ui/Notice.tsx'

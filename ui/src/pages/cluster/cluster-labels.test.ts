@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ClusterMember } from '../../api/types.ts'
+import type { ClusterMember } from '../../../../mgmt/api-types.ts'
 import { failureOf, failureText, needsWitness } from './cluster-labels.ts'
 
 const cluster = (count: number, voters: number, down: number[] = []) => ({

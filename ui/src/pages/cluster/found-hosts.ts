@@ -1,4 +1,4 @@
-import type { FoundHost } from '../../api/types.ts'
+import type { FoundHost } from '../../../../mgmt/api-types.ts'
 
 /** Address to connect to, with the port when it is not that of HTTPS. */
 export function addressOf({ address, port }: Pick<FoundHost, 'address' | 'port'>): string {

@@ -1,4 +1,4 @@
-import type { RollingRestart } from '../../api/types.ts'
+import type { RollingRestart } from '../../../../mgmt/api-types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 type HostOfAll = RollingRestart['hosts'][number]

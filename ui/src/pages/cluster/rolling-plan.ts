@@ -1,4 +1,4 @@
-import type { RollingCheck } from '../../api/types.ts'
+import type { RollingCheck } from '../../../../mgmt/api-types.ts'
 import { type Plan, plainObstacle } from '../../plan/plan.ts'
 import { evacuationPlan, type PreviewedVm, shutDownAll } from '../hosts/maintenance-plan.ts'
 

@@ -1,7 +1,7 @@
 import { ArrowRight } from 'lucide-react'
+import type { Recommendation } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { Recommendation } from '../../api/types.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useEffect } from 'react'
+import type { MapHost } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { MapHost } from '../../api/types.ts'
 import { Link, TextLink } from '../../components/Link.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import type { Tone } from '../../ui/Badge.tsx'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { hostUsage, poolUsage } from './summary.ts'
 
 // Only the fields that the summary reads.

@@ -1,4 +1,4 @@
-import type { MapHost, MapVm, Pool } from '../../api/types.ts'
+import type { MapHost, MapVm, Pool } from '../../../../mgmt/api-types.ts'
 
 export type Share = { used: number; total: number; share: number }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ClusterMember, PowerState } from '../../api/types.ts'
+import type { ClusterMember, PowerState } from '../../../../mgmt/api-types.ts'
 import { type Evidence, verdictOf } from './verdict.ts'
 
 const NAMES = ['alpha', 'bravo', 'charlie']

@@ -1,5 +1,5 @@
+import type { Alert, Cluster, FailoverState, MapHost, MapVm } from '../../../../mgmt/api-types.ts'
 import { spareVotes } from '../../../../mgmt/src/cluster/failover/report.rules.ts'
-import type { Alert, Cluster, FailoverState, MapHost, MapVm } from '../../api/types.ts'
 import { paths } from '../../util/paths.ts'
 import { plural } from '../../util/units.ts'
 import { isRunning, sum } from './summary.ts'

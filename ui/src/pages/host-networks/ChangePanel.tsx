@@ -1,6 +1,6 @@
 import { type ReactNode, useState } from 'react'
+import type { HostNetworkConfig } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { HostNetworkConfig } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { ConfirmWithin } from '../hosts/network/ConfirmWithin.tsx'

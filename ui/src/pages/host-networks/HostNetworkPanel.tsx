@@ -1,6 +1,6 @@
 import { type ChangeEvent, useState } from 'react'
+import type { HostNetworkOverview, HostNetworkPurpose } from '../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../api/client.ts'
-import type { HostNetworkOverview, HostNetworkPurpose } from '../../api/types.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'

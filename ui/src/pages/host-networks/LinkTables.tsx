@@ -1,6 +1,6 @@
 import { Pencil, Trash2 } from 'lucide-react'
+import type { HostNetworkConfig, Network } from '../../../../mgmt/api-types.ts'
 import { isSameName } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
-import type { HostNetworkConfig, Network } from '../../api/types.ts'
 import { IconButton } from '../../ui/IconButton.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'

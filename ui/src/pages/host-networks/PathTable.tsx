@@ -1,4 +1,4 @@
-import type { HostPath } from '../../api/types.ts'
+import type { HostPath } from '../../../../mgmt/api-types.ts'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { pathView } from './host-network-view.ts'

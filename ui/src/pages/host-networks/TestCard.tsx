@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
+import type { HostNetworkTest } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { HostNetworkTest } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'

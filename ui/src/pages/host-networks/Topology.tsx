@@ -1,11 +1,11 @@
 import type { ReactNode } from 'react'
+import type { HostNetworkConfig, HostNetworkState, Network } from '../../../../mgmt/api-types.ts'
 import {
   addressOf,
   interfacesOf,
   isSameName,
   named,
 } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
-import type { HostNetworkConfig, HostNetworkState, Network } from '../../api/types.ts'
 import { Badge, type Tone } from '../../ui/Badge.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { cx } from '../../util/cx.ts'

@@ -1,7 +1,7 @@
+import type { HostNetwork, HostNetworkConfig, HostNetworkRoute, Uplink } from '../../../../mgmt/api-types.ts'
 import { formatAddress, isAddress, parseAddress } from '../../../../mgmt/src/core/lib/ipv4.ts'
 import { isSameName } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { HostNetwork, HostNetworkConfig, HostNetworkRoute, Uplink } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
 
 /** Form values of uplinks and host networks. The service checks everything but the format of numbers. */

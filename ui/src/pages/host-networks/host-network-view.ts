@@ -1,5 +1,5 @@
+import type { HostLinkState, HostNetworkOverview, HostNetworkPurpose, HostPath } from '../../../../mgmt/api-types.ts'
 import { named } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
-import type { HostLinkState, HostNetworkOverview, HostNetworkPurpose, HostPath } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export type HostEntry = HostNetworkOverview['hosts'][number]

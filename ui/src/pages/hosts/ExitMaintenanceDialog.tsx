@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Host, HostMaintenancePreview } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { Host, HostMaintenancePreview } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { Names } from '../../plan/PlanView.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'

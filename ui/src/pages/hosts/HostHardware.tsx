@@ -1,4 +1,4 @@
-import type { Host } from '../../api/types.ts'
+import type { Host } from '../../../../mgmt/api-types.ts'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'

@@ -1,8 +1,8 @@
 import { Power, RotateCcw } from 'lucide-react'
 import { useState } from 'react'
+import type { Host } from '../../../../mgmt/api-types.ts'
 import type { HostAction } from '../../../../mgmt/src/host/overview/host.schema.ts'
 import { useDenied } from '../../api/can.ts'
-import type { Host } from '../../api/types.ts'
 import { Button } from '../../ui/Button.tsx'
 import { HostPowerDialog } from './HostPowerDialog.tsx'
 

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Host } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Host } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { hostBadge } from './host-state.ts'

@@ -1,4 +1,4 @@
-import type { Host } from '../../api/types.ts'
+import type { Host } from '../../../../mgmt/api-types.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { paths } from '../../util/paths.ts'

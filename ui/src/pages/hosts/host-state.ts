@@ -1,5 +1,5 @@
+import type { Host } from '../../../../mgmt/api-types.ts'
 import type { HostAction } from '../../../../mgmt/src/host/overview/host.schema.ts'
-import type { Host } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 /** Colour and label of each status. */

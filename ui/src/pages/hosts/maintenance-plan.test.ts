@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Obstacle } from '../../api/types.ts'
+import type { Obstacle } from '../../../../mgmt/api-types.ts'
 import { byReason } from '../../plan/plan.ts'
 import { evacuationPlan, type PreviewedVm, shutdownsOf, withShutdowns } from './maintenance-plan.ts'
 

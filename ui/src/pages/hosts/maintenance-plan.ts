@@ -1,5 +1,5 @@
+import type { HostMaintenancePreview, Vm } from '../../../../mgmt/api-types.ts'
 import { poolNameOn } from '../../api/shown-names.ts'
-import type { HostMaintenancePreview, Vm } from '../../api/types.ts'
 import { type Finding, type Plan, type PlanItem, plainObstacle, vmStep } from '../../plan/plan.ts'
 import { formatBytes, plural } from '../../util/units.ts'
 

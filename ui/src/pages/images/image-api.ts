@@ -1,6 +1,6 @@
+import type { Image, ImageImport, Upload } from '../../../../mgmt/api-types.ts'
 import { api, getTagged } from '../../api/client.ts'
 import { guardedChange } from '../../api/guarded-change.ts'
-import type { Image, ImageImport, Upload } from '../../api/types.ts'
 
 /** Changes to images. All throw `ApiFailure`. */
 export const imageApi = {

@@ -1,4 +1,4 @@
-import type { Installation, InstallationDisk } from '../../api/types.ts'
+import type { Installation, InstallationDisk } from '../../../../mgmt/api-types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { formatBytes } from '../../util/units.ts'

@@ -1,4 +1,4 @@
-import type { InstallationDisk } from '../../api/types.ts'
+import type { InstallationDisk } from '../../../../mgmt/api-types.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'

@@ -1,6 +1,6 @@
+import type { InstallationStatus } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { InstallationStatus } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'

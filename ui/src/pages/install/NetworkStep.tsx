@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Host } from '../../../../mgmt/api-types.ts'
 import { DEFAULT_LAYOUT } from '../../../../mgmt/src/host/keyboard/keyboard.rules.ts'
 import { queries } from '../../api/queries.ts'
-import type { Host } from '../../api/types.ts'
 import { Combobox } from '../../ui/Combobox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'

@@ -1,4 +1,4 @@
-import type { InstallationPlan } from '../../api/types.ts'
+import type { InstallationPlan } from '../../../../mgmt/api-types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { SkeletonPage } from '../../ui/Skeleton.tsx'
 

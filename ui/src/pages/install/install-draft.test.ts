@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { InstallationDisk } from '../../api/types.ts'
+import type { InstallationDisk } from '../../../../mgmt/api-types.ts'
 import { answersOf, emptyDraft, mirrorOf, stepOf, stepsFor, whyNotNext, withDisk } from './install-draft.ts'
 
 const disk = (changes: Partial<InstallationDisk> = {}): InstallationDisk => ({

@@ -1,4 +1,4 @@
-import type { InstallationAnswers, InstallationDisk, InstallationPlan } from '../../api/types.ts'
+import type { InstallationAnswers, InstallationDisk, InstallationPlan } from '../../../../mgmt/api-types.ts'
 import { configOf, draftOf, type ManagementDraft, whyNotSubmit } from '../hosts/network/management-form.ts'
 import { serversOf } from '../hosts/time/time-form.ts'
 import { passwordProblem } from '../login/password-rules.ts'

@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
+import type { HostRole } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { HostRole } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { focusFirstError } from '../../components/focus.ts'
 import { useAction } from '../../components/useAction.ts'

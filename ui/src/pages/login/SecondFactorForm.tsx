@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
+import type { Session } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
 import { ApiFailure } from '../../api/errors.ts'
-import type { Session } from '../../api/types.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { signWithPasskey } from '../../components/two-factor/passkeys.ts'
 import { useAction } from '../../components/useAction.ts'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { PoolForecast } from '../../../../mgmt/api-types.ts'
 import { poolForecasts } from '../../api/monitoring-queries.ts'
-import type { PoolForecast } from '../../api/types.ts'
 import { useShownNames } from '../../api/useShownNames.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { QueryState } from '../../components/QueryState.tsx'

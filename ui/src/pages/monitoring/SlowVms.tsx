@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { VmLoad } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { VmLoad } from '../../api/types.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'

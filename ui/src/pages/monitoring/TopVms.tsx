@@ -1,4 +1,4 @@
-import type { VmLoad } from '../../api/types.ts'
+import type { VmLoad } from '../../../../mgmt/api-types.ts'
 import { Link } from '../../components/Link.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { paths } from '../../util/paths.ts'

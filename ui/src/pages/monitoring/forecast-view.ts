@@ -1,4 +1,4 @@
-import type { PoolForecast } from '../../api/types.ts'
+import type { PoolForecast } from '../../../../mgmt/api-types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 import { formatBytes, plural } from '../../util/units.ts'
 

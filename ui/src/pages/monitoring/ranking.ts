@@ -1,4 +1,4 @@
-import type { VmLoad } from '../../api/types.ts'
+import type { VmLoad } from '../../../../mgmt/api-types.ts'
 
 /** The VMs with the highest values above 0, highest first. */
 export const highest = (loads: readonly VmLoad[], of: (load: VmLoad) => number | null, count: number) =>

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Network } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Network } from '../../api/types.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Network } from '../../../../mgmt/api-types.ts'
 import { useMayEverywhere } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
-import type { Network } from '../../api/types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { TextLink } from '../../components/Link.tsx'
 import { QueryState } from '../../components/QueryState.tsx'

@@ -1,4 +1,4 @@
-import type { Network } from '../../api/types.ts'
+import type { Network } from '../../../../mgmt/api-types.ts'
 
 /** The network that a form presets: the oldest one, so that it does not depend on what later ones are called. */
 export const firstNetwork = (networks: readonly Network[]): Network | undefined =>

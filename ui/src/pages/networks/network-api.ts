@@ -1,5 +1,5 @@
+import type { Network, NetworkCreate, NetworkUpdate } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { Network, NetworkCreate, NetworkUpdate } from '../../api/types.ts'
 
 /** Changes to networks. All throw `ApiFailure`. */
 export const networkApi = {

@@ -1,3 +1,4 @@
+import type { Network, NetworkConfig } from '../../../../mgmt/api-types.ts'
 import { freePart } from '../../../../mgmt/src/access/projects/address-range.rules.ts'
 import { parseHostOn } from '../../../../mgmt/src/core/lib/endpoint.ts'
 import {
@@ -14,7 +15,6 @@ import { ETHERNET_MTU, MTU_RANGE } from '../../../../mgmt/src/network/overlay/mt
 import { hasSubnet } from '../../../../mgmt/src/network/type.rules.ts'
 import { ALL, parseTrunk, parseVlan } from '../../../../mgmt/src/network/vlan.rules.ts'
 import { withApiName } from '../../api/shown-names.ts'
-import type { Network, NetworkConfig } from '../../api/types.ts'
 import { nameProblem } from '../names.ts'
 import { type DhcpDraft, dhcpDraft, dhcpOptionsOf } from './dhcp-form.ts'
 import { defaultRange, freeSubnet } from './ipv4.ts'

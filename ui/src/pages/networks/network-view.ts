@@ -1,5 +1,5 @@
+import type { Network } from '../../../../mgmt/api-types.ts'
 import { ALL } from '../../../../mgmt/src/network/vlan.rules.ts'
-import type { Network } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export const TYPE_LABELS = { bridged: 'Bridged', nat: 'NAT', overlay: 'Overlay', layer2: 'Layer-2 overlay' } as const

@@ -1,4 +1,4 @@
-import type { AccessRole, Grant } from '../../api/types.ts'
+import type { AccessRole, Grant } from '../../../../mgmt/api-types.ts'
 
 export type GrantablePermission = AccessRole['config']['permissions'][number]
 

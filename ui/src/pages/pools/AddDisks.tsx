@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'

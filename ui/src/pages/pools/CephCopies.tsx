@@ -1,4 +1,4 @@
-import type { CephCluster, Pool } from '../../api/types.ts'
+import type { CephCluster, Pool } from '../../../../mgmt/api-types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'

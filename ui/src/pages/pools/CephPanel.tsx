@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { CephCluster, Pool } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
-import type { CephCluster, Pool } from '../../api/types.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'

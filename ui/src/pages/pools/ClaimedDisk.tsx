@@ -1,5 +1,5 @@
+import type { HostDisk } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
-import type { HostDisk } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'

@@ -1,4 +1,4 @@
-import type { HostDisk } from '../../api/types.ts'
+import type { HostDisk } from '../../../../mgmt/api-types.ts'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { formatBytes } from '../../util/units.ts'
 

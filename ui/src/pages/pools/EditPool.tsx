@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { withApiName } from '../../api/shown-names.ts'
-import type { Pool } from '../../api/types.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { EditDialog } from '../EditDialog.tsx'

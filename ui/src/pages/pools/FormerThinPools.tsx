@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { HostDisk, PoolSource } from '../../api/types.ts'
+import type { HostDisk, PoolSource } from '../../../../mgmt/api-types.ts'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { formatBytes } from '../../util/units.ts'
 

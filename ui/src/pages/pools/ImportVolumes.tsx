@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'

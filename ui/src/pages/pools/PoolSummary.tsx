@@ -1,5 +1,5 @@
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { withApiName } from '../../api/shown-names.ts'
-import type { Pool } from '../../api/types.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { TextLink } from '../../components/Link.tsx'

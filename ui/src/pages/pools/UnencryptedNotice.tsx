@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Vm } from '../../api/types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { losesEncryption } from './encryption.ts'
 

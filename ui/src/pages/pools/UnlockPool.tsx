@@ -1,7 +1,7 @@
 import { LockOpen } from 'lucide-react'
 import { useState } from 'react'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
-import type { Pool } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'

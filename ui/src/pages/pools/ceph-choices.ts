@@ -1,6 +1,6 @@
+import type { CephTolerance } from '../../../../mgmt/api-types.ts'
 import { sidesOf, toleranceOf, wantedMonitors } from '../../../../mgmt/src/storage/types/ceph/monitors.rules.ts'
 import { lacksPairs, type PlacedDisk, usableBytes } from '../../../../mgmt/src/storage/types/ceph/placement.rules.ts'
-import type { CephTolerance } from '../../api/types.ts'
 
 export interface CopiesChoice {
   copies: number

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { canEncrypt, losesEncryption, passphraseIssues } from './encryption.ts'
 
 test('a new passphrase is long enough, and typed twice', () => {

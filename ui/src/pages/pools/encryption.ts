@@ -1,5 +1,5 @@
+import type { HostDisk, Pool, PoolSource } from '../../../../mgmt/api-types.ts'
 import { MIN_PASSPHRASE_LENGTH } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
-import type { HostDisk, Pool, PoolSource } from '../../api/types.ts'
 
 export type PassphraseDraft = { passphrase: string; again: string }
 export const NO_PASSPHRASE: PassphraseDraft = { passphrase: '', again: '' }

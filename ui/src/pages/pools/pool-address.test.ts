@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Pool, PoolSource } from '../../api/types.ts'
+import type { Pool, PoolSource } from '../../../../mgmt/api-types.ts'
 import { addressChange, addressOf } from './pool-address.ts'
 
 const poolOn = (source: PoolSource) => ({ config: { source } }) as Pool

@@ -1,6 +1,6 @@
+import type { Pool, PoolUpdate } from '../../../../mgmt/api-types.ts'
 import { parseMonitors } from '../../../../mgmt/src/storage/types/ceph/access.rules.ts'
 import { readExport } from '../../../../mgmt/src/storage/types/nfs/export.rules.ts'
-import type { Pool, PoolUpdate } from '../../api/types.ts'
 
 /** The address of external storage (NFS, an existing Ceph cluster), as entered. */
 export type PoolAddress =

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { poolApi } from './pool-api.ts'
 
 it('disks are added through the host that contains them, whichever host serves the page', async () => {

@@ -1,6 +1,6 @@
+import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate } from '../../../../mgmt/api-types.ts'
 import { api, getTagged } from '../../api/client.ts'
 import { guardedChange } from '../../api/guarded-change.ts'
-import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate } from '../../api/types.ts'
 
 /** Changes to pools. All throw `ApiFailure`. */
 export const poolApi = {

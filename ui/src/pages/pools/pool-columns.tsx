@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { Host, Pool } from '../../api/types.ts'
+import type { Host, Pool } from '../../../../mgmt/api-types.ts'
 import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'
 import { StateBadge } from '../../ui/StateBadge.tsx'

@@ -1,5 +1,5 @@
 import type { ComponentType } from 'react'
-import type { PoolSource } from '../../api/types.ts'
+import type { PoolSource } from '../../../../mgmt/api-types.ts'
 import { CephFields } from './CephFields.tsx'
 import { DiskFields } from './DiskFields.tsx'
 import { LvmThinFields } from './LvmThinFields.tsx'

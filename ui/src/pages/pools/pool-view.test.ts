@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { canRecover, offlineHosts, poolView, removalEffect, whyNotRecover, whyNotRemove } from './pool-view.ts'
 
 const pool = (config: Partial<Pool['config']> = {}, state: Partial<Pool['state']> = {}): Pool => ({

@@ -1,5 +1,5 @@
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { formerPoolOf } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
-import type { Pool } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 /** Types of pools, in words. */

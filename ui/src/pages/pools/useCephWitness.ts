@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Cluster } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Cluster } from '../../api/types.ts'
 
 const witnessOf = ({ level, members }: Cluster) =>
   level.current < 3 ? undefined : members.find(({ role }) => role === 'witness')

@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { PoolCreate, PoolSource } from '../../../../mgmt/api-types.ts'
 import { isEncrypted } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
-import type { PoolCreate, PoolSource } from '../../api/types.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { AutomaticUnlock, useKeepsKeys } from './AutomaticUnlock.tsx'
 import { canEncrypt, NO_PASSPHRASE, passphraseIssues } from './encryption.ts'

@@ -1,4 +1,4 @@
-import type { HostVolumeGroup, PoolSource } from '../../api/types.ts'
+import type { HostVolumeGroup, PoolSource } from '../../../../mgmt/api-types.ts'
 import { formatBytes, plural } from '../../util/units.ts'
 
 type Place = { value: string; label: string; description: string; source: PoolSource }

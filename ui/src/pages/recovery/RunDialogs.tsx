@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { RecoveryPlan, RecoveryPlanVm } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { RecoveryPlan, RecoveryPlanVm } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'

@@ -1,4 +1,4 @@
-import type { RecoveryPlanVm, RecoveryRun, RecoveryRunVm } from '../../api/types.ts'
+import type { RecoveryPlanVm, RecoveryRun, RecoveryRunVm } from '../../../../mgmt/api-types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 type Look = { tone: Tone; label: string; busy?: boolean }

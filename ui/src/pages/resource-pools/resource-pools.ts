@@ -1,6 +1,6 @@
+import type { ResourcePool } from '../../../../mgmt/api-types.ts'
 import { childrenOf, pathTo } from '../../../../mgmt/src/vms/resource-pools/tree.rules.ts'
 import { readAll } from '../../api/query.ts'
-import type { ResourcePool } from '../../api/types.ts'
 
 export const resourcePoolsQuery = () => readAll(['resource-pools', 'list'], '/resource-pools')
 

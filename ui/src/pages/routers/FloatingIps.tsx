@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Router } from '../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../api/client.ts'
-import type { Router } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'

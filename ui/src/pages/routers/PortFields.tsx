@@ -1,5 +1,5 @@
+import type { PortForward } from '../../../../mgmt/api-types.ts'
 import { isRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
-import type { PortForward } from '../../api/types.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'

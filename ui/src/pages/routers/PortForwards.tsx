@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Router } from '../../../../mgmt/api-types.ts'
 import { isRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
 import type { Tagged } from '../../api/client.ts'
-import type { Router } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { EntryCard } from './EntryCard.tsx'

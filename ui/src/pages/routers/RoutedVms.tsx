@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Router } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Router } from '../../api/types.ts'
 import { TextLink } from '../../components/Link.tsx'
 import { Combobox } from '../../ui/Combobox.tsx'
 import { paths } from '../../util/paths.ts'

@@ -1,4 +1,4 @@
-import type { Router } from '../../api/types.ts'
+import type { Router } from '../../../../mgmt/api-types.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { Switch } from '../../ui/Switch.tsx'

@@ -1,4 +1,4 @@
-import type { Router } from '../../api/types.ts'
+import type { Router } from '../../../../mgmt/api-types.ts'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { VmLink } from './RoutedVms.tsx'

@@ -1,6 +1,6 @@
+import type { Router, RouterUpdate } from '../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { Router, RouterUpdate } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { routerApi } from './router-api.ts'
 

@@ -1,5 +1,5 @@
+import type { Router, RouterCreate, RouterUpdate } from '../../../../mgmt/api-types.ts'
 import { api, type Tagged } from '../../api/client.ts'
-import type { Router, RouterCreate, RouterUpdate } from '../../api/types.ts'
 
 /** Changes to routers. All throw `ApiFailure`. */
 export const routerApi = {

@@ -1,6 +1,6 @@
+import type { Router } from '../../../../mgmt/api-types.ts'
 import { formatSubnet, parseSubnet } from '../../../../mgmt/src/core/lib/ipv4.ts'
 import { type PortRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
-import type { Router } from '../../api/types.ts'
 import { STATUS_VIEWS } from '../networks/network-view.ts'
 
 export const ROUTER_STATUS = { ...STATUS_VIEWS, starting: { tone: 'info', label: 'Starting' } } as const

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { NetworkConfig, Vm } from '../../api/types.ts'
+import type { NetworkConfig, Vm } from '../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Button } from '../../ui/Button.tsx'

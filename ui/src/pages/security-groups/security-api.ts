@@ -1,5 +1,5 @@
+import type { SecurityGroup, SecurityGroupCreate, SecurityGroupUpdate } from '../../../../mgmt/api-types.ts'
 import { api, type Tagged } from '../../api/client.ts'
-import type { SecurityGroup, SecurityGroupCreate, SecurityGroupUpdate } from '../../api/types.ts'
 
 /** Changes to security groups. All throw `ApiFailure`. */
 export const securityApi = {

@@ -1,5 +1,5 @@
 import type { ComponentProps } from 'react'
-import type { NetworkAdapter, SecurityGroup, SecurityRule } from '../../api/types.ts'
+import type { NetworkAdapter, SecurityGroup, SecurityRule } from '../../../../mgmt/api-types.ts'
 import type { StateBadge } from '../../ui/StateBadge.tsx'
 
 type View = ComponentProps<typeof StateBadge>

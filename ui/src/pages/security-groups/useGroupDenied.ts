@@ -1,5 +1,5 @@
+import type { SecurityGroup } from '../../../../mgmt/api-types.ts'
 import { useDenied, useMayEverywhere } from '../../api/can.ts'
-import type { SecurityGroup } from '../../api/types.ts'
 
 /** Why the user cannot change a group. */
 export function useGroupDenied({ config }: SecurityGroup): string | null {

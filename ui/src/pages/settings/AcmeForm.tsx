@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from 'react'
+import type { AcmeConfig, AcmeUpdate } from '../../../../mgmt/api-types.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { AcmeConfig, AcmeUpdate } from '../../api/types.ts'
 import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../components/FormError.tsx'
 import { Button } from '../../ui/Button.tsx'

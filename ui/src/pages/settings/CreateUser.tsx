@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Role } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
-import type { Role } from '../../api/types.ts'
 import { users } from '../../api/user-queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'

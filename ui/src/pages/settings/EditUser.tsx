@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { User } from '../../../../mgmt/api-types.ts'
 import { useSession } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { User } from '../../api/types.ts'
 import { users } from '../../api/user-queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'

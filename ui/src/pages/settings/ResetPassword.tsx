@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { User } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import type { User } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { NewPassword } from '../login/NewPassword.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { TwoFactorSettings } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
-import type { TwoFactorSettings } from '../../api/types.ts'
 import { twoFactorSettings, twoFactorStatus } from '../../api/user-queries.ts'
 import { QueryState } from '../../components/QueryState.tsx'
 import { useAction } from '../../components/useAction.ts'

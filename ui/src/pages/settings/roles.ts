@@ -1,4 +1,4 @@
-import type { Role } from '../../api/types.ts'
+import type { Role } from '../../../../mgmt/api-types.ts'
 
 /** The roles of users and API tokens, with what they may do. */
 export const ROLES: readonly { value: Role; label: string; description: string }[] = [

@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Site } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { Site } from '../../api/types.ts'
 import { useGuardedEdit } from '../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { Site } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Site } from '../../api/types.ts'
 import { useAmounts } from '../../components/useAmounts.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'

@@ -1,8 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
 import { ListChecks } from 'lucide-react'
+import { formatDuration } from '../../../../automation/commands/text.ts'
+import type { Task } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
 import { isOpen, TASK_TONES, taskSeconds, taskShare } from '../../api/task-state.ts'
-import type { Task } from '../../api/types.ts'
 import { Ago, useNow } from '../../components/Ago.tsx'
 import { ButtonLink } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
@@ -17,7 +18,6 @@ import { ProgressBar } from '../../ui/ProgressBar.tsx'
 import { SidePanel } from '../../ui/SidePanel.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
-import { formatDuration } from '../../util/time.ts'
 
 const NEWEST = 1000
 

@@ -1,4 +1,5 @@
-import type { TimelineEntry, TimelineGap } from '../../api/types.ts'
+import { formatDuration } from '../../../../automation/commands/text.ts'
+import type { TimelineEntry, TimelineGap } from '../../../../mgmt/api-types.ts'
 import { ButtonLink, TextLink } from '../../components/Link.tsx'
 import { CopyText } from '../../ui/CopyText.tsx'
 import { Notice } from '../../ui/Notice.tsx'
@@ -6,7 +7,7 @@ import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { SidePanel } from '../../ui/SidePanel.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { pathOf, paths } from '../../util/paths.ts'
-import { formatDateTime, formatDuration } from '../../util/time.ts'
+import { formatDateTime } from '../../util/time.ts'
 import { fieldLabel, isOfSilentHost, KINDS, statusOf, valueLabel } from './labels.ts'
 
 function ObjectLink({ object }: { object: TimelineEntry['objects'][number] }) {

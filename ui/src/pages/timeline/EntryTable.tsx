@@ -1,5 +1,5 @@
 import { Bell, LifeBuoy, ListChecks, type LucideIcon, PencilLine } from 'lucide-react'
-import type { TimelineEntry, TimelineGap } from '../../api/types.ts'
+import type { TimelineEntry, TimelineGap } from '../../../../mgmt/api-types.ts'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { formatDateTime } from '../../util/time.ts'
 import { changeLabel, KINDS, statusOf } from './labels.ts'

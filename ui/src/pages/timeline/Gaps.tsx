@@ -1,4 +1,4 @@
-import type { TimelineGap } from '../../api/types.ts'
+import type { TimelineGap } from '../../../../mgmt/api-types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { formatDateTime } from '../../util/time.ts'
 

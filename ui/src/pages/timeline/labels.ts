@@ -1,4 +1,4 @@
-import type { TimelineEntry, TimelineGap } from '../../api/types.ts'
+import type { TimelineEntry, TimelineGap } from '../../../../mgmt/api-types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export const KINDS: Record<TimelineEntry['kind'], string> = {

@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Prices } from '../../../../mgmt/api-types.ts'
 import { api, type Tagged } from '../../api/client.ts'
-import type { Prices } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { useAmounts } from '../../components/useAmounts.tsx'

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { MonthlyUsage } from '../../api/types.ts'
+import type { MonthlyUsage } from '../../../../mgmt/api-types.ts'
 import { Card } from '../../ui/Card.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { formatCost, formatQuantity, ITEMS, monthLabel, yearUntil } from './usage-view.ts'

@@ -1,4 +1,4 @@
-import type { MonthlyUsage } from '../../api/types.ts'
+import type { MonthlyUsage } from '../../../../mgmt/api-types.ts'
 
 export const ITEMS = [
   { value: 'cpu', label: 'CPU hours' },

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { CloudInit, VmClone } from '../../api/types.ts'
+import type { CloudInit, VmClone } from '../../../../mgmt/api-types.ts'
 import { type AccessDraft, AccessFields } from './cloud-init/AccessFields.tsx'
 import {
   type CloudInitIssues,

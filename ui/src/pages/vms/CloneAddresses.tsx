@@ -1,6 +1,6 @@
+import type { CloudInit, VmClone } from '../../../../mgmt/api-types.ts'
 import { consecutiveAddresses } from '../../../../mgmt/src/vms/clones/clone.rules.ts'
 import { networksOf } from '../../../../mgmt/src/vms/cloud-init/networks.rules.ts'
-import type { CloudInit, VmClone } from '../../api/types.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 

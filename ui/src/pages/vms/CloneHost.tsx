@@ -1,4 +1,4 @@
-import type { Vm } from '../../api/types.ts'
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'

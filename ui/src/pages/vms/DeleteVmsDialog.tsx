@@ -1,5 +1,5 @@
 import { useRef, useState } from 'react'
-import type { Vm } from '../../api/types.ts'
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { TypedPhrase } from '../../ui/TypedPhrase.tsx'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Vm } from '../../api/types.ts'
 import { Spinner } from '../../ui/Spinner.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { activityOf } from './vm-activity.ts'

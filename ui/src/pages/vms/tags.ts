@@ -1,6 +1,6 @@
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { getTagged } from '../../api/client.ts'
 import { toFailure } from '../../api/errors.ts'
-import type { Vm } from '../../api/types.ts'
 import { tagsProblem } from './create/validate.ts'
 import { vmApi } from './vm-api.ts'
 

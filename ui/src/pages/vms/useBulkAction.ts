@@ -1,4 +1,4 @@
-import type { Vm } from '../../api/types.ts'
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { inBulk, reportBulk } from './bulk.ts'
 

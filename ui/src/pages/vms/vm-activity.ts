@@ -1,5 +1,5 @@
+import type { Task } from '../../../../mgmt/api-types.ts'
 import { isOpen, taskShare } from '../../api/task-state.ts'
-import type { Task } from '../../api/types.ts'
 
 /** By the kind of the task. For other tasks, which are brief, the power state says enough. */
 const ACTIVITIES: Readonly<Record<string, string>> = {

@@ -1,6 +1,14 @@
+import type {
+  TaskAccepted,
+  Vm,
+  VmClone,
+  VmCreate,
+  VmMigrate,
+  VmNicUpdate,
+  VmUpdate,
+} from '../../../../mgmt/api-types.ts'
 import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
-import type { TaskAccepted, Vm, VmClone, VmCreate, VmMigrate, VmNicUpdate, VmUpdate } from '../../api/types.ts'
 
 /** A disk to add: an existing volume, or a new one. */
 export type DiskRequest =

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Vm, Volume } from '../../api/types.ts'
+import type { Vm, Volume } from '../../../../mgmt/api-types.ts'
 import { filterVms } from './vm-filter.ts'
 
 const vm = (name: string, tags: string[], power = 'off') =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { poolsOfHosts } from './vm-pools.ts'
 
 const pool = (name: string, config: object, content = ['volumes']) => ({ name, config, state: { content } }) as Pool

@@ -1,4 +1,4 @@
-import type { Pool } from '../../api/types.ts'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 
 /** The pools for volumes that all of these hosts use. */
 export const poolsOfHosts = (pools: readonly Pool[], hostIds: readonly string[]): Pool[] =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Vm } from '../../api/types.ts'
+import type { Vm } from '../../../../mgmt/api-types.ts'
 import { clipboardOf, stateView, uptimeSeconds } from './vm-state.ts'
 
 const vm = (state: Partial<Vm['state']>): Pick<Vm, 'state'> => ({

@@ -1,5 +1,5 @@
+import type { PowerState, Vm } from '../../../../mgmt/api-types.ts'
 import { OPTION_NAMES } from '../../../../mgmt/src/vms/hardware/hardware.rules.ts'
-import type { PowerState, Vm } from '../../api/types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 export const POWER_LABELS: Record<PowerState, string> = {

@@ -1,4 +1,4 @@
-import type { AssessedVm, VmwareFinding, VmwareMappingItem } from '../../api/types.ts'
+import type { AssessedVm, VmwareFinding, VmwareMappingItem } from '../../../../mgmt/api-types.ts'
 import type { Tone } from '../../ui/Badge.tsx'
 
 type Labels<Item extends { status: string }> = Record<Item['status'], { tone: Tone; label: string }>

@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Volume } from '../../../../mgmt/api-types.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import type { Volume } from '../../api/types.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Field } from '../../ui/Field.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { Volume } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Volume } from '../../api/types.ts'
 import { useAction } from '../../components/useAction.ts'
 import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { withOutcomes } from '../../plan/start-each.ts'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { useMayEverywhere } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
-import type { Pool } from '../../api/types.ts'
 import { defaultHostId } from '../../api/useComputeHosts.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'

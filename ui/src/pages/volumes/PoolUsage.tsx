@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { Pool } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Pool } from '../../api/types.ts'
 import { Link, TextLink } from '../../components/Link.tsx'
 import { PoolNotice } from '../../components/PoolNotice.tsx'
 import { Meter } from '../../ui/Meter.tsx'

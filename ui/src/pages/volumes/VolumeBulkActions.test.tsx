@@ -1,8 +1,8 @@
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { expect, it, vi } from 'vitest'
+import type { Image, Pool, Volume } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
-import type { Image, Pool, Volume } from '../../api/types.ts'
 
 vi.stubGlobal('matchMedia', () => ({ matches: false }))
 const { VolumeBulkActions } = await import('./VolumeBulkActions.tsx')

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import type { Pool, Volume } from '../../api/types.ts'
+import type { Pool, Volume } from '../../../../mgmt/api-types.ts'
 import { vmApi } from '../vms/vm-api.ts'
 import { moveVolumes } from './move-volumes.ts'
 import { volumeApi } from './volume-api.ts'

@@ -1,4 +1,4 @@
-import type { Volume } from '../../api/types.ts'
+import type { Volume } from '../../../../mgmt/api-types.ts'
 import { type BulkResult, inBulk } from '../vms/bulk.ts'
 import { vmApi } from '../vms/vm-api.ts'
 import { volumeApi } from './volume-api.ts'

@@ -1,6 +1,6 @@
+import type { Volume, VolumeClone, VolumeCreate, VolumeMove } from '../../../../mgmt/api-types.ts'
 import { api, getTagged } from '../../api/client.ts'
 import { guardedChange } from '../../api/guarded-change.ts'
-import type { Volume, VolumeClone, VolumeCreate, VolumeMove } from '../../api/types.ts'
 
 export type VolumeChange = { name?: string; description?: string; sizeBytes?: number }
 

@@ -1,6 +1,6 @@
 import { TriangleAlert } from 'lucide-react'
 import { Fragment, type ReactNode } from 'react'
-import type { Pool, Volume } from '../../api/types.ts'
+import type { Pool, Volume } from '../../../../mgmt/api-types.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'

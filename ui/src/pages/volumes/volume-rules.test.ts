@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Vm, Volume } from '../../api/types.ts'
+import type { Vm, Volume } from '../../../../mgmt/api-types.ts'
 import { whyNotDelete, whyNotGrow, whyTaken } from './volume-rules.ts'
 
 const volume = (state: Partial<Volume['state']> = {}): Pick<Volume, 'state'> => ({

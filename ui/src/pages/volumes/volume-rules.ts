@@ -1,5 +1,5 @@
+import type { Pool, Vm, Volume } from '../../../../mgmt/api-types.ts'
 import { whyNot } from '../../../../mgmt/src/vms/vm.rules.ts'
-import type { Pool, Vm, Volume } from '../../api/types.ts'
 
 /** Why a volume does not support any action now; null when it does. */
 export function whyBusy({ state }: Pick<Volume, 'state'>): string | null {

@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { NotificationChannel } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { NotificationChannel } from '../../../api/types.ts'
 import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'

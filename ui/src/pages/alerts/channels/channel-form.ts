@@ -1,4 +1,4 @@
-import type { NotificationChannel } from '../../../api/types.ts'
+import type { NotificationChannel } from '../../../../../mgmt/api-types.ts'
 
 type Config = NotificationChannel['config']
 type Labelled = { label: string; hint: string }

@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
+import type { BackupJob } from '../../../../../mgmt/api-types.ts'
 import { previewRetention } from '../../../../../mgmt/src/backups/jobs/retention.rules.ts'
-import type { BackupJob } from '../../../api/types.ts'
 import { plural } from '../../../util/units.ts'
 import { NumberField } from '../FormDialog.tsx'
 

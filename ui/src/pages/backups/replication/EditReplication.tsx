@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Replication } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { Replication } from '../../../api/types.ts'
 import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'

@@ -1,4 +1,4 @@
-import type { Replication } from '../../../api/types.ts'
+import type { Replication } from '../../../../../mgmt/api-types.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { NumberField } from '../FormDialog.tsx'
 

@@ -1,4 +1,4 @@
-import type { Replication } from '../../../api/types.ts'
+import type { Replication } from '../../../../../mgmt/api-types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { TextLink } from '../../../components/Link.tsx'
 import type { Tone } from '../../../ui/Badge.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { BackupTarget, StandbyVm } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { BackupTarget, StandbyVm } from '../../../api/types.ts'
 import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'

@@ -1,4 +1,4 @@
-import type { Backup } from '../../../api/types.ts'
+import type { Backup } from '../../../../../mgmt/api-types.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { formatDateTime } from '../../../util/time.ts'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { StandbyVm } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { StandbyVm } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { poolsOfHosts } from '../../vms/vm-pools.ts'

@@ -1,8 +1,8 @@
 import { queryOptions } from '@tanstack/react-query'
+import type { BackedUpVm, Backup } from '../../../../../mgmt/api-types.ts'
 import { backupQueries } from '../../../api/backup-queries.ts'
 import { list } from '../../../api/list-queries.ts'
 import { readAll } from '../../../api/query.ts'
-import type { BackedUpVm, Backup } from '../../../api/types.ts'
 
 export const STANDBY_KEYS = [['standby-vms'], ['tasks']]
 

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { BackupDrive, UsbDisk } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
 import { read } from '../../../api/query.ts'
-import type { BackupDrive, UsbDisk } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { BackupDrive, BackupTarget } from '../../../../../mgmt/api-types.ts'
 import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
-import type { BackupDrive, BackupTarget } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'

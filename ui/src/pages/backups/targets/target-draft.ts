@@ -1,4 +1,4 @@
-import type { BackupDrive, BackupLocation, BackupTargetCreate } from '../../../api/types.ts'
+import type { BackupDrive, BackupLocation, BackupTargetCreate } from '../../../../../mgmt/api-types.ts'
 
 export const EMPTY_LOCATION = {
   type: 's3' as BackupLocation['type'],

@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Bmc, BmcTest, ClusterMember } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { Bmc, BmcTest, ClusterMember } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'

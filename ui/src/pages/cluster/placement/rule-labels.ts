@@ -1,4 +1,4 @@
-import type { PlacementRule } from '../../../api/types.ts'
+import type { PlacementRule } from '../../../../../mgmt/api-types.ts'
 import { plural } from '../../../util/units.ts'
 
 type Config = PlacementRule['config']

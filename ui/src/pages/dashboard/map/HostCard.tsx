@@ -1,6 +1,6 @@
 import { Unplug } from 'lucide-react'
 import { type DragEvent, type ReactNode, useState } from 'react'
-import type { MapHost } from '../../../api/types.ts'
+import type { MapHost } from '../../../../../mgmt/api-types.ts'
 import { Link, TextLink } from '../../../components/Link.tsx'
 import { useStore } from '../../../stores/create-store.ts'
 import type { Tone } from '../../../ui/Badge.tsx'

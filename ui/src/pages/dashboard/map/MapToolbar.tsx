@@ -1,4 +1,4 @@
-import type { MapHost } from '../../../api/types.ts'
+import type { MapHost } from '../../../../../mgmt/api-types.ts'
 import { Link } from '../../../components/Link.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { MapVm } from '../../../api/types.ts'
+import type { MapVm } from '../../../../../mgmt/api-types.ts'
 import { cx } from '../../../util/cx.ts'
 import { formatMiB, formatPercent, plural } from '../../../util/units.ts'
 import { POWER_LABELS } from '../../vms/vm-state.ts'

@@ -9,8 +9,8 @@ import {
   useRef,
   useState,
 } from 'react'
+import type { MapVm } from '../../../../../mgmt/api-types.ts'
 import type { Point } from '../../../actions/useActions.ts'
-import type { MapVm } from '../../../api/types.ts'
 import { ButtonLink, useNavigateTo } from '../../../components/Link.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { paths } from '../../../util/paths.ts'

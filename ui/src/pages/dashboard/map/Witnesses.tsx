@@ -1,5 +1,5 @@
 import { Unplug } from 'lucide-react'
-import type { ClusterMember } from '../../../api/types.ts'
+import type { ClusterMember } from '../../../../../mgmt/api-types.ts'
 import { Link } from '../../../components/Link.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'

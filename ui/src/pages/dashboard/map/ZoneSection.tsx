@@ -1,6 +1,6 @@
 import { Unplug } from 'lucide-react'
 import type { ReactNode } from 'react'
-import type { MapHost } from '../../../api/types.ts'
+import type { MapHost } from '../../../../../mgmt/api-types.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { plural } from '../../../util/units.ts'

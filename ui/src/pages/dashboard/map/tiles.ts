@@ -1,4 +1,10 @@
-import type { FailurePreview, MapHost, MapVm, Recommendation, ZoneFailurePreview } from '../../../api/types.ts'
+import type {
+  FailurePreview,
+  MapHost,
+  MapVm,
+  Recommendation,
+  ZoneFailurePreview,
+} from '../../../../../mgmt/api-types.ts'
 import { formatMiB } from '../../../util/units.ts'
 
 /** The colours of tiles, with their meaning. */

@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { useDeferredValue } from 'react'
+import type { VmLoad } from '../../../../../mgmt/api-types.ts'
 import { BAD_FROM, CAUSES } from '../../../../../mgmt/src/insights/pressure.rules.ts'
 import { slowVmLoads } from '../../../api/monitoring-queries.ts'
-import type { VmLoad } from '../../../api/types.ts'
 import type { Strain } from './tiles.ts'
 
 const strainsOf = (loads: readonly VmLoad[]): ReadonlyMap<string, Strain> =>

@@ -1,9 +1,9 @@
 import { useQueryClient } from '@tanstack/react-query'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { reasonAgainst } from '../../../actions/action.ts'
 import { type Point, useActions } from '../../../actions/useActions.ts'
 import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Vm } from '../../../api/types.ts'
 import { reportFailure } from '../../../components/useAction.ts'
 import { showToast } from '../../../stores/toast.ts'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { HostDisk } from '../../../api/types.ts'
+import type { HostDisk } from '../../../../../mgmt/api-types.ts'
 import { eraseWarning } from './disk-view.ts'
 
 const disk: HostDisk = {

@@ -1,4 +1,4 @@
-import type { HostDisk } from '../../../api/types.ts'
+import type { HostDisk } from '../../../../../mgmt/api-types.ts'
 
 /** Whether a pool can be created on it. */
 export const isBlankDisk = ({ contents, usedBy }: HostDisk): boolean => contents === null && usedBy === null

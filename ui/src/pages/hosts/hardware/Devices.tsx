@@ -1,9 +1,9 @@
+import { formatDuration } from '../../../../../automation/commands/text.ts'
+import type { Inventory } from '../../../../../mgmt/api-types.ts'
 import { judgeDisk } from '../../../../../mgmt/src/host/hardware/inventory.rules.ts'
-import type { Inventory } from '../../../api/types.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { SimpleTable } from '../../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
-import { formatDuration } from '../../../util/time.ts'
 import { formatBytes } from '../../../util/units.ts'
 
 const mono = (key: string, text: string) => (

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { RotateCw } from 'lucide-react'
+import type { Host, Inventory } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Host, Inventory } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Button } from '../../../ui/Button.tsx'

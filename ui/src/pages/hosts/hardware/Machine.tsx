@@ -1,5 +1,5 @@
+import type { Inventory } from '../../../../../mgmt/api-types.ts'
 import { judgeSensor } from '../../../../../mgmt/src/host/hardware/inventory.rules.ts'
-import type { Inventory } from '../../../api/types.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { SimpleTable } from '../../../ui/SimpleTable.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { ClusterIscsi } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { ClusterIscsi } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { HealthReport, Host, WorkerState } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { HealthReport, Host, WorkerState } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Button } from '../../../ui/Button.tsx'

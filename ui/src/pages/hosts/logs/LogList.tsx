@@ -1,6 +1,6 @@
 import { useVirtualizer } from '@tanstack/react-virtual'
 import { type KeyboardEvent, type ReactNode, useRef, useState } from 'react'
-import type { LogEntry } from '../../../api/types.ts'
+import type { LogEntry } from '../../../../../mgmt/api-types.ts'
 import { LogRow } from './LogRow.tsx'
 
 const ROW_HEIGHT = matchMedia('(pointer: coarse)').matches ? 44 : 26

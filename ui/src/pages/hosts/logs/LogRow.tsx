@@ -1,6 +1,6 @@
 import { ChevronRight, Copy } from 'lucide-react'
+import type { LogEntry } from '../../../../../mgmt/api-types.ts'
 import { readable, severityOf } from '../../../../../mgmt/src/host/logs/log.rules.ts'
-import type { LogEntry } from '../../../api/types.ts'
 import { showToast } from '../../../stores/toast.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { cx } from '../../../util/cx.ts'

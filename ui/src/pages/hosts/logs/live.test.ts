@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { LogEntry } from '../../../api/types.ts'
+import type { LogEntry } from '../../../../../mgmt/api-types.ts'
 import { withNewer } from './live.ts'
 
 const entry = (number: number): LogEntry => ({

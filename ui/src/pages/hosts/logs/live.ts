@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
+import type { LogEntry } from '../../../../../mgmt/api-types.ts'
 import type { LogFilter } from '../../../../../mgmt/src/host/logs/log.schema.ts'
 import { apiUrl } from '../../../api/client.ts'
-import type { LogEntry } from '../../../api/types.ts'
 
 /** Maximum number of entries in the live view. */
 const MAX_LIVE = 5_000

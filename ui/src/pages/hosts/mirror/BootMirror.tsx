@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Host, HostMirror } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Host, HostMirror } from '../../../api/types.ts'
 import { TextLink } from '../../../components/Link.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Card } from '../../../ui/Card.tsx'

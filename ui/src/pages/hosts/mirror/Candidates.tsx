@@ -1,7 +1,7 @@
+import type { Host, HostMirror } from '../../../../../mgmt/api-types.ts'
 import { confirmNameOf } from '../../../../../mgmt/src/host/mirror/mirror.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { Host, HostMirror } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { HostMirror } from '../../../api/types.ts'
+import type { HostMirror } from '../../../../../mgmt/api-types.ts'
 import { describeLoss, describeRebuild, diskLabel, rowsOf } from './mirror-labels.ts'
 
 const first = { disk: '/dev/sda', model: 'SSD', serial: 'A', state: 'active' as const }

@@ -1,6 +1,6 @@
-import type { HostMirror } from '../../../api/types.ts'
+import { formatDuration } from '../../../../../automation/commands/text.ts'
+import type { HostMirror } from '../../../../../mgmt/api-types.ts'
 import type { Tone } from '../../../ui/Badge.tsx'
-import { formatDuration } from '../../../util/time.ts'
 import { formatBytes, formatRate } from '../../../util/units.ts'
 
 export { describeLoss, diskLabel } from '../../../../../mgmt/src/host/mirror/loss.rules.ts'

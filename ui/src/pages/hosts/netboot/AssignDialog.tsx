@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Host, Machine } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
-import type { Host, Machine } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { Link } from '../../../components/Link.tsx'
 import { useAction } from '../../../components/useAction.ts'

@@ -1,5 +1,5 @@
+import type { Machine } from '../../../../../mgmt/api-types.ts'
 import { parseMac } from '../../../../../mgmt/src/core/lib/mac.ts'
-import type { Machine } from '../../../api/types.ts'
 
 /** Status badge of a machine. */
 export function statusOf({ status, percent }: Machine) {

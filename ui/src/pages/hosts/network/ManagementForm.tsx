@@ -1,5 +1,5 @@
 import { BOND_MODES } from '../../../../../installer/bond.labels.ts'
-import type { Host } from '../../../api/types.ts'
+import type { Host } from '../../../../../mgmt/api-types.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ManagementConfig } from '../../../api/types.ts'
+import type { ManagementConfig } from '../../../../../mgmt/api-types.ts'
 import { configOf, draftOf, errorOf, whyNotSubmit } from './management-form.ts'
 
 const CONFIGS: ManagementConfig[] = [

@@ -1,5 +1,5 @@
 import { type BondMode, bondModeOf } from '../../../../../installer/bond.labels.ts'
-import type { ManagementConfig } from '../../../api/types.ts'
+import type { ManagementConfig } from '../../../../../mgmt/api-types.ts'
 
 /** Form values of the management network. */
 export interface ManagementDraft {

@@ -1,5 +1,5 @@
+import type { Host } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { Host } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { SecretDialog } from './SecretDialog.tsx'
 

@@ -1,7 +1,7 @@
+import type { Host, HostSecurity } from '../../../../../mgmt/api-types.ts'
 import { whyNotEnrol } from '../../../../../mgmt/src/host/security/security.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { Host, HostSecurity } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'

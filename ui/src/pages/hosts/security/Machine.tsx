@@ -1,5 +1,5 @@
+import type { Host, HostSecurity } from '../../../../../mgmt/api-types.ts'
 import { isRestartDue } from '../../../../../mgmt/src/host/security/security.rules.ts'
-import type { Host, HostSecurity } from '../../../api/types.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { CopyText } from '../../../ui/CopyText.tsx'
 import { Notice } from '../../../ui/Notice.tsx'

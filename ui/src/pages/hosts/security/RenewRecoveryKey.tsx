@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Host } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { Host } from '../../../api/types.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { ShownKey } from '../../../components/ShownKey.tsx'
 import { useAction } from '../../../components/useAction.ts'

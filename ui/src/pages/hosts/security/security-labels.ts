@@ -1,4 +1,4 @@
-import type { HostSecurity } from '../../../api/types.ts'
+import type { HostSecurity } from '../../../../../mgmt/api-types.ts'
 
 type Volume = HostSecurity['volumes'][number]
 type Tone = 'ok' | 'warn' | 'bad' | 'neutral'

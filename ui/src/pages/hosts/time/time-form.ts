@@ -1,4 +1,4 @@
-import type { TimeConfig } from '../../../api/types.ts'
+import type { TimeConfig } from '../../../../../mgmt/api-types.ts'
 
 /** Splits servers at spaces, commas and line breaks, without duplicates. */
 export function serversOf(text: string): string[] {

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Host, HostExtension } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Host, HostExtension } from '../../../api/types.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Host } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Host } from '../../../api/types.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { LevelNotice } from '../../cluster/LevelNotice.tsx'
 import { AvailableVersion } from './AvailableVersion.tsx'

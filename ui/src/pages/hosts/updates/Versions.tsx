@@ -1,7 +1,7 @@
 import { RotateCcw, Undo2 } from 'lucide-react'
+import type { Host, HostUpdate } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { Host, HostUpdate } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Host, InterfaceTuning, TunableInterface } from '../../../../../mgmt/api-types.ts'
 import { showValue, TUNING_KEYS, TUNING_LABELS } from '../../../../../mgmt/src/host/workarounds/tuning.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
-import type { Host, InterfaceTuning, TunableInterface } from '../../../api/types.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Notice } from '../../../ui/Notice.tsx'

@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import type { Host, InterfaceTuning, TunableInterface } from '../../../../../mgmt/api-types.ts'
 import {
   showValue,
   TUNING_KEYS,
@@ -6,7 +7,6 @@ import {
   type TuningKey,
 } from '../../../../../mgmt/src/host/workarounds/tuning.rules.ts'
 import { api, type Tagged } from '../../../api/client.ts'
-import type { Host, InterfaceTuning, TunableInterface } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Upload } from '../../../api/types.ts'
+import type { Upload } from '../../../../../mgmt/api-types.ts'
 import { fingerprint, isActive, mismatch, secondsLeft, unfinishedFor } from './upload-items.ts'
 
 const upload = (id: string, name: string, sizeBytes: number): Upload => ({

@@ -1,5 +1,5 @@
+import type { ImageKind, Task, Upload } from '../../../../../mgmt/api-types.ts'
 import type { VmImport } from '../../../../../mgmt/src/vms/import/import.schema.ts'
-import type { ImageKind, Task, Upload } from '../../../api/types.ts'
 import type { UploadProgress } from '../../../api/upload.ts'
 
 export type UploadPhase = 'queued' | UploadProgress['phase'] | 'paused' | 'failed' | 'done'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { Vpn, VpnPeer } from '../../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { Vpn, VpnPeer } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'

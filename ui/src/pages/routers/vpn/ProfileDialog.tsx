@@ -1,6 +1,6 @@
 import { Download } from 'lucide-react'
+import type { Vpn, VpnPeer } from '../../../../../mgmt/api-types.ts'
 import { profileOf } from '../../../../../mgmt/src/network/routers/vpn/profile.rules.ts'
-import type { Vpn, VpnPeer } from '../../../api/types.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { QrCode } from '../../../ui/QrCode.tsx'

@@ -1,5 +1,5 @@
+import type { Vpn, VpnCreate, VpnUpdate } from '../../../../../mgmt/api-types.ts'
 import { api, type Tagged } from '../../../api/client.ts'
-import type { Vpn, VpnCreate, VpnUpdate } from '../../../api/types.ts'
 
 /** Changes to VPNs. All throw `ApiFailure`. */
 export const vpnApi = {

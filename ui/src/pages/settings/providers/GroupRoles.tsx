@@ -1,6 +1,6 @@
 import { Plus, Trash2 } from 'lucide-react'
+import type { Role } from '../../../../../mgmt/api-types.ts'
 import type { GroupRoles as Rules } from '../../../../../mgmt/src/auth/external.rules.ts'
-import type { Role } from '../../../api/types.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { SamlSettings } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { SamlSettings } from '../../../api/types.ts'
 import { samlSettings } from '../../../api/user-queries.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Field } from '../../../ui/Field.tsx'

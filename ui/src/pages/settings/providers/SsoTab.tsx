@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { SsoSettings } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { SsoSettings } from '../../../api/types.ts'
 import { singleSignOn } from '../../../api/user-queries.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Field } from '../../../ui/Field.tsx'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { SecretInfo } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
 import { secrets } from '../../../api/secret-queries.ts'
-import type { SecretInfo } from '../../../api/types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { TextLink } from '../../../components/Link.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'

@@ -1,4 +1,4 @@
-import type { SecretInfo } from '../../../api/types.ts'
+import type { SecretInfo } from '../../../../../mgmt/api-types.ts'
 import { paths } from '../../../util/paths.ts'
 
 type Description = {

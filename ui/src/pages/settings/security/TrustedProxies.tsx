@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
+import type { SecuritySettings } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api, type Tagged } from '../../../api/client.ts'
-import type { SecuritySettings } from '../../../api/types.ts'
 import { securitySettings } from '../../../api/user-queries.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'

@@ -1,4 +1,4 @@
-import type { HardeningRule } from '../../../api/types.ts'
+import type { HardeningRule } from '../../../../../mgmt/api-types.ts'
 
 /** What each rule does, and what stops working with it. */
 export const RULE_TEXTS: Record<HardeningRule, { label: string; hint: string }> = {

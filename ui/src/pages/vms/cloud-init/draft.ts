@@ -1,3 +1,4 @@
+import type { CloudInit, CloudInitInput } from '../../../../../mgmt/api-types.ts'
 import {
   CLOUD_INIT_LIMITS,
   GUEST_USER,
@@ -6,7 +7,6 @@ import {
 } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
 import { ignitionProblem, rawFormatOf } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
 import { readSshKeys } from '../../../../../mgmt/src/vms/cloud-init/ssh-key.rules.ts'
-import type { CloudInit, CloudInitInput } from '../../../api/types.ts'
 import { type NetworkDraft, networkDraftOf, networkRequest, words } from './network-draft.ts'
 
 /** The cloud-init settings in the form: lists are texts, as users paste them. */

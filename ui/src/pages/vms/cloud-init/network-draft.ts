@@ -1,5 +1,5 @@
+import type { CloudInit } from '../../../../../mgmt/api-types.ts'
 import { networksOf } from '../../../../../mgmt/src/vms/cloud-init/networks.rules.ts'
-import type { CloudInit } from '../../../api/types.ts'
 
 type Network = CloudInit['network']
 

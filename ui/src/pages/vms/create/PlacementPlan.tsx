@@ -1,7 +1,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
+import type { PlacementPreview } from '../../../../../mgmt/api-types.ts'
 import { read } from '../../../api/query.ts'
-import type { PlacementPreview } from '../../../api/types.ts'
 import { PlanView } from '../../../plan/PlanView.tsx'
 import { type Plan, plainObstacle } from '../../../plan/plan.ts'
 import { byName } from '../../../util/sort.ts'

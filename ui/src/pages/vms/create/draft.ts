@@ -1,7 +1,7 @@
+import type { DiskBus, NicModel, VmCreate } from '../../../../../mgmt/api-types.ts'
 import { GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
 import type { GuestType } from '../../../../../mgmt/src/vms/vm.schema.ts'
-import type { DiskBus, NicModel, VmCreate } from '../../../api/types.ts'
 import type { Provisioning } from '../../volumes/ProvisioningField.tsx'
 import { type CloudInitDraft, EMPTY_CLOUD_INIT } from '../cloud-init/draft.ts'
 import { EMPTY_WINDOWS, guessInstallation, type InstallationDraft } from '../windows/draft.ts'

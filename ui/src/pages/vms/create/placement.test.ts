@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Network, Pool } from '../../../api/types.ts'
+import type { Network, Pool } from '../../../../../mgmt/api-types.ts'
 import { EMPTY_DRAFT, type VmDraft } from './draft.ts'
 import { placementOf } from './placement.ts'
 

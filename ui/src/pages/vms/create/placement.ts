@@ -1,4 +1,4 @@
-import type { Host, Network, Pool } from '../../../api/types.ts'
+import type { Host, Network, Pool } from '../../../../../mgmt/api-types.ts'
 import type { VmDraft } from './draft.ts'
 import type { Issues } from './validate.ts'
 

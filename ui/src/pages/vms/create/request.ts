@@ -1,5 +1,5 @@
+import type { VmCreate } from '../../../../../mgmt/api-types.ts'
 import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
-import type { VmCreate } from '../../../api/types.ts'
 import { cloudInitRequest } from '../cloud-init/draft.ts'
 import { windowsRequest } from '../windows/draft.ts'
 import { type DraftField, memoryMiB, type VmDraft, wholeNumber } from './draft.ts'

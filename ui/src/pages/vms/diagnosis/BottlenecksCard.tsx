@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { Vm, VmDiagnosis } from '../../../api/types.ts'
+import type { Vm, VmDiagnosis } from '../../../../../mgmt/api-types.ts'
 import { TextLink } from '../../../components/Link.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { paths } from '../../../util/paths.ts'

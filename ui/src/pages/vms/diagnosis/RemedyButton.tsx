@@ -1,7 +1,7 @@
+import type { SlowRemedy, Vm, VmUpdate } from '../../../../../mgmt/api-types.ts'
 import { useActions } from '../../../actions/useActions.ts'
 import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
 import { useDenied } from '../../../api/can.ts'
-import type { SlowRemedy, Vm, VmUpdate } from '../../../api/types.ts'
 import { ButtonLink } from '../../../components/Link.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'

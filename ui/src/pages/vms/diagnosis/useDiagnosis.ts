@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Vm, VmDiagnosis } from '../../../../../mgmt/api-types.ts'
 import { useMayEverywhere } from '../../../api/can.ts'
 import { vmDiagnosis } from '../../../api/monitoring-queries.ts'
-import type { Vm, VmDiagnosis } from '../../../api/types.ts'
 
 /** Undefined for a VM that is not running, and while its host gives none: an old diagnosis would mislead. */
 export function useDiagnosis({ id, state }: Vm): VmDiagnosis | undefined {

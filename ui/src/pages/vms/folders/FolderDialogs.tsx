@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Folder } from '../../../../../mgmt/api-types.ts'
 import { folderPath, withDescendants } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
-import type { Folder } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { compareValues } from '../../../table/columns.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'

@@ -1,7 +1,7 @@
 import { FolderPlus } from 'lucide-react'
 import { useMemo, useState } from 'react'
+import type { Folder, Vm } from '../../../../../mgmt/api-types.ts'
 import { withParents } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
-import type { Folder, Vm } from '../../../api/types.ts'
 import { createStore, useStore } from '../../../stores/create-store.ts'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { paths } from '../../../util/paths.ts'

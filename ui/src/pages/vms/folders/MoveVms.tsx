@@ -1,4 +1,4 @@
-import type { Vm } from '../../../api/types.ts'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { plural } from '../../../util/units.ts'
 import { vmApi } from '../vm-api.ts'
 import { ChooseFolder } from './FolderDialogs.tsx'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Folder } from '../../../api/types.ts'
+import type { Folder } from '../../../../../mgmt/api-types.ts'
 import { outside, treeRows } from './folder-tree.ts'
 
 const folder = (id: string, parentId: string | null = null) => ({ id, parentId, name: id }) as Folder

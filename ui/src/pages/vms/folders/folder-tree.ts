@@ -1,4 +1,4 @@
-import type { Folder, Vm } from '../../../api/types.ts'
+import type { Folder, Vm } from '../../../../../mgmt/api-types.ts'
 import { compareValues } from '../../../table/columns.ts'
 
 /** Selected instead of a folder: the VMs without one. */

@@ -1,7 +1,7 @@
 import { ChevronDown, Clock, FileDown, FileUp, KeyRound, LockKeyhole, Snowflake, Terminal } from 'lucide-react'
 import { useState } from 'react'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
-import type { Vm } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Menu, MenuItem } from '../../../ui/Menu.tsx'

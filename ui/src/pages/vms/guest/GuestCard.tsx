@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Guest, Vm } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Guest, Vm } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'

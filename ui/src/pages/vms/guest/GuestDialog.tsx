@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { Vm } from '../../../api/types.ts'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 
 /** Properties of every dialog about the guest of a VM. */

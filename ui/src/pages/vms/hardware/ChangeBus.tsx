@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { whyNotTheseBuses } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
-import type { Vm } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Field } from '../../../ui/Field.tsx'

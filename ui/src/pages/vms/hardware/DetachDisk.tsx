@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { Vm, Volume } from '../../../api/types.ts'
+import type { Vm, Volume } from '../../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { RadioCards } from '../../../ui/RadioCards.tsx'

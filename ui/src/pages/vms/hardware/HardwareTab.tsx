@@ -1,7 +1,7 @@
 import { ChevronRight } from 'lucide-react'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useMayEverywhere } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
-import type { Vm } from '../../../api/types.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { VmSecurityCard } from '../../security-groups/VmSecurityCard.tsx'
 import { CdromCard } from './CdromCard.tsx'

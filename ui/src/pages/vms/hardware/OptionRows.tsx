@@ -1,3 +1,4 @@
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { whyNotThisLayout } from '../../../../../mgmt/src/vms/hardware/cpu-layout.rules.ts'
 import {
   CPU_MODELS,
@@ -8,7 +9,6 @@ import {
 } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
-import type { Vm } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'

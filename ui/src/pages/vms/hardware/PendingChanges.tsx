@@ -1,6 +1,6 @@
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { ActionButton } from '../../../actions/ActionMenu.tsx'
 import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
-import type { Vm } from '../../../api/types.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 
 /** Pending changes of a running VM, and the restart that applies them. */

@@ -1,6 +1,6 @@
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
-import type { Vm } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { formatMiB, plural } from '../../../util/units.ts'

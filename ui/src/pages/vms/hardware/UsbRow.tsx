@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Vm } from '../../../api/types.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { SettingRow } from './SettingRow.tsx'
 

@@ -1,4 +1,4 @@
-import type { Inventory } from '../../../api/types.ts'
+import type { Inventory } from '../../../../../mgmt/api-types.ts'
 
 type PciDevice = Inventory['pci'][number]
 

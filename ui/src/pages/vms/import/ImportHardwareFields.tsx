@@ -1,7 +1,7 @@
+import type { ImportPreview } from '../../../../../mgmt/api-types.ts'
 import { BUSES, NIC_MODELS } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { GUEST_TYPES } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import type { ImportChoices } from '../../../../../mgmt/src/vms/import/import.schema.ts'
-import type { ImportPreview } from '../../../api/types.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { Switch } from '../../../ui/Switch.tsx'

@@ -1,5 +1,5 @@
 import { ArrowRight, Check, Wrench } from 'lucide-react'
-import type { ImportReport } from '../../../api/types.ts'
+import type { ImportReport } from '../../../../../mgmt/api-types.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 
 const PARTS = [

@@ -1,3 +1,4 @@
+import type { Descriptor, ImportPreview, ImportPreviewRequest } from '../../../../../mgmt/api-types.ts'
 import { Bytes } from '../../../../../mgmt/src/storage/content/bytes.rules.ts'
 import { compressionOf } from '../../../../../mgmt/src/storage/content/content.rules.ts'
 import {
@@ -8,7 +9,6 @@ import {
 import { runInspection } from '../../../../../mgmt/src/storage/content/inspection.ts'
 import { filesToSend, tarParts, vmAmong } from '../../../../../mgmt/src/storage/content/selection.rules.ts'
 import { api } from '../../../api/client.ts'
-import type { Descriptor, ImportPreview, ImportPreviewRequest } from '../../../api/types.ts'
 
 /** An archive to upload, an OVF or a .vmx file with the files beside it, or an address for the host. */
 export type ExportedVm = { descriptor: Descriptor; preview: ImportPreview } & (

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Network } from '../../../api/types.ts'
+import type { Network } from '../../../../../mgmt/api-types.ts'
 import { presetNetworks } from './preset-networks.ts'
 
 const networks = [

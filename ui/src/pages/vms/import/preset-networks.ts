@@ -1,4 +1,4 @@
-import type { Network } from '../../../api/types.ts'
+import type { Network } from '../../../../../mgmt/api-types.ts'
 import { firstNetwork } from '../../networks/first-network.ts'
 
 /**

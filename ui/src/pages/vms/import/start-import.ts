@@ -1,5 +1,5 @@
+import type { Upload } from '../../../../../mgmt/api-types.ts'
 import type { VmImport } from '../../../../../mgmt/src/vms/import/import.schema.ts'
-import type { Upload } from '../../../api/types.ts'
 import { rememberedFiles } from '../../images/uploads/remembered.ts'
 import { unfinishedFor } from '../../images/uploads/upload-items.ts'
 import { dismissUpload, startUploads, uploadStore } from '../../images/uploads/uploader.ts'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { Site, Vm, VmSiteOptions } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { Site, Vm, VmSiteOptions } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { askEach, FRESH } from '../../../plan/check.ts'
 import { PlanDialog, type Started } from '../../../plan/PlanDialog.tsx'

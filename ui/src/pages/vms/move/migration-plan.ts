@@ -1,5 +1,5 @@
+import type { Image } from '../../../../../mgmt/api-types.ts'
 import { obstaclesTo } from '../../../../../mgmt/src/vms/obstacles/target.rules.ts'
-import type { Image } from '../../../api/types.ts'
 import { type Finding, type Plan, plainObstacle, vmStep } from '../../../plan/plan.ts'
 import { formatBytes, plural } from '../../../util/units.ts'
 import { type Candidate, type MovePlan, targetOf } from './move-plan.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { VmMoveOptions } from '../../../api/types.ts'
+import type { VmMoveOptions } from '../../../../../mgmt/api-types.ts'
 import { type Candidate, hostsFor, planMove } from './move-plan.ts'
 
 const candidate = (name: string, change: Partial<VmMoveOptions> = {}, state: object = {}): Candidate => ({

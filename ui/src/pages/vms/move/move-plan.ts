@@ -1,5 +1,5 @@
+import type { Vm, VmMoveOptions } from '../../../../../mgmt/api-types.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
-import type { Vm, VmMoveOptions } from '../../../api/types.ts'
 import { byName } from '../../../util/sort.ts'
 
 /** A VM to migrate, with the options that its host reports. */

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
-import type { Vm } from '../../../api/types.ts'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { Link } from '../../../components/Link.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { paths } from '../../../util/paths.ts'

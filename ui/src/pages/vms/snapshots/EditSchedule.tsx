@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { SnapshotSchedule, SnapshotScheduleView, Vm } from '../../../../../mgmt/api-types.ts'
 import { api, type Tagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { SnapshotSchedule, SnapshotScheduleView, Vm } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { ScheduleField } from '../../../components/ScheduleField.tsx'
 import { useAction } from '../../../components/useAction.ts'

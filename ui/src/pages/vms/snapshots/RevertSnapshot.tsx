@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { Snapshot, Vm } from '../../../api/types.ts'
+import type { Snapshot, Vm } from '../../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'

@@ -1,4 +1,4 @@
-import type { SnapshotCreate } from '../../../api/types.ts'
+import type { SnapshotCreate } from '../../../../../mgmt/api-types.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'

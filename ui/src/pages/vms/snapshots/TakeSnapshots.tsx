@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { SnapshotCreate, Vm } from '../../../api/types.ts'
+import type { SnapshotCreate, Vm } from '../../../../../mgmt/api-types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { plural } from '../../../util/units.ts'
 import { NameList, SkippedNotice } from '../NameList.tsx'

@@ -1,4 +1,4 @@
-import type { SnapshotSchedule } from '../../../api/types.ts'
+import type { SnapshotSchedule } from '../../../../../mgmt/api-types.ts'
 import { ownZone, scheduleText } from '../../../components/schedule.ts'
 
 export const newSchedule = (): SnapshotSchedule => ({

@@ -1,5 +1,5 @@
+import type { SnapshotCreate, SnapshotUpdate } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { SnapshotCreate, SnapshotUpdate } from '../../../api/types.ts'
 
 /** Changes to the snapshots of a VM. All throw `ApiFailure`. */
 export const snapshotApi = {

@@ -1,5 +1,5 @@
+import type { SnapshotCreate, Vm } from '../../../../../mgmt/api-types.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
-import type { SnapshotCreate, Vm } from '../../../api/types.ts'
 
 /** A new snapshot, named after the local time: "Snapshot 2026-03-01 14:05". */
 export function newSnapshot(now = new Date()): SnapshotCreate {

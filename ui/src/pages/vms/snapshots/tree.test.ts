@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Snapshot } from '../../../api/types.ts'
+import type { Snapshot } from '../../../../../mgmt/api-types.ts'
 import { treeLines, treeRows } from './tree.ts'
 
 const snapshot = (id: string, parentId: string | null): Snapshot => ({

@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../../api/types.ts'
+import type { Snapshot } from '../../../../../mgmt/api-types.ts'
 
 /** A line of the tree. Null is the current state of the VM. */
 export type TreeRow = { snapshot: Snapshot | null; depth: number }

@@ -1,6 +1,6 @@
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
-import type { Vm } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Notice } from '../../../ui/Notice.tsx'

@@ -1,5 +1,5 @@
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../../api/client.ts'
-import type { Vm } from '../../../api/types.ts'
 import { CloudInitCard } from '../cloud-init/CloudInitCard.tsx'
 import { GuestCard } from '../guest/GuestCard.tsx'
 

@@ -1,8 +1,8 @@
 import { MonitorOff } from 'lucide-react'
 import { useEffect, useState } from 'react'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { apiUrl } from '../../../api/client.ts'
-import type { Vm } from '../../../api/types.ts'
 import { isOn } from '../vm-state.ts'
 
 const REFRESH_MS = 10_000

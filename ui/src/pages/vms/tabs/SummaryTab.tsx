@@ -1,7 +1,7 @@
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useActions } from '../../../actions/useActions.ts'
 import { useMayEverywhere } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
-import type { Vm } from '../../../api/types.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 import { AllowStarts } from '../../recovery/AllowStarts.tsx'
 import { BottlenecksCard } from '../diagnosis/BottlenecksCard.tsx'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Vm } from '../../../api/types.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { TaskRow } from '../../../components/TaskRow.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'

@@ -1,4 +1,4 @@
-import type { Vm } from '../../../api/types.ts'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { LoadSection } from '../../../components/load/LoadSection.tsx'
 
 /** The VM's load over time. */

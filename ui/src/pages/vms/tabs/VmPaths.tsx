@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { Cable, ChevronRight, Database, EthernetPort, HardDrive, type LucideIcon, Network, Server } from 'lucide-react'
+import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { Vm } from '../../../api/types.ts'
 import { Link } from '../../../components/Link.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { cx } from '../../../util/cx.ts'

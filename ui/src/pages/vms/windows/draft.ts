@@ -1,3 +1,4 @@
+import type { VmClone } from '../../../../../mgmt/api-types.ts'
 import { cloneNames } from '../../../../../mgmt/src/vms/customisation/clone-names.rules.ts'
 import {
   computerNameFrom,
@@ -7,7 +8,6 @@ import {
   type WindowsVersion,
 } from '../../../../../mgmt/src/vms/customisation/windows/windows.rules.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import type { VmClone } from '../../../api/types.ts'
 import { type NetworkDraft, networkRequest } from '../cloud-init/network-draft.ts'
 
 const TEXTS = {

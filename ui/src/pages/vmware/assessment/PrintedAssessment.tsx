@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import { createPortal, flushSync } from 'react-dom'
+import type { VmwareAssessment } from '../../../../../mgmt/api-types.ts'
 import type { AssessedVm } from '../../../../../mgmt/src/vmware/assessment/assessment.schema.ts'
-import type { VmwareAssessment } from '../../../api/types.ts'
 import { byName } from '../../../util/sort.ts'
 import { formatBytes, formatMiB } from '../../../util/units.ts'
 import { VM_STATUS } from '../statuses.ts'

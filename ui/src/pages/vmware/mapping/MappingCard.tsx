@@ -1,5 +1,5 @@
 import { type ReactNode, useState } from 'react'
-import type { VmwareMappingItem } from '../../../api/types.ts'
+import type { VmwareMappingItem } from '../../../../../mgmt/api-types.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
+import type { VmwareMapping } from '../../../../../mgmt/api-types.ts'
 import { queries } from '../../../api/queries.ts'
-import type { VmwareMapping } from '../../../api/types.ts'
 import { Select } from '../../../ui/Select.tsx'
 import { byName } from '../../../util/sort.ts'
 import { UplinkField } from '../../host-networks/UplinkField.tsx'

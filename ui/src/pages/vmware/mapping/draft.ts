@@ -1,4 +1,4 @@
-import type { VmwareMapping, VmwareMappingChoices, VmwareMappingItem } from '../../../api/types.ts'
+import type { VmwareMapping, VmwareMappingChoices, VmwareMappingItem } from '../../../../../mgmt/api-types.ts'
 
 /** A mapping with the changes that the user has not applied yet. */
 export type Draft = {

@@ -1,4 +1,4 @@
-import type { VmwareFinding, VmwareSource } from '../../../api/types.ts'
+import type { VmwareFinding, VmwareSource } from '../../../../../mgmt/api-types.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { TaskProgress } from '../../../components/TaskProgress.tsx'
 import { Card } from '../../../ui/Card.tsx'

@@ -1,6 +1,6 @@
 import { useState } from 'react'
+import type { WaveVm } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import type { WaveVm } from '../../../api/types.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import type { ImportWave } from '../../../api/types.ts'
+import type { ImportWave } from '../../../../../mgmt/api-types.ts'
 import { ownZone, TIME_ZONES } from '../../../components/schedule.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Combobox } from '../../../ui/Combobox.tsx'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
+import type { ImportWave, WaveVm } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
-import type { ImportWave, WaveVm } from '../../../api/types.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { CutOverDialog, ReturnDialog, TestDialog } from './WaveDialogs.tsx'

@@ -1,5 +1,5 @@
+import type { ImportWave, WaveVm } from '../../../../../mgmt/api-types.ts'
 import { type WaveVerb, whyNot } from '../../../../../mgmt/src/vmware/waves/actions.rules.ts'
-import type { ImportWave, WaveVm } from '../../../api/types.ts'
 import type { Tone } from '../../../ui/Badge.tsx'
 
 type Shown = { tone: Tone; label: string; busy?: boolean }
