@@ -285,7 +285,8 @@ describe('disks and network adapters', () => {
     })
     await t.ended(t.service.removeDisk(other, free.id, false, BY))
     await t.ended(t.service.addDisk(id, { volumeId: free.volumeId, bus: 'virtio' }, BY))
-    expect(t.service.get(id).vm).toMatchObject({ state: { restartRequired: false } })
+    // The guest has both, but its firmware was started without a disk to boot from.
+    expect(t.service.get(id).vm.state.pending).toEqual([{ name: 'boot order', now: 'CD/DVD', next: 'disk, CD/DVD' }])
     expect((await t.driver.get(id))?.hardware.disks).toHaveLength(2)
     expect(t.service.usersOfVolume(free.volumeId).map(user => user.id)).toEqual([id])
     expect(t.service.volumeIsOpen(free.volumeId)).toBe(true)

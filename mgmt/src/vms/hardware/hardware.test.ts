@@ -33,3 +33,11 @@ test('reports what a start would correct', () => {
   expect(describeDrift({ ...ours, disks: [], nics: [] }, ours)).toBe('disks differ, network adapters differ')
   expect(describeDrift(ours, { ...ours, memoryMiB: 1 })).toContain('memory is 1 MiB instead of')
 })
+
+test('a new boot order is pending', () => {
+  expect(pendingChanges(ours, hardwareOf(testSpec({ bootOrder: ['disk', 'cdrom'] })))).toEqual([
+    { name: 'boot order', now: 'CD/DVD, disk, network', next: 'disk, CD/DVD' },
+  ])
+  const withoutAdapters = hardwareOf({ ...testSpec(), nics: [] })
+  expect(pendingChanges(ours, withoutAdapters).map(({ name }) => name)).not.toContain('boot order')
+})

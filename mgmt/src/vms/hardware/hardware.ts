@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Id } from '../../core/api/common.schema.ts'
 import { BUSES, NIC_MODELS } from '../devices/devices.rules.ts'
-import type { Hardware } from '../domain-xml/spec.ts'
+import type { Boot, Hardware } from '../domain-xml/spec.ts'
 import type { PendingChange } from '../vm.schema.ts'
 import { GUESTS } from './guest-os.rules.ts'
 import { OPTION_NAMES, OPTIONS, type Options, withPresets } from './hardware.rules.ts'
@@ -54,6 +54,18 @@ const poolChange = ({ partition: now }: Hardware, { partition: next }: Hardware)
     ? []
     : [{ name: 'resource pool', now: now ? 'the previous one' : 'none', next: next ? 'the new one' : 'none' }]
 
+const BOOT_NAMES: Record<Boot, string> = { disk: 'disk', cdrom: 'CD/DVD', network: 'network' }
+
+/** A type of device that only one side has is left out: its devices are pending themselves. */
+function bootOrderChange(live: Hardware, defined: Hardware): PendingChange[] {
+  const bothHave = (type: Boot) =>
+    type === 'cdrom' || [live, defined].every(({ disks, nics }) => (type === 'disk' ? disks : nics).length > 0)
+  const show = ({ bootOrder }: Hardware) =>
+    bootOrder.flatMap(type => (bothHave(type) ? BOOT_NAMES[type] : [])).join(', ') || 'none'
+  const [now, next] = [show(live), show(defined)]
+  return now === next ? [] : [{ name: 'boot order', now, next }]
+}
+
 /** Devices by the properties that distinguish them: neither their order nor their ids matter to a guest. */
 function deviceChanges<T extends { id: string }>(
   now: readonly T[],
@@ -73,9 +85,8 @@ function deviceChanges<T extends { id: string }>(
 }
 
 /**
- * Where a running guest differs from what the next start gives it. The medium in the drive changes live, and the boot
- * order only matters at the next start. libvirt assigns an alias to a device of another tool in the running guest only,
- * so devices are compared by path and MAC address.
+ * Where a running guest differs from what the next start gives it. The medium in the drive changes live. libvirt
+ * assigns an alias to a device of another tool in the running guest only, so devices are compared by path and MAC address.
  */
 export const pendingChanges = (live: Hardware, defined: Hardware): PendingChange[] => [
   // A new maximum needs no mention when the value exceeds the old one.
@@ -85,6 +96,7 @@ export const pendingChanges = (live: Hardware, defined: Hardware): PendingChange
     .flatMap(key => change(key, live, defined)),
   ...optionChanges(OPTIONS, live, defined),
   ...poolChange(live, defined),
+  ...bootOrderChange(live, defined),
   ...deviceChanges(
     live.disks,
     defined.disks,
