@@ -35,7 +35,7 @@ export function Input({ suffix, mono, className, ...rest }: InputProps) {
   )
 }
 
-type AreaProps = TextareaHTMLAttributes<HTMLTextAreaElement> & { mono?: boolean }
+type AreaProps = TextareaHTMLAttributes<HTMLTextAreaElement> & { mono?: boolean; ref?: Ref<HTMLTextAreaElement> }
 
 export function TextArea({ mono, className, ...rest }: AreaProps) {
   const field = useFieldProps({ id: rest.id })

@@ -11,18 +11,27 @@ export function Menu({
   children,
   align = 'end',
   defaultOpen = false,
+  returnFocus,
 }: {
   trigger: ReactElement
   children: ReactNode
   align?: 'start' | 'end'
   defaultOpen?: boolean
+  /** Moves the focus when the menu has closed; by default it returns to the trigger. */
+  returnFocus?: () => void
 }) {
+  const finalFocus = () => {
+    returnFocus?.()
+    return false
+  }
   return (
     <Base.Root defaultOpen={defaultOpen}>
       <Base.Trigger render={trigger} />
       <Base.Portal>
         <Base.Positioner align={align} sideOffset={4} className="z-55 outline-none">
-          <Base.Popup className={POPUP}>{children}</Base.Popup>
+          <Base.Popup className={POPUP} {...(returnFocus && { finalFocus })}>
+            {children}
+          </Base.Popup>
         </Base.Positioner>
       </Base.Portal>
     </Base.Root>

@@ -1,9 +1,10 @@
 import { Maximize, Minimize, RefreshCw } from 'lucide-react'
-import { type KeyboardEvent, type ReactNode, type Ref, useRef } from 'react'
+import { type KeyboardEvent, type ReactNode, type Ref, useEffect, useRef } from 'react'
 import { Button } from '../../ui/Button.tsx'
 import { IconButton } from '../../ui/IconButton.tsx'
 import { Spinner } from '../../ui/Spinner.tsx'
 import { cx } from '../../util/cx.ts'
+import { focusConsole, focusConsoleUnlessTyping, returnKeys } from './console-focus.ts'
 import { NO_CHORD, nextChord } from './release-chord.ts'
 import type { LinkStatus } from './useConsoleLink.ts'
 import { useFullscreen } from './useFullscreen.ts'
@@ -13,8 +14,6 @@ type Props = {
   label: string
   status: LinkStatus
   onRetry: () => void
-  /** Moves the keyboard focus to the VM. */
-  onEnter: () => void
   /** Container for the screen or terminal; React renders nothing into it. */
   screen: Ref<HTMLDivElement>
   /** Additional buttons, left of the common ones. */
@@ -28,11 +27,24 @@ const STATUS_TEXT: Record<LinkStatus, string> = {
   waiting: 'Connection lost, reconnecting…',
 }
 
-/** Common frame of both consoles: toolbar, status, full screen, and entering and leaving by keyboard. */
-export function ConsoleFrame({ label, status, onRetry, onEnter, screen, tools, screenClass }: Props) {
+/** Holds a console and the panel beside it, which stays there in full screen. */
+export function ConsoleLayout({ children, panel }: { children: ReactNode; panel?: ReactNode }) {
+  return (
+    <div className="flex h-full min-h-100 bg-panel has-data-full:fixed has-data-full:inset-0 has-data-full:z-30 max-md:flex-col">
+      <div className="flex min-h-0 min-w-0 flex-1 flex-col">{children}</div>
+      {panel}
+    </div>
+  )
+}
+
+/** Common frame of all consoles: toolbar, status, full screen, and entering and leaving by keyboard. */
+export function ConsoleFrame({ label, status, onRetry, screen, tools, screenClass }: Props) {
   const { full, toggle } = useFullscreen()
   const chord = useRef(NO_CHORD)
   const entrance = useRef<HTMLElement>(null)
+  useEffect(() => {
+    if (status === 'connected') focusConsoleUnlessTyping()
+  }, [status])
 
   const trackChord = (event: KeyboardEvent) => {
     if (event.type !== 'keydown' && event.type !== 'keyup') return
@@ -43,10 +55,10 @@ export function ConsoleFrame({ label, status, onRetry, onEnter, screen, tools, s
   const enter = (event: KeyboardEvent) => {
     if (event.target !== event.currentTarget || event.key !== 'Enter') return
     event.preventDefault()
-    onEnter()
+    focusConsole()
   }
   return (
-    <div className={cx('flex min-h-0 flex-1 flex-col bg-panel', full && 'fixed inset-0 z-30')}>
+    <div onClickCapture={returnKeys} data-full={full || undefined} className="flex min-h-0 flex-1 flex-col">
       <div className="flex min-h-11 shrink-0 flex-wrap items-center gap-1.5 border-b px-5 py-1.5 max-sm:gap-0 max-sm:pr-0.5 max-sm:pl-3">
         <span role="status" className="mr-auto inline-flex items-center gap-1.5 text-xs text-ink-2">
           {status === 'connected' ? (
@@ -78,7 +90,7 @@ export function ConsoleFrame({ label, status, onRetry, onEnter, screen, tools, s
         onKeyUpCapture={trackChord}
         className="relative min-h-0 flex-1 bg-black outline-offset-[-3px]"
       >
-        <div ref={screen} className={cx('absolute inset-0', screenClass)} />
+        <div ref={screen} data-console className={cx('absolute inset-0', screenClass)} />
         {status === 'waiting' && (
           <div className="absolute inset-0 flex flex-col items-center justify-center gap-3 bg-black/70 text-center text-sm text-white">
             <p>The connection to the console was lost. Reconnecting…</p>

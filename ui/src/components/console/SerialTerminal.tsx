@@ -49,10 +49,7 @@ export default function SerialTerminal({ vmId, vmName }: { vmId: string; vmName:
     ({ opened, closed }: LinkEvents) => {
       const link = new WebSocket(consoleUrl(vmId, 'serial'))
       link.binaryType = 'arraybuffer'
-      link.addEventListener('open', () => {
-        opened()
-        terminal.current?.focus()
-      })
+      link.addEventListener('open', opened)
       link.addEventListener('message', event => {
         terminal.current?.write(event.data instanceof ArrayBuffer ? new Uint8Array(event.data) : String(event.data))
       })
@@ -71,7 +68,6 @@ export default function SerialTerminal({ vmId, vmName }: { vmId: string; vmName:
       label={`Serial terminal of ${vmName}`}
       status={status}
       onRetry={retryNow}
-      onEnter={() => terminal.current?.focus()}
       screen={screen}
       screenClass="p-2"
       tools={<IconButton label="Clear" icon={<Eraser />} onClick={() => terminal.current?.clear()} />}

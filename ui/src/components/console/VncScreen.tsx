@@ -1,7 +1,8 @@
 import RFB from '@novnc/novnc'
-import { ClipboardPaste, ExternalLink, Keyboard, MonitorDown, Scaling } from 'lucide-react'
-import { useCallback, useEffect, useRef, useState } from 'react'
+import { ExternalLink, Keyboard, MonitorDown, Scaling } from 'lucide-react'
+import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react'
 import { fetchBlob } from '../../api/client.ts'
+import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { IconButton } from '../../ui/IconButton.tsx'
 import { Menu, MenuItem, MenuLabel } from '../../ui/Menu.tsx'
@@ -10,28 +11,32 @@ import { saveFile } from '../../util/save-file.ts'
 import { browserHref, visitedSite } from '../../util/visited-site.ts'
 import { useAction } from '../useAction.ts'
 import { ConsoleFrame } from './ConsoleFrame.tsx'
-import { KEY_COMBOS, pressCombo } from './key-strokes.ts'
+import { focusConsole } from './console-focus.ts'
+import { CTRL_ALT_DEL, KEY_COMBOS, type Key, pressCombo } from './key-strokes.ts'
 import { shareClipboard } from './shared-clipboard.ts'
-import { TypeTextDialog } from './TypeTextDialog.tsx'
+import type { GuestInput } from './TypeText.tsx'
 import { consoleUrl, type LinkEvents, useConsoleLink } from './useConsoleLink.ts'
-
-const CTRL_ALT_DEL = KEY_COMBOS[0]
 
 export type ScreenProps = {
   vmId: string
   vmName: string
   canPopOut: boolean
-  clipboard: 'shared' | 'after-restart' | 'off'
+  sharesClipboard: boolean
+  /** Windows asks for Ctrl+Alt+Del at its login; other systems reboot. */
+  isWindows: boolean
+  /** Reports the guest's keyboard, or null while the screen is not connected. It must be stable. */
+  onInput: (input: GuestInput | null) => void
+  /** Further buttons for the toolbar. */
+  children: ReactNode
 }
 
 /** Screen of a VM with noVNC. Large: load it through `VncConsole`. */
-export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: ScreenProps) {
-  const sharesClipboard = clipboard === 'shared'
+export default function VncScreen(props: ScreenProps) {
+  const { vmId, vmName, canPopOut, sharesClipboard, isWindows, onInput, children } = props
   const screen = useRef<HTMLDivElement>(null)
   const rfb = useRef<RFB | null>(null)
   const [fit, setFit] = useState(true)
   const fitNow = useRef(fit)
-  const [typing, setTyping] = useState(false)
 
   const connect = useCallback(
     ({ opened, closed }: LinkEvents) => {
@@ -47,12 +52,13 @@ export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: Screen
         element.querySelector('canvas')?.setAttribute('aria-label', `Screen of ${vmName}`)
         element.querySelector('canvas')?.setAttribute('role', 'img')
         opened()
-        client.focus({ preventScroll: true })
+        onInput(client)
       })
       // noVNC logs an error when a closed connection is closed again.
       let live = true
       const ended = () => {
         live = false
+        onInput(null)
         closed()
       }
       client.addEventListener('disconnect', ended)
@@ -62,9 +68,10 @@ export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: Screen
         client.removeEventListener('disconnect', ended)
         if (live) client.disconnect()
         rfb.current = null
+        onInput(null)
       }
     },
-    [vmId, vmName, sharesClipboard],
+    [vmId, vmName, sharesClipboard, onInput],
   )
   const { status, retryNow } = useConsoleLink(connect)
 
@@ -80,32 +87,29 @@ export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: Screen
     done: 'Open the downloaded file within two minutes',
   })
   const offline = status === 'connected' ? null : 'The console is not connected'
-  const press = (combo: (typeof KEY_COMBOS)[number]) => {
-    if (!rfb.current) return
-    pressCombo(rfb.current, combo.keys)
-    rfb.current.focus()
+  const press = (keys: readonly Key[]) => rfb.current && pressCombo(rfb.current, keys)
+  const pressCtrlAltDel = async () => {
+    const title = `Send Ctrl+Alt+Del to ${vmName}?`
+    const message = 'Most guests other than Windows reboot immediately.'
+    if (isWindows || (await confirm({ title, message, action: 'Send' }))) press(CTRL_ALT_DEL)
   }
   const tools = (
     <>
-      {CTRL_ALT_DEL && (
-        <Button disabledReason={offline} onClick={() => press(CTRL_ALT_DEL)}>
-          {CTRL_ALT_DEL.label}
-        </Button>
-      )}
-      <Menu trigger={<IconButton label="Other keys" icon={<Keyboard />} disabledReason={offline} />}>
+      <Button disabledReason={offline} onClick={() => void pressCtrlAltDel()}>
+        Ctrl+Alt+Del
+      </Button>
+      <Menu
+        returnFocus={focusConsole}
+        trigger={<IconButton label="Other keys" icon={<Keyboard />} disabledReason={offline} />}
+      >
         <MenuLabel>Send keys</MenuLabel>
         {KEY_COMBOS.map(combo => (
-          <MenuItem key={combo.label} disabledReason={offline} onSelect={() => press(combo)}>
+          <MenuItem key={combo.label} disabledReason={offline} onSelect={() => press(combo.keys)}>
             {combo.label}
           </MenuItem>
         ))}
       </Menu>
-      <IconButton
-        label="Type text into the VM"
-        icon={<ClipboardPaste />}
-        disabledReason={offline}
-        onClick={() => setTyping(true)}
-      />
+      {children}
       <IconButton
         label={fit ? 'Show at actual size' : 'Fit to window'}
         icon={<Scaling />}
@@ -124,31 +128,20 @@ export default function VncScreen({ vmId, vmName, canPopOut, clipboard }: Screen
           label="Open in a new window"
           icon={<ExternalLink />}
           onClick={() =>
-            window.open(browserHref(paths.vmConsole(vmId)), `console-${vmId}`, 'popup,width=1024,height=820')
+            window.open(browserHref(paths.vmConsole(vmId)), `console-${vmId}`, 'popup,width=1280,height=820')
           }
         />
       )}
     </>
   )
   return (
-    <>
-      <ConsoleFrame
-        label={`Screen of ${vmName}`}
-        status={status}
-        onRetry={retryNow}
-        onEnter={() => rfb.current?.focus()}
-        screen={screen}
-        tools={tools}
-        screenClass="overflow-auto"
-      />
-      {typing && (
-        <TypeTextDialog
-          keyboard={() => rfb.current}
-          onCopy={clipboard === 'off' ? undefined : text => rfb.current?.clipboardPasteFrom(text)}
-          whyNoCopy={sharesClipboard ? null : 'Clipboard sharing takes effect when the VM restarts'}
-          onClose={() => setTyping(false)}
-        />
-      )}
-    </>
+    <ConsoleFrame
+      label={`Screen of ${vmName}`}
+      status={status}
+      onRetry={retryNow}
+      screen={screen}
+      tools={tools}
+      screenClass="overflow-auto"
+    />
   )
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { KEY_COMBOS, pressCombo, pressStroke, strokesOf } from './key-strokes.ts'
+import { CTRL_ALT_DEL, pressCombo, pressStroke, strokesOf } from './key-strokes.ts'
 import { KEY_CODES, KEYBOARDS, type KeyboardName } from './keyboards.ts'
 
 /** Records pressed (+) and released (-) keys. */
@@ -46,8 +46,6 @@ it('sends one Enter per line whatever its line break, and names characters that 
 
 it('releases a combination in reverse order', () => {
   const keys = recorder()
-  const [first] = KEY_COMBOS
-  expect(first?.label).toBe('Ctrl+Alt+Del')
-  pressCombo(keys, first?.keys ?? [])
+  pressCombo(keys, CTRL_ALT_DEL)
   expect(keys.log).toEqual(['+ControlLeft', '+AltLeft', '+Delete', '-Delete', '-AltLeft', '-ControlLeft'])
 })

@@ -51,9 +51,10 @@ export type KeyCombo = { label: string; keys: readonly Key[] }
 
 const functionKey = (n: number): Key => ({ keysym: 0xffbd + n, code: `F${n}` })
 
-/** Key combinations that browsers or operating systems intercept. The first one also has a button. */
+export const CTRL_ALT_DEL: readonly Key[] = [CTRL, ALT, { keysym: 0xffff, code: 'Delete' }]
+
+/** Key combinations that browsers or operating systems intercept, and that reboot no guest. */
 export const KEY_COMBOS: readonly KeyCombo[] = [
-  { label: 'Ctrl+Alt+Del', keys: [CTRL, ALT, { keysym: 0xffff, code: 'Delete' }] },
   { label: 'Ctrl+Alt+F1', keys: [CTRL, ALT, functionKey(1)] },
   { label: 'Ctrl+Alt+F2', keys: [CTRL, ALT, functionKey(2)] },
   { label: 'Ctrl+Alt+F7', keys: [CTRL, ALT, functionKey(7)] },

@@ -1,16 +1,23 @@
-import { MonitorOff } from 'lucide-react'
-import type { ReactNode } from 'react'
+import { ClipboardPaste, MonitorOff, Wrench } from 'lucide-react'
+import { type ReactNode, useRef, useState } from 'react'
+import { flushSync } from 'react-dom'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { ActionButton } from '../../../actions/ActionMenu.tsx'
 import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
 import { useDenied } from '../../../api/can.ts'
+import type { Tagged } from '../../../api/client.ts'
+import { ConsoleLayout } from '../../../components/console/ConsoleFrame.tsx'
 import { SerialConsole } from '../../../components/console/SerialConsole.tsx'
+import { type GuestInput, TypeText } from '../../../components/console/TypeText.tsx'
 import { VncConsole } from '../../../components/console/VncConsole.tsx'
+import { Button } from '../../../ui/Button.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'
+import { IconButton } from '../../../ui/IconButton.tsx'
 import { clipboardOf, isOn } from '../vm-state.ts'
+import { ConsoleTools } from './ConsoleTools.tsx'
 
 /** Shows a console while the VM is on, and a way to start it otherwise. */
-function WhenOn({ vm, children }: { vm: Vm; children: ReactNode }) {
+function WhenOn({ vm, whenOff, children }: { vm: Vm; whenOff?: ReactNode; children: ReactNode }) {
   const denied = useDenied('vms:console')
   if (denied)
     return (
@@ -24,12 +31,17 @@ function WhenOn({ vm, children }: { vm: Vm; children: ReactNode }) {
         Its console is available again when {vm.state.hostName} responds.
       </EmptyState>
     )
-  if (isOn(vm)) return <div className="flex h-full min-h-100 flex-col">{children}</div>
+  if (isOn(vm)) return children
   return (
     <EmptyState
       icon={<MonitorOff />}
       title={`${vm.name} is off`}
-      actions={<ActionButton catalog={VM_ACTIONS} action={VM.start} item={vm} variant="primary" />}
+      actions={
+        <>
+          <ActionButton catalog={VM_ACTIONS} action={VM.start} item={vm} variant="primary" />
+          {whenOff}
+        </>
+      }
     >
       Its console appears here as soon as it is running.
     </EmptyState>
@@ -37,19 +49,51 @@ function WhenOn({ vm, children }: { vm: Vm; children: ReactNode }) {
 }
 
 /** The VM's screen. In a window of its own it does not offer another one. */
-export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Vm; inOwnWindow?: boolean }) {
+export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnWindow?: boolean }) {
+  const [showsTools, setShowsTools] = useState(inOwnWindow)
+  const [input, setInput] = useState<GuestInput | null>(null)
+  const field = useRef<HTMLTextAreaElement>(null)
+  const clipboard = clipboardOf(vm)
+  const enterText = () => {
+    flushSync(() => setShowsTools(true))
+    field.current?.focus()
+  }
+  const toggle = (
+    <Button icon={<Wrench />} aria-expanded={showsTools} onClick={() => setShowsTools(!showsTools)}>
+      Tools
+    </Button>
+  )
+  const tools = (
+    <ConsoleTools vm={vm}>
+      <TypeText input={input} clipboard={clipboard} field={field} />
+    </ConsoleTools>
+  )
   return (
-    <WhenOn vm={vm}>
-      <VncConsole vmId={vm.id} vmName={vm.name} canPopOut={!inOwnWindow} clipboard={clipboardOf(vm)} />
-    </WhenOn>
+    <ConsoleLayout panel={showsTools && tools}>
+      <WhenOn vm={vm} whenOff={toggle}>
+        <VncConsole
+          vmId={vm.id}
+          vmName={vm.name}
+          canPopOut={!inOwnWindow}
+          sharesClipboard={clipboard === 'shared'}
+          isWindows={vm.config.guestType === 'windows'}
+          onInput={setInput}
+        >
+          <IconButton label="Type text into the VM" icon={<ClipboardPaste />} onClick={enterText} />
+          {toggle}
+        </VncConsole>
+      </WhenOn>
+    </ConsoleLayout>
   )
 }
 
 /** The VM's serial port. */
 export function SerialTab({ vm }: { vm: Vm }) {
   return (
-    <WhenOn vm={vm}>
-      <SerialConsole vmId={vm.id} vmName={vm.name} />
-    </WhenOn>
+    <ConsoleLayout>
+      <WhenOn vm={vm}>
+        <SerialConsole vmId={vm.id} vmName={vm.name} />
+      </WhenOn>
+    </ConsoleLayout>
   )
 }
