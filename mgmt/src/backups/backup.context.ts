@@ -11,7 +11,7 @@ export interface BackupContext {
   readonly core: Core
   readonly ports: Pick<
     Ports,
-    'vmBackups' | 'peers' | 'cluster' | 'hosts' | 'storage' | 'supportData' | 'restorers' | 'reports'
+    'vmBackups' | 'peers' | 'cluster' | 'hosts' | 'maintenance' | 'storage' | 'supportData' | 'restorers' | 'reports'
   >
   readonly store: BackupStore
   readonly engine: BackupEngine

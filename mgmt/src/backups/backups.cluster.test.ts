@@ -74,3 +74,15 @@ it('a target in a local pool is served by the host of that pool', async () => {
   const { error } = (await t.send('GET', `/tasks/${refused.body.taskId}?wait=30`)).body
   expect(error.message).toContain('in a local pool of bravo')
 }, 90_000)
+
+it('a VM that migrates before its turn counts as failed', async () => {
+  const { tasks } = t.hosts[0]?.deps.core ?? expect.fail('there is no host')
+  const { id } = (await t.send('GET', '/vms/web')).body
+  const hold = { operation: 'it is about to migrate', allows: ['migrate', 'background'] }
+  tasks.setHold(id, hold, true)
+  const { taskId } = (await t.send('POST', '/backup-jobs/all/actions/run')).body
+  await t.send('POST', '/vms/web/actions/migrate', { hostId: 'bravo' })
+  const message = 'It was migrated to bravo before its turn. Run the job again.'
+  expect((await tasks.wait(taskId)).error?.message).toContain(`web: ${message}`)
+  expect((await t.send('GET', '/backup-jobs/all')).body.state.failures).toEqual([{ vmId: id, vmName: 'web', message }])
+}, 90_000)

@@ -69,6 +69,8 @@ export function createScheduler(context: BackupContext, parts: Parts) {
     const cluster = await ports.cluster.get()
     // Without quorum nothing could be recorded as done, and the VMs may run elsewhere by now.
     if (cluster.readOnlyReason !== null || core.roles.isWitness(core.hostId)) return
+    // The VMs are about to leave, and their next hosts find them due.
+    if (ports.maintenance.stateOf(core.hostId) === 'entering') return
     await repositories.noticeDrives()
     const isIdle = ({ id }: { id: string }) => core.tasks.holder(id) === undefined
     // In this order: the inventory has to include what a run that has just ended has recorded.
@@ -78,6 +80,8 @@ export function createScheduler(context: BackupContext, parts: Parts) {
       const now = Date.now()
       const { last } = dueAround(job.config.schedule, now)
       const due = dueMembers(job, inventory, now).map(({ vm }) => vm)
+      // A VM that has left before its backup gets another turn if it returns.
+      for (const vm of due) if (!core.owns(vm)) turns.delete(`${job.id} ${vm.id}`)
       const vms = due.filter(vm => core.owns(vm) && isNewTurn(`${job.id} ${vm.id}`, last))
       if (vms.length > 0) await jobs.start(job, vms, BY_SCHEDULE)
     }

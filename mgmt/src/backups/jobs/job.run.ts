@@ -6,7 +6,7 @@ import { dueAround } from '../../core/lib/schedule.rules.ts'
 import { formatSize } from '../../core/lib/size.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { unlessLocked } from '../../core/tasks/when-unlocked.ts'
-import { type BackupContext, messageOf } from '../backup.context.ts'
+import { type BackupContext, BY_SCHEDULE, messageOf } from '../backup.context.ts'
 import type { Attempt, StoredJob } from '../backup.kind.ts'
 import type { BootTestService } from '../boot-tests/boot-test.service.ts'
 import type { BackupService } from '../catalog/backup.service.ts'
@@ -39,7 +39,7 @@ export async function runJob(
   { job, vms, by }: { job: StoredJob; vms: readonly InventoryVm[]; by: Requestor },
   task: TaskContext,
 ): Promise<void> {
-  const { core, store, engine, repositories, retryMs } = context
+  const { core, ports, store, engine, repositories, retryMs } = context
   const { quiesce, bandwidthMiBps, copyBackupTargetId, schedule, retries = DEFAULT_RETRIES } = job.config
   const bytesPerSecond = bandwidthMiBps === null ? undefined : bandwidthMiBps * 1024 ** 2
   const target = await targets.require(job.config.backupTargetId)
@@ -83,9 +83,22 @@ export async function runJob(
     return started.result.finally(() => task.signal.removeEventListener('abort', cancel))
   }
 
+  /** Only the schedule follows a VM to its new host. In any other run, the VM has missed its backup. */
+  const leaveToNewHost = async (vm: InventoryVm, hostId: string) => {
+    const migrated = `migrated to ${ports.peers.hostName(hostId)} before its turn`
+    if (by !== BY_SCHEDULE) return await fail(vm, `It was ${migrated}. Run the job again.`)
+    const detail = `${migrated}, and is backed up there`
+    outcomes.set(vm, { status: 'skipped', detail })
+    task.log(`${vm.name} was ${detail}`)
+  }
+
   const backUp = async (vm: InventoryVm) => {
     const current = await store.vms.get(vm.id)
-    if (current?.phase !== 'ready' || !core.owns(current)) return task.log(`${vm.name} is no longer on this host`)
+    if (current?.phase !== 'ready') return task.log(`${vm.name} was deleted`)
+    if (!core.owns(current)) return await leaveToNewHost(vm, current.hostId)
+    // The evacuation would only cancel the backup.
+    if (ports.maintenance.stateOf(current.hostId) === 'entering')
+      throw new ApiError('locked', 'Its host is entering maintenance mode.')
     const excludedDiskIds = job.config.excludedDisks?.filter(({ vmId }) => vmId === vm.id).map(({ id }) => id)
     const request = { labels: { job: job.id }, excludedDiskIds, quiesce, bytesPerSecond }
     const { id, addedBytes, labels } = await follow(await backups.take(vm.id, target, request, by))
@@ -155,7 +168,7 @@ export async function runJob(
     const outcomeOf = (vm: InventoryVm): Omit<Outcome, 'vmName'> => {
       const detail = failures.get(vm)
       if (detail !== undefined) return { status: 'failed', detail }
-      return outcomes.get(vm) ?? { status: 'skipped', detail: 'no longer on this host' }
+      return outcomes.get(vm) ?? { status: 'skipped', detail: 'deleted' }
     }
     const all = vms.map(vm => ({ vmName: vm.name, ...outcomeOf(vm) }))
     const [undelivered] = await sendRunReport(context, job, all, task)

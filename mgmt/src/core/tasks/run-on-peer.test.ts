@@ -72,3 +72,11 @@ it('is cancelled there too', async () => {
   await expect(running).rejects.toThrow('cancelled')
   expect(asked.at(-1)).toBe('POST /api/v1/tasks/t/actions/cancel')
 })
+
+it('takes the refusal of a service that is stopping for a passing one', async () => {
+  const closing = [503, { statusCode: 503, error: 'Service Unavailable', message: 'Service Unavailable' }] as const
+  await expect(peerWith(closing).run()).rejects.toMatchObject({ code: 'unavailable' })
+  const { run, asked } = peerWith([202, { taskId: 't' }], closing, [200, task({ status: 'succeeded' })])
+  await run()
+  expect(asked).toHaveLength(3)
+})

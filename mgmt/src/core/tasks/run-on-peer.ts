@@ -12,6 +12,7 @@ const POLL_MS = 1_000
 /** A host that is busy may not respond for a while. */
 const SILENT_MS = 90_000
 
+const Refusal = z.object({ code: z.string(), message: z.string(), requestId: z.string() })
 const Accepted = z.object({ taskId: z.string() })
 
 /** A newer version may add fields. */
@@ -37,10 +38,15 @@ export async function askPeer(
     ...(body && { body: JSON.stringify(body), headers: { ...headers, 'content-type': 'application/json' } }),
     ...(signal && { signal }),
   })
-  const content: unknown = JSON.parse((await text(response)) || 'null')
+  const unavailable = (cause: unknown) =>
+    new ApiError('unavailable', `${peers.hostName(hostId)} is not responding. It may be restarting.`, { cause })
+  // A service that is stopping cuts off its responses, and Fastify refuses further requests in a format of its own.
+  const content: unknown = await text(response)
+    .then(body => JSON.parse(body || 'null'))
+    .catch(cause => Promise.reject(signal?.aborted ? cause : unavailable(cause)))
   if (response.statusCode !== undefined && response.statusCode < 300) return content
-  const { code, message } = ErrorBody.parse(content)
-  throw new ApiError(code, message)
+  const refusal = Refusal.safeParse(content).data
+  throw refusal === undefined ? unavailable(content) : new ApiError(codeOf(refusal.code), refusal.message)
 }
 
 const codeOf = (code = 'internal'): ErrorCode => ErrorBody.shape.code.safeParse(code).data ?? 'internal'
