@@ -48,6 +48,8 @@ export interface ChangeOptions {
   ofAnyHost?: boolean
   /** For rollbacks and recovery, which no quota may refuse. */
   ignoresLimits?: boolean
+  /** Further records that `update` writes in the same commit. */
+  together?: Step
 }
 
 /**
@@ -239,9 +241,13 @@ export function openKind<C, S extends Scope>(
         isWritten = ifRevision === undefined || !isSameValue(next, current)
         result = isWritten ? { ...next, updatedAt: new Date().toISOString() } : current
         // Even without operations, the commit proves that this host's copy is current.
-        return joinWrites(isWritten ? await writing(result, current, found.stored, options) : {}, {
-          reads: [asRead(current)],
-        })
+        return joinWrites(
+          isWritten ? await writing(result, current, found.stored, options) : {},
+          (await options?.together?.()) ?? {},
+          {
+            reads: [asRead(current)],
+          },
+        )
       })
       if (!isWritten) return result as R
       publish(id, 'updated')

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
+import { ScheduleHandover } from '../schedule/schedule.schema.ts'
 
 /** What high availability stores about each VM, by its id. Only hosts of feature level 2 observe these records. */
 
@@ -21,6 +22,19 @@ export const protectedRecord = defineRecord({
   key: 'settings/failover-protected-',
   schema: z.strictObject({}),
   scope: 'cluster',
+})
+
+/** The local state of a VM: firmware files, compressed and in base64. */
+const Kept = z.strictObject({
+  variables: z.string().optional(),
+  tpm: z.string().optional(),
+  ...ScheduleHandover.shape,
+})
+export const firmwareRecord = defineRecord({
+  key: 'settings/failover-state-',
+  schema: Kept,
+  secrets: { tpm: 'tpm-state' },
+  scope: { follows: 'vms' },
 })
 
 /** Recent attempts to restart a VM. `due`: it is off, and has to be started. `abandoned`: it waits for a user. */

@@ -1,27 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
-import { z } from 'zod'
-import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import { MAX_BYTES, pack } from '../migration/firmware.ts'
 import { type HostState, hostStateOf } from '../migration/migration.plan.ts'
 import { migrationStore } from '../migration/migration.store.ts'
-import { ScheduleHandover } from '../schedule/schedule.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, unchanged } from './failover.context.ts'
-
-/** The local state of a VM: firmware files, compressed and in base64. */
-const Kept = z.strictObject({
-  variables: z.string().optional(),
-  tpm: z.string().optional(),
-  ...ScheduleHandover.shape,
-})
-const stateRecord = defineRecord({
-  key: 'settings/failover-state-',
-  schema: Kept,
-  secrets: { tpm: 'tpm-state' },
-  scope: { follows: 'vms' },
-})
+import { firmwareRecord } from './failover.kind.ts'
 
 /** A guest decides how often its state changes, and must not flood the cluster store. The usual size is 10 KiB. */
 const BYTES_PER_SECOND = 2048
@@ -40,7 +25,7 @@ export function createFirmwareStates(
   now = () => performance.now(),
 ): FirmwareStates {
   const { core, driver, observer, tools, schedules } = context
-  const states = openRecords(core.store, stateRecord)
+  const states = openRecords(core.store, firmwareRecord)
   const migrations = migrationStore(core)
   const { layers } = tools.storage
   const stored = new Map<string, { version: string; notBefore: number }>()

@@ -4,11 +4,13 @@ import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
+import type { Step } from '../../../core/kinds/transaction.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { switchFiles } from '../../context/vm.locks.ts'
 import { busOf } from '../../devices/devices.rules.ts'
 import { newGeneration } from '../../devices/identity.ts'
+import { firmwareRecord } from '../../failover/failover.kind.ts'
 import { LIMITS } from '../../hardware/limits.rules.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
 import { isOff, startVm } from '../../power/vm.power.ts'
@@ -43,8 +45,10 @@ export async function finishReplacement(context: BackupContext, vmId: string, lo
   if (entry === undefined) return
   // Written again, so that a commit with an unknown outcome cannot take effect later.
   const vm = context.own(vmId) && (await records.update(vmId, {}))
-  const isCommitted = vm !== undefined && vm.config.generationId === entry.generationId
-  if (isCommitted && isOff(await driver.get(vmId))) {
+  // Another host may have taken the VM over, but not the volumes that it no longer uses.
+  const current = vm ?? records.find(vmId)
+  const isCommitted = current !== undefined && current.config.generationId === entry.generationId
+  if (vm !== undefined && isCommitted && isOff(await driver.get(vmId))) {
     using _hold = switchFiles(core, vmId)
     await driver.define(await tools.specOf(vm))
     if (entry.firmware) await unpackFirmware({ driver, layers: tools.storage.layers }, vmId, entry.firmware)
@@ -63,6 +67,15 @@ export async function finishReplacement(context: BackupContext, vmId: string, lo
   await journal.delete(vmId)
   core.events.resource('vms', vmId, 'updated')
 }
+
+/** Replaces the firmware state that the next host of a VM would get: the restored disks may not boot with another. */
+const replacingFirmware =
+  ({ core }: BackupContext, vmId: string, firmware: Contents['firmware']): Step =>
+  async () => {
+    const states = openRecords(core.store, firmwareRecord)
+    const kept = await states.get(vmId)
+    return kept === undefined ? {} : await states.putting(vmId, { ...kept.value, ...firmware })()
+  }
 
 const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
 
@@ -117,7 +130,8 @@ export async function restoreInPlace(
         throw new ApiError('illegal_state', 'Another tool has started the VM. Shut it down, and restore it again.')
       if (vm.config.disks.some(({ id }) => config.disks.every(disk => disk.id !== id)))
         task.log('Disks that were added after the backup are detached, and kept as volumes')
-      await records.update(vm.id, { config })
+      const together = replacingFirmware(context, vm.id, isWhole ? contents.firmware : {})
+      await records.update(vm.id, { config }, undefined, { together })
     } finally {
       await finishReplacement(context, vm.id, task.log)
     }

@@ -1,8 +1,10 @@
 import { once } from 'node:events'
 import { describe, expect, it, vi } from 'vitest'
+import { openRecords } from '../../../core/kinds/record-store.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { testVmBackups } from '../../../testing/vm-backups.ts'
 import { BY } from '../../../testing/vms.ts'
+import { firmwareRecord } from '../../failover/failover.kind.ts'
 
 const TWO_DISKS = { disks: [{ sizeGiB: 1 }, { sizeGiB: 2 }] }
 
@@ -56,6 +58,20 @@ describe('in place', () => {
     const state = { power: 'running', problem: null }
     expect(t.service.get(id).vm).toMatchObject({ config: { cpus: 1, description: 'later' }, state })
     expect(await t.pool.listVolumeIds()).toHaveLength(2)
+  })
+
+  it('gives the next host the restored firmware state in the commit that switches the disks', async () => {
+    await using t = await testVmBackups()
+    const id = await t.make({ firmware: 'uefi', start: true })
+    await t.ended(t.service.power(id, 'stop', BY))
+    const backup = await t.backUp(id)
+    const states = openRecords(t.core.store, firmwareRecord)
+    await states.put(id, { variables: 'later' })
+    const commit = vi.spyOn(t.core.store, 'commit')
+    await t.restore(backup, { replaceVmId: id })
+    expect((await states.get(id))?.value.variables).toMatch(/^H4sI/)
+    const keys = commit.mock.calls.map(([operations]) => operations.map(({ key }) => key).join(' '))
+    expect(keys.filter(text => text.includes('failover-state'))).toEqual([expect.stringContaining(`/vms/${id}`)])
   })
 
   it.each(['before', 'after'])('has one set of disks when the service is killed %s the commit', async moment => {
