@@ -205,7 +205,7 @@ export function createVmService(
     snapshots: snapshotStore,
   })
   const failover = createVmFailover(
-    { ...context, ...gateContext, schedules, autostart },
+    { ...context, ...gateContext, schedules, autostart, verdictOn: migration.obstacles.verdictOn },
     {
       power,
       migrate: vm => migration.relocate(vm, BY_THE_SERVICE),
@@ -331,7 +331,11 @@ export function createVmService(
     ...frozenCopier(context, snapshots),
     running: hostId => runningOn(context, hostId),
     runningVms: () => runningVms(context),
-    act: (id, action) => driver.act(id, action),
+    async act(id, action) {
+      await driver.act(id, action)
+      // The caller's next step depends on the power state, and the event may not have arrived yet.
+      await observer.refresh(id)
+    },
     moveAway: migration.moveAway,
     async moveRunning(...evacuation) {
       // An interrupted evacuation continues before the VMs are known.

@@ -5,6 +5,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
+import type { HostFailoverPreview } from '../../vms/obstacles/obstacle.schema.ts'
+import { rebootNote } from '../../vms/power/vm.reboot.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { hasQuorumWithout } from './failover.rules.ts'
@@ -90,6 +92,36 @@ test('each VM says whether others start it when its host fails', async () => {
       ['bravo', 1, null],
     ]),
   )
+}, 120_000)
+
+test('summary, lease and preview follow a change that is not in the record of the VM', async () => {
+  const { id, config } = await find('shared')
+  const { items } = await get<{ items: Pool[] }>('/pools')
+  const local = items.find(pool => !pool.config.shared && pool.config.hostId === bravo.id)
+  const verdicts = async () => [
+    (await find('shared', bravo)).state.highAvailability?.protected,
+    (await leaseOf(bravo))?.vmIds.includes(id),
+    (await get<HostFailoverPreview>(`/hosts/${bravo.id}/failover-preview`)).vms.some(
+      vm => vm.id === id && vm.obstacles.length === 0,
+    ),
+  ]
+  for (const to of [local?.id, poolId]) {
+    const moved = await bravo.run('POST', `/volumes/${config.disks[0]?.volumeId}/actions/move`, { poolId: to })
+    expect(moved).toMatchObject({ error: null })
+    await expect.poll(verdicts, { ...SOON, timeout: 25_000 }).toEqual(Array(3).fill(to === poolId))
+  }
+}, 120_000)
+
+test('a VM that is only off for a reboot stays in the lease', async () => {
+  const { id } = await find('shared')
+  const leased = async () => (await leaseOf(bravo))?.vmIds
+  const note = rebootNote(bravo.deps, id)
+  expect(await bravo.run('POST', `/vms/${id}/actions/stop`)).toMatchObject({ error: null })
+  await expect.poll(leased, SOON).toEqual([])
+  await note.write()
+  await expect.poll(leased, SOON).toEqual([id])
+  expect(await bravo.run('POST', `/vms/${id}/actions/start`)).toMatchObject({ error: null })
+  await note.remove()
 }, 120_000)
 
 test('the VM of a failed host starts on another one, and not again on the first when that is back', async () => {

@@ -74,7 +74,7 @@ export function createFailoverService(
   const generation = () => options.generation() ?? 0
   const isMember = () => options.generation() !== undefined
   const changed = (vmId: string) => core.events.resource('vms', vmId, 'updated')
-  const protections = createProtections(core.store, { now: guard.now, changed })
+  const protections = createProtections(changed)
   const parts = { core, store, times, vms, generation }
   let members: readonly Member[] = []
   const readMembers = async () => {
@@ -216,10 +216,11 @@ export function createFailoverService(
     })
     workers.add('ha-vms', {
       title: 'Reporting the protected VMs of this host',
-      on: ['vms'],
+      on: ['vms', 'snapshots', 'volumes', 'pools', 'images', 'networks'],
       when: () => enabled === true && isMember(),
       async run() {
         await delay(SOON_MS, undefined, { signal, ref: false })
+        await protections.update(fencing.ownVms() ?? [])
         if (fencing.isOutdated()) reviewNow()
       },
     })

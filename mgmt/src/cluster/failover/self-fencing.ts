@@ -90,7 +90,10 @@ export function createSelfFencing(options: {
     return seen
   }
   const running = () => (ownVms() ?? []).flatMap(({ id, isOn }) => (isOn ? [id] : []))
-  const runningProtected = () => running().filter(id => protections.of(id) === null)
+  const runningProtected = () =>
+    (ownVms() ?? []).flatMap(({ id, isOn, isRestarting }) =>
+      (isOn || isRestarting) && protections.of(id) === null ? id : [],
+    )
   const ordered = () => {
     const order = guard.order()
     return order?.action === 'renew' ? order.lease.vmIds : []

@@ -4,6 +4,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { Step } from '../../core/kinds/transaction.ts'
 import { toMove } from '../migration/migration.rules.ts'
+import type { Obstacles } from '../obstacles/obstacles.ts'
 import type { Autostart } from '../power/vm.autostart.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
@@ -22,6 +23,7 @@ export interface GateContext extends Pick<VmContext, 'core' | 'records' | 'drive
 export interface FailoverContext extends GateContext, PowerContext, Pick<VmContext, 'own' | 'hooks'> {
   readonly schedules: Pick<ScheduleService, 'handover' | 'forget'>
   readonly autostart: Pick<Autostart, 'startAgain'>
+  readonly verdictOn: Obstacles['verdictOn']
 }
 
 /** Hosts of a lower feature level ignore the records in `failover.kind.ts`. */

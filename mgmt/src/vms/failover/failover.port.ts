@@ -1,18 +1,13 @@
-import type { MovingVm } from '../../cluster/placement/placement.port.ts'
 import type { Condition } from '../../core/store/store.ts'
 
 /** A fully created VM of this host. */
 export interface OwnVm {
   readonly id: string
-  readonly revision: number
   readonly isOn: boolean
-  /** High availability is disabled for it. */
-  readonly staysOff: boolean
-  /**
-   * Its requirements, and what ties it to this host apart from disks, images and networks, as text that follows
-   * "because".
-   */
-  describe(): { vm: MovingVm; bound: string | undefined }
+  /** An operation such as a reboot or a revert turns it off, and will start it again. */
+  readonly isRestarting: boolean
+  /** Why no other host would restart it now; null when it is protected. */
+  whyUnprotected(): Promise<string | null>
 }
 
 /** `unprotected`: it runs, and has lost its protection. `disputed`: a former cluster of this host may be running it. */

@@ -94,7 +94,7 @@ test('a VM stays protected while a snapshot is merged, and its next host complet
   await a.ended(a.service.snapshots.take(id, { name: 'old', description: '', memory: false, quiesce: false }, BY))
   const [snapshot] = (await a.service.snapshots.list(id)).snapshots
   expect(await a.ended(a.service.snapshots.remove(id, snapshot?.id ?? '', BY))).toMatchObject({ status: 'failed' })
-  expect(a.service.failover.ownVms()[0]?.describe().bound).toBeUndefined()
+  expect(await a.service.failover.ownVms()[0]?.whyUnprotected()).toBeNull()
   hosts.isolate()
   await hosts.takeOver(id)
   await expect.poll(async () => (await b.service.snapshots.list(id)).snapshots, SOON).toEqual([])

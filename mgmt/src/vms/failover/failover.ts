@@ -1,12 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { afterAdoption } from '../migration/migration.plan.ts'
-import { toMove } from '../migration/migration.rules.ts'
 import { migrationStore, ownerOf } from '../migration/migration.store.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { FailoverContext } from './failover.context.ts'
 import type { FailoverPort } from './failover.port.ts'
-import { whyNoFailover } from './failover.rules.ts'
 import type { Leftovers } from './leftovers.ts'
 import type { Reassignment } from './reassignment.ts'
 import type { Restarter } from './restarts.ts'
@@ -16,9 +14,10 @@ const unavailable = () => new ApiError('unavailable', 'The virtualisation servic
 /** What fencing and failover do to VMs. */
 export function createFailover(
   context: FailoverContext,
-  { reassignment, leftovers, restarter }: { reassignment: Reassignment; leftovers: Leftovers; restarter: Restarter },
+  parts: { reassignment: Reassignment; leftovers: Leftovers; restarter: Restarter; restarting: ReadonlySet<string> },
 ): FailoverPort {
   const { core, records, driver, observer } = context
+  const { reassignment, leftovers, restarter, restarting } = parts
   const migrations = migrationStore(core)
 
   return {
@@ -36,14 +35,9 @@ export function createFailover(
       const own = [...records.all()].filter(vm => core.owns(vm) && vm.phase === 'ready' && !vm.config.template)
       return inStartOrder(own).map(vm => ({
         id: vm.id,
-        revision: vm.revision,
         isOn: !isOff(observer.get(vm.id)),
-        staysOff: vm.config.restartElsewhere === false,
-        describe() {
-          const snapshots = context.snapshotsOf(vm.id)
-          const bound = whyNoFailover(vm, snapshots, records.all())
-          return { vm: toMove(vm, snapshots), bound }
-        },
+        isRestarting: restarting.has(vm.id),
+        whyUnprotected: async () => (await context.verdictOn(records.find(vm.id) ?? vm)).reason,
       }))
     },
 

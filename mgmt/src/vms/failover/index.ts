@@ -5,6 +5,7 @@ import { allSteps } from '../../core/lib/together.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
+import { rebootJournal } from '../power/vm.reboot.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, unchanged } from './failover.context.ts'
@@ -57,6 +58,7 @@ export function createVmFailover(
   const marks = openRecords(core.store, protectedRecord)
   const disputed = openRecords(core.hostStore, disputedRecord)
   const byVm = [arrivals, marks, openRecords(core.store, powerRecord), openRecords(core.store, restartRecord)]
+  const restarting = new Set<string>()
   const own = (ids: readonly string[]) => ids.flatMap(id => context.own(id) ?? [])
   context.hooks.deletion.push(async vmId => {
     await firmware.forget(vmId)
@@ -93,7 +95,7 @@ export function createVmFailover(
   }
 
   return {
-    ...createFailover(context, { reassignment, leftovers, restarter }),
+    ...createFailover(context, { reassignment, leftovers, restarter, restarting }),
     previewTakeOver: takeOverPreview(context, reassignment),
     recovery: createVmRecovery(context, { reassignment, leftovers }),
 
@@ -117,6 +119,8 @@ export function createVmFailover(
 
     async start() {
       const { workers, log } = core
+      const noteReboot = (id: string, note: unknown) => void restarting[note ? 'add' : 'delete'](id)
+      await rebootJournal(core).follow(noteReboot, { signal: workers.signal, log })
       // Without high availability, only its remaining records and those of a manual recovery need rounds.
       const stored = new Set<string>()
       for (const [index, each] of [...byVm, openRecords(core.store, leftoverRecord)].entries()) {

@@ -6,18 +6,15 @@ import { protectedRecord } from './failover.kind.ts'
 import type { FirmwareStates } from './firmware-states.ts'
 import type { PowerStates } from './power-states.ts'
 
-/** Something other than the VM may have changed: the pool of a disk, a snapshot, a schedule. */
-const REFRESH_MS = 60_000
-
 /** Keeps what the other hosts know about the VMs of this one up to date. */
 export function createReplication(
   context: FailoverContext,
   { firmware, power }: { firmware: FirmwareStates; power: PowerStates },
-  now = () => performance.now(),
 ) {
   const { core, observer } = context
   const marks = openRecords(core.store, protectedRecord)
-  const known = new Map<string, { key: string; until: number; isEligible: boolean }>()
+  /** All that the records of each VM were last written from. */
+  const known = new Map<string, string>()
 
   const mark = async ({ id, config }: StoredVm, isActive: boolean, isProtected: boolean) => {
     const isMarked = await marks.has(id)
@@ -29,20 +26,22 @@ export function createReplication(
     const isActive = generation !== undefined
     const isOn = !isOff(observer.get(vm.id))
     const isProtected = context.protection.protectionOf(vm.id)?.protected === true
-    const key = isActive ? `${generation} ${hasLevel(context)} ${vm.revision} ${isOn} ${isProtected}` : ''
+    const isEligible = isActive && (isProtected || (await isPortable(context, vm)))
+    // A task may replace the firmware state of a VM that is off, after it has changed its record.
+    const inputs = [generation, hasLevel(context), vm.revision, isOn, isProtected, core.tasks.isLocked(vm.id)]
+    const key = JSON.stringify(isActive && [inputs, isEligible && [await context.schedules.handover(vm.id)]])
     if (power.wasStarted(vm.id)) known.delete(vm.id)
-    const last = known.get(vm.id)
-    if (last?.key === key && now() < last.until) {
-      if (last.isEligible && isOn && (vm.config.firmware === 'uefi' || vm.config.tpm)) await firmware.update(vm)
+    if (known.get(vm.id) === key) {
+      if (isEligible && isOn && (vm.config.firmware === 'uefi' || vm.config.tpm)) await firmware.update(vm)
       return
     }
-    const isEligible = isActive && (await isPortable(context, vm))
+    known.delete(vm.id)
     await mark(vm, isActive, isProtected)
     const isStored = !isEligible || (await firmware.update(vm))
     // A VM counts as off only once its final firmware state is stored.
     const mustWait = !isStored && !isOn && observer.get(vm.id) !== undefined
     if (mustWait || !(await power.update(vm, isEligible)) || !isStored) return
-    known.set(vm.id, { key, until: isActive ? now() + REFRESH_MS : Number.POSITIVE_INFINITY, isEligible })
+    known.set(vm.id, key)
   }
 
   return {

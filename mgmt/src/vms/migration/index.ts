@@ -3,6 +3,7 @@ import type { IncomingVm, PlacementPort } from '../../cluster/placement/placemen
 import type { MemberPort } from '../../core/api/peers.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { remainingDisks } from '../context/vm.spec.ts'
 import { createObstacles, type Obstacles } from '../obstacles/obstacles.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
@@ -11,7 +12,7 @@ import type { StoredVm } from '../vm.store.ts'
 import type { DiskMoves } from './disks/disk-moves.ts'
 import { createEvacuation, type Evacuation } from './evacuation.ts'
 import type { VmMovePort } from './migration.port.ts'
-import { toMove } from './migration.rules.ts'
+import { faultOf, toMove } from './migration.rules.ts'
 import { moveOptions } from './options.ts'
 import { createMigrationQueue } from './queue/queue.ts'
 import { createRecovery, type Recovery } from './recovery.ts'
@@ -63,15 +64,21 @@ export function createMigrationService(
     live: liveSource,
   })
   const obstacles = createObstacles(context, parts)
-  const optionsOf = async (vm: StoredVm, planned: readonly IncomingVm[] = []) =>
+  const optionsOf = async (vm: StoredVm, planned: readonly IncomingVm[] = [], snapshots = snapshotsOf(vm.id)) =>
     await moveOptions(context, vm, {
       placement,
-      snapshots: snapshotsOf(vm.id),
+      snapshots,
       inFlight: [...inFlight(), ...planned],
-      obstacles: await obstacles.ofMigration(vm),
+      obstacles: await obstacles.ofMigration(vm, snapshots),
     })
+  /** An evacuation waits for the task of a VM, so what that has begun is no obstacle. */
+  const optionsAfterTask = (vm: StoredVm, planned?: readonly IncomingVm[]) => {
+    if (context.core.tasks.holder(vm.id) === undefined) return optionsOf(vm, planned)
+    const complete = snapshotsOf(vm.id).filter(snapshot => faultOf(snapshot) !== 'incomplete')
+    return optionsOf({ ...vm, config: { ...vm.config, disks: remainingDisks(vm.config) } }, planned, complete)
+  }
   return {
-    ...createEvacuation(context, { migrate, optionsOf }),
+    ...createEvacuation(context, { migrate, optionsOf: optionsAfterTask }),
     obstacles,
     returns: createReturns(context, parts.members),
     async start() {

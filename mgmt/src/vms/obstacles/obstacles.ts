@@ -3,16 +3,19 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import { blocker, type Obstacle } from '../../core/api/obstacle.schema.ts'
 import type { DiskMoves } from '../migration/disks/disk-moves.ts'
 import { whySnapshotsStay } from '../migration/disks/local-disks.ts'
-import { toMove, whyNotWhileRunning } from '../migration/migration.rules.ts'
-import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
+import { toMove, volumesOf, whyNotWhileRunning } from '../migration/migration.rules.ts'
+import type { SnapshotRecords, StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { obstacleOf, obstaclesOf, snapshotsWith } from './obstacle.rules.ts'
 import type { HostFailoverPreview, VolumeMovePreview } from './obstacle.schema.ts'
+import { type Verdict, verdictOf } from './verdict.rules.ts'
 
 /** What stands in the way of migrating a VM, of its failover, and of moving its disks. */
 export interface Obstacles {
-  ofMigration(vm: StoredVm): Promise<Obstacle[]>
+  ofMigration(vm: StoredVm, snapshots: readonly StoredSnapshot[]): Promise<Obstacle[]>
+  /** Reads only the store, so it is quick, and works while storage does not respond. */
+  verdictOn(vm: StoredVm): Promise<Verdict>
   /** Throws `not_found`. */
   ofFailover(hostId: string): Promise<HostFailoverPreview>
   /** Throws `not_found`. */
@@ -29,9 +32,8 @@ export function createObstacles(
     hostName(hostId: string): string
   },
 ): Obstacles {
-  const ofMigration = async (vm: StoredVm) => {
+  const ofMigration: Obstacles['ofMigration'] = async (vm, snapshots) => {
     const power = powerOf(vm)
-    const snapshots = parts.snapshots.ofVm(vm.id)
     const local = await parts.placement.localResources(toMove(vm, snapshots))
     const volumeIds = local.flatMap(({ kind, id }) => (kind === 'volumes' ? id : []))
     const observed = power === 'running' ? observer.get(vm.id) : undefined
@@ -47,6 +49,14 @@ export function createObstacles(
     })
   }
 
+  const verdictOn = async (vm: StoredVm) => {
+    const snapshots = parts.snapshots.ofVm(vm.id)
+    const local = await parts.placement.localResources(toMove(vm, snapshots))
+    // Only a disk that was detached can belong to another VM.
+    const vms = volumesOf(vm, snapshots).length > vm.config.disks.length ? [...records.all()] : []
+    return verdictOf({ vm, snapshots, vms, local })
+  }
+
   const refusalOf = async (volumeId: string, poolId: string): Promise<Obstacle[]> => {
     try {
       await parts.disks.toMove([volumeId], poolId)
@@ -59,18 +69,14 @@ export function createObstacles(
 
   return {
     ofMigration,
+    verdictOn,
 
     async ofFailover(hostId) {
       if (parts.hostName(hostId) === '') throw notFound('host', hostId)
       const vms: HostFailoverPreview['vms'] = []
       for (const vm of [...records.complete()]) {
         if (vm.hostId !== hostId || ['off', 'crashed'].includes(powerOf(vm))) continue
-        const { id, name } = vm
-        const obstacles =
-          vm.config.restartElsewhere === false
-            ? [obstacleOf('failover_disabled', id, [{ kind: 'vms', id, name }])]
-            : (await ofMigration(vm)).filter(({ effect }) => effect !== 'shutdown')
-        vms.push({ id, name, obstacles })
+        vms.push({ id: vm.id, name: vm.name, obstacles: (await verdictOn(vm)).obstacles })
       }
       return { vms }
     },

@@ -3,7 +3,6 @@ import type { ProtectionPort } from '../../../cluster/failover/protection.port.t
 import { ApiError } from '../../../core/api/errors.ts'
 import { keyOf } from '../../../core/kinds/keys.ts'
 import type { Condition, Store } from '../../../core/store/store.ts'
-import type { OwnVm } from '../../../vms/failover/failover.port.ts'
 import { vmKind } from '../../../vms/vm.kind.ts'
 import { areConnected, world } from '../machines.ts'
 import { Computer } from './computer.ts'
@@ -19,7 +18,6 @@ export interface VmRecord {
 
 const LOOK_MS = 1_000
 /** A VM without disks or networks that would tie it to its host. */
-const UNBOUND = { vm: { config: { disks: [], nics: [] } }, bound: undefined }
 
 /** The hosts that `computer` would choose from. */
 const targetsFor = (computer: Computer, vmId: string, fromId: string | undefined) =>
@@ -113,10 +111,9 @@ export function simulatedVms(parts: {
     ownVms: () =>
       on(computer.id).map(id => ({
         id,
-        revision: entryOf(id)?.revision ?? 0,
         isOn: computer.processOf(id) !== undefined,
-        staysOff: false,
-        describe: () => UNBOUND as unknown as ReturnType<OwnVm['describe']>,
+        isRestarting: false,
+        whyUnprotected: async () => null,
       })),
     arriving: async () => arriving(),
     stillOn: (hostId, ids) => on(hostId).flatMap(id => (ids.includes(id) ? [{ id, name: id }] : [])),
