@@ -1,12 +1,16 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { blocker } from '../../core/api/obstacle.schema.ts'
 import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
+import { parseStored } from '../../core/lib/parse-stored.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
+import { shutdownIdsOf } from '../../host/maintenance/maintenance.rules.ts'
+import { HostMaintenancePreview } from '../../host/maintenance/maintenance.schema.ts'
 import type { Cluster } from '../cluster.schema.ts'
 import { failoverStore } from '../failover/failover.store.ts'
+import { runsVms } from '../roles/role.rules.ts'
 import { effectsOn, whyNotUpdate, whyStay } from './rolling.checks.rules.ts'
-import { HostRestartCheck, type RollingCheck } from './rolling.schema.ts'
+import { HostRestartCheck, type Plan, type RollingCheck } from './rolling.schema.ts'
 
 const withLevel = <T extends { level?: number | undefined }>(of: T) => ({ ...of, level: of.level ?? FIRST_LEVEL })
 
@@ -15,6 +19,8 @@ export interface RollingChecks {
   check(update: boolean): Promise<RollingCheck>
   /** The same for a host alone, as it says itself. Throws `not_found`. */
   readiness(hostId: string, updateBytes?: number): Promise<HostRestartCheck>
+  /** What the previews of all hosts announce now. Below feature level 4, each host asks its own when it is its turn. */
+  announcedShutdowns(): Promise<Pick<Plan, 'shutdownVmIds'>>
 }
 
 /** Questions to all hosts before the first one restarts. */
@@ -59,6 +65,16 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
 
   return {
     readiness,
+    async announcedShutdowns() {
+      if (core.level.current() < 4) return {}
+      const previewOf = async ({ id: hostId }: { id: string }) => {
+        if (hostId === id) return await ports.maintenance.preview(id)
+        const path = `/api/v1/hosts/${hostId}/maintenance`
+        return parseStored(HostMaintenancePreview, await askPeer(ports.peers, hostId, { path }))
+      }
+      const previews = await Promise.all((await ports.cluster.get()).members.filter(runsVms).map(previewOf))
+      return { shutdownVmIds: previews.flatMap(shutdownIdsOf) }
+    },
     async check(update) {
       const cluster = await ports.cluster.get()
       const { members } = cluster

@@ -59,7 +59,8 @@ export function ownHost({ core, health }: FeatureContext, ports: Ports): OwnHost
       }
       await done(ports.updates.install(id, false, by))
     },
-    enterMaintenance: (moveVms, requestor) => done(ports.maintenance.enter(id, { name: requestor }, { moveVms })),
+    enterMaintenance: ({ moveVms, shutdownVmIds, requestor }) =>
+      done(ports.maintenance.enter(id, { name: requestor }, { moveVms, shutdownVmIds })),
     exitMaintenance: requestor => done(ports.maintenance.exit(id, { name: requestor })),
     setPlannedDowntime: isAbsent => ports.storage.setPlannedDowntime(isAbsent),
     reboot: requestor => done(ports.hosts.act(id, 'reboot', ports.hosts.hostName(id), { name: requestor })),

@@ -100,7 +100,14 @@ export const titleOf = ({ version }: Pick<Plan, 'version'>): string =>
   version === null ? 'Restart all hosts' : `Update all hosts to version ${version}`
 
 /** What clients see. */
-export const viewOf = ({ format: _, sourceId: __, taskHostId: ___, hosts, ...plan }: Plan): RollingRestart => ({
+export const viewOf = ({
+  format: _,
+  sourceId: __,
+  taskHostId: ___,
+  shutdownVmIds: _ids,
+  hosts,
+  ...plan
+}: Plan): RollingRestart => ({
   ...plan,
   hosts: hosts.map(({ bootId: _, nextVersion: __, isInMaintenance: ___, hasBegun: ____, ...host }) => host),
 })

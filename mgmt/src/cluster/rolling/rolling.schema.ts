@@ -55,6 +55,8 @@ export const Plan = z.strictObject({
   /** The host that has the update. */
   sourceId: Id,
   taskHostId: Id,
+  /** With `moveVms`: the VMs that could not be live migrated when a user began or continued it. Requires level 4. */
+  shutdownVmIds: z.array(z.string()).optional(),
   hosts: z.array(Turn),
 })
 export type Plan = z.infer<typeof Plan>

@@ -85,6 +85,7 @@ export function createRollingService(
         sourceId: hostId,
         taskHostId: hostId,
         hosts: hosts.map(newTurn),
+        ...(moveVms && (await checks.announcedShutdowns())),
       }
       return await put(plan, before?.revision ?? 0)
     },
@@ -101,7 +102,11 @@ export function createRollingService(
       if (plan.status === 'succeeded') throw refuse('All hosts are done.')
       requireOver(plan)
       requireOk((await checks.check(false)).obstacles)
-      return await put({ ...continuePlan(plan), requestor, taskId: newId(), taskHostId: hostId }, revision)
+      const announced = plan.moveVms && (await checks.announcedShutdowns())
+      return await put(
+        { ...continuePlan(plan), ...announced, requestor, taskId: newId(), taskHostId: hostId },
+        revision,
+      )
     },
 
     async discard() {

@@ -25,7 +25,7 @@ export interface OwnHost {
   hasStarted(): Promise<boolean>
   /** Copies the update from another host, and installs it. */
   install(version: string, sourceId: string, requestor: string): Promise<void>
-  enterMaintenance(moveVms: boolean, requestor: string): Promise<void>
+  enterMaintenance(plan: Pick<Plan, 'moveVms' | 'shutdownVmIds' | 'requestor'>): Promise<void>
   exitMaintenance(requestor: string): Promise<void>
   /** Whether others keep the copies that are on its disks. */
   setPlannedDowntime(isAbsent: boolean): Promise<void>
@@ -156,7 +156,7 @@ export function createTurn(
         // After a restart of the service, maintenance mode is entered without a request.
         if (now.maintenance === 'entering') return
         if (!own.isInMaintenance) return await enter('emptying', { isInMaintenance: true })
-        return await attempt(() => host.enterMaintenance(plan.moveVms, plan.requestor))
+        return await attempt(() => host.enterMaintenance(plan))
       case 'returning':
         readyChecks += 1
         if (readyChecks < checks) return

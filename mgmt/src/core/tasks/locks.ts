@@ -42,6 +42,8 @@ export interface Locks {
   assertFree(target: ResourceRef, request?: string): void
   /** Whether `whenFree` would wait for more than `whileIdle` to yield. */
   isLocked(targetId: string): boolean
+  /** What `assertFree` would refuse for, as an `operation`. */
+  operationOn(targetId: string, request?: string): string | undefined
   /** The task that holds the lock, if a task does. */
   holder(targetId: string): Task | undefined
   /** Places or lifts a hold. It is idempotent. */
@@ -148,6 +150,12 @@ export function createLocks(
       if (!isReconciling(target)) assertUnlocked(target)
       const hold = request === undefined ? undefined : holdAgainst(target.id, request)
       if (hold !== undefined) throw hold.refusal?.() ?? busy(target, hold.operation)
+    },
+    operationOn(id, request) {
+      const holder = holders.get(id)
+      if (holder?.kind === 'task') return `the task "${taskOf(holder.taskId).title}" is running`
+      if (holder?.kind === 'edit') return holder.operation
+      return request === undefined ? undefined : holdAgainst(id, request)?.operation
     },
     holder(id) {
       const holder = holders.get(id)

@@ -1,6 +1,7 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Host } from '../overview/host.schema.ts'
+import type { HostMaintenancePreview } from './maintenance.schema.ts'
 
 /** Hosts in maintenance mode, on which no VM may run. */
 export interface MaintenancePort {
@@ -10,6 +11,11 @@ export interface MaintenancePort {
 }
 
 export interface MaintenanceModePort {
-  enter(hostId: string, requestor: Requestor, options: { moveVms: boolean }): Promise<Task>
+  enter(
+    hostId: string,
+    requestor: Requestor,
+    options: { moveVms: boolean; shutdownVmIds?: readonly string[] | undefined },
+  ): Promise<Task>
+  preview(hostId: string): Promise<HostMaintenancePreview>
   exit(hostId: string, requestor: Requestor): Promise<Task>
 }

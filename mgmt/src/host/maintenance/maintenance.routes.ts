@@ -22,7 +22,8 @@ const EnterQuery = z.strictObject({
   }),
   ...PreviewQuery.shape,
   maxShutdowns: z.coerce.number().int().min(0).optional().meta({
-    description: 'fail without shutting anything down if more than this many VMs are left after the live migrations',
+    description:
+      'fail without shutting anything down if more than this many VMs are left after the live migrations; by default, if one is left that the preview would have live migrated',
   }),
 })
 

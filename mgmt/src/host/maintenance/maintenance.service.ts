@@ -8,16 +8,21 @@ import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts
 import type { HostPort } from '../overview/host.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
 import type { MaintenancePort } from './maintenance.port.ts'
+import { shutdownIdsOf } from './maintenance.rules.ts'
 import type { HostMaintenancePreview } from './maintenance.schema.ts'
 import { type MaintenanceRecord, maintenanceStore } from './maintenance.store.ts'
 
-export type EnterOptions = Pick<MaintenanceRecord, 'moveVms' | 'copyDisks' | 'maxShutdowns'>
+export type EnterOptions = Pick<MaintenanceRecord, 'moveVms' | 'copyDisks' | 'maxShutdowns'> & {
+  /** The VMs whose shutdown an earlier preview has announced. */
+  shutdownVmIds?: readonly string[] | undefined
+}
 
 export interface MaintenanceService extends Service, MaintenancePort {
   /**
    * Enters maintenance mode: shuts down the VMs of a host, and from then on none is created or started there, even
    * after a reboot. With `moveVms`, as many as possible are migrated to other hosts: live, or by shutting down and
-   * restarting there. The task fails before any shutdown when more than `maxShutdowns` VMs are left to shut down.
+   * restarting there. The task fails before any shutdown when more than `maxShutdowns` VMs are left to shut down,
+   * or without that limit, any VM whose shutdown the preview has not announced.
    * Cancelling the task exits maintenance mode and starts the other VMs again. Throws `not_found`, `illegal_state`.
    */
   enter(hostId: string, requestor: Requestor, options?: EnterOptions): Promise<Task>
@@ -34,10 +39,10 @@ export interface MaintenanceService extends Service, MaintenancePort {
 }
 
 /** A migration may have failed, or a VM was started since the preview. */
-function refuseMore(left: readonly { name: string }[], agreed: number): void {
-  if (left.length <= agreed) return
-  const names = left.slice(0, 10).map(({ name }) => name)
-  const text = `More VMs would have to be shut down than the ${agreed} you confirmed: ${names.join(', ')}${left.length > names.length ? ` and ${left.length - names.length} more` : ''}. None was shut down. The log of this task has the reasons.`
+function refuseShutdowns(problem: string, vms: readonly { name: string }[]): never {
+  const names = vms.slice(0, 10).map(({ name }) => name)
+  const more = vms.length > names.length ? ` and ${vms.length - names.length} more` : ''
+  const text = `${problem}: ${names.join(', ')}${more}. None was shut down. The log of the task that enters maintenance mode has the reasons.`
   throw new ApiError('illegal_state', text)
 }
 
@@ -79,8 +84,24 @@ export function createMaintenanceService(
     run: (task: TaskContext) => Promise<void>,
   ) => core.tasks.start({ kind, title, cancellable, requestor, targets: [{ kind: 'hosts', id: hostId, name }] }, run)
 
+  const preview: MaintenanceService['preview'] = async (hostId, { copyDisks } = { copyDisks: false }) => {
+    nameOf(hostId)
+    const phase = stateOf(hostId)
+    const vmIds = phase === 'on' ? current.get(hostId)?.vmIds : undefined
+    const vms = await ports.guests.preview(hostId, { vmIds, copyDisks })
+    // Guests that are being created or deleted, or that another tool has defined, are shut down too.
+    for (const { id, name } of phase === 'on' ? [] : await ports.guests.running(hostId)) {
+      if (vms.some(vm => vm.id === id)) continue
+      const reason = 'It is being created or deleted, or was not created by LimiQuantix.'
+      vms.push({ id, name, outcome: 'stays', hostName: null, reason, localDiskBytes: null, poolName: null })
+    }
+    const evacuated = phase === 'on' ? await ports.vmMoves.returns.evacuated(hostId) : []
+    const shutdowns = shutdownIdsOf({ vms }).length
+    return { phase, shutdowns, vms, ...(evacuated.length > 0 && { evacuated }) }
+  }
+
   const enter: MaintenanceService['enter'] = async (hostId, { name: requestor }, options = {}) => {
-    const { moveVms = false, copyDisks = false, maxShutdowns } = options
+    const { moveVms = false, copyDisks = false } = options
     const name = nameOf(hostId)
     const spec = { kind: 'host.enter-maintenance', title: `Enter maintenance mode on ${name}`, cancellable: true }
     let hasAskedGuests = current.has(hostId)
@@ -89,6 +110,12 @@ export function createMaintenanceService(
       // An exit without quorum has left the list of an earlier evacuation.
       if (!current.has(hostId)) await ports.vmMoves.returns.forget(hostId)
       const { vmIds } = current.get(hostId) ?? { vmIds: await running() }
+      const followsPreview = moveVms && options.maxShutdowns === undefined && !current.has(hostId)
+      const announced = followsPreview
+        ? (options.shutdownVmIds ?? shutdownIdsOf(await preview(hostId, { copyDisks })))
+        : undefined
+      // After a restart of the service, only the number is known.
+      const maxShutdowns = announced?.filter(id => vmIds.includes(id)).length ?? options.maxShutdowns
       await note(hostId, {
         phase: 'entering',
         vmIds,
@@ -99,7 +126,13 @@ export function createMaintenanceService(
       const moving = { requestor: { name: requestor }, copyDisks }
       if (moveVms) await ports.guests.moveRunning(hostId, moving, task)
       task.signal.throwIfAborted()
-      if (maxShutdowns !== undefined) refuseMore(await ports.guests.running(hostId), maxShutdowns)
+      if (maxShutdowns !== undefined) {
+        const left = await ports.guests.running(hostId)
+        const unannounced = left.filter(({ id }) => announced?.includes(id) === false)
+        if (unannounced.length > 0) refuseShutdowns('VMs that were to keep running could not be migrated', unannounced)
+        if (left.length > maxShutdowns)
+          refuseShutdowns(`More VMs would have to be shut down than the ${maxShutdowns} you confirmed`, left)
+      }
       hasAskedGuests = true
       await ports.guestShutdown.end(hostId, task)
       if (moveVms) await ports.guests.moveAway(hostId, { ...moving, start: vmIds }, task)
@@ -168,21 +201,7 @@ export function createMaintenanceService(
       if (current.get(hostId)?.phase === 'on') refuse(hostId, 'already in maintenance mode')
       return await enter(hostId, by, options)
     },
-    async preview(hostId, { copyDisks } = { copyDisks: false }) {
-      nameOf(hostId)
-      const phase = stateOf(hostId)
-      const vmIds = phase === 'on' ? current.get(hostId)?.vmIds : undefined
-      const vms = await ports.guests.preview(hostId, { vmIds, copyDisks })
-      // Guests that are being created or deleted, or that another tool has defined, are shut down too.
-      for (const { id, name } of phase === 'on' ? [] : await ports.guests.running(hostId)) {
-        if (vms.some(vm => vm.id === id)) continue
-        const reason = 'It is being created or deleted, or was not created by LimiQuantix.'
-        vms.push({ id, name, outcome: 'stays', hostName: null, reason, localDiskBytes: null, poolName: null })
-      }
-      const evacuated = phase === 'on' ? await ports.vmMoves.returns.evacuated(hostId) : []
-      const shutdowns = vms.filter(({ outcome }) => outcome !== 'moves').length
-      return { phase, shutdowns, vms, ...(evacuated.length > 0 && { evacuated }) }
-    },
+    preview,
     async exit(hostId, by, options) {
       nameOf(hostId)
       if (!current.has(hostId)) refuse(hostId, 'not in maintenance mode')

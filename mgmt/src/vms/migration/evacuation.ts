@@ -1,8 +1,11 @@
 import { setMaxListeners } from 'node:events'
 import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
+import { whenUnlocked } from '../../core/tasks/when-unlocked.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
+import { rebootJournal } from '../power/vm.reboot.ts'
 import { waitingVms } from '../power/vm.waiting.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { GuestPort } from '../vm.port.ts'
@@ -15,6 +18,7 @@ export type Evacuation = Pick<GuestPort, 'moveAway' | 'moveRunning' | 'preview'>
 
 /** A target host may become unsuitable while a migration is queued; another one is selected then. */
 const ATTEMPTS = 3
+const BUSY_POLL_MS = 250
 
 interface Batch {
   hostId: string
@@ -22,9 +26,8 @@ interface Batch {
   task: Pick<TaskContext, 'signal' | 'log'>
   /** How to migrate a VM as it is now; undefined to leave it. */
   requestFor(vm: StoredVm): (Partial<VmMigrate> & { copyDisks: boolean }) | undefined
-  /** Lines for the log. */
+  /** The line for the log. */
   migrated(vm: StoredVm, hostName: string): string
-  refused(vm: StoredVm, message: string): string
   onDone(): void
 }
 
@@ -61,13 +64,16 @@ export function createEvacuation(
   const move = async (
     vm: StoredVm,
     { copyDisks, ...wanted }: NonNullable<ReturnType<Batch['requestFor']>>,
-    { requestor, task: { signal } }: Batch,
+    { requestor, task: { signal, log } }: Batch,
     onQueued: () => void,
   ) => {
     const options = copyDisks ? await optionsOf(vm) : undefined
     const target = options && copyTarget(options, filled)
     const to = target && { hostId: target.host.id, poolId: target.pool.id }
-    const { task, hostName, hasBegun } = await migrate(vm, { ...wanted, ...to }, requestor, { isEvacuation: true })
+    // One of its volumes may be locked, too.
+    const { task, hostName, hasBegun } = await whenUnlocked(`"${vm.name}"`, { signal, log }, () =>
+      migrate(vm, { ...wanted, ...to }, requestor, { isEvacuation: true }),
+    )
     const bytes = options === undefined ? 0 : bytesOf(options)
     if (to !== undefined) fill(to.poolId, bytes)
     onQueued()
@@ -81,28 +87,52 @@ export function createEvacuation(
     return { hostName, failure, mayRetry: status === 'failed' && !hasBegun() }
   }
 
-  const evacuate = async (id: string, batch: Batch, onQueued: () => void) => {
-    const { signal, log } = batch.task
-    for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
-      if (signal.aborted) return
+  /** What keeps a VM from migrating for now. A hold on a VM that is off may last until a user acts, so it does not count. */
+  const whyBusy = async (id: string, hostId: string): Promise<string | undefined> => {
+    const isRebooting = await rebootJournal(core).has(id)
+    const vm = records.find(id)
+    if (vm?.hostId !== hostId) return undefined
+    const operation = core.tasks.operationOn(id, powerOf(vm) === 'running' ? 'migrateRunning' : undefined)
+    return operation ?? (isRebooting && powerOf(vm) !== 'off' ? 'it is rebooting' : undefined)
+  }
+
+  /** Waits for whatever is working on a VM. Only a backup is cancelled, because it can take hours and be repeated. */
+  const untilIdle = async ({ id, name }: StoredVm, { hostId, task: { signal, log } }: Batch, onBusy: () => void) => {
+    let logged: string | undefined
+    const isIdle = async () => {
       const holder = core.tasks.holder(id)
-      if (holder?.kind === 'vm.backup') log(`Cancelling the task "${holder.title}"`)
-      // Otherwise a VM that is already being migrated would be shut down.
-      if (holder !== undefined && ['vm.migrate', 'vm.arrive', 'vm.backup'].includes(holder.kind)) {
-        onQueued()
+      if (holder?.kind === 'vm.backup') {
+        onBusy()
+        log(`Cancelling the task "${holder.title}"`)
         await core.tasks.preempt(id, 'vm.backup')
-        await core.tasks.wait(holder.id, signal).catch(() => {})
       }
-      // The VM may have been changed, stopped or deleted in the meantime.
-      const vm = records.find(id)
-      const request = vm?.hostId === batch.hostId ? batch.requestFor(vm) : undefined
-      if (vm === undefined || request === undefined || signal.aborted) return
+      const reason = await whyBusy(id, hostId)
+      if (reason === undefined) return true
+      onBusy()
+      if (reason !== logged) log(`Waiting for "${name}": ${reason}`)
+      logged = reason
+      return false
+    }
+    await pollUntil(isIdle, { everyMs: BUSY_POLL_MS, signal })
+  }
+
+  const evacuate = async (listed: StoredVm, batch: Batch, onQueued: () => void) => {
+    const { signal, log } = batch.task
+    for (let attempt = 1; !signal.aborted; attempt++) {
       try {
+        await untilIdle(listed, batch, onQueued)
+        // The VM may have been changed, stopped or deleted in the meantime.
+        const vm = records.find(listed.id)
+        const request = vm?.hostId === batch.hostId ? batch.requestFor(vm) : undefined
+        if (vm === undefined || request === undefined || signal.aborted) return
         const { hostName, failure, mayRetry } = await move(vm, request, batch, onQueued)
         if (mayRetry && attempt < ATTEMPTS) continue
         return log(failure === undefined ? batch.migrated(vm, hostName) : `"${vm.name}" was not migrated: ${failure}`)
       } catch (error) {
-        return log(batch.refused(vm, error instanceof Error ? error.message : String(error)))
+        // Another operation has got the VM first.
+        if (signal.aborted || (await whyBusy(listed.id, batch.hostId)) !== undefined) continue
+        const message = error instanceof Error ? error.message : String(error)
+        return log(message.startsWith(`"${listed.name}"`) ? message : `"${listed.name}" was not migrated: ${message}`)
       }
     }
   }
@@ -112,9 +142,9 @@ export function createEvacuation(
     // Each migration listens for the cancellation.
     setMaxListeners(0, batch.task.signal)
     const ends: Promise<void>[] = []
-    for (const { id } of vms) {
+    for (const vm of vms) {
       const queued = Promise.withResolvers<void>()
-      const end = evacuate(id, batch, queued.resolve).then(batch.onDone)
+      const end = evacuate(vm, batch, queued.resolve).then(batch.onDone)
       ends.push(end)
       await Promise.race([queued.promise, end])
     }
@@ -143,7 +173,6 @@ export function createEvacuation(
         task,
         requestFor: vm => (isRunning(vm) ? { live: true, copyDisks } : undefined),
         migrated: ({ name }, hostName) => `"${name}" is now running on ${hostName}`,
-        refused: ({ name }, message) => `"${name}" was not migrated: ${message}`,
         onDone: counter(task, vms.length),
       })
     },
@@ -159,7 +188,6 @@ export function createEvacuation(
         // The preview lists only VMs that were on, so the disks of others are not copied.
         requestFor: ({ id }) => ({ start: wanted.includes(id), copyDisks: copyDisks && start.includes(id) }),
         migrated: ({ name }, hostName) => `"${name}" was migrated to ${hostName}`,
-        refused: (_vm, message) => message,
         onDone: counter(task, vms.length),
       }
       // Each position of the start order waits for those before it.
