@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import {
   actInBrowser,
+  confirmInBrowser,
   createInBrowser,
   deleteInBrowser,
   nameInWizard,
@@ -106,10 +107,12 @@ describe('a virtual machine from beginning to end', () => {
   it('is paused, resumed and shut down', async () => {
     const { page } = at.visitor
     await actInBrowser(page, 'Pause')
+    await confirmInBrowser(page, 'Pause')
     await power('paused')
     await page.getByRole('button', { name: 'Resume', exact: true }).click()
     await power('running')
     await page.getByRole('button', { name: 'Shut down', exact: true }).click()
+    await confirmInBrowser(page, 'Shut down')
     await power('off')
   })
 

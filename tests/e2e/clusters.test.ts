@@ -6,7 +6,7 @@ import type { Network } from '../../mgmt/src/network/network.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
-import { screenInBrowser } from '../lib/flows.ts'
+import { confirmInBrowser, screenInBrowser } from '../lib/flows.ts'
 import { PASSWORD, SimService } from '../lib/service.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
@@ -64,6 +64,7 @@ it('a VM of another host is used like a local one', async () => {
   const power = async () => (await list<Vm>(at.api, 'vms')).find(vm => vm.name.endsWith('-bravo'))?.state.power
   await page.getByRole('button', { name: 'Actions' }).click()
   await page.getByRole('menuitem', { name: 'Pause', exact: true }).click()
+  await confirmInBrowser(page, 'Pause')
   await until('it is paused', async () => (await power()) === 'paused')
 })
 

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { FailurePreview } from '../../mgmt/src/cluster/map/map.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { Visitor } from '../lib/browser.ts'
+import { confirmInBrowser } from '../lib/flows.ts'
 import { PASSWORD, SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
@@ -124,6 +125,7 @@ it('offers the actions of a VM on a right click', async () => {
   await page.goto('/')
   await tile('alpha', 'mail:').click({ button: 'right' })
   await page.getByRole('menu', { name: 'Actions for mail' }).getByRole('menuitem', { name: 'Pause' }).click()
+  await confirmInBrowser(page, 'Pause')
   await tile('alpha', 'mail: Paused').waitFor()
   await page.getByRole('link', { name: '1 VM is paused' }).click()
   await page.getByRole('table', { name: 'Virtual machines' }).getByRole('link', { name: 'mail' }).waitFor()

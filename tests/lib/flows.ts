@@ -147,6 +147,11 @@ export async function actInBrowser(page: Page, action: string): Promise<void> {
   await page.getByRole('menuitem', { name: action, exact: true }).click()
 }
 
+/** Answers the open question with one of its buttons. */
+export async function confirmInBrowser(page: Page, answer: string): Promise<void> {
+  await page.getByRole('alertdialog').getByRole('button', { name: answer, exact: true }).click()
+}
+
 /** Selects an action in the menu of a row. */
 export async function actOnRow(page: Page, name: string, action: string): Promise<void> {
   await page.getByRole('button', { name: `Actions for ${name}`, exact: true }).click()

@@ -4,7 +4,14 @@ import { describe, expect, it } from 'vitest'
 import type { Lease } from '../../../mgmt/src/network/network.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { saveArtifact } from '../../lib/artifacts.ts'
-import { actInBrowser, createInBrowser, screenInBrowser, terminalText, uploadInBrowser } from '../../lib/flows.ts'
+import {
+  actInBrowser,
+  confirmInBrowser,
+  createInBrowser,
+  screenInBrowser,
+  terminalText,
+  uploadInBrowser,
+} from '../../lib/flows.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
@@ -126,6 +133,7 @@ export function guestStage(context: StageContext): void {
       const { page } = context.visitor
       await page.goto(`/vms/${vm.id}`)
       await actInBrowser(page, 'Pause')
+      await confirmInBrowser(page, 'Pause')
       await context.expectPower(vm, 'paused')
       await page.getByRole('button', { name: 'Resume', exact: true }).click()
       await context.expectPower(vm, 'running')
@@ -136,6 +144,7 @@ export function guestStage(context: StageContext): void {
       using serial = await guestConsole(context, vm)
       const from = serial.text.length
       await page.getByRole('button', { name: 'Shut down', exact: true }).click()
+      await confirmInBrowser(page, 'Shut down')
       await serial.expect(/LQX-GUEST-POWER-BUTTON/, GUEST_MS, from)
       await context.expectPower(vm, 'off', GUEST_MS)
     })

@@ -25,7 +25,8 @@ export function ActionItems<T extends Named>(props: ItemsProps<T>) {
   const { inventory, perform } = useActions()
   const sections = menuSections(catalog, items, inventory, isOffered)
   const shared = sharedReasons(sections.flat())
-  const asksFirst = (action: Action<T>) => 'dialog' in action || ('run' in action && isSelection && !action.harmless)
+  const asksFirst = (action: Action<T>) =>
+    'dialog' in action || ('run' in action && isSelection && action.harmless !== 'always')
   return (
     <>
       {shared.map(reason => (

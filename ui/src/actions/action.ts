@@ -33,15 +33,23 @@ export type DialogProps<T> = {
   onDone: () => void
 }
 
+/** A request has to say whether it can do harm, so that none interrupts a guest with a single click. */
 export type Request<T> = {
   run: (item: T) => Promise<unknown>
   /** The message, before the name: "Starting". */
   done: string
-  /** Asked first. `what` is a name or a count. */
-  question?: (what: string, item: T) => Omit<ConfirmRequest, 'action'>
-  /** Easy to undo, so never confirmed. */
-  harmless?: true
-}
+} & (
+  | {
+      /** Asked first. `what` is a name or a count. */
+      question: (what: string, item: T) => Omit<ConfirmRequest, 'action'>
+      harmless?: never
+    }
+  | {
+      /** It interrupts nothing and loses nothing: for a single object, or even for a whole selection. */
+      harmless: 'singly' | 'always'
+      question?: never
+    }
+)
 
 /** Something that a user can do to an object. It opens a page, opens a dialog, or sends a request. */
 export type Action<T> = {

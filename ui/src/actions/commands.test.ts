@@ -49,8 +49,8 @@ it.each([
 ])('understands "%s"', (text, wanted) => expect(labels(text)).toEqual(wanted))
 
 it('preselects the target, and asks first unless the name was typed in full', () => {
-  expect(performed('migrate web-1 to bravo')).toEqual(['Migrate', 'web-1', { targetId: 'id-bravo', ask: false }])
-  expect(performed('shut down we')).toEqual(['Shut down', 'web-1', { targetId: undefined, ask: true }])
+  expect(performed('migrate web-1 to bravo')).toEqual(['Migrate', 'web-1', { targetId: 'id-bravo', command: 'typed' }])
+  expect(performed('shut down we')).toEqual(['Shut down', 'web-1', { targetId: undefined, command: 'completed' }])
 })
 
 it('says why a command is not possible', () => {

@@ -70,7 +70,8 @@ export function commandFor<T extends Named>(
     icon: action.icon,
     reason: reasonAgainst(action, item, inventory),
     rank,
-    run: perform => perform(catalog, action, [item], { targetId: target?.id, ask: rank > 0 }),
+    run: perform =>
+      perform(catalog, action, [item], { targetId: target?.id, command: rank === 0 ? 'typed' : 'completed' }),
   }
 }
 

@@ -22,6 +22,7 @@ const permission = 'storage:write'
 const maintenance = (isWanted: boolean) =>
   ({
     icon: Wrench,
+    harmless: 'singly',
     permission,
     applies: ({ config }: Pool) => (config.maintenance ?? false) !== isWanted,
     whyNot: whyBusy,

@@ -13,9 +13,10 @@ export async function confirmRequest<T extends Named>(
   { noun, shortNoun }: Catalog<T>,
   action: Action<T> & Request<T>,
   { items, item, skipped }: Chosen<T>,
-  { isSelection, ask }: PerformOptions,
+  { isSelection, command }: PerformOptions,
 ): Promise<boolean> {
-  if (action.harmless || !(action.question || isSelection || ask)) return true
+  const isHarmless = isSelection ? action.harmless === 'always' : action.harmless !== undefined
+  if (command === undefined ? isHarmless : command === 'typed' && !action.danger) return true
   const what = isSelection ? plural(items.length, noun) : item.name
   return await confirm({
     title: `${action.label} ${what}?`,

@@ -4,8 +4,8 @@ import type { Action, Catalog, Inventory, Named } from './action.ts'
 export type PerformOptions = {
   /** The items are selected rows: those that are skipped are reported, and a request is confirmed first. */
   isSelection?: boolean
-  /** Confirms a request even if it has no question of its own. */
-  ask?: boolean
+  /** How the palette got verb and name. A command that it completed always asks; one typed in full only if data is at risk. */
+  command?: 'typed' | 'completed'
   /** The host or pool to preselect. */
   targetId?: string | undefined
   onDone?: (() => void) | undefined

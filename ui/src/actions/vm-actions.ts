@@ -60,15 +60,27 @@ const POWER = {
     icon: Play,
     synonyms: ['power on', 'boot'],
     done: 'Starting',
+    harmless: 'singly',
     selection: 'button',
   },
-  resume: { ...power('resume'), label: 'Resume', icon: StepForward, done: 'Resuming', selection: 'menu' },
+  resume: {
+    ...power('resume'),
+    label: 'Resume',
+    icon: StepForward,
+    done: 'Resuming',
+    harmless: 'singly',
+    selection: 'menu',
+  },
   shutdown: {
     ...power('shutdown'),
     label: 'Shut down',
     icon: Power,
     synonyms: ['shutdown'],
     done: 'Shutting down',
+    question: what => ({
+      title: `Shut down ${what}?`,
+      message: 'The guest is asked to shut down. Its services are unavailable until you start it again.',
+    }),
     selection: 'button',
   },
   reboot: {
@@ -77,6 +89,10 @@ const POWER = {
     icon: RotateCw,
     synonyms: ['restart'],
     done: 'Rebooting',
+    question: what => ({
+      title: `Reboot ${what}?`,
+      message: 'The guest is asked to reboot. Its services are unavailable in the meantime.',
+    }),
     selection: 'menu',
   },
   pause: {
@@ -85,6 +101,10 @@ const POWER = {
     icon: CirclePause,
     synonyms: ['suspend'],
     done: 'Pausing',
+    question: what => ({
+      title: `Pause ${what}?`,
+      message: 'The guest stops responding until you resume it. Its network connections may time out.',
+    }),
     selection: 'menu',
   },
   reset: {
@@ -252,6 +272,7 @@ const KEEP = {
     whyNot: rule('convert'),
     run: update({ template: true }),
     done: 'Converted to a template:',
+    harmless: 'singly',
   },
   toVm: {
     label: 'Convert to VM',
@@ -262,6 +283,7 @@ const KEEP = {
     whyNot: rule('convert'),
     run: update({ template: false }),
     done: 'Converted to a VM:',
+    harmless: 'singly',
   },
   protect: {
     label: 'Protect against deletion',
@@ -269,7 +291,7 @@ const KEEP = {
     synonyms: ['protect'],
     permission: 'vms:write',
     selection: 'menu',
-    harmless: true,
+    harmless: 'always',
     applies: vm => vm.config.protected !== true,
     whyNot: whyLost,
     run: update({ protected: true }),
@@ -281,7 +303,7 @@ const KEEP = {
     icon: LockOpen,
     permission: 'vms:write',
     selection: 'menu',
-    harmless: true,
+    harmless: 'always',
     applies: vm => vm.config.protected === true,
     whyNot: whyLost,
     run: update({ protected: false }),

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { useAction } from '../../../components/useAction.ts'
+import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Menu, MenuItem } from '../../../ui/Menu.tsx'
 import { AddSshKeys, SetPassword } from './GuestAccess.tsx'
@@ -36,6 +37,10 @@ export function GuestActions({ vm, hasAgent }: { vm: Vm; hasAgent: boolean }) {
     done: 'File systems frozen for 30 seconds',
     refresh: [['vms', 'guest', vm.id]],
   })
+  const askToFreeze = async () => {
+    const message = 'Programs in the guest cannot write to its disks for 30 seconds.'
+    if (await confirm({ title: `Freeze the file systems of ${vm.name}?`, message, action: 'Freeze' })) freeze.mutate()
+  }
   const reason = denied ?? (hasAgent ? null : 'Needs the guest agent')
   const Dialog = open && DIALOGS[open].Dialog
   return (
@@ -56,7 +61,7 @@ export function GuestActions({ vm, hasAgent }: { vm: Vm; hasAgent: boolean }) {
         <MenuItem icon={<Clock />} disabledReason={reason} onSelect={() => setTime.mutate()}>
           Set the clock
         </MenuItem>
-        <MenuItem icon={<Snowflake />} disabledReason={reason} onSelect={() => freeze.mutate()}>
+        <MenuItem icon={<Snowflake />} disabledReason={reason} onSelect={() => void askToFreeze()}>
           Freeze file systems for 30 s
         </MenuItem>
       </Menu>

@@ -54,6 +54,14 @@ export function NetworkCard({ vm }: { vm: Vm }) {
     })
     if (yes) remove.mutate(nic)
   }
+  const toggleCable = async (nic: VmNic) => {
+    const question = {
+      title: `Disconnect ${vm.name} from ${networkName(nic)}?`,
+      message: 'The guest loses this link until you connect the cable again.',
+      action: 'Disconnect',
+    }
+    if (nic.connected === false || (await confirm(question))) plug.mutate(nic)
+  }
   const reason = denied ?? whyNot('editHardware', vm) ?? null
   const rows = vm.config.nics.map(nic => ({
     key: nic.id,
@@ -72,7 +80,7 @@ export function NetworkCard({ vm }: { vm: Vm }) {
           icon={nic.connected === false ? <Cable /> : <Unplug />}
           busy={plug.isPending && plug.variables?.id === nic.id}
           disabledReason={reason}
-          onClick={() => plug.mutate(nic)}
+          onClick={() => void toggleCable(nic)}
         />
         <IconButton
           size="sm"
