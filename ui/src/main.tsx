@@ -1,3 +1,4 @@
+import { unsavedStore } from './stores/unsaved.ts'
 import './styles/index.css'
 import { Tooltip } from '@base-ui/react/tooltip'
 import { QueryClientProvider } from '@tanstack/react-query'
@@ -27,6 +28,8 @@ setUnauthenticatedHandler(() => {
     return
   // A first visit has had no session that could have ended.
   if (queryClient.getQueryData(queries.session().queryKey)) sessionEndedStore.set(true)
+  // `UnsavedGuard` then shows the login above the page.
+  if (unsavedStore.get().length > 0) return
   queryClient.clear()
   router.history.push(paths.login(href))
 })

@@ -11,6 +11,7 @@ import { ApiFailure } from './api/errors.ts'
 import { queries, seesHosts } from './api/queries.ts'
 import { queryClient } from './api/query-client.ts'
 import { AppShell } from './layouts/AppShell.tsx'
+import { UnsavedGuard } from './layouts/UnsavedGuard.tsx'
 import { SiteGate } from './layouts/VisitedSite.tsx'
 import { ErrorPage } from './pages/ErrorPage.tsx'
 import { NotFoundPage } from './pages/NotFoundPage.tsx'
@@ -24,6 +25,7 @@ const root = createRootRoute({
   component: () => (
     <>
       <Outlet />
+      <UnsavedGuard />
       <ConfirmDialog />
       <Toaster />
     </>
@@ -271,4 +273,6 @@ export const router = createRouter({
   defaultErrorComponent: ErrorPage,
   defaultNotFoundComponent: NotFoundPage,
   scrollRestoration: false,
+  // The page of another object starts afresh, so that no draft or dialog outlives its object.
+  defaultRemountDeps: ({ params }) => params,
 })

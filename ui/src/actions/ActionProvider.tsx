@@ -8,6 +8,7 @@ import { list } from '../api/list-queries.ts'
 import { queries } from '../api/queries.ts'
 import { useSites } from '../api/useSites.ts'
 import { useNavigateTo } from '../components/Link.tsx'
+import { viewOf } from '../components/page.ts'
 import { reportFailure } from '../components/useAction.ts'
 import { splitByReason } from '../pages/vms/bulk.ts'
 import { PointMenu } from '../ui/Menu.tsx'
@@ -77,9 +78,9 @@ export function ActionProvider({ children }: { children: ReactNode }) {
   const [menu, setMenu] = useState<ReactNode>(null)
   const [dialog, setDialog] = useState<ReactNode>(null)
   const [busy, setBusy] = useState<Actions['busy']>(new Map())
-  const href = useLocation({ select: location => location.href })
+  const view = useLocation({ select: viewOf })
   // biome-ignore lint/correctness/useExhaustiveDependencies: a link in a dialog leads away from it
-  useEffect(() => setDialog(null), [href])
+  useEffect(() => setDialog(null), [view])
 
   const actions = useMemo((): Actions => {
     const perform: Actions['perform'] = (catalog, action, chosen, options = {}) => {

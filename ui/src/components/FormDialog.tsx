@@ -1,18 +1,17 @@
-import { type FormEvent, type ReactNode, useEffect, useId } from 'react'
+import { type ReactNode, useEffect, useId, useState } from 'react'
+import { Form, type Progress } from '../forms/Form.tsx'
 import { Button } from '../ui/Button.tsx'
 import { Modal, type ModalProps } from '../ui/Modal.tsx'
 import { CopyAs } from './copy-as/CopyAs.tsx'
 import { FormError } from './FormError.tsx'
 import { revealFirstError } from './focus.ts'
 
-type Progress = { isPending: boolean; error: unknown }
-
-/** A quiet `useAction`. `onSubmit` is for one that takes an argument, or for a form that checks its fields when sent. */
+/** `onSubmit` is for an action that takes an argument, or for a form that checks its fields when sent. */
 export type Submission =
   | { submit: Progress & { mutate(): void }; onSubmit?: undefined }
   | { submit?: Progress; onSubmit: () => void }
 
-export type FormDialogProps = Omit<ModalProps, 'open' | 'footer'> & {
+export type FormDialogProps = Omit<ModalProps, 'open' | 'footer' | 'isChanged'> & {
   /** Label of the main button: a verb. */
   action: ReactNode
   /** Why the form cannot be sent yet. */
@@ -45,14 +44,11 @@ export function FormDialog(props: FormDialogProps & Submission) {
   } = props
   const { isPending = false, error } = submit ?? {}
   const formId = useId()
+  const [isChanged, setChanged] = useState(false)
   useEffect(() => {
     if (error) revealFirstError(formId)
   }, [error, formId])
-  const send = (event: FormEvent) => {
-    event.preventDefault()
-    // React passes events on through portals, to the form of an enclosing dialog.
-    event.stopPropagation()
-    if (reason || isPending) return
+  const send = () => {
     if (props.onSubmit === undefined) return props.submit.mutate()
     props.onSubmit()
     revealFirstError(formId)
@@ -83,10 +79,18 @@ export function FormDialog(props: FormDialogProps & Submission) {
     </>
   )
   return (
-    <Modal open {...modal} footer={footer}>
-      <form id={formId} onSubmit={send} noValidate={noValidate} className="flex flex-col gap-4">
+    <Modal open {...modal} isChanged={isChanged} footer={footer}>
+      <Form
+        id={formId}
+        submit={submit}
+        reason={reason}
+        onUnsaved={setChanged}
+        onSubmit={send}
+        noValidate={noValidate}
+        className="flex flex-col gap-4"
+      >
         {children}
-      </form>
+      </Form>
     </Modal>
   )
 }

@@ -18,6 +18,12 @@ export function usePage(title: string, parents: readonly Crumb[] = []): void {
   }, [key])
 }
 
+/** What a URL shows, apart from filters and other settings of the view. */
+export function viewOf({ href }: { href: string }): string {
+  const { pathname, searchParams } = new URL(href, window.location.origin)
+  return `${pathname} ${searchParams.get('tab') ?? ''}`
+}
+
 /** The query of the URL, and a function that replaces one parameter of it. */
 function useSearch() {
   const router = useRouter()

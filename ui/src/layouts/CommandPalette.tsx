@@ -73,7 +73,11 @@ function useItems(query: string): PaletteItem[] {
     const fixed = offeredItems(session)
     const page = onPage.map(command => commandItem(command, 'This page'))
     if (query.trim() === '') {
-      return [...page.slice(0, PER_GROUP), ...fixed.filter(item => item.group === 'Actions' || item.group === 'Go to')]
+      return [
+        ...fixed.filter(item => item.group === 'Actions'),
+        ...page.slice(0, PER_GROUP),
+        ...fixed.filter(item => item.group === 'Go to'),
+      ]
     }
     const found = searchItems([...resources, ...fixed], query, PER_GROUP)
     return [...withCommands(query, found, searchItems(page, query, PER_GROUP), commands), ...further]
@@ -104,7 +108,7 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
     if ('href' in item.run) go(item.run.href)
     else if ('theme' in item.run) setTheme(item.run.theme)
     else if ('command' in item.run) item.run.command.run(perform)
-    else logout.mutate()
+    else void logout()
   }
   return (
     <Command

@@ -2,6 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
 import { useProjects } from '../api/access-queries.ts'
 import { projectStore } from '../api/chosen-project.ts'
+import { mayLeave } from '../stores/unsaved.ts'
 import { Select } from '../ui/Select.tsx'
 
 const KEY = 'limiquantix.project'
@@ -28,7 +29,8 @@ export function ProjectSwitcher() {
       className="w-40 max-sm:w-28"
       options={[{ value: '', label: 'All projects' }, ...options]}
       value={chosen?.id ?? ''}
-      onChange={next => {
+      onChange={async next => {
+        if (!(await mayLeave())) return
         sessionStorage.setItem(KEY, next)
         setId(next)
       }}

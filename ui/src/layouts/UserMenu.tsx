@@ -7,6 +7,7 @@ import { useNavigateTo } from '../components/Link.tsx'
 import { useAction } from '../components/useAction.ts'
 import { useStore } from '../stores/create-store.ts'
 import { setTheme, type Theme, themeStore } from '../stores/theme.ts'
+import { mayLeave, unsavedStore } from '../stores/unsaved.ts'
 import { IconButton } from '../ui/IconButton.tsx'
 import { Menu, MenuItem, MenuLabel, MenuSeparator } from '../ui/Menu.tsx'
 import { paths } from '../util/paths.ts'
@@ -22,15 +23,19 @@ const THEMES: readonly { theme: Theme; label: string; icon: typeof Sun }[] = [
 export function useLogout() {
   const client = useQueryClient()
   const go = useNavigateTo()
-  return useAction({
+  const logout = useAction({
     title: 'Log out',
     run: () => api('DELETE', '/session'),
     onSuccess: () => {
       setCsrfToken(undefined)
+      unsavedStore.set([])
       client.clear()
       go(paths.login())
     },
   })
+  return async () => {
+    if (await mayLeave()) logout.mutate()
+  }
 }
 
 /** The user's account, Help, theme and logout. */
@@ -64,7 +69,7 @@ export function UserMenu() {
         </MenuItem>
       ))}
       <MenuSeparator />
-      <MenuItem icon={<LogOut />} onSelect={() => logout.mutate()}>
+      <MenuItem icon={<LogOut />} onSelect={logout}>
         Log out
       </MenuItem>
     </Menu>

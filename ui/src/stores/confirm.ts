@@ -7,6 +7,8 @@ export type ConfirmRequest = {
   message?: string
   /** Label of the button: "Delete", "Reboot". */
   action: string
+  /** Label of the other button, if it is not "Cancel". */
+  cancel?: string
   /** Name that has to be typed when data would be lost. */
   typeName?: string | undefined
   /** Shown below the message, such as the names of selected objects. */

@@ -1,8 +1,8 @@
 import { Combobox as Base } from '@base-ui/react/combobox'
 import { Check, ChevronsUpDown } from 'lucide-react'
-import { useState } from 'react'
+import { use, useState } from 'react'
 import { cx } from '../util/cx.ts'
-import { useFieldProps } from './Field.tsx'
+import { ReportInput, useFieldProps } from './Field.tsx'
 import { controlClass } from './Input.tsx'
 
 export type ComboboxItem = { value: string; label: string; description?: string | undefined }
@@ -37,6 +37,7 @@ export function Combobox(props: Props) {
   const { items, value, onChange, placeholder, emptyText = 'No results.', clearOnSelect, ...rest } = props
   const [query, setQuery] = useState('')
   const field = useFieldProps()
+  const reportInput = use(ReportInput)
   const values = useUnchanged(items.map(item => item.value))
   const byValue = new Map(items.map(item => [item.value, item]))
   return (
@@ -44,7 +45,10 @@ export function Combobox(props: Props) {
       items={values}
       limit={LIMIT}
       value={value}
-      onValueChange={onChange}
+      onValueChange={next => {
+        reportInput()
+        onChange(next)
+      }}
       {...(clearOnSelect && {
         inputValue: query,
         onInputValueChange: (text, { reason }) => setQuery(reason === 'item-press' ? '' : text),

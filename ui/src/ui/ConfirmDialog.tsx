@@ -26,7 +26,7 @@ function Question({ request }: { request: PendingConfirm }) {
       {...(typeName === undefined ? {} : { initialFocus: input })}
       footer={
         <>
-          <Button onClick={() => request.answer(false)}>Cancel</Button>
+          <Button onClick={() => request.answer(false)}>{request.cancel ?? 'Cancel'}</Button>
           <Button
             type="submit"
             form={formId}

@@ -4,6 +4,9 @@ import { cx } from '../util/cx.ts'
 type FieldState = { id: string; describedBy: string | undefined; invalid: boolean; required: boolean }
 const FieldContext = createContext<FieldState | null>(null)
 
+/** Tells the enclosing form of input for which the browser sends no change event. */
+export const ReportInput = createContext(() => {})
+
 /** Attributes that connect a control with the label, hint and error of its field. */
 export function useFieldProps(own: { id?: string | undefined } = {}) {
   const field = use(FieldContext)

@@ -1,6 +1,8 @@
 import { Dialog } from '@base-ui/react/dialog'
 import { X } from 'lucide-react'
 import type { ReactNode, RefObject } from 'react'
+import { confirm } from '../stores/confirm.ts'
+import { DISCARD } from '../stores/unsaved.ts'
 import { cx } from '../util/cx.ts'
 import { IconButton } from './IconButton.tsx'
 import { useFirstControl } from './useFirstControl.ts'
@@ -18,6 +20,8 @@ export type ModalProps = {
   role?: 'dialog' | 'alertdialog'
   /** Can only be closed with its buttons, while closing would lose something. */
   locked?: boolean
+  /** It holds unsaved input: a click outside does nothing, and Escape asks. */
+  isChanged?: boolean
 }
 
 const widths = { sm: 'sm:w-100', md: 'sm:w-130', lg: 'sm:w-190' }
@@ -25,10 +29,14 @@ const widths = { sm: 'sm:w-100', md: 'sm:w-130', lg: 'sm:w-190' }
 /** A modal dialog. Escape and the backdrop close it, unless it is locked; the focus returns to where it was. */
 export function Modal(props: ModalProps) {
   const { open, onClose, title, description, children, footer, initialFocus } = props
-  const { size = 'md', role = 'dialog', locked = false } = props
+  const { size = 'md', role = 'dialog', locked = false, isChanged = false } = props
   const first = useFirstControl()
+  const dismiss = async (reason: string) => {
+    if (locked || (isChanged && reason === 'outside-press')) return
+    if (!isChanged || (await confirm(DISCARD))) onClose()
+  }
   return (
-    <Dialog.Root open={open} onOpenChange={next => !next && !locked && onClose()}>
+    <Dialog.Root open={open} onOpenChange={(next, { reason }) => !next && void dismiss(reason)}>
       <Dialog.Portal>
         <Dialog.Backdrop className="fade fixed inset-0 z-40 bg-black/30" />
         <Dialog.Popup

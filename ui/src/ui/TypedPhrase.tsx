@@ -14,7 +14,7 @@ export function TypedPhrase({ phrase, typed, onChange, ref }: Props) {
         </>
       }
     >
-      <Input ref={ref} value={typed} onChange={event => onChange(event.target.value)} />
+      <Input ref={ref} data-auxiliary value={typed} onChange={event => onChange(event.target.value)} />
     </Field>
   )
 }

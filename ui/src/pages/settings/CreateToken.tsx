@@ -6,6 +6,7 @@ import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { LOSE_SECRET, useUnsaved } from '../../stores/unsaved.ts'
 import { Button } from '../../ui/Button.tsx'
 import { CopyText } from '../../ui/CopyText.tsx'
 import { Field } from '../../ui/Field.tsx'
@@ -27,9 +28,11 @@ type Lifetime = (typeof LIFETIMES)[number]['value']
 type Created = { token: ApiToken; secret: string }
 
 function Secret({ created, onClose }: { created: Created; onClose: () => void }) {
+  useUnsaved(true, LOSE_SECRET)
   return (
     <Modal
       open
+      locked
       onClose={onClose}
       title={`Token “${created.token.name}”`}
       footer={

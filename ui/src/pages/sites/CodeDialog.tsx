@@ -42,6 +42,7 @@ export function CodeDialog({ sites, onClose }: { sites: readonly Site[]; onClose
   return (
     <Modal
       open
+      locked={!paired}
       title="Pairing code"
       description={
         paired

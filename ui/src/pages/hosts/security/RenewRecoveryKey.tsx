@@ -4,6 +4,7 @@ import { api } from '../../../api/client.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { ShownKey } from '../../../components/ShownKey.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { LOSE_SECRET, useUnsaved } from '../../../stores/unsaved.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { SecretDialog } from './SecretDialog.tsx'
@@ -25,6 +26,7 @@ function NewKey({ host, recoveryKey, onClose }: Props & { recoveryKey: string })
     refresh: [['hosts', 'one', host.id, 'security']],
     onSuccess: onClose,
   })
+  useUnsaved(true, LOSE_SECRET)
   return (
     <Modal
       open

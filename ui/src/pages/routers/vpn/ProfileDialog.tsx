@@ -1,6 +1,7 @@
 import { Download } from 'lucide-react'
 import type { Vpn, VpnPeer } from '../../../../../mgmt/api-types.ts'
 import { profileOf } from '../../../../../mgmt/src/network/routers/vpn/profile.rules.ts'
+import { LOSE_SECRET, useUnsaved } from '../../../stores/unsaved.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Modal } from '../../../ui/Modal.tsx'
 import { QrCode } from '../../../ui/QrCode.tsx'
@@ -31,6 +32,7 @@ export function ProfileDialog({
   const description = privateKey
     ? 'Import it into WireGuard now. Its private key is not stored, and cannot be shown again.'
     : "Fill in the peer's private key. If that is lost, edit the peer and clear its public key."
+  useUnsaved(privateKey !== undefined, LOSE_SECRET)
   const download = () => saveFile(new Blob([text], { type: 'application/octet-stream' }), fileNameOf(vpn))
   const footer = (
     <>
