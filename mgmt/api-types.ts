@@ -8029,6 +8029,11 @@ export type VmSiteOptions = {
   targetNetworks: string[]
 }
 
+export type VmStartPreview = {
+  /** the host on which the VM would start */
+  hostId: string
+}
+
 export type VmState = {
   power: PowerState
   phase: 'creating' | 'ready' | 'deleting'
@@ -12330,9 +12335,12 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
+        }
         idempotencyKey?: string
       }
-      response: TaskAccepted
+      response: VmStartPreview | TaskAccepted
     }
     '/vms/{id}/actions/stop': {
       request: {

@@ -15,6 +15,7 @@ import type { NetworkPort } from '../network/network.port.ts'
 import { candidateOf } from '../network/security/membership.rules.ts'
 import type { ConnectionPort } from '../network/security/security.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
+import { createTestMemory, type TestMemory } from './context/test-memory.ts'
 import type { Checks } from './context/vm.checks.ts'
 import {
   AWAITING_REPAIR,
@@ -73,6 +74,7 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   readonly pendingInserts: Map<string, symbol>
   /** VMs whose guest was asked to shut down and has not done so yet. */
   readonly shuttingDown: Set<string>
+  readonly testMemory: TestMemory
   require(id: string): StoredVm
   /** Undefined for a VM that is deleted, or belongs to another host. */
   own(id: string): StoredVm | undefined
@@ -126,7 +128,7 @@ export type VmBasics = Pick<VmContext, 'core' | 'records' | 'driver' | 'observer
 
 /** What it takes to start and stop VMs. */
 export type PowerContext = VmBasics &
-  Pick<VmContext, 'checks' | 'require' | 'assertCan' | 'task' | 'shuttingDown'> &
+  Pick<VmContext, 'checks' | 'require' | 'assertCan' | 'task' | 'shuttingDown' | 'virtualisation' | 'testMemory'> &
   Pick<VmContext, 'whyNotHere' | 'finishArrival' | 'needsDefinition' | 'awaitNetworks'>
 
 /** Null for unknown values. */
@@ -146,7 +148,12 @@ export function createContext(
     guestAddresses: Pick<GuestAddresses, 'of'>
     follow: VmContext['follow']
     hasAgent: VmContext['hasAgent']
-  } & Pick<StepTools, 'gate' | 'refuseInSnapshot' | 'refuseFrozen'>,
+    /** Those that the layers above provide. */
+    tools: Pick<
+      StepTools,
+      'gate' | 'startNew' | 'resumeRestore' | 'hasUnfinishedSnapshot' | 'refuseInSnapshot' | 'refuseFrozen'
+    >
+  },
 ): VmContext {
   const { records, observer, sampler, guestAddresses } = parts
   const { storage, networks } = ports
@@ -256,28 +263,26 @@ export function createContext(
     observer,
     checks: parts.checks,
     tools: {
-      gate: parts.gate,
+      ...parts.tools,
       records,
       driver,
       storage,
       specOf,
-      async prepareCpu(record) {
-        const { config, hostId } = record
-        parts.checks.cpuLayout(config, hostId)
-        if (config.cpuModel !== 'cluster' || !config.hardwareVirtualisation) return
-        await driver.define({ ...(await specOf(record)), clusterCpu: await clusterCpu(core, ports.hosts) })
+      async prepareCpu(record, spec) {
+        if (record.config.cpuModel !== 'cluster' || !record.config.hardwareVirtualisation) return
+        await driver.define({ ...(spec ?? (await specOf(record))), clusterCpu: await clusterCpu(core, ports.hosts) })
       },
+      checkReferences: async record => void (await resolve(record)),
       noteFiles: async record => await noteFiles(record, await observer.refresh(record.id)),
       finishRemovals: removalFinisher({ core, records, driver, storage, specOf }),
       checks: parts.checks,
       layouts: parts.layouts,
       windowsSetups: setups,
       deleteDependents: ({ id }) => runHooks('deletion', id),
-      refuseInSnapshot: parts.refuseInSnapshot,
-      refuseFrozen: parts.refuseFrozen,
       invalidateDefinition: id => void specs.delete(id),
     },
     shuttingDown,
+    testMemory: createTestMemory(sampler.residentMiB),
     pendingInserts: new Map(),
     view,
     powerOf: ({ id }) =>

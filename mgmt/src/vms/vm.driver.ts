@@ -247,6 +247,10 @@ export interface VmDriver extends RunningMoves {
    * With `isNew` it does not look for an existing one.
    */
   define(spec: VmSpec, options?: { isNew?: boolean }): Promise<boolean>
+  /** All the memory of the host, and what it could give another VM now. */
+  hostMemory(): Promise<{ totalMiB: number; availableMiB: number }>
+  /** Throws `illegal_state` for a device that is missing, or that the host itself needs. */
+  checkPciDevices(addresses: readonly string[]): Promise<void>
   /** Removes the definition with its NVRAM; a missing VM is not an error. */
   undefine(id: string): Promise<void>
   /**

@@ -16,6 +16,7 @@ import { folderRoutes } from './folders/folder.routes.ts'
 import { guestRoutes } from './guest/guest.routes.ts'
 import { updateRoutes } from './lifecycle/vm.update.routes.ts'
 import { VmMigrate, VmMoveOptions } from './migration/migration.schema.ts'
+import { VmStartPreview } from './power/start.schema.ts'
 import { scheduleRoutes } from './schedule/schedule.routes.ts'
 import { snapshotRoutes } from './snapshots/snapshot.routes.ts'
 import {
@@ -89,7 +90,8 @@ export function vmRoutes(service: VmService): Routes {
           operationId: 'createVm',
           tags: ['vms'],
           summary: 'Create a VM',
-          description: 'A dry run responds with status 200 and the VM that would be created.',
+          description:
+            'A dry run responds with status 200 and the VM that would be created. With `start`, it also fails if the VM could not start.',
           querystring: DryRunQuery,
           body: VmCreate,
           response: { 200: VmPreview, 202: TaskAccepted },
@@ -208,7 +210,28 @@ export function vmRoutes(service: VmService): Routes {
       },
     )
 
-    for (const action of VmAction.options) {
+    api.post(
+      '/vms/:id/actions/start',
+      {
+        schema: {
+          operationId: 'startVm',
+          tags: ['vms'],
+          summary: ACTION_TEXT.start,
+          description: 'A dry run responds with status 200, or with the error that the start or its task would have.',
+          params: IdParams,
+          querystring: DryRunQuery,
+          response: { 200: VmStartPreview, 202: TaskAccepted },
+        },
+        config: { permission: 'vms:power', audit: 'vm.start', dryRun: true },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        if (isDryRun(request)) return await service.previewStart(id)
+        return accepted(reply, await service.power(id, 'start', requestorOf(request)), id)
+      },
+    )
+
+    for (const action of VmAction.exclude(['start']).options) {
       api.post(
         `/vms/:id/actions/${action}`,
         {

@@ -66,6 +66,8 @@ export const VM_RULES: Record<VmVerb, Rule> = {
   changeMedia: { states: [...OFF, 'running', 'paused'], reason: 'its state is unknown' },
 }
 
+export const IS_TEMPLATE = 'Not possible: it is a template; clone it, or convert it to a VM'
+
 /**
  * Why `verb` is not possible now, as a sentence for users, or undefined when it is. While a task uses a VM, or it is
  * being created or deleted, only its console is available.
@@ -81,8 +83,7 @@ export function whyNot(
     if (vm.state.phase === 'deleting' && !isLeft) return 'Not possible: it is being deleted'
     if (vm.state.taskId !== null) return 'Not possible: it is locked by a task'
   }
-  if ((verb === 'start' || verb === 'revert') && vm.config?.template)
-    return 'Not possible: it is a template; clone it, or convert it to a VM'
+  if ((verb === 'start' || verb === 'revert') && vm.config?.template) return IS_TEMPLATE
   if ((verb === 'delete' || verb === 'restore') && vm.state.phase === 'ready' && vm.config?.protected)
     return 'Not possible: it is protected; disable protection in its settings first'
   if (verb === 'start' && vm.state.startLock) return 'Not possible: a failover to another site has locked it'

@@ -45,9 +45,12 @@ import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts
 import { moveDisks } from './migration/disks/vm-disks.ts'
 import { volumeUsers } from './migration/disks/volume-users.ts'
 import { createMigrationService, type MigrationService } from './migration/index.ts'
+import { toMove } from './migration/migration.rules.ts'
 import { exportVm } from './ovf/vm.export.ts'
+import type { VmStartPreview } from './power/start.schema.ts'
+import { startVm } from './power/start.ts'
 import { createAutostart } from './power/vm.autostart.ts'
-import { actOnVm, startForUser } from './power/vm.power.ts'
+import { actOnVm, previewStart, startForUser } from './power/vm.power.ts'
 import { runningOn, runningVms } from './power/vm.running.ts'
 import { prepareRepairs } from './recovery/repair.ts'
 import { learnDefinition, repairAll, startBackgroundWork } from './recovery/startup.ts'
@@ -108,6 +111,8 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   clone(id: string, wanted: VmClone, by: Requestor): Promise<{ task: Task; vmId: string }>
   remove(id: string, deleteVolumes: boolean, by: Requestor): Promise<Task>
   power(id: string, action: VmAction, by: Requestor): Promise<Task>
+  /** Throws what a start would, or its task. */
+  previewStart(id: string): Promise<VmStartPreview>
   /** Moves all of its disks to another pool. */
   moveDisks(id: string, to: VmMoveDisks, by: Requestor): Promise<Task>
   /** The systems inside the VMs. */
@@ -181,11 +186,17 @@ export function createVmService(
     guestAddresses,
     layouts,
     sampler: { ...sampler, forget: metricsMoves.forget },
-    gate: withSiteGate({ ...power, ...createAdmission(gateContext) }, options.siteGate),
     follow: changes.follow,
     hasAgent: seenAgents.has,
-    refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, volumeId),
-    refuseFrozen: (volumeId, path) => refuseFrozen(snapshotStore, volumeId, path),
+    tools: {
+      gate: withSiteGate({ ...power, ...createAdmission(gateContext) }, options.siteGate),
+      startNew: (id): Promise<void> => startVm(context, id, { reason: 'user', isDefined: true }),
+      resumeRestore: (id, start): Promise<void> => backups.startOnExport(id, start),
+      hasUnfinishedSnapshot: id =>
+        snapshotStore.ofVm(id).some(({ phase, config }) => phase === 'creating' || config.revert !== undefined),
+      refuseInSnapshot: volumeId => refuseInSnapshot(snapshotStore, volumeId),
+      refuseFrozen: (volumeId, path) => refuseFrozen(snapshotStore, volumeId, path),
+    },
   })
   context.hooks.deletion.push(seenAgents.forget)
   const autostart = createAutostart(context)
@@ -311,6 +322,10 @@ export function createVmService(
       if (action === 'start') return await startForUser(context, record, by, migration.startElsewhere)
       return await actOnVm(context, record, action, by, options.shutdownMs)
     },
+    previewStart: async id =>
+      await previewStart(context, context.require(id), vm =>
+        placement.hostToStartOn(toMove(vm, snapshotStore.ofVm(id))),
+      ),
     moveDisks: async (id, to, by) => await moveDisks(context, diskMoves, context.require(id), to, by),
     ...createDeviceService(context, snapshots, options.shutdownMs),
     guests,

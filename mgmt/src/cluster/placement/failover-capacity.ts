@@ -14,6 +14,7 @@ import {
 } from './failover-capacity.schema.ts'
 import type { PlacementPort, StartingVm } from './placement.port.ts'
 import { type AllHosts, capacitiesOf } from './placement.ts'
+import { withIncoming } from './reservation.rules.ts'
 
 const configRecord = defineRecord({
   key: 'settings/failover-capacity',
@@ -30,7 +31,8 @@ export interface FailoverCapacityService extends Pick<PlacementPort, 'whyNotAdmi
   update(change: FailoverCapacityUpdate, revision: number): Promise<void>
 }
 
-const positionOf = ({ config }: Vm) => config.startOrder?.position ?? Number.MAX_SAFE_INTEGER
+const positionOf = ({ config }: Pick<Vm | StartingVm, 'config'>) =>
+  config.startOrder?.position ?? Number.MAX_SAFE_INTEGER
 
 type Lists = readonly [hosts: readonly Host[], vms: readonly Vm[], zones: ReadonlyMap<string, string>]
 
@@ -45,12 +47,17 @@ function loadOf([hosts, all, zones]: Lists, starting: readonly StartingVm[] = []
   const running = vms.filter(
     ({ state }) => state.highAvailability?.protected && !['off', 'crashed'].includes(state.power),
   )
+  const planned = starting.filter(({ id }) => !all.some(vm => vm.id === id))
+  const incoming = planned.map(({ hostId, config: { cpus, memoryMiB } }) => ({ hostId, cpus, memoryMiB }))
   return {
-    hosts: capacitiesOf(responding, vms, []),
+    hosts: capacitiesOf(responding, vms, []).map(host => withIncoming(host, incoming, vms)),
     zones,
-    vms: running
+    vms: [
+      ...running.map(({ config, state }) => ({ config, hostId: state.hostId })),
+      ...planned.filter(vm => vm.isProtected),
+    ]
       .sort((a, b) => positionOf(a) - positionOf(b))
-      .map(({ config, state: { hostId } }) => {
+      .map(({ config, hostId }) => {
         const { cpus, memoryMiB } = config
         return { hostId, cpus, memoryMiB, cpuLevel: neededCpuLevel(config), diskGiB: 0, only: [] }
       }),

@@ -72,9 +72,8 @@ export interface IncomingVm {
   readonly memoryMiB: number
 }
 
-/** A VM that is about to start on its host. */
-export interface StartingVm {
-  readonly id: string
+/** A VM that is about to start on its host. It need not exist yet. */
+export interface StartingVm extends MovingVm {
   readonly isProtected: boolean
 }
 

@@ -5,7 +5,7 @@ import { sizeOnHost } from '../../vms/resource-pools/held-size.rules.ts'
 import { resourcePoolKind } from '../../vms/resource-pools/resource-pool.kind.ts'
 import { demandOf, type Member } from '../../vms/resource-pools/tree.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
-import type { IncomingVm } from './placement.port.ts'
+import type { IncomingVm, MovingVm } from './placement.port.ts'
 import { HOST_PROBLEMS, type HostCapacity, totalCapacity } from './placement.rules.ts'
 
 interface Cluster {
@@ -13,6 +13,8 @@ interface Cluster {
   capacities: readonly HostCapacity[]
   vms: readonly Vm[]
   incoming: readonly Pick<IncomingVm, 'vmId' | 'hostId' | 'isOn'>[]
+  /** VMs that count as running, although they do not exist yet. */
+  planned?: readonly MovingVm[]
 }
 
 /**
@@ -22,7 +24,7 @@ interface Cluster {
 export async function judgeReservations(
   store: Store,
   vm: Member & { id?: string; config: Pick<VmConfig, 'cpus' | 'memoryMiB'> },
-  { capacities, vms, incoming }: Cluster,
+  { capacities, vms, incoming, planned = [] }: Cluster,
   { isMigration = false } = {},
 ): Promise<(hostId: string) => string | undefined> {
   const pools = await readKind(store, resourcePoolKind).list()
@@ -41,6 +43,7 @@ export async function judgeReservations(
       id: each.id,
       hostId: targets.get(each.id) ?? each.state.hostId,
     }))
+    .concat(planned.map(each => ({ ...demandOf(pools, each), id: '', hostId: each.hostId })))
   const others = before.filter(({ id }) => id !== vm.id)
   const on = (hostId: string) => ({ before, after: [...others, { ...demandOf(pools, vm), hostId }] })
   if (!isMigration && takesReservedMemory(pools, on(''), totalCapacity(capacities).memoryMiB))

@@ -41,6 +41,9 @@ export async function whyReserved(
   { store, all }: { store: Store; all: AllHosts },
 ): Promise<string | undefined> {
   const [hosts, vms] = await Promise.all([all.hosts(), all.vms()])
-  const incoming = [...(await reservedVms(store, hosts)), ...others.map(({ id }) => ({ vmId: id, hostId: vm.hostId }))]
-  return (await judgeReservations(store, vm, { capacities: capacitiesOf(hosts, vms, []), vms, incoming }))(vm.hostId)
+  const starting = others.flatMap(({ id, hostId }) => (id === undefined ? [] : { vmId: id, hostId }))
+  const incoming = [...(await reservedVms(store, hosts)), ...starting]
+  const planned = others.filter(({ id }) => !vms.some(each => each.id === id))
+  const capacities = capacitiesOf(hosts, vms, [])
+  return (await judgeReservations(store, vm, { capacities, vms, incoming, planned }))(vm.hostId)
 }

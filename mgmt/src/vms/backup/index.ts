@@ -7,6 +7,7 @@ import { withResult } from '../../core/tasks/with-result.ts'
 import type { RunContext } from '../../core/workers/workers.ts'
 import { RESTORING } from '../context/vm.locks.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
+import type { StepTools } from '../context/vm.tools.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import { backUp } from './back-up.ts'
@@ -16,7 +17,7 @@ import { checkpointStore } from './checkpoint.store.ts'
 import { readContents, volumeIn } from './contents.ts'
 import { diskName } from './disk-name.rules.ts'
 import { planBootTest, runBootTest } from './restore/boot-test.ts'
-import { exportedVms, stopExport } from './restore/exports.ts'
+import { exportedVms, startExport, stopExport } from './restore/exports.ts'
 import { finishReplacement, replacementJournal, restoreInPlace } from './restore/in-place.ts'
 import { continueRestore, linksOf, restoreInstantly } from './restore/instant.ts'
 import { createInTask, restoreAsNew } from './restore/new-vm.ts'
@@ -35,6 +36,7 @@ export interface VmBackups extends VmBackupPort {
   recover(): Promise<void>
   /** Starts a VM whose instant start was interrupted, and continues the copy. */
   resume(vmId: string, by: Requestor): Promise<Task>
+  startOnExport: StepTools['resumeRestore']
 }
 
 /** For the settings in a backup, which a request waits for. */
@@ -160,6 +162,19 @@ export function createVmBackups(
       const vm = context.require(vmId)
       context.assertCan('start', vm)
       return await continueRestore(context, vm, by, { starts: true })
+    },
+
+    async startOnExport(vmId, start) {
+      const backup = (await links.get(vmId))?.value
+      if (backup === undefined) throw new ApiError('locked', 'Its restore has just finished. Try again.')
+      try {
+        await start(await startExport(context, vmId, backup, core.workers))
+      } finally {
+        // A start that has timed out may have succeeded.
+        const isDown = await observer.refresh(vmId).then(isOff, () => false)
+        if (isDown) await stopExport(context, vmId)
+        else exports.wake(vmId)
+      }
     },
 
     async load() {

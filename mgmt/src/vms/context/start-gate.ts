@@ -1,3 +1,4 @@
+import type { PlannedVm } from '../power/start.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 /** What high availability requires of the start of a VM. */
@@ -7,9 +8,11 @@ export interface StartGate {
    * until the returned function is called.
    */
   admit(vm: StoredVm): Promise<() => void>
+  /** The dry run of `admit`, as if `earlier` had been admitted. */
+  checkAdmission(vm: PlannedVm, earlier: readonly PlannedVm[]): Promise<void>
   /** Throws `illegal_state` when a running VM with this config would take what resource pools have reserved. */
-  checkReservations(vm: StoredVm): Promise<void>
-  /** Every start goes through this. Throws `illegal_state` when the VM may belong to another host by now. */
+  checkReservations(vm: PlannedVm, earlier?: readonly PlannedVm[]): Promise<void>
+  /** Surrounds each start but that of a test VM. Throws `illegal_state` when another host may have the VM by now. */
   starting(vmId: string, start: () => Promise<void>): Promise<void>
   /** `later` without quorum; `never` for a VM that only a user may start. */
   mayAutostart(vmId: string): Promise<'now' | 'later' | 'never'>

@@ -29,7 +29,7 @@ export type Medium = Omit<ImageForVm, 'path'>
 
 export interface Checks {
   /** All throw `invalid_request` (or `in_use`, `illegal_state`) with a hint for the user. */
-  host(hostId: string): void
+  host(hostId: string, maintenance?: { mayBeEntering: boolean }): void
   /** The VM cannot crash the host. */
   platform(platform: Platform & Pick<VmConfig, 'guestType'>, hostId: string): void
   /** The NUMA nodes and the pinning of the VM fit its CPUs, and those of the host. */
@@ -73,8 +73,9 @@ export function createChecks(
     }
   }
   return {
-    host(hostId) {
+    host(hostId, { mayBeEntering } = { mayBeEntering: false }) {
       if (!hosts.hostIds().includes(hostId)) throw invalid(`There is no host with the id ${hostId}.`, 'hostId')
+      if (mayBeEntering && maintenance.stateOf(hostId) === 'entering') return
       const reason = maintenance.whyNoVms(hostId)
       if (reason !== undefined)
         throw new ApiError('illegal_state', `${reason}. End that, or choose another host.`, {

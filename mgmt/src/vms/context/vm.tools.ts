@@ -1,7 +1,7 @@
 import type { StoragePort } from '../../storage/storage.port.ts'
 import type { WindowsSetups } from '../customisation/windows/setup.store.ts'
 import type { Layouts } from '../layout/layouts.ts'
-import type { VmDriver } from '../vm.driver.ts'
+import type { VmDriver, VmSpec } from '../vm.driver.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 import type { StartGate } from './start-gate.ts'
 import type { Checks } from './vm.checks.ts'
@@ -9,8 +9,16 @@ import type { SpecOf } from './vm.spec.ts'
 
 /** What the steps of an operation work with. */
 export interface StepTools {
-  /** Before each start: checks the pinning, and puts the current cluster baseline into the definition. */
-  prepareCpu(record: StoredVm): Promise<void>
+  /** Puts the current cluster baseline into the definition, which is `spec` or follows from the record. */
+  prepareCpu(record: StoredVm, spec?: VmSpec): Promise<void>
+  /** `startVm` for a VM that a user has just created. */
+  startNew(id: string): Promise<void>
+  /** Calls `start` with the export of the backup that a VM still depends on. The copy continues once the VM is unlocked. */
+  resumeRestore(id: string, start: (socket: string) => Promise<void>): Promise<void>
+  /** Whether a snapshot or a revert of the VM has begun, and has been neither completed nor undone. */
+  hasUnfinishedSnapshot(id: string): boolean
+  /** Throws when a volume, an image or a network of the VM cannot be used. It does not ask the hypervisor. */
+  checkReferences(vm: StoredVm): Promise<void>
   readonly gate: StartGate
   records: VmRecords
   driver: VmDriver
@@ -21,7 +29,7 @@ export interface StepTools {
   noteFiles(vm: StoredVm): Promise<void>
   /** Makes the next start define the VM again, whatever its definition contains. */
   invalidateDefinition(id: string): void
-  checks: Pick<Checks, 'host' | 'volume'>
+  checks: Pick<Checks, 'volume'>
   layouts: Pick<Layouts, 'save' | 'forget'>
   windowsSetups: WindowsSetups
   /** Deletes what other parts keep about a VM, such as its snapshots. */

@@ -7,7 +7,8 @@ import { LIMITS } from '../hardware/limits.rules.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { planAddDisk, planRemoveDisk } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
-import { isOff, SHUTDOWN_MS, shutDown, startVm } from '../power/vm.power.ts'
+import { startVm } from '../power/start.ts'
+import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
 import { notingReboot } from '../power/vm.reboot.ts'
 import type { SnapshotConfig } from '../snapshots/snapshot.kind.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
@@ -90,7 +91,7 @@ export async function switchToVirtio(
         await change(task)
       } finally {
         task.log('Starting it')
-        await startVm(context, vm.id)
+        await startVm(context, vm.id, { reason: 'reboot' })
         await context.observer.refresh(vm.id)
       }
     })

@@ -3,25 +3,31 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { StartGate } from '../context/start-gate.ts'
+import type { PlannedVm } from '../power/start.rules.ts'
 import { hasReservations } from '../resource-pools/admission.rules.ts'
 import { resourcePoolKind } from '../resource-pools/resource-pool.kind.ts'
-import type { StoredVm } from '../vm.store.ts'
 import { type GateContext, isPortable } from './failover.context.ts'
 
 /** Decides on one start at a time, so that each counts those before it. */
-export function createAdmission(context: GateContext): Pick<StartGate, 'admit' | 'checkReservations'> {
+export function createAdmission(
+  context: GateContext,
+): Pick<StartGate, 'admit' | 'checkAdmission' | 'checkReservations'> {
   const admitted = new Set<StartingVm>()
   const inTurn = inTurns()
 
-  const isProtected = async (vm: StoredVm) =>
-    vm.config.restartElsewhere !== false &&
-    (context.protection.protectionOf(vm.id)?.protected ?? (await isPortable(context, vm)))
-
+  const hasFailover = () => context.protection.activeGeneration() !== undefined
   const isAnythingReserved = async () => hasReservations(await readKind(context.core.store, resourcePoolKind).list())
 
-  const checkReservations = async (vm: StoredVm) => {
+  const isProtected = async ({ id = '', ...vm }: PlannedVm) =>
+    hasFailover() &&
+    vm.config.restartElsewhere !== false &&
+    (context.protection.protectionOf(id)?.protected ?? (await isPortable(context, { ...vm, id })))
+  const asStarting = async (vm: PlannedVm): Promise<StartingVm> => ({ ...vm, isProtected: await isProtected(vm) })
+  const withAdmitted = async (vms: readonly PlannedVm[]) => [...admitted, ...(await Promise.all(vms.map(asStarting)))]
+
+  const checkReservations: StartGate['checkReservations'] = async (vm, earlier = []) => {
     if (!(await isAnythingReserved())) return
-    const reason = await context.placement.whyReserved(vm, [...admitted])
+    const reason = await context.placement.whyReserved(vm, await withAdmitted(earlier))
     if (reason === undefined) return
     throw new ApiError(
       'illegal_state',
@@ -29,16 +35,21 @@ export function createAdmission(context: GateContext): Pick<StartGate, 'admit' |
     )
   }
 
+  const checkAdmission: StartGate['checkAdmission'] = async (vm, earlier) => {
+    await checkReservations(vm, earlier)
+    if (!hasFailover()) return
+    const reason = await context.placement.whyNotAdmitted(await asStarting(vm), await withAdmitted(earlier))
+    if (reason !== undefined) throw new ApiError('illegal_state', reason)
+  }
+
   return {
     checkReservations,
+    checkAdmission,
     async admit(vm) {
-      const hasFailover = context.protection.activeGeneration() !== undefined
-      if (!hasFailover && !(await isAnythingReserved())) return () => {}
+      if (!hasFailover() && !(await isAnythingReserved())) return () => {}
       return await inTurn(async () => {
-        await checkReservations(vm)
-        const starting = { id: vm.id, isProtected: hasFailover && (await isProtected(vm)) }
-        const reason = hasFailover ? await context.placement.whyNotAdmitted(starting, [...admitted]) : undefined
-        if (reason !== undefined) throw new ApiError('illegal_state', reason)
+        await checkAdmission(vm, [])
+        const starting = await asStarting(vm)
         admitted.add(starting)
         return () => void admitted.delete(starting)
       })

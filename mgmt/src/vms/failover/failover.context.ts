@@ -10,7 +10,6 @@ import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import { vmKind } from '../vm.kind.ts'
-import type { StoredVm } from '../vm.store.ts'
 
 /** What decides whether a VM may start. It comes before `VmContext`, which has the gate. */
 export interface GateContext extends Pick<VmContext, 'core' | 'records' | 'driver'> {
@@ -39,7 +38,7 @@ export const unchanged = (
 ): Step => readKind(core.store, vmKind).unchanged(id, revision)
 
 /** Whether another host has everything that a VM needs, apart from the images in its CD drives. */
-export async function isPortable(context: GateContext, vm: StoredVm): Promise<boolean> {
+export async function isPortable(context: GateContext, vm: Parameters<typeof toMove>[0]): Promise<boolean> {
   const { pciDevices = [], usbDevices = [] } = vm.config
   if (pciDevices.length + usbDevices.length > 0) return false
   return (await context.placement.whyOnlyOnItsHost(toMove(vm, context.snapshotsOf(vm.id)))) === undefined

@@ -5,7 +5,8 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { unlessLocked } from '../../core/tasks/when-unlocked.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import { migrationStore } from '../migration/migration.store.ts'
-import { isOff, startVm } from '../power/vm.power.ts'
+import { startVm } from '../power/start.ts'
+import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, hasLevel, isUnavailable, unchanged } from './failover.context.ts'
 import { type Restarts, restartRecord } from './failover.kind.ts'
@@ -44,7 +45,7 @@ export function createRestarter(
     const run = async (task: TaskContext) => {
       task.log(`High availability: attempt ${attempt} of ${RESTARTS_PER_HOST} on this host`)
       try {
-        if (isOff(await observer.refresh(vm.id))) await startVm(context, vm.id)
+        if (isOff(await observer.refresh(vm.id))) await startVm(context, vm.id, { reason: 'automatic' })
       } finally {
         await observer.refresh(vm.id)
       }

@@ -4,7 +4,7 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import { pollUntil, retry } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { migrationStore } from '../migration/migration.store.ts'
-import { startVm } from '../power/vm.power.ts'
+import { startVm } from '../power/start.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import { hasLevel } from './failover.context.ts'
 import { arrivalRecord } from './failover.kind.ts'
@@ -59,7 +59,7 @@ export async function startAfterFailure(context: PowerContext, vmId: string, tas
   let reason = ''
   let isTemporary = false
   const start = () =>
-    startVm(context, vmId).catch(async error => {
+    startVm(context, vmId, { reason: 'automatic' }).catch(async error => {
       isTemporary = isLockedDisk(error) || (await context.whyNotHere(vmId)) !== undefined
       if (error.message !== reason) task.log(`It cannot start yet: ${error.message}`)
       reason = error.message

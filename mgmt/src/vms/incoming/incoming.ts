@@ -10,7 +10,8 @@ import { buildVm } from '../lifecycle/vm.create.ts'
 import { planDelete } from '../lifecycle/vm.plan.ts'
 import { amountsOfVm } from '../lifecycle/vm.quota.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
-import { isOff, SHUTDOWN_MS, shutDown, startVm } from '../power/vm.power.ts'
+import { startVm } from '../power/start.ts'
+import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { disksOn, settingsOf } from './config.ts'
 import type { IncomingDriver } from './incoming.driver.ts'
@@ -82,10 +83,9 @@ export function createIncomingVms(context: BackupContext, host: IncomingDriver, 
     },
 
     start: (vmId, task) =>
-      whenFree(vmId, 'it is being started', task, async vm => {
+      whenFree(vmId, 'it is being started', task, async () => {
         if (!isOff(await observer.refresh(vmId))) return
-        const release = await tools.gate.admit(vm)
-        await startVm(context, vmId).finally(release)
+        await startVm(context, vmId, { reason: 'user' })
       }),
 
     async retire(vmId, { force }, task) {

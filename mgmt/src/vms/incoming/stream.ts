@@ -2,15 +2,16 @@ import { ApiError } from '../../core/api/errors.ts'
 import { retry } from '../../core/lib/retry.ts'
 import { assertOwn } from '../../core/store/own.ts'
 import { type BackupContext, messageOf } from '../backup/backup.context.ts'
-import { pullDisks, startLinked } from '../backup/restore/instant.ts'
+import { pullDisks } from '../backup/restore/instant.ts'
 import { disksOf } from '../context/vm.disks.ts'
+import { startVm } from '../power/start.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { IncomingDriver } from './incoming.driver.ts'
 import type { IncomingVmPort } from './incoming.port.ts'
 
 /** Like the instant start of a backup, but this service is the NBD server. QEMU waits for it while it restarts. */
 export function createStreams(context: BackupContext, host: IncomingDriver): IncomingVmPort['stream'] {
-  const { core, driver, observer, records, tools } = context
+  const { core, observer, records } = context
 
   return async (vmId, sources, { starts, onStarted }, task) => {
     const vm = context.require(vmId)
@@ -22,8 +23,8 @@ export function createStreams(context: BackupContext, host: IncomingDriver): Inc
     })
     await using _server = await host.serve(vmId, new Map(exports))
     if (starts && isOff(await observer.refresh(vmId))) {
-      if (context.needsDefinition(vmId)) await driver.define(await tools.specOf(vm))
-      await startLinked(context, vm, host.socketOf(vmId))
+      await startVm(context, vmId, { reason: 'user', from: { socket: host.socketOf(vmId) } })
+      await observer.refresh(vmId)
     }
     await onStarted()
 

@@ -71,7 +71,7 @@ export function createTestStarts(context: BackupContext, networks: TestNetworks)
       await driver.act(id, 'start')
       await observe(context, id, test, task)
     }
-    requireMemoryForTest(
+    await requireMemoryForTest(
       context,
       [...promisedMiB.values()].reduce((sum, each) => sum + each, settings.memoryMiB),
     )

@@ -4,8 +4,10 @@ import { parseDomain } from '../domain-xml/parse.ts'
 
 /** Throws `illegal_state` before a VM takes a device that the host itself needs. */
 export async function refuseNeededDevices(xml: string): Promise<void> {
-  if (!xml.includes('<hostdev')) return
-  const { pciDevices = [] } = parseDomain(xml).hardware.options
+  if (xml.includes('<hostdev')) await checkPciDevices(parseDomain(xml).hardware.options.pciDevices ?? [])
+}
+
+export async function checkPciDevices(pciDevices: readonly string[]): Promise<void> {
   if (pciDevices.length === 0) return
   const useOf = await readPciUse()
   for (const address of pciDevices) {

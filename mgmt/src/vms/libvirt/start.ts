@@ -1,3 +1,4 @@
+import { freemem, totalmem } from 'node:os'
 import { askForLockedImage } from '../../system/libvirt/libvirt-files.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { readKvmHost } from '../../system/machine/kvm-host.ts'
@@ -5,14 +6,16 @@ import { withoutChains, withVariables } from '../domain-xml/patch.ts'
 import { forOneRun, upToDate } from '../domain-xml/start.ts'
 import { refuseNeededDevices } from './pci.ts'
 
-/** Starts a defined domain, with the settings that only apply to this run. */
-export async function startDomain(virsh: Virsh, id: string): Promise<void> {
+export const hostMemory = async () => ({ totalMiB: totalmem() / 1024 ** 2, availableMiB: freemem() / 1024 ** 2 })
+
+/** Starts a defined domain, with the settings that only apply to this run. `extend` adds to those. */
+export async function startDomain(virsh: Virsh, id: string, extend = (xml: string) => xml): Promise<void> {
   const { xml, isSaved } = await virsh.nextStart(id)
   const permanent = upToDate(withoutChains(xml) ?? xml)
   await refuseNeededDevices(permanent)
   if (permanent !== xml) await virsh.define(permanent)
   const withNewVariables = withVariables(permanent)
-  const running = forOneRun(permanent, await readKvmHost())
+  const running = extend(forOneRun(permanent, await readKvmHost()))
   const options = { newVariables: withNewVariables !== undefined }
   // Earlier versions could not change a definition that has the settings of the running VM.
   const start = running === permanent || isSaved ? virsh.start(id, options) : virsh.startOnce(running, options)

@@ -32,10 +32,11 @@ import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
 import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
+import { checkPciDevices } from './pci.ts'
 import { libvirtSamples } from './samples.ts'
 import { libvirtSecureBoot } from './secure-boot.ts'
 import { libvirtSnapshots, type SnapshotVerbs } from './snapshots.ts'
-import { startDomain } from './start.ts'
+import { hostMemory, startDomain } from './start.ts'
 import { libvirtWindowsSetup, removeSetupCd, writeSetupCd } from './windows-setup.ts'
 
 /** How long a running guest may take to release a disk. */
@@ -65,6 +66,8 @@ class LibvirtDriver implements VmDriver {
   readonly moveDisk: VmDriver['moveDisk']
   readonly usedFiles: VmDriver['usedFiles']
   readonly isReadable = isReadable
+  readonly hostMemory = hostMemory
+  readonly checkPciDevices = checkPciDevices
   readonly saveFirmware: SnapshotVerbs['saveFirmware']
   readonly firmwareVersion: SnapshotVerbs['firmwareVersion']
   readonly restoreFirmware: SnapshotVerbs['restoreFirmware']

@@ -1,10 +1,12 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { newId } from '../../core/lib/id.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { poolKind } from '../../storage/storage.kind.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import type { Medium } from '../context/vm.checks.ts'
 import { bringMedia } from '../context/vm.media.ts'
@@ -15,6 +17,7 @@ import { newIdentity } from '../devices/identity.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { withoutCeiling } from '../hardware/lowest-limits.rules.ts'
 import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
+import { checkStart, type StartCheckContext } from '../power/start-check.ts'
 import { setsCeilings, withCpuCeiling, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
@@ -96,11 +99,26 @@ async function newConfig(context: Context, wanted: VmCreate) {
   return { hostId, config, answers: wanted.windows && answersForInstallation(wanted.windows, wanted, config) }
 }
 
-/** The VM that `createVm` would create. Throws what that would throw before it starts its task. */
-export async function previewVm(context: Context, wanted: VmCreate): Promise<VmPreview> {
+/** High availability protects a VM only if other hosts have all its disks. */
+async function hasSharedDisks({ core, tools }: Context, { disks }: VmCreate): Promise<boolean> {
+  const shared = (await readKind(core.store, poolKind).list()).filter(pool => pool.config.shared)
+  const poolIds = disks.map(disk => (disk.volumeId ? tools.storage.describeVolume(disk.volumeId) : disk)?.poolId)
+  return poolIds.every(poolId => shared.some(({ id }) => id === poolId))
+}
+
+/** The VM that `createVm` would create. Throws what that would throw before it starts its task, and what its start would. */
+export async function previewVm(context: Context & StartCheckContext, wanted: VmCreate): Promise<VmPreview> {
   const { storage } = context.tools
   const { hostId, config } = await newConfig(forPreview(context), wanted)
   context.checks.name(wanted)
+  if (wanted.start) {
+    const planned = (await hasSharedDisks(context, wanted)) ? config : { ...config, restartElsewhere: false }
+    await checkStart(
+      context,
+      { name: wanted.name, projectId: wanted.projectId, hostId, config: planned },
+      { reason: 'user' },
+    )
+  }
   const { generationId: _, ...shown } = shownConfig(config, { observed: undefined, volumeOf: () => undefined })
   const disks = wanted.disks.map(async ({ id: _id, serial: _serial, imageId, sourceImageId, ...disk }) => {
     if (disk.volumeId === undefined)

@@ -27,7 +27,6 @@ const withDisks = (change: (disks: VmConfig['disks']) => VmConfig['disks']) => (
 
 /** The implementation of each step; the returned function undoes it. The compiler checks that no kind is missing. */
 function executors({
-  gate,
   records,
   driver,
   storage,
@@ -38,7 +37,7 @@ function executors({
   deleteDependents,
   layouts,
   windowsSetups,
-  prepareCpu,
+  startNew,
 }: StepTools): {
   [K in Step['kind']]: Do<K>
 } {
@@ -170,11 +169,7 @@ function executors({
     },
     async start(_, vm) {
       try {
-        // The host may have been put into maintenance since the request.
-        checks.host(vm.hostId)
-        await prepareCpu(vm)
-        const release = await gate.admit(vm)
-        await gate.starting(vm.id, () => driver.act(vm.id, 'start')).finally(release)
+        await startNew(vm.id)
       } catch (cause) {
         if (!(cause instanceof ApiError)) throw cause
         throw new ApiError(cause.code, `VM created, but it could not be started: ${cause.message}`, { cause })

@@ -101,7 +101,7 @@ export function withCopiedFiles(
 }
 
 /** What placement has to know about a VM. */
-export const toMove = (vm: StoredVm, snapshots: readonly StoredSnapshot[]): MovingVm => ({
+export const toMove = (vm: MovingVm & { id: string }, snapshots: readonly StoredSnapshot[]): MovingVm => ({
   id: vm.id,
   name: vm.name,
   hostId: vm.hostId,

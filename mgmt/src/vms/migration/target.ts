@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { mediaHere } from '../context/vm.media.ts'
-import { isOff, startVm } from '../power/vm.power.ts'
+import { startVm } from '../power/start.ts'
+import { isOff } from '../power/vm.power.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -70,7 +71,7 @@ export function createTarget(
     async start(vmId, { afterFailure }, task) {
       try {
         if (isOff(await observer.refresh(vmId)))
-          await (afterFailure ? parts.startAfterFailure(vmId, task) : startVm(context, vmId))
+          await (afterFailure ? parts.startAfterFailure(vmId, task) : startVm(context, vmId, { reason: 'automatic' }))
       } finally {
         // A VM that cannot start is not retried endlessly: the task shows the reason. When the service stops, the next
         // one starts it.

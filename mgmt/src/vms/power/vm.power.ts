@@ -1,16 +1,15 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
-import { readKind } from '../../core/kinds/kind-reader.ts'
 import { assertOwn } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
-import { NOT_IMPORTED, NOT_RESTORED, RESTORING, STREAMING } from '../context/vm.locks.ts'
-import { remainingDisks } from '../context/vm.spec.ts'
-import type { PowerContext, VmContext } from '../vm.context.ts'
+import type { PowerContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
-import { vmKind } from '../vm.kind.ts'
 import type { VmAction } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
+import type { VmStartPreview } from './start.schema.ts'
+import { startVm } from './start.ts'
+import { checkStart, refuseElsewhere } from './start-check.ts'
 import { notingReboot } from './vm.reboot.ts'
 
 /** How long a guest may take to shut down before the task reports that it does not. */
@@ -37,7 +36,8 @@ export async function actOnVm(
   context.assertCan(action, record)
   return await context.task(`vm.${action}`, `${TITLES[action]} ${record.name}`, record, by, async task => {
     try {
-      if (action === 'start') await startVm(context, record.id)
+      // `startForUser` applies admission control before the task begins, so that the response has its refusal.
+      if (action === 'start') await startVm(context, record.id, { reason: 'automatic' })
       else if (action === 'shutdown') await shutDown(context, record.id, task, shutdownMs)
       else if (action === 'reboot') await reboot(context, record.id, task, shutdownMs)
       else {
@@ -72,50 +72,17 @@ export async function startForUser(
   }
 }
 
-/** Throws when another host may be running the VM by now. */
-export async function refuseElsewhere(context: Pick<VmContext, 'whyNotHere'>, id: string): Promise<void> {
-  const elsewhere = await context.whyNotHere(id)
-  if (elsewhere !== undefined) throw new ApiError('illegal_state', `Not possible: ${elsewhere}`)
-}
-
-/** Starts a VM; first defines it when its definition is missing or does not match the config. */
-export async function startVm(context: PowerContext, id: string): Promise<void> {
-  const { driver, observer, tools } = context
-  if (context.core.tasks.hasHold(id, RESTORING)) throw new ApiError('illegal_state', NOT_RESTORED)
-  if (context.core.tasks.hasHold(id, STREAMING)) throw new ApiError('illegal_state', NOT_IMPORTED)
-  await refuseElsewhere(context, id)
-  await context.finishArrival(id)
-  await tools.finishRemovals(id)
-  for (const { volumeId } of remainingDisks(context.require(id).config)) {
-    if (await tools.storage.layers.ensurePermanentName(volumeId)) tools.invalidateDefinition(id)
-  }
-  const record = context.require(id)
-  // Before the check for missing files: another tool may have merged and removed the newest one.
-  await tools.noteFiles(record)
-  const observed = observer.get(id)
-  for (const { id: diskId, volumeId } of remainingDisks(record.config)) {
-    const named = observed?.hardware.disks.find(disk => disk.id === diskId)
-    await tools.storage.refuseIncomplete(volumeId, named)
-    tools.refuseFrozen(volumeId, (await tools.storage.volumeForVm(volumeId)).path)
-  }
-  const isOther = context.needsDefinition(id)
-  // Resolved again: a disk may be in another pool by now, and its old file is deleted with everything written to it.
-  const spec = await tools.specOf(record)
-  // The seed belongs to the definition and is not compared: it is generated again at each start.
-  const hasSeed = record.config.cloudInit !== undefined || spec.setupFiles !== undefined
-  if (hasSeed || isOther || context.needsDefinition(id)) await driver.define(spec)
-  await tools.prepareCpu(record)
-  // The host may have been put into maintenance since the request.
-  context.checks.host(record.hostId)
-  // The lease of this host may have expired while the steps above waited for storage.
-  await refuseElsewhere(context, id)
-  await tools.gate.starting(id, () => driver.act(id, 'start'))
-  // A start that waited for its storage can outlast a failover. The guest is still in its firmware then.
-  if ((await readKind(context.core.store, vmKind).header(id))?.hostId !== record.hostId) {
-    await driver.act(id, 'stop')
-    throw new ApiError('illegal_state', 'Not possible: It has failed over to another host.')
-  }
-  await context.awaitNetworks(id)
+/** The dry run of `startForUser`. `otherHost` returns the host that an affinity rule would migrate the VM to. */
+export async function previewStart(
+  context: PowerContext,
+  vm: StoredVm,
+  otherHost: (vm: StoredVm) => Promise<string | undefined>,
+): Promise<VmStartPreview> {
+  context.assertCan('start', vm)
+  const hostId = (await otherHost(vm)) ?? vm.hostId
+  // The choice of another host includes that it can run the VM.
+  await checkStart(context, vm, { reason: 'user' }, { host: hostId !== vm.hostId })
+  return { hostId }
 }
 
 export const isOff = (vm: ObservedVm | undefined): boolean =>
@@ -141,7 +108,7 @@ export async function powerCycle(context: PowerContext, id: string, task: TaskCo
     await task.relock()
     assertOwn(context.core, context.require(id))
     task.log('Starting it with the changed hardware')
-    if (isOff(context.observer.get(id))) await startVm(context, id)
+    if (isOff(context.observer.get(id))) await startVm(context, id, { reason: 'reboot' })
   })
 }
 

@@ -66,7 +66,7 @@ export function serveTestVms(
         await planFailover(context, standby, failoverWith(test.networkMappings), { isMember: false })
       const { config, hasAgent } = parseContents((await context.standbys.requireHeld(standby)).contents)
       signal.throwIfAborted()
-      requireMemoryForTest(context, startingMiB + config.memoryMiB)
+      await requireMemoryForTest(context, startingMiB + config.memoryMiB)
       startingMiB += config.memoryMiB
       const started = Promise.withResolvers<{ vmId: string; stateTime: string }>()
       const end = new AbortController()

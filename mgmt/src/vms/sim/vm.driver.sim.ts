@@ -135,6 +135,10 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     changed(id)
   }
 
+  /** The memory of each guest at the last sample. */
+  let resident = new Map<string, number>()
+  const usedMiB = () => [...resident].reduce((sum, [id, mib]) => sum + (vms.get(id)?.live ? mib : 0), 0)
+
   const actions: Record<VmAction, (vm: SimVm) => Promise<void> | void> = {
     async start(vm) {
       if (isOn(vm)) throw new ApiError('illegal_state', 'Not possible: it is already running')
@@ -162,6 +166,8 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     list: async () => [...vms.values()].map(observe),
     ping: async () => {},
     isReadable: async () => true,
+    hostMemory: async () => ({ totalMiB: 128 * 1024, availableMiB: 64 * 1024 - usedMiB() }),
+    checkPciDevices: async () => {},
     async get(id) {
       const vm = vms.get(id)
       return vm === undefined ? undefined : observe(vm)
@@ -280,7 +286,9 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
     }),
     async samples() {
       const running = [...vms.values()].filter(vm => vm.power === 'running')
-      return running.map(vm => sample(vm, vm.spec.id, vm.live ?? hardwareOf(vm.spec), vm.startedAt ?? 0))
+      const samples = running.map(vm => sample(vm, vm.spec.id, vm.live ?? hardwareOf(vm.spec), vm.startedAt ?? 0))
+      resident = new Map(samples.map(each => [each.id, each.residentMiB ?? 0]))
+      return samples
     },
     async openConsole(id, which, signal) {
       const vm = requireRunning(id)

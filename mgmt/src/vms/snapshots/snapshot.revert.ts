@@ -8,7 +8,7 @@ import { switchFiles } from '../context/vm.locks.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
 import { adjust } from '../lifecycle/vm.edit.ts'
-import { startVm } from '../power/vm.power.ts'
+import { startVm } from '../power/start.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import { claimSize } from '../resource-pools/held-sizes.ts'
 import { type Caller, keepsRestrictions, settingsToReturn } from '../restrictions/restrictions.ts'
@@ -131,7 +131,7 @@ export async function revertTo(
       task.log('Failed; restoring the current state')
       await takeBack(context, vm, noted, before)
       if (wasOn && !isOn(await vms.observer.refresh(vm.id)))
-        await startVm(vms, vm.id).catch(cause => task.log(`The VM stays off: ${cause}`))
+        await startVm(vms, vm.id, { reason: 'revert' }).catch(cause => task.log(`The VM stays off: ${cause}`))
     }
     throw error
   } finally {
@@ -223,9 +223,8 @@ async function finishRevert(
   }
   if (!revert.start) return
   task.log(memory ? 'Restoring the memory' : 'Starting the VM')
-  const restore = () => vms.driver.restore(vmId, context.memoryPath(snapshot))
-  if (memory) await vms.tools.gate.starting(vmId, restore).finally(startNote.remove)
-  else await startVm(vms, vmId).finally(startNote.remove)
+  const saved = memory && { from: { memoryPath: context.memoryPath(snapshot) }, isDefined: true }
+  await startVm(vms, vmId, { reason: 'revert', ...saved }).finally(startNote.remove)
   // The saved memory comes with the limits and the CPU priority of its time.
   if (memory && keepsRestrictions(vms.require(vmId), by)) await adjust(vms, vms.require(vmId))
   if (memory) await vms.observer.refresh(vmId)

@@ -1,4 +1,3 @@
-import { freemem } from 'node:os'
 import { join } from 'node:path'
 import type { DiskSource } from '../../../backups/repository.port.ts'
 import { ApiError } from '../../../core/api/errors.ts'
@@ -259,7 +258,6 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
   return {
     ...linkedDisks(virsh),
     ...changesOfDisks,
-    availableMemoryBytes: freemem,
     capture: (...what) => capture(...what).catch(explained),
     async changesSince(vmId, wanted, since) {
       const disks = await inspect(vmId, wanted, since).catch(explained)

@@ -58,7 +58,6 @@ export function simBackups({ wait, isOn, start }: SimHost): BackupDriver {
     storedChanges: async (_vmId, { file }, { name }) => (checkpointsIn(file.path).includes(name) ? [] : undefined),
     gatherChanges: async (_vmId, { file }, { name }) => checkpointsIn(file.path).includes(name),
     abandonAboveRaw: async (_vmId, { file }) => checkpointsIn(file.path),
-    availableMemoryBytes: () => 64 * 1024 ** 3,
     link: async () => {},
     async startLinked(vmId) {
       await wait()

@@ -73,8 +73,6 @@ export interface BackupDriver {
   gatherChanges(vmId: string, disk: BackupDisk, since: NonNullable<CaptureRequest['since']>): Promise<boolean>
   /** Lets a running VM merge the overlay of its raw file without the overlay's bitmaps. Returns their names. */
   abandonAboveRaw(vmId: string, disk: BackupDisk): Promise<string[]>
-  /** What the host could give another VM now. */
-  availableMemoryBytes(): number
   /** Makes empty qcow2 files overlays of the NBD exports at `socket`. */
   link(disks: readonly BackupDisk[], socket: string): Promise<void>
   /** Starts a VM of whose disks some may be such overlays. */

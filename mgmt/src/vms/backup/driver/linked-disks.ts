@@ -5,10 +5,9 @@ import { sync } from '../../../system/files/files.ts'
 import type { Virsh } from '../../../system/libvirt/virsh.ts'
 import { startPull } from '../../../system/libvirt/virsh-backup.ts'
 import { jobOf } from '../../../system/libvirt/virsh-disks.ts'
-import { forOneRun, upToDate } from '../../domain-xml/start.ts'
 import { followJob } from '../../libvirt/block-job.ts'
 import { asApiError } from '../../libvirt/messages.ts'
-import { refuseNeededDevices } from '../../libvirt/pci.ts'
+import { startDomain } from '../../libvirt/start.ts'
 import type { BackupDisk, BackupDriver } from './backup.driver.ts'
 import { attachedDisk, withExports } from './backup-xml.ts'
 
@@ -30,9 +29,7 @@ export function linkedDisks(virsh: Virsh): Pick<BackupDriver, 'link' | 'startLin
       const linked: BackupDisk[] = []
       for (const disk of disks) if (await isLinked(disk)) linked.push(disk)
       try {
-        const xml = upToDate(await virsh.dumpXml(vmId, 'inactive'))
-        await refuseNeededDevices(xml)
-        await virsh.startOnce(withExports(forOneRun(xml), linked, socket))
+        await startDomain(virsh, vmId, xml => withExports(xml, linked, socket))
       } catch (error) {
         throw asApiError(error)
       }

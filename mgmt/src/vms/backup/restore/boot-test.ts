@@ -20,15 +20,15 @@ const ASK_MS = 1_000
 const SPARE_MIB = 512
 
 /** An unattended test must not make the kernel kill another VM. */
-export function requireMemoryForTest({ driver }: BackupContext, memoryMiB: number): void {
+export async function requireMemoryForTest({ driver }: BackupContext, memoryMiB: number): Promise<void> {
   const neededBytes = (memoryMiB + SPARE_MIB) * 1024 ** 2
-  if (neededBytes > driver.backups.availableMemoryBytes())
+  if (neededBytes > (await driver.hostMemory()).availableMiB * 1024 ** 2)
     throw new ApiError('illegal_state', `The host needs ${formatSize(neededBytes)} of free memory for this boot test.`)
 }
 
 /** A copy without network adapters or CDs. It never becomes `ready`, so it is deleted even after a crash. */
 export async function planBootTest(context: BackupContext, contents: Contents): Promise<NewVm> {
-  requireMemoryForTest(context, contents.config.memoryMiB)
+  await requireMemoryForTest(context, contents.config.memoryMiB)
   const {
     template: _,
     folderId: _folder,

@@ -13,7 +13,8 @@ import { newGeneration } from '../../devices/identity.ts'
 import { firmwareRecord } from '../../failover/failover.kind.ts'
 import { LIMITS } from '../../hardware/limits.rules.ts'
 import { unpackFirmware } from '../../migration/firmware.ts'
-import { isOff, startVm } from '../../power/vm.power.ts'
+import { startVm } from '../../power/start.ts'
+import { isOff } from '../../power/vm.power.ts'
 import { settingsToReturn } from '../../restrictions/restrictions.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
@@ -86,7 +87,7 @@ export async function restoreInPlace(
   wanted: VmRestore & { replaceVmId: string },
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
-  const { records, tools } = context
+  const { records } = context
   const vm = context.require(wanted.replaceVmId)
   if (vm.id !== contents.id) throw invalid(`This is not a backup of ${vm.name}. Restore it as a new VM.`, 'replaceVmId')
   if (wanted.identity) throw invalid('A VM that is restored in place keeps its identity.', 'identity')
@@ -137,8 +138,7 @@ export async function restoreInPlace(
     }
     if (!wanted.start) return
     task.log('Starting the VM')
-    const release = await tools.gate.admit(context.require(vm.id))
-    await startVm(context, vm.id).finally(release)
+    await startVm(context, vm.id, { reason: 'user' })
     await context.observer.refresh(vm.id)
   }
   if (context.require(vm.id).revision !== vm.revision)

@@ -9,7 +9,7 @@ import type { Task } from '../../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../../core/tasks/task-engine.ts'
 import { disksOf } from '../../context/vm.disks.ts'
 import { RESTORING } from '../../context/vm.locks.ts'
-import { refuseElsewhere } from '../../power/vm.power.ts'
+import { startVm } from '../../power/start.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
@@ -43,17 +43,6 @@ export async function createLinkedVm(
   const vm = await defineNewVm(context, plan)
   await context.driver.backups.link(await disksOf(context, vm), socket)
   return vm
-}
-
-export async function startLinked(context: BackupContext, vm: StoredVm, socket: string): Promise<void> {
-  const { checks, driver, tools } = context
-  checks.host(vm.hostId)
-  await refuseElsewhere(context, vm.id)
-  await tools.prepareCpu(vm)
-  const disks = await disksOf(context, vm)
-  const release = await tools.gate.admit(vm)
-  await tools.gate.starting(vm.id, () => driver.backups.startLinked(vm.id, disks, socket)).finally(release)
-  await context.observer.refresh(vm.id)
 }
 
 /** Copies their exports into the disks of a VM. A repeated call continues. */
@@ -136,7 +125,7 @@ export async function restoreInstantly(
       // Before the guest writes: an interrupted creation is undone.
       const vm = await context.records.update(id, { phase: 'ready' })
       task.log(STARTING)
-      await startLinked(context, vm, socket)
+      await startVm(context, id, { reason: 'user', from: { socket }, isDefined: true })
       await pullAll(context, vm, backup, task)
     }),
   )
@@ -154,10 +143,9 @@ export async function continueRestore(
       const backup = (await linksOf(context).get(vm.id))?.value
       if (backup === undefined) return
       if (starts) {
-        await context.finishArrival(vm.id)
-        await context.driver.define(await context.tools.specOf(vm))
         task.log(STARTING)
-        await startLinked(context, vm, await startExport(context, vm.id, backup, task))
+        const socket = await startExport(context, vm.id, backup, task)
+        await startVm(context, vm.id, { reason: 'user', from: { socket } })
       }
       await pullAll(context, vm, backup, task)
     }),

@@ -1,0 +1,149 @@
+import { ApiError } from '../../core/api/errors.ts'
+import {
+  AWAITING_REPAIR,
+  NOT_IMPORTED,
+  NOT_REPAIRED,
+  START_LOCKS,
+  STREAMING,
+  startLockOf,
+} from '../context/vm.locks.ts'
+import { remainingDisks } from '../context/vm.spec.ts'
+import { whyHostCannotRun } from '../hardware/presets.rules.ts'
+import type { VmBasics, VmContext } from '../vm.context.ts'
+import { IS_TEMPLATE } from '../vm.rules.ts'
+import type { StoredVm } from '../vm.store.ts'
+import {
+  memoryOfAll,
+  type PlannedVm,
+  type StartReason,
+  whyBatchTooLarge,
+  whyNoMemoryForTests,
+  whyTooLarge,
+} from './start.rules.ts'
+
+/** All refusals of a start. `startVm` runs the same checks as the dry run. */
+
+export type StartCheckContext = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'whyNotHere' | 'testMemory'>
+
+export interface StartQuestion {
+  /** `failover` asks only for what would follow the VM to any other host, and reads nothing. */
+  reason: StartReason | 'failover'
+  /**
+   * The VMs that the same batch starts first. If they only exceed the memory of the host together, the error has
+   * `details.isOvercommitted`: each start would succeed, but the kernel would end guests that use their memory.
+   */
+  earlier?: readonly PlannedVm[]
+}
+
+type Check = (context: StartCheckContext, vm: PlannedVm, question: Required<StartQuestion>) => void | Promise<void>
+
+function refuse(reason: string | false | undefined, details?: Record<string, unknown>): void {
+  if (reason) throw new ApiError('illegal_state', reason, details && { details })
+}
+
+/** Throws when another host may be running the VM by now. */
+export async function refuseElsewhere(context: Pick<VmContext, 'whyNotHere'>, id: string): Promise<void> {
+  const elsewhere = await context.whyNotHere(id)
+  refuse(elsewhere && `Not possible: ${elsewhere}`)
+}
+
+const ifStored =
+  (check: (context: StartCheckContext, vm: StoredVm) => void | Promise<void>): Check =>
+  (context, { id, config }) => {
+    const stored = id === undefined ? undefined : context.records.find(id)
+    return stored && check(context, { ...stored, config })
+  }
+
+const onHostOf = (vm: PlannedVm, others: readonly PlannedVm[]) => [
+  vm,
+  ...others.filter(each => each.hostId === vm.hostId),
+]
+
+/** An evacuation waits for an operation that has turned a VM off, and migrates the VM when it is back. */
+export const checkMaintenance = (
+  { checks }: Pick<VmContext, 'checks'>,
+  vm: PlannedVm,
+  reason: StartQuestion['reason'],
+) => checks.host(vm.hostId, { mayBeEntering: reason === 'reboot' || reason === 'revert' })
+
+const CHECKS = {
+  template: (_, vm) => refuse(vm.config.template && IS_TEMPLATE),
+  siteLock: ifStored(({ core }, { id }) => {
+    const lock = startLockOf(core, id)
+    refuse(lock && START_LOCKS[lock])
+  }),
+  streaming: ifStored(({ core }, { id }) => refuse(core.tasks.hasHold(id, STREAMING) && NOT_IMPORTED)),
+  // The repair would discard what the guest writes until then.
+  repair: ifStored(({ core, tools }, { id }) =>
+    refuse((core.tasks.hasHold(id, AWAITING_REPAIR) || tools.hasUnfinishedSnapshot(id)) && NOT_REPAIRED),
+  ),
+  owner: ifStored((context, { id }) => refuseElsewhere(context, id)),
+  maintenance: (context, vm, { reason }) => checkMaintenance(context, vm, reason),
+  async host({ checks, driver, virtualisation }, { config, hostId }) {
+    refuse(whyHostCannotRun(config, virtualisation(hostId)))
+    checks.cpuLayout(config, hostId)
+    refuse(whyTooLarge(config, (await driver.hostMemory()).totalMiB))
+    await driver.checkPciDevices(config.pciDevices ?? [])
+  },
+  references: ifStored(({ tools }, vm) => tools.checkReferences(vm)),
+  files: ifStored(async ({ observer, tools }, vm) => {
+    // A guest has its files open, and a task may be switching them.
+    if (observer.get(vm.id)?.live) return
+    // Another tool may have merged and removed the newest file.
+    await tools.noteFiles(vm)
+    for (const { id, volumeId } of remainingDisks(vm.config)) {
+      const named = observer.get(vm.id)?.hardware.disks.find(disk => disk.id === id)
+      await tools.storage.refuseIncomplete(volumeId, named)
+      tools.refuseFrozen(volumeId, (await tools.storage.volumeForVm(volumeId)).path)
+    }
+  }),
+  reservations: ({ tools }, vm, { earlier }) => tools.gate.checkReservations(vm, earlier),
+  admission: ({ tools }, vm, { earlier }) => tools.gate.checkAdmission(vm, earlier),
+  async freeMemory({ driver, testMemory }, vm, { earlier }) {
+    const neededMiB = memoryOfAll(onHostOf(vm, earlier)) + testMemory.unusedMiB()
+    refuse(whyNoMemoryForTests(neededMiB, (await driver.hostMemory()).availableMiB))
+  },
+  async batch({ driver }, vm, { earlier }) {
+    const batch = onHostOf(vm, earlier)
+    refuse(batch.length > 1 && whyBatchTooLarge(batch, (await driver.hostMemory()).totalMiB), { isOvercommitted: true })
+  },
+} satisfies Record<string, Check>
+
+type StartCheck = keyof typeof CHECKS
+
+const ON_ANY_HOST = ['template', 'siteLock', 'streaming'] as const
+const ON_ITS_HOST = [...ON_ANY_HOST, 'owner', 'maintenance', 'host', 'files', 'references'] as const
+
+/** Only users are subject to admission control; see `docs/failover-capacity.md`. */
+const BY_REASON: Record<StartQuestion['reason'], readonly StartCheck[]> = {
+  user: ['repair', ...ON_ITS_HOST, 'admission', 'batch'],
+  automatic: ['repair', ...ON_ITS_HOST, 'batch'],
+  reboot: ['repair', ...ON_ITS_HOST],
+  revert: ON_ITS_HOST,
+  test: ['freeMemory', 'maintenance', 'host', 'reservations'],
+  failover: ON_ANY_HOST,
+}
+
+/**
+ * The dry run of a start, on the host of the VM: throws what the start would. It ignores the power state and the lock,
+ * so it can be asked about a VM that is running.
+ */
+export async function checkStart(
+  context: StartCheckContext,
+  vm: PlannedVm,
+  { reason, earlier = [] }: StartQuestion,
+  settled: Partial<Record<StartCheck, boolean>> = {},
+): Promise<void> {
+  for (const name of BY_REASON[reason]) if (!settled[name]) await CHECKS[name](context, vm, { reason, earlier })
+}
+
+/** The refusal of `checkStart`, for a status or a preview. */
+export const whyNotStart = (
+  context: StartCheckContext,
+  vm: PlannedVm,
+  question: StartQuestion,
+): Promise<ApiError | undefined> =>
+  checkStart(context, vm, question).then(
+    () => undefined,
+    error => (error instanceof ApiError ? error : Promise.reject(error)),
+  )

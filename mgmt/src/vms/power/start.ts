@@ -1,0 +1,88 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { disksOf } from '../context/vm.disks.ts'
+import { RESTORING } from '../context/vm.locks.ts'
+import { remainingDisks } from '../context/vm.spec.ts'
+import type { PowerContext } from '../vm.context.ts'
+import type { VmSpec } from '../vm.driver.ts'
+import { vmKind } from '../vm.kind.ts'
+import type { StoredVm } from '../vm.store.ts'
+import type { StartReason } from './start.rules.ts'
+import { checkMaintenance, checkStart, refuseElsewhere } from './start-check.ts'
+
+export interface Start {
+  reason: StartReason
+  /** What it needs besides its disks: the NBD socket behind those that are incomplete, or a file with its memory. */
+  from?: { socket?: string | undefined; memoryPath?: string | undefined }
+  /** The caller has just created its files and its definition. */
+  isDefined?: boolean
+  /** That definition, if it does not follow from the record. */
+  spec?: VmSpec
+}
+
+/** Completes the changes that have waited for the VM to be off. */
+async function finishChanges(context: PowerContext, id: string): Promise<void> {
+  const { tools } = context
+  await refuseElsewhere(context, id)
+  await context.finishArrival(id)
+  await tools.finishRemovals(id)
+  for (const { volumeId } of remainingDisks(context.require(id).config)) {
+    if (await tools.storage.layers.ensurePermanentName(volumeId)) tools.invalidateDefinition(id)
+  }
+}
+
+async function updateDefinition(context: PowerContext, vm: StoredVm): Promise<void> {
+  const isOther = context.needsDefinition(vm.id)
+  // Resolved again: a disk may be in another pool by now, and its old file is deleted with everything written to it.
+  const spec = await context.tools.specOf(vm)
+  // The seed belongs to the definition and is not compared: it is generated again at each start.
+  const hasSeed = vm.config.cloudInit !== undefined || spec.setupFiles !== undefined
+  if (hasSeed || isOther || context.needsDefinition(vm.id)) await context.driver.define(spec)
+}
+
+async function startDomain(context: PowerContext, vm: StoredVm, { socket, memoryPath }: Start['from'] = {}) {
+  const { driver } = context
+  if (memoryPath !== undefined) await driver.restore(vm.id, memoryPath)
+  else if (socket !== undefined) await driver.backups.startLinked(vm.id, await disksOf(context, vm), socket)
+  else await driver.act(vm.id, 'start')
+}
+
+/** Makes sure that no other host or site runs the VM too. */
+async function startAsOwner(context: PowerContext, vm: StoredVm, { reason, from }: Start): Promise<void> {
+  // While the earlier steps waited for storage, the host may have entered maintenance mode, or lost its lease.
+  checkMaintenance(context, vm, reason)
+  await refuseElsewhere(context, vm.id)
+  await context.tools.gate.starting(vm.id, () => startDomain(context, vm, from))
+  // A start that waited for its storage can outlast a failover. The guest is still in its firmware then.
+  if ((await readKind(context.core.store, vmKind).header(vm.id))?.hostId === vm.hostId) return
+  await context.driver.act(vm.id, 'stop')
+  throw new ApiError('illegal_state', 'Not possible: It has failed over to another host.')
+}
+
+/** The only way to start a VM ([ADR 170](../../../../adr/0170-one-admission-one-start.md)). The caller has locked it. */
+export async function startVm(context: PowerContext, id: string, start: Start): Promise<void> {
+  const { core, tools } = context
+  const { reason, from = {}, isDefined = false } = start
+  const hasExport = from.socket !== undefined
+  if (!isDefined) await finishChanges(context, id)
+  const vm = context.require(id)
+  // Capacity is checked where it is claimed: below, and when a test VM is created.
+  await checkStart(
+    context,
+    vm,
+    { reason },
+    { admission: true, freeMemory: true, files: isDefined, streaming: hasExport },
+  )
+  const release = reason === 'user' ? await tools.gate.admit(vm) : undefined
+  try {
+    if (!isDefined) await updateDefinition(context, vm)
+    // Saved memory comes with its CPU.
+    if (from.memoryPath === undefined) await tools.prepareCpu(vm, start.spec)
+    if (reason === 'test') await startDomain(context, vm, from)
+    else if (hasExport || !core.tasks.hasHold(id, RESTORING)) await startAsOwner(context, vm, start)
+    else await tools.resumeRestore(id, socket => startAsOwner(context, vm, { reason, from: { socket } }))
+    await context.awaitNetworks(id)
+  } finally {
+    release?.()
+  }
+}
