@@ -6400,6 +6400,10 @@ export type Snapshot = {
     /** space used in the pool */
     sizeBytes: number
     diskCount: number
+    /** why its memory cannot be loaded on the current host; a revert then requires `withoutMemory` */
+    memoryProblem?: string | undefined
+    /** what a revert or a clone leaves out, because it is no longer available */
+    warnings?: string[] | undefined
     /** the disks and network adapters that a clone of it gets */
     devices?: {
       disks: Array<{
@@ -6454,6 +6458,8 @@ export type SnapshotOfVmList = {
 export type SnapshotRevert = {
   /** take a snapshot of the current state first, with this name; without it, that state is lost */
   saveAs?: string | undefined
+  /** restore only disks and settings: a running VM boots from them, and one that is off stays off */
+  withoutMemory?: boolean | undefined
 }
 
 export type SnapshotSchedule = {

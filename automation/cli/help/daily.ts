@@ -156,7 +156,11 @@ export const DAILY: Record<string, ShortHelp> = {
   },
   'vm snapshot revert': {
     summary: 'Revert a VM to a snapshot, which discards its current state',
-    options: { 'save-as': 'first save the current state as a snapshot with this name', yes: true },
+    options: {
+      'save-as': 'first save the current state as a snapshot with this name',
+      'without-memory': 'restore only the disks and settings',
+      yes: true,
+    },
     examples: ['web before-upgrade', 'web before-upgrade --save-as failed-upgrade'],
   },
   'image upload': {

@@ -14,6 +14,8 @@ export interface Attachment {
 
 /** Networks, for other features. */
 export interface NetworkPort {
+  /** Whether the network exists, and VMs of this host can be connected to it. */
+  isAvailable(networkId: string): Promise<boolean>
   /**
    * Where a network adapter is attached; with `vm`, one of that VM. Throws `not_found`, and `illegal_state` when the
    * VM's security groups cannot be enforced there.

@@ -370,6 +370,11 @@ export function createNetworkService(
         await undo(specOf(record))
       }),
 
+    async isAvailable(networkId) {
+      const record = await records.get(networkId)
+      return record?.phase === 'ready' && isHere(record)
+    },
+
     async attachment(networkId, vm) {
       const record = await records.require(networkId)
       const { name, phase, config } = record

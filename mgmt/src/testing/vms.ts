@@ -36,6 +36,7 @@ const networks: NetworkPort = {
     if (id !== NETWORK_ID) throw notFound('network', id)
     return { name: 'nat', bridge: 'br-test', vlan: null }
   },
+  isAvailable: async id => id === NETWORK_ID || id === UNTAGGED_ID,
   checkAddresses: () => {},
   isFiltered: () => false,
   isRouted: () => false,

@@ -89,8 +89,8 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   whyNotHere: ProtectionPort['whyNotHere']
   /** Completes what a VM needs before it is used: its arrival from another host, and the customisation of a clone. */
   finishArrival(id: string): Promise<void>
-  /** Where the parts above add their steps to `finishArrival` and to `tools.deleteDependents`. */
-  readonly hooks: Record<'arrival' | 'deletion', ((id: string) => Promise<void>)[]>
+  /** Where the parts above add their steps to `finishArrival`, `tools.deleteDependents` and `tools.replicateFirmware`. */
+  readonly hooks: Record<'arrival' | 'deletion' | 'firmware', ((id: string) => Promise<void>)[]>
   /** Why clones did not get their own identity. */
   readonly customisationProblems: Map<string, string>
   /** Drops what is cached about a deleted VM, and reports the deletion. */
@@ -161,7 +161,7 @@ export function createContext(
   const { assertFree, ...locks } = vmLocks(core, records)
   const shuttingDown = new Set<string>()
   const customisationProblems = new Map<string, string>()
-  const hooks: VmContext['hooks'] = { arrival: [], deletion: [] }
+  const hooks: VmContext['hooks'] = { arrival: [], deletion: [], firmware: [] }
   const runHooks = async (name: keyof typeof hooks, id: string) => {
     for (const hook of hooks[name]) await hook(id)
   }
@@ -279,6 +279,7 @@ export function createContext(
       layouts: parts.layouts,
       windowsSetups: setups,
       deleteDependents: ({ id }) => runHooks('deletion', id),
+      replicateFirmware: id => runHooks('firmware', id),
       invalidateDefinition: id => void specs.delete(id),
     },
     shuttingDown,

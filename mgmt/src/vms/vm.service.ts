@@ -52,7 +52,7 @@ import { startVm } from './power/start.ts'
 import { createAutostart } from './power/vm.autostart.ts'
 import { actOnVm, previewStart, startForUser } from './power/vm.power.ts'
 import { runningOn, runningVms } from './power/vm.running.ts'
-import { prepareRepairs } from './recovery/repair.ts'
+import { createRepairs } from './recovery/repair.ts'
 import { learnDefinition, repairAll, startBackgroundWork } from './recovery/startup.ts'
 import { createScheduleService, type ScheduleService } from './schedule/schedule.service.ts'
 import { createSecureBootService, type SecureBootService } from './secure-boot/secure-boot.service.ts'
@@ -200,7 +200,8 @@ export function createVmService(
   })
   context.hooks.deletion.push(seenAgents.forget)
   const autostart = createAutostart(context)
-  const snapshots = createSnapshotService(context, snapshotStore, storage)
+  const requestRepair = (id: string): Promise<void> => repairs.request(id)
+  const snapshots = createSnapshotService(context, snapshotStore, { storage, networks, requestRepair })
   const schedules = createScheduleService(context, snapshots)
   const usage = usageOf(records, snapshotStore, context.powerOf, { holderOf })
   const diskMoves = createDiskMoves(core, storage.moves, volumeUsers(context, usage))
@@ -214,6 +215,7 @@ export function createVmService(
     members: options.peers ?? standalone,
     shutdownMs: options.shutdownMs,
     snapshots: snapshotStore,
+    requestRepair,
   })
   const failover = createVmFailover(
     { ...context, ...gateContext, schedules, autostart, verdictOn: migration.obstacles.verdictOn },
@@ -228,6 +230,7 @@ export function createVmService(
   )
   const guests = createGuestService(context, agentOf)
   const backups = createVmBackups({ ...context, networks, guests, agentOf, standbys }, options.repositories)
+  const repairs = createRepairs(context, snapshots, backups)
   const customiser = createCustomiser(context, agentOf, options)
   const windowsSetup = createWindowsSetupService(context)
   const consoles = createConsoleSessions(driver)
@@ -257,7 +260,7 @@ export function createVmService(
       await seenAgents.load()
       await guests.start()
       await backups.load()
-      const repairVms = await prepareRepairs(context, snapshots, backups)
+      const repairVms = await repairs.prepare()
       await observer.start(changes.notify)
       repaired.resolve(repairAll(context, repairVms, backups))
       // Without the hypervisor the repair waits, and the rest of the service does not.

@@ -78,7 +78,6 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     const vm = await context.createVm({ name: 'tied', hostId, memoryMiB: 128, cdromImageId, disks, start: true })
     const path = `/api/v1/vms/${vm.id}`
     await taskDone(hosts.api, await hosts.api.post(`${path}/snapshots`, { name: 'warm', memory: true }), BUSY_MS)
-    await expect(hosts.api.post(`${path}/actions/migrate`, { live: true })).rejects.toThrow('contains the memory')
 
     await using visitor = await administratorAt(hosts.first.url)
     const { page } = visitor

@@ -128,7 +128,7 @@ test('a disk that only its host has goes to a pool that the other host reaches, 
   const later = {
     ...vm,
     config: { ...vm.config, disks: [] },
-    snapshots: [{ config: vm.config, volumeIds: [volumeId] }],
+    snapshots: [{ volumeIds: [volumeId] }],
   }
   await expect(chooseOtherHost(later, {}, [], cluster)).rejects.toThrow('To copy it, choose a pool')
   await expect(chooseOtherHost(later, { poolId: nas }, [], cluster)).rejects.toThrow('Choose a pool that stores files.')
@@ -223,7 +223,7 @@ test('a VM with snapshots can go to a host of level 2 during an update, but not 
   ]
   const all = { hosts: async () => hosts, vms: async () => [], pools: async () => [] }
   const { config } = testSpec({})
-  const vm = { name: 'web', hostId: core.hostId, config, snapshots: [{ config, volumeIds: [] }] }
+  const vm = { name: 'web', hostId: core.hostId, config, snapshots: [{ volumeIds: [] }] }
   expect((await judgeOtherHosts(vm, [], { store: core.store, all })).hosts).toMatchObject([
     { name: 'bravo', problem: null },
     { name: 'charlie', problem: expect.stringContaining('has an older version') },

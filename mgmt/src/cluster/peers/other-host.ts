@@ -55,12 +55,9 @@ const othersOf = (vm: MovingVm): Reference[] => [
   ...networksOf(vm),
 ]
 
-/** What its snapshots need. A CD is none of that: after a revert, the drive is empty when the host does not have it. */
+/** What its snapshots need. A revert does without the images and networks that its host does not have. */
 const snapshotsOf = ({ snapshots = [] }: MovingVm): Reference[] =>
-  snapshots.flatMap(({ config, volumeIds }) => [
-    ...volumeIds.map((id): Reference => ['volumes', 'volume', id]),
-    ...config.nics.map(({ networkId }): Reference => ['networks', 'network', networkId]),
-  ])
+  [...new Set(snapshots.flatMap(({ volumeIds }) => volumeIds))].map(id => ['volumes', 'volume', id])
 
 const imagesOf = ({ cdromImageId, driversImageId }: VmConfig) => [cdromImageId, driversImageId].flatMap(id => id ?? [])
 
@@ -77,13 +74,10 @@ const listsOf = async ({ store, all }: Cluster): Promise<Lists> => {
 
 /** What only the host of the VM has, apart from the `copied` volumes, and what to do about it. */
 async function boundBy(store: Store, vm: MovingVm, copied: readonly Reference[]): Promise<string | undefined> {
-  const kept = snapshotsOf(vm)
-  for (const reference of except([...volumesOf(vm), ...networksOf(vm), ...kept], copied)) {
+  for (const reference of except([...volumesOf(vm), ...networksOf(vm), ...snapshotsOf(vm)], copied)) {
     const [found] = await onOneHost(store, [reference])
     if (found === undefined) continue
-    const isPast = kept.includes(reference) && reference[0] === 'networks'
-    const advice = isPast ? 'Delete the snapshots that need it first.' : ADVICE[reference[0]]
-    return `only its host has ${found.what}. ${advice ?? ''}`.trimEnd()
+    return `only its host has ${found.what}. ${ADVICE[reference[0]] ?? ''}`.trimEnd()
   }
   return undefined
 }
@@ -97,7 +91,7 @@ export async function localResources(store: Store, vm: MovingVm): Promise<Resour
 
 /** Volumes of its disks and snapshots in pools that only the host of the VM has. */
 async function localVolumes(store: Store, vm: MovingVm): Promise<Reference[]> {
-  const all = [...volumesOf(vm), ...snapshotsOf(vm).filter(([kind]) => kind === 'volumes')]
+  const all = [...volumesOf(vm), ...snapshotsOf(vm)]
   const found = [...new Map(all.map(each => [each[2], each])).values()].map(async each =>
     (await onOneHost(store, [each])).length > 0 ? [each] : [],
   )

@@ -12,8 +12,8 @@ export interface MovingVm {
   readonly hostId: string
   readonly config: VmConfig
   readonly projectId?: string | undefined
-  /** The settings and volumes that its snapshots contain. */
-  readonly snapshots?: readonly { readonly config: VmConfig; readonly volumeIds: readonly string[] }[]
+  /** The volumes that its snapshots contain. */
+  readonly snapshots?: readonly { readonly volumeIds: readonly string[] }[]
   /** Set for a live migration: the guest keeps its current CPU model. */
   readonly running?: RunningCpu | undefined
 }

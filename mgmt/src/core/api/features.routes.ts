@@ -105,6 +105,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'customer-port': 3,
   'hardware-health': 1,
   'host-workarounds': 3,
+  'portable-snapshots': 4,
 }
 
 const ApiInfo = z

@@ -80,6 +80,8 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   ): Promise<R>
   /** Releases its name; does nothing when it does not exist. Throws `etag_mismatch` and `in_use`. */
   delete(id: string, ifRevision?: number, options?: ChangeOptions): Promise<void>
+  /** The step of a transaction that changes the config of a resource. It publishes no event. */
+  updating(id: string, change: (config: C) => C): Step
   /** The step of a transaction that gives `current` to another project. It fails when `current` has changed. */
   transferring(current: R, projectId: string, config?: C): Step
   /** The step of a transaction that deletes `current`. It fails when `current` has changed, and publishes no event. */
@@ -252,6 +254,15 @@ export function openKind<C, S extends Scope>(
       if (!isWritten) return result as R
       publish(id, 'updated')
       return { ...(result as R), revision } as R
+    },
+
+    updating: (id, change) => async () => {
+      const found = await read(id)
+      if (found === undefined) throw notFound(kind.noun, id)
+      const current: Fields = found.current
+      requireChangeable(current)
+      const next = { ...current, config: change(current.config), updatedAt: new Date().toISOString() }
+      return joinWrites(await writing(next, current, found.stored), { reads: [asRead(current)] })
     },
 
     transferring:

@@ -1,6 +1,6 @@
 import type { VolumeRef } from '../storage.driver.ts'
 import type { DiskFile } from '../storage.port.ts'
-import type { VolumeLayer } from '../volumes/layer.port.ts'
+import type { LayerPort, VolumeLayer } from '../volumes/layer.port.ts'
 
 export const STATES = ['memory', 'firmware', 'tpm'] as const
 
@@ -60,10 +60,4 @@ export interface LayerDriver {
 }
 
 /** The snapshot files that are not disks, in pools that store files. */
-export interface StateDriver {
-  /** A snapshot file that is not a disk: the memory of a VM, or its firmware state. */
-  statePath(snapshotId: string, what: (typeof STATES)[number]): string
-  /** Space that they use. */
-  stateBytes(snapshotId: string): Promise<number>
-  removeState(snapshotId: string): Promise<void>
-}
+export type StateDriver = Pick<LayerPort, 'statePath' | 'stateBytes' | 'hasState' | 'listStates' | 'removeState'>

@@ -145,8 +145,13 @@ export function createLayerFiles(
       const sizes = await Promise.all(STATES.map(what => files.measure(statePath(snapshotId, what))))
       return sizes.reduce((sum, size) => sum + (size?.allocatedBytes ?? 0), 0)
     },
-    async removeState(snapshotId) {
-      for (const what of STATES) await files.remove(statePath(snapshotId, what))
+    hasState: async (snapshotId, what) => (await files.measure(statePath(snapshotId, what))) !== undefined,
+    async listStates(what) {
+      const names = await files.listNames(join(root, 'snapshots'))
+      return names.filter(name => name.endsWith(`.${what}`)).map(name => basename(name, `.${what}`))
+    },
+    async removeState(snapshotId, parts = STATES) {
+      for (const what of parts) await files.remove(statePath(snapshotId, what))
     },
   }
 }

@@ -18,6 +18,9 @@ export interface VolumeWriter {
   read(offset: number, length: number): Promise<Buffer>
 }
 
+/** The files of a snapshot that are not disks. */
+export type StatePart = 'memory' | 'firmware' | 'tpm'
+
 export type CopyTask = Pick<TaskContext, 'signal' | 'progress'>
 
 /**
@@ -38,6 +41,8 @@ export interface LayerPort {
    * understand.
    */
   use(volumeId: string, file: DiskFile): Promise<void>
+  /** Like `use`, in one commit: no host ever sees some of the volumes switched and others not. */
+  useAll(files: readonly { volumeId: string; file: DiskFile }[]): Promise<void>
   /** The size that a guest sees in one of its files; undefined if that is missing. */
   sizeOf(volumeId: string, file: DiskFile): Promise<number | undefined>
   /** All files in the pool of a volume, each with its backing file. */
@@ -78,7 +83,11 @@ export interface LayerPort {
   renameBase(volumeId: string, file: DiskFile, base: DiskFile): Promise<void>
   remove(volumeId: string, file: DiskFile): Promise<void>
   /** Path of the saved memory of a VM, or of the state of its firmware, for a snapshot: in the host's own pool. */
-  statePath(snapshotId: string, what: 'memory' | 'firmware' | 'tpm'): string
+  statePath(snapshotId: string, what: StatePart): string
   stateBytes(snapshotId: string): Promise<number>
-  removeState(snapshotId: string): Promise<void>
+  hasState(snapshotId: string, what: StatePart): Promise<boolean>
+  /** The ids of the snapshots that have such a file here. */
+  listStates(what: StatePart): Promise<string[]>
+  /** By default all parts. */
+  removeState(snapshotId: string, parts?: readonly StatePart[]): Promise<void>
 }

@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { type Step, transact } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
@@ -51,7 +52,17 @@ export function createLayerService(context: StorageContext): LayerPort {
       until => write(driver, file, until),
     )
   }
+  const sizeOf: LayerPort['sizeOf'] = async (volumeId, file) => {
+    const { driver } = await open(volumeId)
+    return (await driver.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes
+  }
+  const requireSize = async (volumeId: string, file: DiskFile) => {
+    const sizeBytes = await sizeOf(volumeId, file)
+    if (sizeBytes === undefined) throw new Error(`${file.path} is missing`)
+    return sizeBytes
+  }
   return {
+    sizeOf,
     async ensurePermanentName(volumeId) {
       const { record, driver, layers } = await open(volumeId)
       const file = await layers.ensurePermanentName(record)
@@ -69,24 +80,30 @@ export function createLayerService(context: StorageContext): LayerPort {
 
     async use(volumeId, file) {
       const { record, driver, layers } = await open(volumeId)
-      const sizeBytes = (await driver.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes
-      if (sizeBytes === undefined) throw new Error(`${file.path} is missing`)
+      const sizeBytes = await requireSize(volumeId, file)
       if (driver.currentFile(record).path !== file.path || record.config.sizeBytes !== sizeBytes)
         await records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, file, sizeBytes } }))
       await layers.lead(volumeId, file)
       core.events.resource('volumes', volumeId, 'updated')
     },
 
-    async sizeOf(volumeId, file) {
-      const { driver } = await open(volumeId)
-      return (await driver.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes
+    async useAll(files) {
+      const steps: Step[] = []
+      for (const { volumeId, file } of files) {
+        const sizeBytes = await requireSize(volumeId, file)
+        steps.push(records.volumes.updating(volumeId, config => ({ ...config, file, sizeBytes })))
+      }
+      await transact(core.store, steps)
+      for (const { volumeId, file } of files) {
+        await (await open(volumeId)).layers.lead(volumeId, file)
+        core.events.resource('volumes', volumeId, 'updated')
+      }
     },
 
     list: async volumeId => await (await open(volumeId)).layers.list(),
     async clone({ volumeId, file }, { name, owner, linked, poolId: wantedId }, { progress, signal }) {
       const { record: original, driver, layers } = await open(volumeId)
-      const sizeBytes = (await driver.volumeInfo({ id: volumeId, config: { file } }))?.virtualSizeBytes
-      if (sizeBytes === undefined) throw new Error(`${file.path} is missing`)
+      const sizeBytes = await requireSize(volumeId, file)
       const { provisioning } = original.config
       const poolId = (linked ? undefined : wantedId) ?? original.config.poolId
       if (poolId !== original.config.poolId) await pools.takesNew(poolId)
@@ -159,6 +176,8 @@ export function createLayerService(context: StorageContext): LayerPort {
     remove: async (volumeId, file) => await (await open(volumeId)).layers.remove(file),
     statePath: (snapshotId, what) => own().statePath(snapshotId, what),
     stateBytes: async snapshotId => await own().stateBytes(snapshotId),
-    removeState: async snapshotId => await own().removeState(snapshotId),
+    hasState: async (snapshotId, what) => await own().hasState(snapshotId, what),
+    listStates: async what => await own().listStates(what),
+    removeState: async (snapshotId, parts) => await own().removeState(snapshotId, parts),
   }
 }

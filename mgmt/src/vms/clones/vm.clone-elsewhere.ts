@@ -36,7 +36,7 @@ export async function cloneTo(
   if (!spread && (hostId ?? original.hostId) === original.hostId)
     return await cloneVm(context, snapshots, original, wanted, by)
   const { snapshotId, poolId, start } = wanted
-  const config = snapshotId === undefined ? original.config : snapshots.stateOf(original.id, snapshotId).vm
+  const { config } = snapshotId === undefined ? original : await snapshots.settingsOf(original.id, snapshotId)
   const clone = { name: wanted.name, hostId: original.hostId, config }
   if (spread && poolId !== undefined) {
     await context.checks.pool(poolId)

@@ -44,7 +44,7 @@ test('a snapshot that is in use for new clones does not count as left by a kille
   const id = await t.make({ name: 'original' })
   const { task } = await t.service.clone(id, VmClone.parse({ name: 'copy', linked: true }), BY)
   await begun.promise
-  await t.service.snapshots.finishMerges()
+  await t.service.snapshots.finishMerges(id)
   proceed.resolve()
   expect((await t.core.tasks.wait(task.id)).error).toBeNull()
   expect((await t.service.snapshots.list(id)).snapshots.map(({ state }) => state.phase)).toEqual(['ready'])

@@ -55,6 +55,26 @@ function configOf(
   }
 }
 
+/** The saved state from which clones get their UEFI variables: that of the snapshot, or else a copy of the VM's. */
+async function variablesFor(
+  { driver, tools: { storage } }: Context,
+  snapshots: SnapshotService,
+  original: StoredVm,
+  snapshotId: string,
+  task: TaskContext,
+): Promise<{ id: string } & AsyncDisposable> {
+  const { firmware, secureBoot } = snapshots.stateOf(original.id, snapshotId).vm
+  if (firmware !== 'uefi' || (await snapshots.fetchFirmware(original.id, snapshotId)))
+    return { id: snapshotId, async [Symbol.asyncDispose]() {} }
+  const id = `${original.id}-clones`
+  // Variables only fit the firmware that has created them.
+  if (Boolean(secureBoot) === Boolean(original.config.secureBoot))
+    await driver.saveFirmware(original.id, { variables: storage.layers.statePath(id, 'firmware') })
+  const standIn = (await storage.layers.hasState(id, 'firmware')) ? `the current ones of ${original.name}` : 'new ones'
+  task.log(`The snapshot has no UEFI variables on this host, so clones get ${standIn}`)
+  return { id, [Symbol.asyncDispose]: () => storage.layers.removeState(id) }
+}
+
 /**
  * Clones a VM any number of times, in one task. Clones are created from a snapshot, so the source can keep running. A
  * snapshot taken for them is kept as long as linked clones need it. `onReady` continues the task with the finished
@@ -71,11 +91,8 @@ export async function cloneVm(
   const { records, core, tools } = context
   context.assertCan('snapshot', original)
   context.checks.host(original.hostId)
-  const {
-    folderId: _,
-    resourcePoolId: _pool,
-    ...settings
-  } = wanted.snapshotId === undefined ? original.config : snapshots.stateOf(original.id, wanted.snapshotId).vm
+  const saved = wanted.snapshotId === undefined ? undefined : await snapshots.settingsOf(original.id, wanted.snapshotId)
+  const { folderId: _, resourcePoolId: _pool, ...settings } = (saved ?? original).config
   // The folder or resource pool that a snapshot names may have been deleted since.
   const { folderId, resourcePoolId } = original.config
   const config = { ...settings, ...(folderId && { folderId }), ...(resourcePoolId && { resourcePoolId }) }
@@ -120,6 +137,8 @@ export async function cloneVm(
         for (const [index, { id, config }] of clones.entries())
           await tools.windowsSetups.put(id, { answers: answersFor(windows, config, { name, count, index }) })
       const { vm, disks } = snapshots.stateOf(original.id, snapshotId)
+      for (const change of saved?.changes ?? []) task.log(change)
+      await using variables = await variablesFor(context, snapshots, original, snapshotId, task)
       const files = new Map<string, DiskFile>(disks.map(disk => [disk.volumeId, disk.file]))
       const size = wanted.linked && !wanted.start ? AT_ONCE : 1
       for (let done = 0; done < clones.length; done += size) {
@@ -127,7 +146,13 @@ export async function cloneVm(
           task.log(`Cloning to ${name}`)
           return {
             id,
-            steps: planClone(name, wanted.snapshotId ? source : vm, files, { ...wanted, snapshotId }, newId),
+            steps: planClone(
+              name,
+              wanted.snapshotId ? source : vm,
+              files,
+              { ...wanted, snapshotId: variables.id },
+              newId,
+            ),
           }
         })
         await runAlike(tools, group, { ...task, progress: () => {}, log: count === 1 ? task.log : () => {} })

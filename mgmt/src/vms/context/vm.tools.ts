@@ -40,4 +40,6 @@ export interface StepTools {
   refuseFrozen(volumeId: string, path: string): void
   /** Completes the removal of disks that the guest of a VM has released. */
   finishRemovals(id: string): Promise<void>
+  /** After the firmware state of a VM was replaced: a failover must not combine the former one with the new disks. */
+  replicateFirmware(id: string): Promise<void>
 }

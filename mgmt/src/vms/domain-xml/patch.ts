@@ -216,8 +216,12 @@ export function withFiles(xml: string, disks: readonly Disk[]): string {
   return writeXml(root)
 }
 
-/** The definition with the images in its CD drives in these files. Empty drives stay empty. */
-export function withMedia(xml: string, { cdromPath, driversPath }: Pick<VmSpec, 'cdromPath' | 'driversPath'>): string {
+/** The definition with the images in its CD drives in these files. Empty drives stay empty. With `ejects`, null empties a drive. */
+export function withMedia(
+  xml: string,
+  { cdromPath, driversPath }: Pick<VmSpec, 'cdromPath' | 'driversPath'>,
+  { ejects = false } = {},
+): string {
   const root = parseXml(xml)
   const paths = new Map([
     [alias.cdrom, cdromPath],
@@ -225,7 +229,7 @@ export function withMedia(xml: string, { cdromPath, driversPath }: Pick<VmSpec, 
   ])
   for (const device of elements(find(root, 'devices'), 'disk')) {
     const path = paths.get(aliasOf(device))
-    if (path && pathOf(device) !== undefined) replaceSource(device, path)
+    if (path !== undefined && (path !== null || ejects) && pathOf(device) !== undefined) replaceSource(device, path)
   }
   return writeXml(root)
 }

@@ -1,13 +1,8 @@
-import { whyNotMigratable } from '../migration/migration.rules.ts'
+import { whyBoundToHost } from '../migration/migration.rules.ts'
 import type { PowerRecord } from './failover.kind.ts'
 
-/** Why a VM cannot leave a host that has failed. The next host completes the deletion of a snapshot. */
-export const whyNoFailover: typeof whyNotMigratable = (vm, snapshots, vms) =>
-  whyNotMigratable(
-    vm,
-    snapshots.filter(({ phase, config }) => phase !== 'deleting' || config.revert !== undefined),
-    vms,
-  )
+/** Why a VM cannot leave a host that has failed. The next host completes or undoes the operations in progress. */
+export const whyNoFailover = whyBoundToHost
 
 /**
  * Whether a VM may be running on a host that does not respond, or why it cannot be taken from that host at all.

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { openRecords } from '../../core/kinds/record-store.ts'
-import { transact } from '../../core/kinds/transaction.ts'
-import { MAX_BYTES, pack } from '../migration/firmware.ts'
+import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
+import { inTurnsByKey } from '../../core/lib/in-turn.ts'
+import { MAX_BYTES, pack } from '../context/firmware.ts'
 import { type HostState, hostStateOf } from '../migration/migration.plan.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -15,6 +16,8 @@ const BYTES_PER_SECOND = 2048
 export interface FirmwareStates {
   /** Stores the state of a VM of this host, if it has changed. False when that has to be repeated. */
   update(vm: StoredVm): Promise<boolean>
+  /** Stores it at once, if an earlier state is stored. */
+  replace(vm: StoredVm): Promise<void>
   /** For the next host of the VM. */
   of(vmId: string): Promise<HostState>
   forget(vmId: string): Promise<void>
@@ -43,28 +46,36 @@ export function createFirmwareStates(
     }
   }
 
+  const update = async (vm: StoredVm) => {
+    const { id } = vm
+    const schedule = await schedules.handover(id)
+    // Before the files are read, so that a change in the meantime is noticed next time.
+    const version = JSON.stringify([await driver.firmwareVersion(id), schedule])
+    const last = stored.get(id)
+    if (last?.version === version) return true
+    // The files of a VM that is arriving or leaving are incomplete.
+    const isHere = observer.get(id) !== undefined && hostStateOf(await migrations.get(id)) === undefined
+    if (!isHere || now() < (last?.notBefore ?? 0)) return false
+    const next = { ...(await read(id)), ...schedule }
+    const bytes = (next.variables?.length ?? 0) + (next.tpm?.length ?? 0)
+    const current = await states.get(id)
+    if (bytes > MAX_BYTES) core.log.warn({ vm: vm.name }, 'its firmware state is too large to be replicated')
+    else if (!isDeepStrictEqual(current?.value ?? {}, next)) {
+      const steps = [unchanged(context, vm), states.putting(id, next, current?.revision ?? 0)]
+      if ((await transact(core.store, steps)) === undefined) return false
+    }
+    stored.set(id, { version, notBefore: now() + (1000 * bytes) / BYTES_PER_SECOND })
+    return true
+  }
+
+  const inTurn = inTurnsByKey()
   return {
-    async update(vm) {
-      const { id } = vm
-      const schedule = await schedules.handover(id)
-      // Before the files are read, so that a change in the meantime is noticed next time.
-      const version = JSON.stringify([await driver.firmwareVersion(id), schedule])
-      const last = stored.get(id)
-      if (last?.version === version) return true
-      // The files of a VM that is arriving or leaving are incomplete.
-      const isHere = observer.get(id) !== undefined && hostStateOf(await migrations.get(id)) === undefined
-      if (!isHere || now() < (last?.notBefore ?? 0)) return false
-      const next = { ...(await read(id)), ...schedule }
-      const bytes = (next.variables?.length ?? 0) + (next.tpm?.length ?? 0)
-      const current = await states.get(id)
-      if (bytes > MAX_BYTES) core.log.warn({ vm: vm.name }, 'its firmware state is too large to be replicated')
-      else if (!isDeepStrictEqual(current?.value ?? {}, next)) {
-        const steps = [unchanged(context, vm), states.putting(id, next, current?.revision ?? 0)]
-        if ((await transact(core.store, steps)) === undefined) return false
-      }
-      stored.set(id, { version, notBefore: now() + (1000 * bytes) / BYTES_PER_SECOND })
-      return true
-    },
+    update: vm => inTurn(vm.id, () => update(vm)),
+    replace: vm =>
+      inTurn(vm.id, async () => {
+        stored.delete(vm.id)
+        if ((await states.has(vm.id)) && !(await update(vm))) throw changedMeanwhile()
+      }),
     async of(vmId) {
       return (await states.get(vmId))?.value ?? {}
     },

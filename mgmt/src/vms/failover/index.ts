@@ -60,6 +60,7 @@ export function createVmFailover(
   const byVm = [arrivals, marks, openRecords(core.store, powerRecord), openRecords(core.store, restartRecord)]
   const restarting = new Set<string>()
   const own = (ids: readonly string[]) => ids.flatMap(id => context.own(id) ?? [])
+  context.hooks.firmware.push(vmId => firmware.replace(context.require(vmId)))
   context.hooks.deletion.push(async vmId => {
     await firmware.forget(vmId)
     for (const each of [...byVm, disputed]) if (await each.has(vmId)) await each.delete(vmId)

@@ -7,7 +7,7 @@ import { allowMerge } from '../../system/libvirt/apparmor.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import * as disks from '../../system/libvirt/virsh-disks.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
-import { withFiles, withFilters, withVariables } from '../domain-xml/patch.ts'
+import { withFiles, withFilters, withMedia, withVariables } from '../domain-xml/patch.ts'
 import { withCurrentSetupCd } from '../domain-xml/setup-cd.ts'
 import { files } from '../domain-xml/spec.ts'
 import { withKeptClusters, withoutStartTime, withPartition } from '../domain-xml/start.ts'
@@ -81,7 +81,9 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
         const { name: former } = parseDomain(saved)
         if (former !== name) await virsh.rename(id, former)
         const current = withFilters(withFiles(withPartition(saved, hardware.partition), hardware.disks), hardware.nics)
-        await disks.restoreMemory(virsh, memoryPath, withoutStartTime(withKeptClusters(current)))
+        // The image that the guest had inserted may have been deleted since.
+        const inserted = withMedia(current, hardware, { ejects: true })
+        await disks.restoreMemory(virsh, memoryPath, withoutStartTime(withKeptClusters(inserted)))
         await keepVariables(id)
       } catch (error) {
         throw asApiError(error)

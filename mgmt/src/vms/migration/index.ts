@@ -12,7 +12,7 @@ import type { StoredVm } from '../vm.store.ts'
 import type { DiskMoves } from './disks/disk-moves.ts'
 import { createEvacuation, type Evacuation } from './evacuation.ts'
 import type { VmMovePort } from './migration.port.ts'
-import { faultOf, toMove } from './migration.rules.ts'
+import { isInProgress, toMove } from './migration.rules.ts'
 import { moveOptions } from './options.ts'
 import { createMigrationQueue } from './queue/queue.ts'
 import { createRecovery, type Recovery } from './recovery.ts'
@@ -43,16 +43,17 @@ export function createMigrationService(
     peers: StreamPort
     members(): MemberPort
     startAfterFailure: StartAfterFailure
+    requestRepair(vmId: string): Promise<void>
     shutdownMs?: number | undefined
   },
 ): MigrationService {
-  const { placement, schedules, peers } = parts
+  const { placement, peers } = parts
   const snapshotsOf = parts.snapshots.ofVm
   const states = createSnapshotStates(context.core, parts.snapshots, context.tools.storage.layers)
   const liveSource = createLiveSource(context, peers, snapshotsOf)
   const liveTarget = createLiveTarget(context)
   const target = createTarget(context, { ...parts, states, live: liveTarget })
-  const recovery = createRecovery(context, { liveSource, liveTarget, target, states, schedules })
+  const recovery = createRecovery(context, { ...parts, liveSource, liveTarget, target, states })
   context.hooks.arrival.push(recovery.finishArrival)
   const queue = createMigrationQueue(context.core, placement)
   const { migrate, inFlight } = createSource(context, {
@@ -74,7 +75,7 @@ export function createMigrationService(
   /** An evacuation waits for the task of a VM, so what that has begun is no obstacle. */
   const optionsAfterTask = (vm: StoredVm, planned?: readonly IncomingVm[]) => {
     if (context.core.tasks.holder(vm.id) === undefined) return optionsOf(vm, planned)
-    const complete = snapshotsOf(vm.id).filter(snapshot => faultOf(snapshot) !== 'incomplete')
+    const complete = snapshotsOf(vm.id).filter(snapshot => !isInProgress(snapshot))
     return optionsOf({ ...vm, config: { ...vm.config, disks: remainingDisks(vm.config) } }, planned, complete)
   }
   return {

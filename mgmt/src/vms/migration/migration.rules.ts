@@ -4,58 +4,19 @@ import type { SentVolume } from '../../storage/migration/move.port.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Hardware } from '../domain-xml/spec.ts'
 import { whyNoDeviceState, withPresets } from '../hardware/hardware.rules.ts'
+import { devicesOf } from '../snapshots/saved-settings.rules.ts'
 import type { SnapshotConfig } from '../snapshots/snapshot.kind.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { ObservedVm } from '../vm.driver.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
-type Devices = Pick<VmConfig, 'pciDevices' | 'usbDevices'>
-export const devicesOf = ({ pciDevices = [], usbDevices = [] }: Devices) => pciDevices.length + usbDevices.length
+/** Whether a snapshot is being taken, reverted to, or merged. */
+export const isInProgress = ({ phase, config }: StoredSnapshot): boolean =>
+  phase !== 'ready' || (config.take ?? config.revert ?? config.merge) !== undefined
 
-interface SnapshotToMove {
-  readonly phase: string
-  readonly config: {
-    readonly title: string
-    readonly memory: boolean
-    readonly vm: Devices
-    /** Set while the snapshot is being taken, reverted to, or merged. */
-    readonly take?: unknown
-    readonly revert?: unknown
-    readonly merge?: unknown
-  }
-}
-
-/** What keeps a snapshot, and its VM, on their host. */
-export function faultOf({ phase, config }: SnapshotToMove): 'incomplete' | 'memory' | 'devices' | undefined {
-  const isInProgress = config.take !== undefined || config.revert !== undefined || config.merge !== undefined
-  if (phase !== 'ready' || isInProgress) return 'incomplete'
-  if (config.memory) return 'memory'
-  return devicesOf(config.vm) > 0 ? 'devices' : undefined
-}
-
-const FAULTS = {
-  incomplete: 'is not complete',
-  memory: 'contains the memory of the VM, which only fits its host',
-  devices: 'uses devices of its host',
-}
-
-function whySnapshotStays(snapshot: SnapshotToMove): string | undefined {
-  const fault = faultOf(snapshot)
-  return fault && `the snapshot "${snapshot.config.title}" ${FAULTS[fault]}. Delete it first.`
-}
-
-/**
- * Resources of a VM that only its host has, apart from its disks, media and networks. Undefined when there are none.
- */
-function whyBoundToHost(
-  { disks, ...config }: Pick<VmConfig, 'disks'> & Devices,
-  snapshots: readonly SnapshotToMove[],
-): string | undefined {
-  if (devicesOf(config) > 0) return 'it uses devices of its host. Remove them first.'
-  if (disks.some(({ removal }) => removal !== undefined)) return 'a disk is still being removed.'
-  return snapshots.map(whySnapshotStays).find(reason => reason !== undefined)
-}
+/** Until a snapshot names its host, a revert elsewhere would attach whichever devices have the same addresses there. */
+export const needsItsDevices = ({ config }: StoredSnapshot): boolean =>
+  config.takenOn === undefined && devicesOf(config.vm) > 0
 
 /** The VM that now has a disk which `vm` had at the time of one of these snapshots. */
 export function otherUserOf(
@@ -68,15 +29,24 @@ export function otherUserOf(
   return [...vms].find(other => other.id !== vm.id && other.config.disks.some(disk => volumeIds.has(disk.volumeId)))
 }
 
-const whyShared = (user: StoredVm | undefined): string | undefined =>
-  user && `a disk in its snapshots belongs to ${user.name} now. Delete these snapshots first.`
+type Rule = (vm: StoredVm, snapshots: readonly StoredSnapshot[], allVms: Iterable<StoredVm>) => string | undefined
 
-/** Why a VM cannot leave its host, whatever the other hosts offer. `vms` are all VMs. */
-export const whyNotMigratable = (
-  vm: StoredVm,
-  snapshots: readonly StoredSnapshot[],
-  vms: Iterable<StoredVm>,
-): string | undefined => whyBoundToHost(vm.config, snapshots) ?? whyShared(otherUserOf(vm, snapshots, vms))
+/** What ties a VM to its host for good, apart from its disks, media and networks. */
+export const whyBoundToHost: Rule = (vm, snapshots, allVms) => {
+  if (devicesOf(vm.config) > 0) return 'it uses devices of its host. Remove them first.'
+  const bound = snapshots.find(needsItsDevices)
+  if (bound) return `the snapshot "${bound.config.title}" uses devices of its host. Delete it first.`
+  const user = otherUserOf(vm, snapshots, allVms)
+  return user && `a disk in its snapshots belongs to ${user.name} now. Delete these snapshots first.`
+}
+
+/** Why a VM cannot be migrated now, whatever the other hosts offer. */
+export const whyNotMigratable: Rule = (vm, snapshots, allVms) => {
+  if (vm.config.disks.some(({ removal }) => removal !== undefined)) return 'a disk is still being removed.'
+  const incomplete = snapshots.find(isInProgress)
+  if (incomplete) return `the snapshot "${incomplete.config.title}" is not complete. Delete it first.`
+  return whyBoundToHost(vm, snapshots, allVms)
+}
 
 /** The volumes of its disks, and of those in its snapshots. */
 export const volumesOf = ({ config }: Pick<StoredVm, 'config'>, snapshots: readonly StoredSnapshot[]): string[] => [
@@ -107,7 +77,7 @@ export const toMove = (vm: MovingVm & { id: string }, snapshots: readonly Stored
   hostId: vm.hostId,
   config: vm.config,
   projectId: vm.projectId,
-  snapshots: snapshots.map(({ config }) => ({ config: config.vm, volumeIds: config.disks.map(disk => disk.volumeId) })),
+  snapshots: snapshots.map(({ config }) => ({ volumeIds: config.disks.map(disk => disk.volumeId) })),
 })
 
 /** Why a VM cannot be live migrated, or undefined when it can. */

@@ -43,6 +43,8 @@ export function createRecovery(
     target: Target
     states: Pick<SnapshotStates, 'removeOthers' | 'cleanUp'>
     schedules: Pick<ScheduleService, 'forget'>
+    /** Holds a VM until an interrupted snapshot, revert or restore, if it has one, is repaired. */
+    requestRepair(vmId: string): Promise<void>
   },
 ): Recovery {
   const { core, driver, records, observer } = context
@@ -103,6 +105,8 @@ export function createRecovery(
     // The record of the VM, the hypervisor or the pools of its disks are not available yet.
     if (vm === undefined || !observer.known || !(isSource || (await disksAvailable(context, vm))))
       return again(RETRY_MS)
+    // Its last host may have failed while it was switching the disks.
+    if (!isSource && !core.tasks.isLocked(vmId)) await parts.requestRepair(vmId)
     // The holder may be the migration itself, so its record is read again.
     if (core.tasks.isLocked(vmId)) return await core.tasks.whenFree(vmId, signal, () => again(0))
     const title = isSource

@@ -1,10 +1,13 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { LayerPort } from '../../storage/volumes/layer.port.ts'
+import { MAX_BYTES, pack, unpack, writeWhole } from '../context/firmware.ts'
 import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
-import { MAX_BYTES, pack, unpack, writeWhole } from './firmware.ts'
 import { hostStateOf } from './migration.plan.ts'
 import { migrationStore, ownerOf, snapshotStateStore } from './migration.store.ts'
+
+/** Memory stays on the host that has saved it, for the case that the VM returns. */
+export const MIGRATED_PARTS = ['firmware', 'tpm'] as const
 
 /**
  * The states of firmware and TPM that belong to snapshots. They are files on the host of the VM: until its next host
@@ -33,7 +36,7 @@ export function createSnapshotStates(
       if ((await layers.stateBytes(id)) === 0) continue
       // The store is the first to know when this host has got it back.
       const owner = await ownerOf(store, 'snapshots', id)
-      if (owner !== undefined && !core.owns(owner)) await layers.removeState(id)
+      if (owner !== undefined && !core.owns(owner)) await layers.removeState(id, MIGRATED_PARTS)
     }
   }
 
@@ -60,7 +63,7 @@ export function createSnapshotStates(
         return { id, ...state }
       })
       for (const { id, variables, tpm } of await Promise.all(found)) {
-        await layers.removeState(id)
+        await layers.removeState(id, MIGRATED_PARTS)
         if (variables !== undefined) await writeWhole(layers.statePath(id, 'firmware'), await unpack(variables))
         if (tpm !== undefined) await writeWhole(layers.statePath(id, 'tpm'), await unpack(tpm))
       }

@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { SentVolume } from '../../storage/migration/move.port.ts'
+import { packFirmware } from '../context/firmware.ts'
 import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
@@ -9,13 +10,12 @@ import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { DiskMoves } from './disks/disk-moves.ts'
-import { packFirmware } from './firmware.ts'
 import type { HostState, InPhase, MovePlan, MoveStep } from './migration.plan.ts'
 import { snapshotFilesOf } from './migration.rules.ts'
 import { migrationStore } from './migration.store.ts'
 import type { Bandwidth } from './queue/bandwidth.ts'
 import type { Recovery } from './recovery.ts'
-import type { SnapshotStates } from './snapshot-states.ts'
+import { MIGRATED_PARTS, type SnapshotStates } from './snapshot-states.ts'
 import type { LiveSource } from './source.live.ts'
 
 type Context = PowerContext & Pick<VmContext, 'forget'>
@@ -157,7 +157,7 @@ function executors(context: Context, parts: SourceTools, { vm, target, task, ban
     },
 
     async cleanUpSource({ snapshotIds }) {
-      for (const each of snapshotIds) await tools.storage.layers.removeState(each)
+      for (const each of snapshotIds) await tools.storage.layers.removeState(each, MIGRATED_PARTS)
       await parts.schedules.forget(id)
       await until(() => records.find(id)?.hostId !== hostId)
       context.forget(id)

@@ -100,6 +100,7 @@ async function host(store: Store = core.store) {
   }
   const states = { pack: async () => {}, unpack: async () => {}, removeOthers: async () => {}, cleanUp: async () => {} }
   const recovery = createRecovery(context, {
+    requestRepair: async () => {},
     target: createTarget(context, {
       schedules,
       states,

@@ -35,7 +35,6 @@ test.each<[string, Partial<Facts>]>([
   ['host_devices', { vm: vmWith({ usbDevices: [{}] }) }],
   ['disk_removal', { vm: vmWith({ disks: [{ removal: {} }] }) }],
   ['snapshot_incomplete', { snapshots: [snapshot('new', { take: {} })] }],
-  ['snapshot_memory', { snapshots: [snapshot('warm', { memory: true })] }],
   ['snapshot_devices', { snapshots: [snapshot('gpu', { vm: { ...config, pciDevices: [{}] } })] }],
   ['snapshot_disk', { vms: [vmWith({}, 'other')] }],
 ])('a migration that is refused has the obstacle %s', (code, change) => {
@@ -49,8 +48,6 @@ test('all obstacles are listed at once, each with only the resources that cause 
   const snapshots = [snapshot('warm', { memory: true }), snapshot('offline', { vm: { ...config, nics: [] } })]
   expect(of({ snapshots, local: [ref('networks', 'lan'), ref('images', 'iso')] })).toEqual([
     ['local_network', 'change-network', 'lan'],
-    ['snapshot_memory', 'delete-snapshots', 'warm'],
-    ['snapshot_network', 'delete-snapshots', 'warm'],
     ['local_iso', 'eject-iso', 'iso'],
   ])
 })

@@ -1,6 +1,7 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import type { Obstacle } from '../../core/api/obstacle.schema.ts'
-import { devicesOf, faultOf, otherUserOf } from '../migration/migration.rules.ts'
+import { isInProgress, needsItsDevices, otherUserOf } from '../migration/migration.rules.ts'
+import { devicesOf } from '../snapshots/saved-settings.rules.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerState } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -10,10 +11,8 @@ const KINDS = {
   disk_removal: ['blocks', 'edit-hardware', 'A disk is still being removed.'],
   local_network: ['blocks', 'change-network', 'A network exists only on the current host.'],
   snapshot_incomplete: ['blocks', 'delete-snapshots', 'A snapshot is not complete.'],
-  snapshot_memory: ['blocks', 'delete-snapshots', 'A snapshot contains memory, which only fits the current host.'],
   snapshot_devices: ['blocks', 'delete-snapshots', 'A snapshot uses devices of the current host.'],
   snapshot_disk: ['blocks', 'delete-snapshots', 'A snapshot contains a disk that now belongs to another VM.'],
-  snapshot_network: ['blocks', 'delete-snapshots', 'A snapshot needs a network that exists only on the current host.'],
   linked_clones: ['blocks', null, 'Linked clones depend on disks on local storage.'],
   local_disk: ['copy', 'move-disks', 'Disks are on local storage.'],
   local_snapshots: ['copy', 'delete-snapshots', 'Disks are on local storage, and have snapshots.'],
@@ -62,7 +61,6 @@ export function obstaclesOf({ vm, power, snapshots, vms, local, hasLinkedClones,
     volumes.map(volume => volume.id),
   )
   const sharingDisks = where(snapshot => otherUserOf(vm, [snapshot], vms) !== undefined)
-  const needingNetworks = where(snapshot => networksIn(snapshot.config.vm).length > 0)
   const hardware = { code: 'hardware_state', effect: 'shutdown', vmId: id, remedy: 'edit-hardware' } as const
   return [
     ...when(devicesOf(config) > 0, 'host_devices'),
@@ -71,14 +69,9 @@ export function obstaclesOf({ vm, power, snapshots, vms, local, hasLinkedClones,
       'disk_removal',
     ),
     ...about(networksIn(config), 'local_network'),
-    ...(['incomplete', 'memory', 'devices'] as const).flatMap(fault =>
-      about(
-        where(snapshot => faultOf(snapshot) === fault),
-        `snapshot_${fault}`,
-      ),
-    ),
+    ...about(where(isInProgress), 'snapshot_incomplete'),
+    ...about(where(needsItsDevices), 'snapshot_devices'),
     ...about(sharingDisks, 'snapshot_disk'),
-    ...about(needingNetworks, 'snapshot_network'),
     ...when(hasLinkedClones, 'linked_clones'),
     // Disks with snapshots can migrate with their VM, but cannot be moved to a shared pool.
     ...(onLocalStorage.length > 0 ? about(onLocalStorage, 'local_snapshots') : about(volumes, 'local_disk')),

@@ -71,7 +71,7 @@ interface Parts {
   migration: Pick<MigrationService, 'start'>
   failover: Pick<VmFailover, 'start'>
   schedules: Pick<ScheduleService, 'start'>
-  snapshots: Pick<SnapshotService, 'finishMerges'>
+  snapshots: Pick<SnapshotService, 'start'>
 }
 
 /**
@@ -99,7 +99,7 @@ export function startBackgroundWork(context: VmContext, repaired: Promise<boolea
       workers.recover('failover-records', { title: 'Reading the state of protected VMs', run: parts.failover.start })
       parts.schedules.start()
       resumeWhenWritable(context)
-      parts.snapshots.finishMerges()
+      parts.snapshots.start()
     },
   })
 }

@@ -1,21 +1,28 @@
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import type { DiskFile, StoragePort } from '../../storage/storage.port.ts'
+import type { DiskFile } from '../../storage/storage.port.ts'
 import type { VolumeLayer } from '../../storage/volumes/layer.port.ts'
-import type { PowerContext, VmContext } from '../vm.context.ts'
-import type { FirmwareFiles, ObservedVm } from '../vm.driver.ts'
+import type { PowerContext, VmContext, VmPorts } from '../vm.context.ts'
+import type { ObservedVm } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { SnapshotConfig } from './snapshot.kind.ts'
+import { createSavedFirmware, type SavedFirmware } from './saved-firmware.ts'
+import { PORTABLE_LEVEL, type SnapshotConfig } from './snapshot.kind.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
+export interface SnapshotPorts extends Pick<VmPorts, 'storage' | 'networks'> {
+  /** Holds a VM whose snapshot or revert could be neither completed nor undone, until it is repaired. */
+  requestRepair(vmId: string): Promise<unknown>
+}
+
 /** Shared by taking, reverting and deleting snapshots. */
-export interface SnapshotContext {
+export interface SnapshotContext extends SnapshotPorts {
   readonly vms: PowerContext & Pick<VmContext, 'view' | 'hooks' | 'learn' | 'reconcile'>
   readonly snapshots: SnapshotRecords
-  readonly storage: StoragePort
+  readonly firmware: SavedFirmware
   /** Changes the record of a snapshot; undefined keys are removed. */
   note(id: string, change: Partial<Record<keyof SnapshotConfig, unknown>>): Promise<StoredSnapshot>
   memoryPath(snapshot: StoredSnapshot): string
-  firmwareFiles(snapshot: StoredSnapshot): FirmwareFiles
+  /** The field that names the host of a VM in a snapshot, if the feature level allows it. */
+  takenOn(vm: StoredVm): Pick<SnapshotConfig, 'takenOn'>
 }
 
 /** The task of a snapshot, or a substitute when the service completes an interrupted operation. */
@@ -38,18 +45,23 @@ export const sameFile = (one: DiskFile, other: DiskFile): boolean => one.path ==
 export function createSnapshotContext(
   vms: SnapshotContext['vms'],
   snapshots: SnapshotRecords,
-  storage: StoragePort,
+  ports: SnapshotPorts,
 ): SnapshotContext {
-  const { statePath } = storage.layers
+  const { statePath } = ports.storage.layers
   return {
     vms,
     snapshots,
-    storage,
+    ...ports,
+    firmware: createSavedFirmware(vms, snapshots, ports.storage),
     async note(id, change) {
       return await snapshots.update(id, ({ config }) => ({ config: { ...config, ...change } as SnapshotConfig }))
     },
     memoryPath: ({ id }) => statePath(id, 'memory'),
-    firmwareFiles: ({ id }) => ({ variables: statePath(id, 'firmware'), tpm: statePath(id, 'tpm') }),
+    takenOn({ hostId }) {
+      if (vms.core.level.current() < PORTABLE_LEVEL) return {}
+      vms.core.level.require(PORTABLE_LEVEL, 'Recording the host of a snapshot')
+      return { takenOn: hostId }
+    },
   }
 }
 

@@ -25,6 +25,7 @@ export async function deleteSnapshot(context: SnapshotContext, id: string, task:
       if (child.config.parentId === id) await context.note(child.id, { parentId: marked.config.parentId })
     }
     await snapshots.delete(id)
+    await context.firmware.replicate(vmId)
     await shrinkSnapshots(context, vmId, task)
   } finally {
     await vms.observer

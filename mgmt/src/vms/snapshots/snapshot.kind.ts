@@ -1,9 +1,12 @@
 import { z } from 'zod'
 import { Description, Id } from '../../core/api/common.schema.ts'
-import { defineKind } from '../../core/kinds/declarations.ts'
+import { defineKind, defineRecord } from '../../core/kinds/declarations.ts'
 import { HeldSize } from '../../core/quotas/quota.schema.ts'
 import { VmConfig } from '../vm.schema.ts'
 import { SnapshotName } from './snapshot.schema.ts'
+
+/** From this feature level on, snapshots record what their VM needs to use them on another host. */
+export const PORTABLE_LEVEL = 4
 
 const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
 
@@ -27,10 +30,12 @@ const SnapshotRecord = z.strictObject({
   vm: VmConfig,
   /** What the guest in the saved memory has, if that is more than `vm` says. Requires level 3. */
   heldSize: HeldSize.optional(),
+  /** The host that has its memory, or its PCI and USB devices. Requires `PORTABLE_LEVEL`. */
+  takenOn: Id.optional(),
   /** The files that contain its disks of that time. */
   disks: z.array(z.strictObject({ volumeId: Id, file: DiskFile })),
   /**
-   * The current operation, recorded before it begins, so that the next start of the service completes it. `take`: the
+   * The current operation, recorded before it begins, so that it is repaired after an interruption. `take`: the
    * VM switches to new files. `revert`: it returns to this snapshot. `merge`: `next` is written into `file`.
    */
   take: z.array(Move).optional(),
@@ -55,4 +60,15 @@ export const snapshotKind = defineKind({
   // They are addressed below their VM.
   servedBy: 'any',
   isFollowed: false,
+})
+
+/**
+ * A firmware state, compressed and in base64, with the snapshots that have it. The id is that of the VM, followed by a
+ * hash of the state. Requires `PORTABLE_LEVEL`.
+ */
+export const savedFirmwareRecord = defineRecord({
+  key: 'settings/snapshot-firmware-',
+  schema: z.strictObject({ snapshotIds: z.array(Id), variables: z.string().optional(), tpm: z.string().optional() }),
+  secrets: { tpm: 'tpm-state' },
+  scope: { follows: 'vms' },
 })

@@ -11,9 +11,10 @@ export async function addedByRevert(
   { vms, storage }: Pick<SnapshotContext, 'vms' | 'storage'>,
   vm: StoredVm,
   { config }: StoredSnapshot,
+  withMemory: boolean,
 ): Promise<Amounts> {
   const before = largerOf(vm.config, (await openRecords(vms.core.store, heldSizeRecord).get(vm.id))?.value)
-  const after = largerOf(config.vm, config.heldSize)
+  const after = largerOf(config.vm, withMemory ? config.heldSize : undefined)
   let addedBytes = 0
   for (const { volumeId, file } of config.disks) {
     const current = storage.describeVolume(volumeId)?.sizeBytes ?? 0

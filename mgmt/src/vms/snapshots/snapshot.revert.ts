@@ -1,92 +1,55 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { readKind } from '../../core/kinds/kind-reader.ts'
 import type { ChangeOptions } from '../../core/kinds/kind-store.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
-import { imageKind } from '../../storage/storage.kind.ts'
-import type { DiskFile } from '../../storage/storage.port.ts'
 import { switchFiles } from '../context/vm.locks.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
 import { adjust } from '../lifecycle/vm.edit.ts'
 import { startVm } from '../power/start.ts'
+import { checkStart } from '../power/start-check.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import { claimSize } from '../resource-pools/held-sizes.ts'
 import { type Caller, keepsRestrictions, settingsToReturn } from '../restrictions/restrictions.ts'
 import { refuseWithdrawnHardware } from '../restrictions/saved-memory.ts'
-import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
+import { hasFirmwareState } from './saved-firmware.ts'
+import { configAfter } from './saved-settings.rules.ts'
+import { savedSettings, whyNoResume } from './saved-settings.ts'
+import { isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
+import { removeUnused, switchedOf, toNext } from './snapshot.files.ts'
 import type { Move } from './snapshot.kind.ts'
 import { addedByRevert } from './snapshot.quota.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'
 
-/** Settings of a VM after a revert: the hardware of the snapshot, the current notes. */
-function configAfter(now: VmConfig, then: VmConfig): VmConfig {
-  const {
-    template: _,
-    protected: _protected,
-    startOrder: _order,
-    folderId: _folder,
-    resourcePoolId: _pool,
-    ...hardware
-  } = then
-  const { description, tags, autostart, template, protected: isProtected, startOrder, folderId } = now
-  return {
-    ...hardware,
-    description,
-    tags,
-    autostart,
-    ...(template !== undefined && { template }),
-    ...(isProtected !== undefined && { protected: isProtected }),
-    ...(startOrder !== undefined && { startOrder }),
-    ...(folderId !== undefined && { folderId }),
-    ...(now.resourcePoolId && { resourcePoolId: now.resourcePoolId }),
-  }
+export interface Revert {
+  snapshot: StoredSnapshot
+  /** Whether the guest resumes from the memory of the snapshot. */
+  memory: boolean
+  by: Caller
 }
 
-/** Settings of the snapshot, without CDs that only another host has: the VM has since been migrated here. */
-async function settingsOf(
-  { vms, storage }: SnapshotContext,
-  { config }: StoredSnapshot,
-  by: Caller,
-): Promise<VmConfig> {
-  const vm = await settingsToReturn(vms.core.store, config.vm, vms.require(config.vmId), by)
-  const isElsewhere = async (id: string | null | undefined) => {
-    if (!id) return false
-    const error = await storage.imageForVm(id).then(
-      () => undefined,
-      reason => reason,
-    )
-    const isMissing = error instanceof ApiError && error.code === 'not_found'
-    return isMissing && (await readKind(vms.core.store, imageKind).has(id))
-  }
-  const { driversImageId, ...others } = vm
-  return {
-    ...others,
-    ...(driversImageId && !(await isElsewhere(driversImageId)) && { driversImageId }),
-    ...((await isElsewhere(vm.cdromImageId)) && { cdromImageId: null }),
-  }
+async function settingsOf(context: SnapshotContext, snapshot: StoredSnapshot, by: Caller) {
+  const { core, require } = context.vms
+  const { config, changes } = await savedSettings(context, snapshot)
+  return { config: await settingsToReturn(core.store, config, require(snapshot.config.vmId), by), changes }
 }
 
-/** Refuses a snapshot that refers to something that is missing or used by another VM, before anything is changed. */
+/** Refuses a revert that needs something that is missing or used by another VM, before anything is changed. */
 export async function checkRevert(
   context: SnapshotContext,
   vm: StoredVm,
-  snapshot: StoredSnapshot,
-  by: Caller,
+  { snapshot, memory, by }: Revert,
 ): Promise<void> {
   const { vms, storage } = context
-  if (snapshot.phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
-  const { memory, vmName = vm.name } = snapshot.config
-  // libvirt would only refuse when loading the memory, which is too late.
-  const duplicate = [...vms.observer.all()].find(({ id, name }) => id !== vm.id && name === vmName)
-  if (memory && duplicate !== undefined)
-    throw new ApiError(
-      'illegal_state',
-      `The memory in this snapshot can only be loaded under the name "${vmName}", which another VM on this host now has. Rename that VM, and restart it if it is running.`,
-    )
-  for (const { volumeId } of snapshot.config.disks) {
+  const problem = memory ? await whyNoResume(context, snapshot) : undefined
+  if (problem !== undefined)
+    throw new ApiError('illegal_state', `${problem} You can revert without memory instead.`, {
+      details: { field: 'withoutMemory' },
+    })
+  for (const { volumeId, file } of snapshot.config.disks) {
     const { name } = await storage.volumeForVm(volumeId)
+    if ((await storage.layers.sizeOf(volumeId, file)) === undefined)
+      throw new ApiError('illegal_state', `The file of "${name}" in this snapshot is missing. Choose another snapshot.`)
     const other = [...vms.records.complete()].find(
       each => each.id !== vm.id && each.config.disks.some(disk => disk.volumeId === volumeId),
     )
@@ -96,23 +59,20 @@ export async function checkRevert(
         `"${name}" is now attached to "${other.name}". Detach it from that VM before you revert.`,
       )
   }
-  await checkQuota(vms.core.store, vm, await addedByRevert(context, vm, snapshot))
+  await checkQuota(vms.core.store, vm, await addedByRevert(context, vm, snapshot, memory))
   if (memory && keepsRestrictions(vm, by)) refuseWithdrawnHardware(snapshot.config.vm, vm.config)
-  const config = configAfter(vm.config, await settingsOf(context, snapshot, by))
+  const config = configAfter(vm.config, (await settingsOf(context, snapshot, by)).config)
   if (config.pinnedCpus !== snapshot.config.vm.pinnedCpus) vms.checks.cpuLayout(config, vm.hostId)
-  // Throws when an image or a network is missing.
   await vms.tools.specOf({ ...vm, config })
+  // The current files are about to be replaced, and may be the reason for the revert.
+  if (memory || isOn(vms.observer.get(vm.id)))
+    await checkStart(vms, { ...vm, config }, { reason: 'revert' }, { files: true })
 }
 
 /** Reverts to a snapshot. The current state of the disks is lost; disks that were added since are kept as volumes. */
-export async function revertTo(
-  context: SnapshotContext,
-  vm: StoredVm,
-  snapshot: StoredSnapshot,
-  by: Caller,
-  task: Work,
-): Promise<void> {
-  const { vms, storage, snapshots } = context
+export async function revertTo(context: SnapshotContext, vm: StoredVm, revert: Revert, task: Work): Promise<void> {
+  const { vms, storage } = context
+  const { snapshot, memory, by } = revert
   const moves: Move[] = []
   const before: Omit<Move, 'next'>[] = []
   for (const { volumeId, file } of snapshot.config.disks) {
@@ -121,22 +81,91 @@ export async function revertTo(
     moves.push({ volumeId, file, next: await storage.layers.nextFile(volumeId) })
   }
   const wasOn = isOn(await vms.observer.refresh(vm.id))
-  const start = wasOn || snapshot.config.memory
-  await claimSize(vms.core, vm, snapshot.config.heldSize)
-  const noted = await context.note(snapshot.id, { revert: { moves, start } })
+  const start = wasOn || memory
+  // While this note exists, the next service starts the VM, and it stays protected although it is off.
+  const startNote = rebootNote(vms, vm.id)
+  if (memory) await claimSize(vms.core, vm, snapshot.config.heldSize)
   try {
-    await finishRevert(context, noted, by, task)
-  } catch (error) {
-    if (snapshots.find(snapshot.id)?.config.revert !== undefined) {
+    const noted = await context.note(snapshot.id, { revert: { moves, start } })
+    try {
+      using _hold = switchFiles(vms.core, vm.id)
+      // A full pool fails here, before the guest is stopped.
+      for (const { volumeId, file, next } of moves) await storage.layers.add(volumeId, file, next)
+      if (wasOn) {
+        task.log('Stopping the VM')
+        await startNote.write()
+        await vms.driver.act(vm.id, 'stop')
+      }
+      await switchToSnapshot(context, noted, by, task)
+    } catch (error) {
       task.log('Failed; restoring the current state')
       await takeBack(context, vm, noted, before)
       if (wasOn && !isOn(await vms.observer.refresh(vm.id)))
         await startVm(vms, vm.id, { reason: 'revert' }).catch(cause => task.log(`The VM stays off: ${cause}`))
+      throw error
     }
+    if (start && !wasOn) await startNote.write()
+    await completeRevert(context, noted)
+    if (start) await startReverted(context, revert, task)
+  } catch (error) {
+    await context.requestRepair(vm.id)
     throw error
   } finally {
-    await rebootNote(vms, vm.id).remove()
+    await startNote.remove()
   }
+}
+
+/** Gives a VM that is off the disks, the settings and the firmware state of the snapshot. It is idempotent. */
+async function switchToSnapshot(
+  context: SnapshotContext,
+  snapshot: StoredSnapshot,
+  by: Caller,
+  task: Work,
+  options?: ChangeOptions,
+): Promise<void> {
+  const { vms, storage } = context
+  const { vmId, revert } = snapshot.config
+  task.log('Restoring the disks of the snapshot')
+  await storage.layers.useAll(toNext(revert?.moves ?? []))
+  const { config: then, changes } = await settingsOf(context, snapshot, by)
+  for (const change of changes) task.log(change)
+  const added = vms.require(vmId).config.disks.filter(now => then.disks.every(disk => disk.volumeId !== now.volumeId))
+  for (const { volumeId, limits } of added) await storage.keepLimits(volumeId, limits)
+  const reverted = ({ config }: StoredVm) => ({
+    config: { ...replacing(config, configAfter(config, then)), ...newGeneration() },
+  })
+  await redefineVm(context, await vms.records.update(vmId, reverted, undefined, options))
+  await restoreFirmware(context, snapshot, task)
+}
+
+async function restoreFirmware({ vms, firmware }: SnapshotContext, snapshot: StoredSnapshot, task: Work) {
+  if (await firmware.fetch(snapshot))
+    await vms.driver.restoreFirmware(snapshot.config.vmId, firmware.filesOf(snapshot.id))
+  else if (hasFirmwareState(snapshot))
+    task.log('The snapshot has no UEFI variables or TPM state on this host, so the VM keeps its current ones')
+}
+
+/** Discards the former state. It must come before the guest writes, because a repair may repeat all steps until here. */
+async function completeRevert(context: SnapshotContext, { id, config }: StoredSnapshot): Promise<void> {
+  const { core, tools } = context.vms
+  await tools.replicateFirmware(config.vmId)
+  for (const { volumeId } of config.revert?.moves ?? []) {
+    await removeUnused(context, volumeId).catch(error =>
+      core.log.warn({ err: error, volume: volumeId }, 'files from before a revert could not be deleted'),
+    )
+  }
+  await context.note(id, { revert: undefined })
+}
+
+async function startReverted(context: SnapshotContext, { snapshot, memory, by }: Revert, task: Work): Promise<void> {
+  const { vms } = context
+  const { vmId } = snapshot.config
+  task.log(memory ? 'Restoring the memory' : 'Starting the VM')
+  const saved = memory && { from: { memoryPath: context.memoryPath(snapshot) }, isDefined: true }
+  await startVm(vms, vmId, { reason: 'revert', ...saved })
+  // The saved memory comes with the limits and the CPU priority of its time.
+  if (memory && keepsRestrictions(vms.require(vmId), by)) await adjust(vms, vms.require(vmId))
+  await vms.observer.refresh(vmId)
 }
 
 /** The guest may write to its disks after this: the next start of the service must not repeat the revert. */
@@ -148,7 +177,7 @@ async function takeBack(
 ): Promise<void> {
   const { vms, storage } = context
   using _hold = switchFiles(vms.core, vm.id)
-  for (const { volumeId, file } of before) await storage.layers.use(volumeId, file)
+  await storage.layers.useAll(before)
   await vms.records.update(vm.id, current => ({ config: replacing(current.config, vm.config) }), undefined, {
     ignoresLimits: true,
   })
@@ -157,103 +186,42 @@ async function takeBack(
 }
 
 async function dropRevert(context: SnapshotContext, { id, config }: StoredSnapshot): Promise<void> {
-  await context.note(id, { revert: undefined })
   for (const { volumeId, next } of config.revert?.moves ?? []) await removeUnused(context, volumeId, [next])
+  await context.note(id, { revert: undefined })
 }
 
 /**
- * Completes a revert that was interrupted by a service stop. A mix of old and current disks is not a valid state, so a
- * revert that has switched any disk is rolled forward. Before that point the VM has its current state, and may have
- * been used since.
+ * Completes an interrupted revert that has switched the disks, and undoes any other. It never stops or starts the guest:
+ * the reboot note or the failover starts it afterwards. `isArriving`: the VM has not run since its last host failed.
  */
-export async function recoverRevert(context: SnapshotContext, snapshot: StoredSnapshot, task: Work): Promise<void> {
-  for (const { volumeId, next } of snapshot.config.revert?.moves ?? []) {
-    // Who asked for the revert is not recorded, so it gets no more than a member would.
-    if (sameFile(await context.storage.volumeForVm(volumeId), next))
-      return await finishRevert(context, snapshot, { isMember: true }, task, { ignoresLimits: true })
-  }
-  await dropRevert(context, snapshot)
-}
-
-/** All steps are idempotent. */
-async function finishRevert(
+export async function recoverRevert(
   context: SnapshotContext,
   snapshot: StoredSnapshot,
-  by: Caller,
+  isArriving: boolean,
   task: Work,
-  options?: ChangeOptions,
 ): Promise<void> {
   const { vms, storage } = context
-  const { vmId, revert, memory } = snapshot.config
-  if (revert === undefined) return
-  const startNote = rebootNote(vms, vmId)
-  {
-    using _hold = switchFiles(vms.core, vmId)
-    // A full pool fails here, before anything is lost.
-    for (const { volumeId, file, next } of revert.moves) await storage.layers.add(volumeId, file, next)
-    if (isOn(await vms.driver.get(vmId))) {
-      task.log('Powering off the VM')
-      // If the service stops at any point from here on, its next start restarts the VM.
-      await startNote.write()
-      await vms.driver.act(vmId, 'stop')
-    }
-    task.log('Restoring the disks of the snapshot')
-    for (const { volumeId, next } of revert.moves) await storage.layers.use(volumeId, next)
-    const then = await settingsOf(context, snapshot, by)
-    const added = vms.require(vmId).config.disks.filter(now => then.disks.every(disk => disk.volumeId !== now.volumeId))
-    for (const { volumeId, limits } of added) await storage.keepLimits(volumeId, limits)
-    const vm = await vms.records.update(
-      vmId,
-      now => ({
-        config: { ...replacing(now.config, configAfter(now.config, then)), ...newGeneration() },
-      }),
-      undefined,
-      options,
+  const { vmId, title, memory, revert: { moves = [] } = {} } = snapshot.config
+  const switched = await switchedOf(context, moves)
+  if (switched.length === 0) {
+    task.log('The revert had not begun. The VM keeps its current state')
+    return await dropRevert(context, snapshot)
+  }
+  const observed = await vms.observer.refresh(vmId)
+  // Earlier versions started a VM after a failover without repairing it. A guest only runs on files in its definition.
+  const isDefined = (await switchedOf(context, moves, observed?.hardware.disks ?? [])).length > 0
+  const mayHaveRun = isOn(observed) || (isDefined && !isArriving)
+  if (mayHaveRun && switched.length < moves.length) {
+    const names = await Promise.all(switched.map(async move => `"${(await storage.volumeForVm(move.volumeId)).name}"`))
+    await dropRevert(context, snapshot)
+    throw new ApiError(
+      'illegal_state',
+      `A failover interrupted the revert to "${title}": ${names.join(', ')} went back to the snapshot, and the other disks did not. The VM has run since, so all disks are kept as they are. Check its data, or revert again.`,
     )
-    await redefineVm(context, vm)
-    if (!memory) await vms.driver.restoreFirmware(vmId, context.firmwareFiles(snapshot))
-    for (const { volumeId } of revert.moves) {
-      await removeUnused(context, volumeId).catch(error =>
-        vms.core.log.warn({ err: error, volume: volumeId }, 'files from before a revert could not be deleted'),
-      )
-    }
-    if (revert.start && !memory) await startNote.write()
-    // Before the guest writes: after that, the disks no longer match the memory, and none of this may be repeated.
-    await context.note(snapshot.id, { revert: undefined })
   }
-  if (!revert.start) return
-  task.log(memory ? 'Restoring the memory' : 'Starting the VM')
-  const saved = memory && { from: { memoryPath: context.memoryPath(snapshot) }, isDefined: true }
-  await startVm(vms, vmId, { reason: 'revert', ...saved }).finally(startNote.remove)
-  // The saved memory comes with the limits and the CPU priority of its time.
-  if (memory && keepsRestrictions(vms.require(vmId), by)) await adjust(vms, vms.require(vmId))
-  if (memory) await vms.observer.refresh(vmId)
-}
-
-/** Files that the service creates; files of other tools beside them are left alone. */
-const OWN = /\.\d+\.(?:qcow2|raw)$/
-
-/**
- * Removes the files of a volume that neither it, nor a snapshot, nor another volume is based on: all of them after a
- * revert, which discards later writes, otherwise those of `files`.
- */
-export async function removeUnused(
-  { storage, snapshots }: SnapshotContext,
-  volumeId: string,
-  files?: readonly DiskFile[],
-): Promise<void> {
-  const layers = await storage.layers.list(volumeId)
-  const frozen = [...snapshots.all()].flatMap(({ config }) => [...config.disks, ...(config.take ?? [])])
-  const roots = [
-    (await storage.volumeForVm(volumeId)).path,
-    ...frozen.filter(disk => disk.volumeId === volumeId).map(disk => disk.file.path),
-    ...layers.filter(layer => layer.volumeId !== volumeId).map(layer => layer.path),
-  ]
-  const used = new Set(roots.flatMap(path => chainIn(layers, path)))
-  // A file named by another tool, such as a snapshot by virsh, is not listed: its backing file may be ours.
-  const listed = new Set(layers.map(layer => layer.path))
-  if ([...used].some(path => !listed.has(path))) return
-  for (const file of files ?? layers.filter(layer => layer.volumeId === volumeId)) {
-    if (OWN.test(file.path) && !used.has(file.path)) await storage.layers.remove(volumeId, file)
-  }
+  // Who asked for the revert is not recorded, so it gets no more than a member would.
+  if (!mayHaveRun) await switchToSnapshot(context, snapshot, { isMember: true }, task, { ignoresLimits: true })
+  else if (!isOn(observed)) await restoreFirmware(context, snapshot, task)
+  await completeRevert(context, snapshot)
+  if (memory) task.log('The memory of the snapshot was not loaded. To resume from it, revert again')
 }

@@ -23,6 +23,12 @@ export const Snapshot = z.strictObject({
     phase: z.enum(['creating', 'ready', 'deleting']),
     sizeBytes: z.number().meta({ description: 'space used in the pool' }),
     diskCount: z.number().int(),
+    memoryProblem: z.string().optional().meta({
+      description: 'why its memory cannot be loaded on the current host; a revert then requires `withoutMemory`',
+    }),
+    warnings: z.array(z.string()).optional().meta({
+      description: 'what a revert or a clone leaves out, because it is no longer available',
+    }),
     devices: z
       .strictObject({
         disks: z.array(z.strictObject({ name: z.string().optional(), volumeId: Id })),
@@ -76,6 +82,9 @@ export type SnapshotUpdate = z.infer<typeof SnapshotUpdate>
 export const SnapshotRevert = z.strictObject({
   saveAs: open(SnapshotName).optional().meta({
     description: 'take a snapshot of the current state first, with this name; without it, that state is lost',
+  }),
+  withoutMemory: open(z.boolean().optional()).meta({
+    description: 'restore only disks and settings: a running VM boots from them, and one that is off stays off',
   }),
 })
 export type SnapshotRevert = z.infer<typeof SnapshotRevert>

@@ -140,7 +140,7 @@ test('deleting the VM leaves nothing of its snapshots', async () => {
   expect(await readdir(`${s.directory}/../snapshots`)).toEqual([])
 })
 
-test.each(['add', 'use', 'restoreFirmware'])(
+test.each(['add', 'useAll', 'restoreFirmware'])(
   'a failed revert (%s) is not repeated by the next start, after which the guest has written',
   async step => {
     let fails = false
@@ -150,7 +150,7 @@ test.each(['add', 'use', 'restoreFirmware'])(
       let calls = 0
       const broken = async (...parameters: unknown[]) => {
         // The second disk is the one that fails.
-        if (fails && ++calls === (step === 'restoreFirmware' ? 1 : 2)) throw new Error('out of order')
+        if (fails && ++calls === (step === 'add' ? 2 : 1)) throw new Error('out of order')
         return await run.apply(target, parameters)
       }
       return { ...target, [step]: broken }

@@ -2,21 +2,30 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { StoragePort } from '../../storage/storage.port.ts'
 import { REPAIR_RETRY_MS, repairInTask } from '../context/vm.tasks.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
+import type { UsableSettings } from './saved-settings.rules.ts'
+import { savedSettings, whyNoResume } from './saved-settings.ts'
 import { requireSpaceForMerge } from './snapshot.checks.ts'
-import { chainIn, createSnapshotContext, type SnapshotContext, type Work } from './snapshot.context.ts'
+import {
+  chainIn,
+  createSnapshotContext,
+  type SnapshotContext,
+  type SnapshotPorts,
+  type Work,
+} from './snapshot.context.ts'
 import { deleteSnapshot } from './snapshot.delete.ts'
+import { removeUnused } from './snapshot.files.ts'
 import type { SnapshotConfig } from './snapshot.kind.ts'
-import { checkRevert, recoverRevert, removeUnused, revertTo } from './snapshot.revert.ts'
+import { checkRevert, recoverRevert, revertTo } from './snapshot.revert.ts'
 import type { Snapshot, SnapshotCreate, SnapshotOfVm, SnapshotRevert, SnapshotUpdate } from './snapshot.schema.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 import { currentSnapshot, recoverTake, takeSnapshot } from './snapshot.take.ts'
+import { startUpkeep } from './snapshot.upkeep.ts'
 
 /** Use cases of snapshots. All throw `ApiError` for what the user can correct. */
 export interface SnapshotService {
@@ -29,6 +38,10 @@ export interface SnapshotService {
   remove(vmId: string, id: string, by: Requestor): Promise<Task>
   /** The content of a snapshot. Throws `illegal_state` for one that is not complete. */
   stateOf(vmId: string, id: string): SnapshotConfig
+  /** Its settings without what is no longer available. Throws like `stateOf`. */
+  settingsOf(vmId: string, id: string): Promise<UsableSettings>
+  /** Provides its firmware state on this host. False when there is none. */
+  fetchFirmware(vmId: string, id: string): Promise<boolean>
   /** The snapshot that a template is based on: nothing was written since. */
   templateSnapshot(vm: StoredVm): Promise<string | undefined>
   /** Takes one for clones as a part of their task, and keeps or deletes it at the end. */
@@ -43,22 +56,30 @@ export interface SnapshotService {
   takeScheduled(vm: StoredVm, how: { keep: number; quiesce: boolean }, task: Work): Promise<void>
   /** The VMs with an operation during which the service was killed, except merges: a VM can be started before these. */
   interruptedVms(): string[]
-  /** Completes or undoes these operations of one VM. */
-  repair(vmId: string, signal: AbortSignal): Promise<void>
-  /** Continues merges in the background, because they may take hours: those of one VM, or of all. */
-  finishMerges(vmId?: string): void
+  /** Completes or undoes these operations of one VM. `isArriving`: it has not run since its last host failed. */
+  repair(vmId: string, signal: AbortSignal, isArriving: boolean): Promise<void>
+  /** Continues merges in the background, because they may take hours. */
+  finishMerges(vmId: string): void
+  /** Starts the background work. */
+  start(): void
 }
 
 export function createSnapshotService(
   vms: SnapshotContext['vms'],
   snapshots: SnapshotRecords,
-  storage: StoragePort,
+  ports: SnapshotPorts,
 ): SnapshotService {
-  const context = createSnapshotContext(vms, snapshots, storage)
+  const { storage } = ports
+  const context = createSnapshotContext(vms, snapshots, ports)
 
   const find = (vmId: string, id: string): StoredSnapshot => {
     const snapshot = snapshots.find(id)
     if (snapshot?.config.vmId !== vmId) throw notFound('snapshot', id)
+    return snapshot
+  }
+  const findReady = (vmId: string, id: string): StoredSnapshot => {
+    const snapshot = find(vmId, id)
+    if (snapshot.phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
     return snapshot
   }
   /** An operation of another host is completed by that host. */
@@ -88,11 +109,21 @@ export function createSnapshotService(
         nics: config.vm.nics.map(({ name, networkId }) => ({ name, networkId })),
       }
       const onDisks = disks.reduce((sum, { file }) => sum + (sizes.get(file.path) ?? 0), 0)
+      const memoryProblem = await whyNoResume(context, record)
+      // A pool that is offline must not hide the snapshots.
+      const { changes } = await savedSettings(context, record).catch(() => ({ changes: [] }))
       return {
         id,
         name: title,
         config: { description, parentId, memory, scheduled, ...(beforeVirtio && { beforeVirtio }) },
-        state: { phase, sizeBytes: onDisks + (await storage.layers.stateBytes(id)), diskCount: disks.length, devices },
+        state: {
+          phase,
+          sizeBytes: onDisks + (await storage.layers.stateBytes(id)),
+          diskCount: disks.length,
+          devices,
+          ...(memoryProblem && { memoryProblem }),
+          ...(changes.length > 0 && { warnings: changes }),
+        },
         createdAt,
         updatedAt,
       }
@@ -145,6 +176,7 @@ export function createSnapshotService(
       await storage.layers.removeState(snapshot.id)
       await snapshots.delete(snapshot.id)
     }
+    await context.firmware.replicate(vmId)
     const named = all.flatMap(({ config: { disks, take = [] } }) => [
       ...disks,
       ...take.map(({ volumeId, next }) => ({ volumeId, file: next })),
@@ -159,16 +191,19 @@ export function createSnapshotService(
   vms.hooks.deletion.push(forget)
 
   /** Completes the unfinished operation on a snapshot, if there still is one. */
-  const finish = async (id: string, signal: AbortSignal) => {
+  const finish = async (id: string, signal: AbortSignal, isArriving = false) => {
     const snapshot = snapshots.find(id)
     if (snapshot === undefined || !vms.core.owns(snapshot)) return
     const vm = vms.records.find(snapshot.config.vmId)
     // A version that does not know snapshots deleted the VM.
     if (vm === undefined) return await forget(snapshot.config.vmId)
-    const title = `Finish the snapshot "${snapshot.config.title}" of ${vm.name}`
-    await repairInTask(vms, vm, { title, signal, cancellable: isMerging(snapshot) }, task => {
-      if (isMerging(snapshot)) return deleteSnapshot(context, id, task)
-      return snapshot.phase === 'creating' ? recoverTake(context, snapshot) : recoverRevert(context, snapshot, task)
+    const title = `Finish the ${snapshot.config.revert ? 'revert to' : 'snapshot'} "${snapshot.config.title}" of ${vm.name}`
+    await repairInTask(vms, vm, { title, signal, cancellable: isMerging(snapshot) }, async task => {
+      if (isMerging(snapshot)) return await deleteSnapshot(context, id, task)
+      // A host that returns may not know yet that it has lost the VM. It cannot commit, and so touches no file.
+      const current = await context.note(id, {})
+      if (current.phase === 'creating') await recoverTake(context, current, task)
+      else await recoverRevert(context, current, isArriving, task)
     })
   }
 
@@ -237,19 +272,20 @@ export function createSnapshotService(
       return await (await viewer([record]))(record)
     },
 
-    async revert(vmId, id, { saveAs }, by) {
+    async revert(vmId, id, { saveAs, withoutMemory }, by) {
       const vm = vms.require(vmId)
-      const snapshot = find(vmId, id)
       vms.assertCan('revert', vm)
-      await checkRevert(context, vm, snapshot, by)
+      const snapshot = findReady(vmId, id)
+      const revert = { snapshot, memory: snapshot.config.memory && !withoutMemory, by }
+      await checkRevert(context, vm, revert)
       if (saveAs !== undefined) checkTake(vm)
       const run = async (task: Work) => {
         if (saveAs !== undefined) {
           const canSave = vms.view(vm).state.power === 'running' && whyNoMemoryOf(vm) === undefined
-          const memory = canSave && snapshot.config.memory
+          const memory = canSave && revert.memory
           await take(vm, { name: saveAs, description: '', memory, quiesce: false }, task)
         }
-        await revertTo(context, vms.require(vmId), snapshot, by, task)
+        await revertTo(context, vms.require(vmId), { ...revert, snapshot: findReady(vmId, id) }, task)
       }
       const title = `Revert ${vm.name} to "${snapshot.config.title}"`
       return await vms.task('vm.revert', title, vm, by, run, { cancellable: false })
@@ -266,11 +302,9 @@ export function createSnapshotService(
       return await vms.task('vm.delete-snapshot', title, vm, by, task => deleteSnapshot(context, id, task))
     },
 
-    stateOf(vmId, id) {
-      const { phase, config } = find(vmId, id)
-      if (phase !== 'ready') throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
-      return config
-    },
+    stateOf: (vmId, id) => findReady(vmId, id).config,
+    settingsOf: async (vmId, id) => await savedSettings(context, findReady(vmId, id)),
+    fetchFirmware: async (vmId, id) => await context.firmware.fetch(find(vmId, id)),
     async templateSnapshot({ id }) {
       const vm = vms.require(id)
       const snapshot = snapshots.find((vm.config.template && (await currentSnapshot(context, vm))) || '')
@@ -319,11 +353,13 @@ export function createSnapshotService(
     },
 
     interruptedVms: () => vmsWith(isInterrupted),
-    async repair(vmId, signal) {
-      for (const { id } of ownOf(vmId).filter(isInterrupted)) await finish(id, signal)
+    async repair(vmId, signal, isArriving) {
+      for (const { id } of ownOf(vmId).filter(isInterrupted)) await finish(id, signal, isArriving)
     },
-    finishMerges(vmId) {
-      for (const id of vmId ? [vmId] : vmsWith(each => isMerging(each) || isLeftByClones(each))) merger.wake(id)
+    finishMerges: vmId => merger.wake(vmId),
+    start() {
+      for (const id of vmsWith(each => isMerging(each) || isLeftByClones(each))) merger.wake(id)
+      startUpkeep(context)
     },
   }
 }

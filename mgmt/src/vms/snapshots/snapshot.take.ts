@@ -4,7 +4,9 @@ import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
 import { recordsHeldSizes } from '../resource-pools/held-sizes.ts'
 import { withRunningHardware } from '../restrictions/saved-memory.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { chainIn, isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
+import { devicesOf } from './saved-settings.rules.ts'
+import { chainIn, isOn, redefineVm, type SnapshotContext, sameFile, type Work } from './snapshot.context.ts'
+import { removeUnused, switchedOf, toNext } from './snapshot.files.ts'
 import type { Move } from './snapshot.kind.ts'
 import type { SnapshotCreate } from './snapshot.schema.ts'
 import { shrinkSnapshots } from './snapshot.shrink.ts'
@@ -61,6 +63,7 @@ export async function takeSnapshot(
         vmName: observed?.name ?? vm.name,
         vm: memory && observed?.live ? withRunningHardware(vm.config, observed.live) : vm.config,
         ...(heldSize && { heldSize }),
+        ...((memory || devicesOf(vm.config) > 0) && context.takenOn(vm)),
         disks: moves.map(({ volumeId, file }) => ({ volumeId, file })),
         take: moves,
       },
@@ -69,11 +72,17 @@ export async function takeSnapshot(
       await freeze(context, snapshot, moves, { memory, quiesce: wanted.quiesce, isOn: isOn(observed) }, task)
     } catch (error) {
       task.log('Failed; rolling back')
-      if (!(await undoOrCompleteTake(context, snapshot))) throw error
+      const now = await vms.observer.refresh(vm.id)
+      const switched = await switchedOf(context, moves, (now?.live ?? now?.hardware)?.disks ?? [])
+      if (switched.length === 0) await undoTake(context, snapshot)
+      if (switched.length === 0 || switched.length < moves.length) throw error
     }
     const taken = await completeTake(context, snapshot)
     await shrinkSnapshots(context, vm.id, task)
     return taken
+  } catch (error) {
+    await context.requestRepair(vm.id)
+    throw error
   } finally {
     await vms.observer
       .refresh(vm.id)
@@ -92,10 +101,11 @@ async function freeze(
   const { vms, storage } = context
   const { vmId } = snapshot.config
   for (const { volumeId, file, next } of moves) await storage.layers.add(volumeId, file, next)
-  // A memory snapshot includes the firmware state.
-  if (!how.memory) await vms.driver.saveFirmware(vmId, context.firmwareFiles(snapshot))
+  // Saved memory includes the firmware state, but clones and reverts without memory cannot read it there.
+  await vms.driver.saveFirmware(vmId, context.firmware.filesOf(snapshot.id))
+  await context.firmware.replicate(vmId, snapshot)
   task.signal.throwIfAborted()
-  for (const { volumeId, next } of moves) await storage.layers.use(volumeId, next)
+  await storage.layers.useAll(toNext(moves))
   if (!how.isOn) return await redefineVm(context, vms.require(vmId))
   task.log(how.memory ? 'Saving memory and disks' : 'Saving the disks')
   await vms.driver.switchDisks(vmId, new Map(moves.map(({ file, next }) => [file.path, next.path])), {
@@ -119,41 +129,56 @@ async function hasEnded({ driver, core }: SnapshotContext['vms'], vmId: string):
   }
 }
 
-/**
- * Completes an interrupted snapshot, and returns whether it exists. When the VM is defined with the old files, nothing
- * was written to the new ones, and they are deleted. Otherwise it continued in them, possibly by a version that only
- * knows the volumes' references.
- */
-async function undoOrCompleteTake(
-  context: SnapshotContext,
-  snapshot: StoredSnapshot,
-  { wasKilled = false } = {},
-): Promise<boolean> {
-  const { vms, storage, snapshots } = context
-  const { vmId, take: moves = [] } = snapshot.config
-  // libvirt continues the operation even if its client was killed.
-  const isOver = !wasKilled || (await hasEnded(vms, vmId))
-  // Later reads of the observer must not mistake the old files for the current ones.
-  const observed = await vms.observer.refresh(vmId)
-  const paths = (observed?.live ?? observed?.hardware)?.disks.map(disk => disk.path) ?? []
-  if (!moves.some(({ file }) => paths.includes(file.path))) {
-    for (const { volumeId, file, next } of moves) {
-      await storage.layers.add(volumeId, file, next)
-      await storage.layers.use(volumeId, next)
-    }
-    return true
+/** The moves whose volume is in one of their two files. Earlier versions took further snapshots before the repair. */
+async function unsettledOf({ storage }: SnapshotContext, moves: readonly Move[]): Promise<Move[]> {
+  const unsettled: Move[] = []
+  for (const move of moves) {
+    const current = await storage.volumeForVm(move.volumeId)
+    if (sameFile(current, move.file) || sameFile(current, move.next)) unsettled.push(move)
   }
-  for (const { volumeId, file, next } of moves) {
-    await storage.layers.use(volumeId, file)
-    // If libvirt still completes the snapshot, the guest continues in `next`, and the volume is updated to match.
-    if (isOver || !isOn(observed)) await storage.layers.remove(volumeId, next)
-  }
-  await storage.layers.removeState(snapshot.id)
-  await snapshots.delete(snapshot.id)
-  return false
+  return unsettled
 }
 
-/** To be called after a restart that interrupted a snapshot. */
-export async function recoverTake(context: SnapshotContext, snapshot: StoredSnapshot): Promise<void> {
-  if (await undoOrCompleteTake(context, snapshot, { wasKilled: true })) await completeTake(context, snapshot)
+/** For a snapshot whose overlays the guest has never written to. */
+async function undoTake(context: SnapshotContext, { id, config }: StoredSnapshot, keepsOverlays = false) {
+  const { storage, snapshots } = context
+  const { vmId, take: moves = [] } = config
+  await storage.layers.useAll(await unsettledOf(context, moves))
+  if (!keepsOverlays) for (const { volumeId, next } of moves) await removeUnused(context, volumeId, [next])
+  await storage.layers.removeState(id)
+  await snapshots.delete(id)
+  await context.firmware.replicate(vmId)
+}
+
+/**
+ * Completes or undoes an interrupted snapshot, on whichever host has the VM now. Only a running guest proves which files
+ * it writes to. Without one, overlays that the volumes point to may have data, and are kept.
+ */
+export async function recoverTake(context: SnapshotContext, snapshot: StoredSnapshot, task: Work): Promise<void> {
+  const { vms, storage, snapshots } = context
+  const { vmId, memory, take: moves = [] } = snapshot.config
+  // libvirt continues the operation even if its client was killed.
+  const isOver = !isOn(await vms.driver.get(vmId)) || (await hasEnded(vms, vmId))
+  // Later reads of the observer must not mistake the old files for the current ones.
+  const observed = await vms.observer.refresh(vmId)
+  const switched = await switchedOf(context, moves, observed?.live?.disks)
+
+  if (switched.length === moves.length) {
+    await storage.layers.useAll(toNext(await unsettledOf(context, moves)))
+    if (!isOn(observed)) await redefineVm(context, vms.require(vmId))
+    if (memory && !(isOn(observed) && (await storage.layers.hasState(snapshot.id, 'memory')))) {
+      task.log('The snapshot is kept without its memory, which may be incomplete')
+      await context.note(snapshot.id, { memory: false, heldSize: undefined })
+      await storage.layers.removeState(snapshot.id, ['memory'])
+    }
+    return void (await completeTake(context, snapshot))
+  }
+
+  task.log('The snapshot was not taken. The VM keeps its current state')
+  // If libvirt still completes the snapshot, the guest continues in the overlays, and the volumes follow it.
+  if (switched.length === 0) return await undoTake(context, snapshot, !isOver)
+  // Earlier versions switched one disk at a time. The guest may have written to all of them since, so they are merged.
+  if (!isOn(observed)) await redefineVm(context, vms.require(vmId))
+  for (const { volumeId, next } of moves) await removeUnused(context, volumeId, [next])
+  await snapshots.update(snapshot.id, ({ config: { take: _, ...config } }) => ({ phase: 'deleting', config }))
 }

@@ -19,6 +19,7 @@ options:
   project_id: {description: The name or id of its project., type: str}
   name: {description: The name or id of the snapshot., type: str, required: true}
   save_as: {description: First save the current state as a snapshot with this name., type: str}
+  without_memory: {description: Restore only the disks and settings., type: bool, default: false}
 """
 
 EXAMPLES = """
@@ -29,11 +30,18 @@ EXAMPLES = """
     save_as: failed-update
 """
 
-OPTIONS = {"vm_id": {"required": True}, "project_id": {}, "name": {"required": True}, "save_as": {}}
+OPTIONS = {
+    "vm_id": {"required": True},
+    "project_id": {},
+    "name": {"required": True},
+    "save_as": {},
+    "without_memory": {"type": "bool", "default": False},
+}
 
 
 def revert(module: AnsibleModule, api: Api) -> Values:
-    name, save_as = module.params["name"], module.params["save_as"]
+    name = module.params["name"]
+    options = {"saveAs": module.params["save_as"], "withoutMemory": module.params["without_memory"]}
     with api.authenticated():
         vm = find_vm(api, module.params["vm_id"], module.params["project_id"])
         path = f"/vms/{vm['id']}/snapshots"
@@ -43,7 +51,7 @@ def revert(module: AnsibleModule, api: Api) -> Values:
         if len(ids) > 1:
             raise Failure(f'{vm["name"]} has several snapshots named "{name}". Specify an id: {", ".join(ids)}.')
         if not module.check_mode:
-            api.run("POST", f"{path}/{ids[0]}/actions/revert", {"saveAs": save_as} if save_as else {})
+            api.run("POST", f"{path}/{ids[0]}/actions/revert", {key: value for key, value in options.items() if value})
     return {"changed": True}
 
 

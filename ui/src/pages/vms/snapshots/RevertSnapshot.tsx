@@ -5,12 +5,13 @@ import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
+import { Notice } from '../../../ui/Notice.tsx'
 import { isOn } from '../vm-state.ts'
 import { snapshotApi } from './snapshot-api.ts'
 
 /** The effect on a VM that is on. */
-function consequence(vm: Vm, snapshot: Snapshot): string {
-  if (snapshot.config.memory) return 'The guest resumes from the moment of the snapshot.'
+function consequence(vm: Vm, resumes: boolean): string {
+  if (resumes) return 'The guest resumes from the moment of the snapshot.'
   return isOn(vm) ? 'The VM is stopped and started again.' : 'The VM stays off.'
 }
 
@@ -18,9 +19,14 @@ function consequence(vm: Vm, snapshot: Snapshot): string {
 export function RevertSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Snapshot; onClose: () => void }) {
   const [saves, setSaves] = useState(true)
   const [name, setName] = useState(`Before reverting to ${snapshot.name}`.slice(0, 100))
+  const [wantsMemory, setWantsMemory] = useState(true)
+  const { memory } = snapshot.config
+  const { memoryProblem, warnings = [] } = snapshot.state
+  const resumes = memory && wantsMemory && memoryProblem === undefined
+  const request = { ...(saves && { saveAs: name }), ...(memory && !resumes && { withoutMemory: true }) }
   const revert = useAction({
     title: `Revert ${vm.name}`,
-    run: () => snapshotApi.revert(vm.id, snapshot.id, saves ? name : undefined),
+    run: () => snapshotApi.revert(vm.id, snapshot.id, request),
     refresh: [['vms'], ['tasks']],
     onSuccess: onClose,
     quiet: true,
@@ -31,12 +37,25 @@ export function RevertSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Sn
       role="alertdialog"
       onClose={onClose}
       title={`Revert to ${snapshot.name}?`}
-      description={`Disks and hardware settings are reverted to that state. ${consequence(vm, snapshot)}`}
-      action="Revert"
+      description={`Disks and hardware settings are reverted to that state. ${consequence(vm, resumes)}`}
+      action={request.withoutMemory ? 'Revert without memory' : 'Revert'}
       reason={saves && name.trim() === '' ? 'Enter a name for the new snapshot first' : null}
       danger
       submit={revert}
     >
+      {[memoryProblem ?? [], warnings].flat().map(text => (
+        <Notice key={text} tone="warn">
+          {text}
+        </Notice>
+      ))}
+      {memory && memoryProblem === undefined && (
+        <Checkbox
+          label="Restore the memory"
+          hint={resumes ? undefined : 'The guest finds its disks as after a power failure.'}
+          checked={wantsMemory}
+          onChange={setWantsMemory}
+        />
+      )}
       <Checkbox
         label="Take a snapshot of the current state first"
         hint={saves ? undefined : 'Everything written since the last snapshot will be lost.'}

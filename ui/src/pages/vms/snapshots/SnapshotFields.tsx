@@ -31,7 +31,7 @@ export function SnapshotFields({ draft, onChange, isOn, errors = {} }: Props) {
         <>
           <Checkbox
             label="Include memory"
-            hint="Reverting resumes the running guest without a reboot. Takes longer, and stores the guest’s used memory on the host’s system disk."
+            hint="Reverting resumes the running guest without a reboot. Takes longer. The memory stays on this host’s system disk: on other hosts, the VM reverts without it."
             checked={draft.memory}
             onChange={memory => set({ memory })}
           />

@@ -42,7 +42,7 @@ function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onO
       <div className="min-w-0 flex-1">
         <span className="font-medium">{name}</span>
         <span className="ml-2 inline-flex gap-1">
-          {config.memory && <Badge>With memory</Badge>}
+          {config.memory && <Badge>{state.memoryProblem ? 'Memory unavailable' : 'With memory'}</Badge>}
           {config.scheduled && <Badge>Scheduled</Badge>}
           {state.phase !== 'ready' && <Badge tone="warn">{UNFINISHED[state.phase]}</Badge>}
         </span>
