@@ -88,6 +88,7 @@ export function clusterStage(release: Release): void {
           start: true,
         }),
       )
+      if (level >= 3) await api.post('/api/v1/replications', { name: 'old-copy', vmId: 'old-cloud', enabled: false })
       await api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
       // A host learns of the other one's new VM and its volume a moment after the task has ended.
       const other = await whenWhole(bravo)

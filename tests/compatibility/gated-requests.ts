@@ -135,12 +135,19 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
   ]
 }
 
+/** The same for feature level 4. They can also change what `populateLevel3` has stored with the prefix `old`. */
+async function requestsOfLevel4(_api: ApiClient, _vmName: string): Promise<Request[]> {
+  return []
+}
+
 const send = (api: ApiClient, { method, path, body }: Request) =>
   api.call<{ message?: string }>(method, `/api/v1${path}`, { body, headers: { 'if-match': '*' } })
 
 /** The requests that need the level after `level`. */
-const requestsAbove = async (level: number, api: ApiClient, vmName: string): Promise<Request[]> =>
-  level < 2 ? await requestsOfLevel2(api, vmName) : await requestsOfLevel3(api, vmName)
+function requestsAbove(level: number, api: ApiClient, vmName: string): Promise<Request[]> {
+  const requestsOf = [requestsOfLevel2, requestsOfLevel3, requestsOfLevel4][level - 1]
+  return requestsOf?.(api, vmName) ?? expect.fail(`no requests are listed for level ${level + 1}`)
+}
 
 export async function expectHigherLevelsToBeRefused(
   api: ApiClient,

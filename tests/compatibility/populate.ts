@@ -4,6 +4,7 @@ import type { OpenApi } from '../lib/openapi.ts'
 import { sendBytes } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import { populateLevel2 } from './populate-level-2.ts'
+import { populateLevel3 } from './populate-level-3.ts'
 import { idOf, listOf, SSH_KEY, siteOf, USER_PASSWORD } from './site.ts'
 
 const GIB = 1024 ** 3
@@ -118,6 +119,8 @@ export async function populate(api: ApiClient, offered: OpenApi, prefix: string,
   if (cluster?.id)
     await create('/cluster/placement-rules', 'apart', { type: 'apart', strength: 'should', vmIds: [web, db] })
   // Releases of level 1 report no level.
-  if ((cluster?.level?.current ?? 1) >= 2) await populateLevel2(site)
+  const level = cluster?.level?.current ?? 1
+  if (level >= 2) await populateLevel2(site)
+  if (level >= 3) await populateLevel3(site)
   return { token, user }
 }

@@ -1,7 +1,12 @@
 import { clusterStage } from './cluster.ts'
 import { standaloneStage } from './standalone.ts'
 
-/** A release of level 1 installs an update of any level, so hosts and clusters can skip level 2. */
+/**
+ * A standalone host installs an update of any level, and so does the rolling update of a release of level 1. A cluster at
+ * level 2 skips a level only when its hosts are updated manually.
+ */
 
-standaloneStage('6e324a39', ['rollback', 'confirmation'])
-clusterStage('6e324a39')
+for (const release of ['6e324a39', 'e51e611c'] as const) {
+  standaloneStage(release, ['rollback', 'confirmation'])
+  clusterStage(release)
+}

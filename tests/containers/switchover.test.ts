@@ -1,13 +1,12 @@
 import { expect, it } from 'vitest'
 import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
-import { LEVEL_OF, PREVIOUS } from '../lib/releases.ts'
 import { until } from '../lib/wait.ts'
 import { BRAVO } from '../system/three-hosts.ts'
 import type { Container } from './lab/container.ts'
 import { KILLED_SERVICE } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 import { Gate, type Moment } from './switchover/gate.ts'
-import { installPreviousRelease, often, type Pair, run, startPair, updateFirstHost } from './switchover/pair.ts'
+import { installRelease, often, type Pair, run, startPair, updateFirstHost } from './switchover/pair.ts'
 
 const FULL = process.env.FULL === '1'
 /** What libvirt reports depends on the moment of the fault. */
@@ -66,10 +65,11 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
     return release
   }
 
-  it('goes from a host of the previous release to an updated one, and back', async () => {
-    await installPreviousRelease(hosts)
+  it('goes from a host of feature level 2 to an updated one, and back', async () => {
+    // The last release in which the source host resumes the guest.
+    await installRelease(hosts, 'e51e611c')
     await hosts.bootAndJoin(BRAVO)
-    expect((await hosts.cluster()).level.current).toBe(LEVEL_OF[PREVIOUS])
+    expect((await hosts.cluster()).level.current).toBe(2)
     pair = await startPair(hosts)
     await pair.expectToMigrate()
     await pair.expectToMigrate()

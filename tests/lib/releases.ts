@@ -2,14 +2,14 @@ import { execFileSync } from 'node:child_process'
 import { inRepo } from './paths.ts'
 
 /** The released commits, oldest first. Their API and their data keep working. */
-export const RELEASES = ['6198db09', '6e324a39', 'e51e611c'] as const
+export const RELEASES = ['6198db09', '6e324a39', 'e51e611c', '0b6b8113'] as const
 export type Release = (typeof RELEASES)[number]
 
 /** The highest feature level that each release supports. */
-export const LEVEL_OF: Readonly<Record<Release, number>> = { '6198db09': 1, '6e324a39': 1, e51e611c: 2 }
+export const LEVEL_OF: Readonly<Record<Release, number>> = { '6198db09': 1, '6e324a39': 1, e51e611c: 2, '0b6b8113': 3 }
 
 /** The release that hosts update from. They can roll back to it, and share a cluster with it during the update. */
-export const PREVIOUS: Release = 'e51e611c'
+export const PREVIOUS: Release = '0b6b8113'
 
 function git(release: Release, ...args: string[]): Buffer {
   try {

@@ -8,7 +8,7 @@ import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { VmMoveOptions } from '../../../mgmt/src/vms/migration/migration.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS, inRepo } from '../../lib/paths.ts'
-import { PREVIOUS } from '../../lib/releases.ts'
+import type { Release } from '../../lib/releases.ts'
 import { releasedService } from '../../lib/service-bundle.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
@@ -31,13 +31,13 @@ export async function run(host: Container, command: string): Promise<string> {
 }
 
 /**
- * Sets the first host up again, with the service of the previous release. That reports the version of the image, whose
+ * Sets the first host up again, with the service of a release. That reports the version of the image, whose
  * QEMU it uses: running VMs are never sent to an older one.
  */
-export async function installPreviousRelease(hosts: ContainerHosts): Promise<void> {
+export async function installRelease(hosts: ContainerHosts, release: Release): Promise<void> {
   const { first } = hosts
   copyFileSync(process.execPath, join(SHARED, 'node'))
-  const script = relative(inRepo('.'), await releasedService(PREVIOUS))
+  const script = relative(inRepo('.'), await releasedService(release))
   const { version } = (await hosts.named<Host>('hosts', HOST_NAME)).state
   writeFileSync(join(SHARED, 'version.cjs'), `globalThis.LIMIQUANTIX_VERSION = ${JSON.stringify(version)}`)
   const unit = `[Service]\nExecStart=\nExecStart=/lab/shared/node -r /lab/shared/version.cjs /lab/repository/${script} serve`
