@@ -17,6 +17,7 @@ const INPUTS = [
   'pxe/**',
   'ui/*',
   'ui/{src,public}/**',
+  'image/backports.pref',
   'image/mkosi*',
   'image/mkosi.*/**',
   'image/{guest-firmware,notices,tools}/*',

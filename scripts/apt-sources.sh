@@ -1,7 +1,7 @@
 #!/bin/sh
 # Print apt sources (deb822) for the suite the appliance is made of.
 #
-# usage: apt-sources.sh SUITE [COMPONENT...]
+# usage: [BACKPORTS=yes] apt-sources.sh SUITE [COMPONENT...]
 #
 # The repository names no mirror. The addresses come from DEBIAN_MIRROR (and
 # DEBIAN_SECURITY_MIRROR), or else from the Debian sources this machine already
@@ -49,5 +49,5 @@ stanza() {
   printf '\n'
 }
 
-stanza "$main" "$suite $suite-updates"
+stanza "$main" "$suite $suite-updates${BACKPORTS:+ $suite-backports}"
 [ -z "$security" ] || stanza "$security" "$suite-security"

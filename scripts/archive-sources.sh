@@ -28,6 +28,7 @@ mkdir "$state/lists"
 line() { echo "deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg check-valid-until=no] $* main non-free-firmware"; }
 cut -d ' ' -f 3 "$list" | sort -u | while read -r suite; do
   line "$mirror" "$suite"
+  case $suite in *-backports) continue ;; esac
   line "$mirror" "$suite-updates"
   [ -z "$security" ] || line "$security" "$suite-security"
 done >"$state/sources.list"

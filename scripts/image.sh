@@ -91,4 +91,13 @@ if ! "$ROOT/scripts/mkosi.sh" "$ROOT/image" "$output" --image-version "$version"
   die "mkosi failed; the whole output is in ${log#"$ROOT"/}"
 fi
 
+# Backports follow the next Debian, and a mirror keeps only the newest version.
+tested_libvirt=12.9.0
+libvirt=$(tar -xOf "$output/limiquantix.dpkg.tar" var/lib/dpkg/status | sed -n '/^Package: libvirt0$/,/^$/s/^Version: //p')
+dpkg --compare-versions "$libvirt" ge 12 || die "the image has libvirt $libvirt; the mirror must offer version 12 in its backports"
+if [ "${libvirt%-*}" != "$tested_libvirt" ]; then
+  [ -z "${LQX_RELEASE:-}" ] || die "a release needs libvirt $tested_libvirt: test $libvirt, and name it in scripts/image.sh"
+  say "the image has libvirt $libvirt, but $tested_libvirt is the tested version"
+fi
+
 say "image: $(du -h "$output/limiquantix.raw" | cut -f1) in ${output#"$ROOT"/}/limiquantix.raw"

@@ -33,8 +33,9 @@ fetch_mkosi() {
 # mkosi would write sources of its own, with archives a mirror may not have;
 # a file of this name stops it. The tree is used for the tools and the image.
 sandbox=$ROOT/build/mkosi.sandbox
-mkdir -p "$sandbox/etc/apt/sources.list.d" "$cache/packages" "$cache/incremental" "$output"
-"$ROOT/scripts/apt-sources.sh" "$suite" main non-free-firmware >"$sandbox/etc/apt/sources.list.d/mkosi.sources"
+mkdir -p "$sandbox/etc/apt/sources.list.d" "$sandbox/etc/apt/preferences.d" "$cache/packages" "$cache/incremental" "$output"
+BACKPORTS=yes "$ROOT/scripts/apt-sources.sh" "$suite" main non-free-firmware >"$sandbox/etc/apt/sources.list.d/mkosi.sources"
+cp "$ROOT/image/backports.pref" "$sandbox/etc/apt/preferences.d/"
 
 if [ -n "${P11_KIT_SERVER_ADDRESS:-}" ]; then
   set -- --environment P11_KIT_SERVER_ADDRESS --environment "PKCS11_PROVIDER_MODULE=$PKCS11_CLIENT" "$@"

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { DebianSource } from './sbom.rules.ts'
+import { BACKPORT_SUFFIX, type DebianSource, SUITES } from './sbom.rules.ts'
 
 /** Compares source packages with the JSON export of Debian's security tracker. Pure. */
 
@@ -19,16 +19,23 @@ export interface Finding {
 
 export type IsOlder = (a: string, b: string) => boolean
 
+/** The tracker does not cover backports. One has the issues of the version in the next Debian that it was rebuilt from. */
+const trackedAs = ({ suite, version }: DebianSource) =>
+  suite === SUITES.backports
+    ? { suite: SUITES.next, version: version.replace(BACKPORT_SUFFIX, '') }
+    : { suite, version }
+
 function findingOf(source: DebianSource, issues: z.infer<typeof Issues>, isOlder: IsOlder): Finding {
   const finding: Finding = { source, fixed: [], fixedIn: undefined, open: [] }
+  const { suite, version } = trackedAs(source)
   for (const [name, { releases }] of Object.entries(issues)) {
-    const issue = releases[source.suite]
+    const issue = releases[suite]
     // Debian calls an issue unimportant when it does not affect the packages as they are built.
     if (issue === undefined || issue.urgency === 'unimportant') continue
     const fix = issue.fixed_version
     if (issue.status !== 'resolved' || !fix) finding.open.push(name)
     // The version 0 means that the suite was never affected.
-    else if (fix !== '0' && isOlder(source.version, fix)) {
+    else if (fix !== '0' && isOlder(version, fix)) {
       finding.fixed.push(name)
       if (finding.fixedIn === undefined || isOlder(finding.fixedIn, fix)) finding.fixedIn = fix
     }
@@ -44,7 +51,7 @@ export function findingsOf(sources: readonly DebianSource[], tracker: unknown, i
     const issues = Issues.safeParse(packages[source.name])
     if (!issues.success)
       throw new Error(`the entry of ${source.name} is not in the format of Debian's security tracker`)
-    const isCovered = Object.values(issues.data).some(({ releases }) => source.suite in releases)
+    const isCovered = Object.values(issues.data).some(({ releases }) => trackedAs(source).suite in releases)
     return isCovered ? findingOf(source, issues.data, isOlder) : []
   })
   if (known.length === 0)

@@ -164,3 +164,23 @@ A release is needed.`)
     },
   )
 })
+
+describe('a backport', () => {
+  const image = [debian('libvirt0', 'libvirt', '12.9.0-1~bpo13+1')]
+  const sources = sourcesOf(sbomOf('1.0.0', '', { image, extension: [], npm: [] }))
+
+  it('has its source in the suite of backports', () => {
+    expect(sources).toMatchObject([{ name: 'libvirt', version: '12.9.0-1~bpo13+1', suite: 'trixie-backports' }])
+  })
+
+  it('is audited as the version that it was rebuilt from, and not by the fixes for the stable suite', () => {
+    const fixedIn = (version: string) => ({
+      releases: {
+        trixie: { status: 'resolved', fixed_version: '11.3.0-3+deb13u9' },
+        forky: { status: 'resolved', fixed_version: version },
+      },
+    })
+    const libvirt = { 'CVE-1': fixedIn('12.9.0-1'), 'CVE-2': fixedIn('12.10.0-1') }
+    expect(findingsOf(sources, { libvirt }, isOlderInDebian)).toMatchObject([{ fixed: ['CVE-2'], open: [] }])
+  })
+})

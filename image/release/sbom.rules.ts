@@ -38,14 +38,22 @@ export interface Sbom {
   dependencies: { ref: string; dependsOn: string[] }[]
 }
 
-/** The boot loader is that of the next Debian (scripts/boot-loader.sh). */
-const suiteOf = (name: string) => (name === 'systemd-boot-loader' ? 'forky' : 'trixie')
+export const SUITES = { stable: 'trixie', backports: 'trixie-backports', next: 'forky' }
+/** What a backport adds to the version that it was rebuilt from. */
+export const BACKPORT_SUFFIX = /~bpo\d+\+\d+$/
+
+function suiteOf(name: string, sourceVersion: string): string {
+  // See scripts/boot-loader.sh.
+  if (name === 'systemd-boot-loader') return SUITES.next
+  return BACKPORT_SUFFIX.test(sourceVersion) ? SUITES.backports : SUITES.stable
+}
+
 /** A package URL encodes everything but colons and the slash after a scope. */
 const encoded = (text: string) => encodeURIComponent(text).replaceAll('%3A', ':').replaceAll('%2F', '/')
 const property = (name: string) => `limiquantix:${name}`
 
 function ofDebian(part: string, { name, version, architecture, source, sourceVersion, builtUsing }: DebianPackage) {
-  const suite = suiteOf(name)
+  const suite = suiteOf(name, sourceVersion)
   // Scanners find the advisories of a source package by the qualifier `upstream`.
   const qualifiers = `arch=${architecture}&distro=${suite}&upstream=${encoded(`${source}@${sourceVersion}`)}`
   const purl = `pkg:deb/debian/${encoded(name)}@${encoded(version)}?${qualifiers}`

@@ -53,7 +53,15 @@ export interface VirshEvent {
 }
 
 /** Events without relevance for us; guests can trigger some of them at any rate. */
-const NOISE = new Set(['rtc-change', 'balloon-change', 'graphics', 'nic-mac-change', 'agent-lifecycle', 'tunable'])
+const NOISE = new Set([
+  'rtc-change',
+  'balloon-change',
+  'graphics',
+  'nic-mac-change',
+  'agent-lifecycle',
+  'channel-lifecycle',
+  'tunable',
+])
 
 /** Parses a line like `2026-11-20 20:20:20.123+0000: event 'lifecycle' for domain 'web-1': Started Booted`. */
 export function parseEventLine(line: string): VirshEvent | undefined {

@@ -73,6 +73,8 @@ const parser = new XMLParser({
   processEntities: false,
   ignoreDeclaration: true,
   ignorePiTags: true,
+  // Each backing file of a disk is nested in the one before it. This is the limit of libvirt's own parser.
+  maxNestedTags: 256,
 })
 
 /** Output of fast-xml-parser with `preserveOrder`: an object per node, with its name as a key next to `:@`. */

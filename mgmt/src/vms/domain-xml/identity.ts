@@ -25,7 +25,7 @@ function setSerialNumber(root: El, serialNumber: string): void {
   if (os !== undefined) put(os, el('smbios', { mode: 'sysinfo' }))
 }
 
-/** libvirt 11.3 rejects an SMBIOS UUID that differs from the domain's. QEMU uses the last one on its command line. */
+/** libvirt rejects an SMBIOS UUID that differs from the domain's. QEMU uses the last one on its command line. */
 function setBiosUuid(root: El, uuid: string): void {
   const current = qemuElements(root, 'qemu:commandline')
   const ours = current.find(arg => attribute(arg, 'value')?.startsWith(UUID_OPTION))

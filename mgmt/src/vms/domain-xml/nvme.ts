@@ -3,7 +3,8 @@ import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 import { alias, aliasOf } from './spec.ts'
 
 /**
- * libvirt 11.3 has no emulated NVMe disks. Each is defined as a SCSI disk, so that libvirt opens, confines, snapshots and
+ * The libvirt of earlier versions has no NVMe disks, and has to run the same definition after a rollback.
+ * Each is defined as a SCSI disk, so that libvirt opens, confines, snapshots and
  * copies its files as usual, and only the device that the guest sees is replaced (adr/0048).
  */
 
