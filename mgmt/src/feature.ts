@@ -43,7 +43,6 @@ import type { PoolFencePort, RegistrationPort } from './storage/fencing/fence.po
 import type {
   CopiesPort,
   NeededPort,
-  PoolAccessPort,
   PoolDirectoryPort,
   PoolSpacePort,
   ReplicaVolumePort,
@@ -102,8 +101,7 @@ export interface Ports {
     PoolDirectoryPort &
     PoolSpacePort &
     ReplicaVolumePort &
-    PoolFencePort &
-    PoolAccessPort
+    PoolFencePort
   readonly networks: NetworkPort
   readonly routing: RoutingPort
   readonly connections: ConnectionPort

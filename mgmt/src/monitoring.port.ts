@@ -25,7 +25,7 @@ import type { Network } from './network/network.schema.ts'
 import type { Router } from './network/routers/router.schema.ts'
 import type { NotificationChannel } from './notifications/channel.schema.ts'
 import type { Site } from './sites/site.schema.ts'
-import type { Pool } from './storage/storage.schema.ts'
+import type { Pool, Volume } from './storage/storage.schema.ts'
 import type { CephCluster } from './storage/types/ceph/cluster.schema.ts'
 import type { UpdateFeed } from './update-feed/feed.schema.ts'
 import type { VmAtRisk } from './vms/failover/failover.port.ts'
@@ -70,6 +70,7 @@ export interface MonitoringPort {
   /** Throws `not_found`. */
   vm(vmId: string): Vm
   vms(): Vm[]
+  attachedVolumes(): Promise<Volume[]>
   vmCounters(vmId: string): VmCounters
   vmsIn(...states: PowerState[]): Vm[]
   /** The names of the VMs of all hosts, by the MAC addresses of their adapters. */

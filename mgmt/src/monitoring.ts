@@ -22,6 +22,13 @@ export const monitoringPort = (
   vmLoad: (vmId, seconds, end) => features().vms.service.sampled.read(vmId, seconds, end),
   vmRecentLoad: vmId => features().vms.service.sampled.recent(vmId),
   vm: vmId => features().vms.service.get(vmId).vm,
+  async attachedVolumes() {
+    const { list, view } = features().storage.service.volumes
+    const volumes = []
+    // One at a time, because each reads its files.
+    for (const record of await list({ attached: true })) volumes.push(await view(record))
+    return volumes
+  },
   vms: () => features().vms.service.list(),
   vmCounters: vmId => features().vms.service.sampled.counters(vmId),
   vmsIn(...states) {

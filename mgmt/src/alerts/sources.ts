@@ -28,6 +28,7 @@ import type { StoppedHosts } from './stopped-hosts.ts'
 import { nvmeProblems } from './storage-paths.rules.ts'
 import { feedProblems } from './update-feed.rules.ts'
 import { upsProblems } from './ups.rules.ts'
+import { deepChainProblems, hungVmProblems } from './vm-health.rules.ts'
 import { workerProblems } from './workers.rules.ts'
 import { delayProblems, zoneQuorumProblems } from './zones.rules.ts'
 
@@ -168,8 +169,14 @@ export function ownSources(
       every: MINUTE / 4,
       check: async () => [
         ...port.vmsIn('crashed', 'paused').flatMap(problems.vmProblems),
+        ...port.vmsIn('unknown').flatMap(hungVmProblems),
         ...(await port.vmsAtRisk()).map(riskProblem),
       ],
+    },
+    'backing files': {
+      kinds: ['vm'],
+      every: 10 * MINUTE,
+      check: async () => deepChainProblems(await port.attachedVolumes(), cluster.level.current),
     },
     pools: {
       kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service'],

@@ -133,7 +133,7 @@ export interface PoolSpacePort {
 }
 
 /** The storage interface that VMs use. */
-export interface StoragePort extends VolumePort, ImagePort, PoolPort {
+export interface StoragePort extends VolumePort, ImagePort, PoolPort, PoolAccessPort {
   readonly archives: ArchivePort
   readonly exports: ExportPort
   readonly layers: LayerPort

@@ -238,6 +238,7 @@ export interface VmDriver extends RunningMoves {
   readonly backups: BackupDriver
   readonly secureBoot: SecureBootDriver
   readonly windowsSetup: WindowsSetupDriver
+  /** A VM that does not respond has the power state `unknown` here, whereas `get` throws for it. */
   list(): Promise<ObservedVm[]>
   /** Throws when the hypervisor does not respond. The number of VMs does not affect how long it takes. */
   ping(): Promise<void>
@@ -331,8 +332,8 @@ export interface VmDriver extends RunningMoves {
   firmwareVersion(id: string): Promise<string>
   /** Restores these files to a VM that is off, even if it never had any. */
   restoreFirmware(id: string, from: FirmwareFiles): Promise<void>
-  /** One sample per running VM, in one call to the hypervisor. */
-  samples(): Promise<VmSample[]>
+  /** One sample per running VM. A VM that `isCutOff` from its storage has only the values that the host counts. */
+  samples(isCutOff?: (id: string) => boolean): Promise<VmSample[]>
   /**
    * Raw byte streams: `vnc` uses the RFB protocol, `serial` is the first serial port. Throws `illegal_state` when off.
    */

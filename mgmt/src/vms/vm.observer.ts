@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { StreamSpec, Worker, Workers } from '../core/workers/workers.ts'
+import { NOT_RESPONDING } from './libvirt/silence.rules.ts'
 import type { ObservedVm, VmDriver } from './vm.driver.ts'
 
 /** Interval of a full refresh, in case an event was lost. */
@@ -20,6 +21,7 @@ export type ChangeListener = (id: string | undefined) => void
 export interface VmObserver {
   /** False until the first refresh, and while the hypervisor does not respond. */
   readonly known: boolean
+  /** A single VM that does not respond keeps what was last known about it, with the power state `unknown`. */
   get(id: string): ObservedVm | undefined
   all(): Iterable<ObservedVm>
   /** Refreshes one VM now. */
@@ -79,7 +81,11 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
     known = true
     const ids = new Set(vms.map(vm => vm.id))
     for (const id of [...seen.keys()]) if (!ids.has(id)) note(id, undefined, sequence)
-    for (const vm of vms) note(vm.id, vm, sequence)
+    for (const vm of vms) {
+      // The list does not wait for a VM that is merely slow, so a read of its own decides.
+      if (vm.power === 'unknown') refreshSoon(vm.id)
+      if (vm.power !== 'unknown' || !wasKnown || !seen.has(vm.id)) note(vm.id, vm, sequence)
+    }
     if (!wasKnown) notify(undefined)
   }
   const read = async (id: string) => {
@@ -90,13 +96,20 @@ export function createObserver(driver: VmDriver, workers: Workers): VmObserver {
   }
   const readingChanged = workers.addKeyed('vm-changes', {
     title: 'Reading the state of changed VMs',
+    retryMs: RETRY_MS,
     mayHang: true,
-    async run(id, { signal }) {
+    async run(id, { signal, again }) {
       await delay(DEBOUNCE_MS, undefined, { signal })
       if (!changedIds.delete(id)) return
+      const sequence = ++refreshes
       await read(id).catch(error => {
+        const last = seen.get(id)
+        changedIds.add(id)
+        if (last?.power === 'unknown') return again(RETRY_MS)
+        if (last !== undefined) note(id, { ...last, ...NOT_RESPONDING }, sequence)
+        // Finds out whether the whole hypervisor is affected.
         readingAll?.wake()
-        markUnknown(error)
+        throw error
       })
     },
   })

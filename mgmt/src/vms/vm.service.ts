@@ -163,7 +163,7 @@ export function createVmService(
   const changes = vmChanges(core, records, observer)
   const anyRuns = () => [...observer.all()].some(vm => vm.power === 'running')
   const configOf = (id: string) => records.find(id)?.config
-  const sampler = createSampler(driver, core, anyRuns, configOf)
+  const sampler = createSampler(driver, core, anyRuns, configOf, ports.storage)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance, placement, protection, peers } = ports
   const folders = createFolderService(core)

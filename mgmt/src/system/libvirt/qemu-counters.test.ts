@@ -54,6 +54,7 @@ test('reads the counters of a domain from its process and its control group', ()
   host.write(`cgroup${SCOPE}/memory.pressure`, 'some avg10=0.00 total=5000\nfull avg10=0.00 total=1000\n')
   expect(host.read()).toEqual([
     {
+      isBlocked: false,
       cpuTimeNs: 712_345_000,
       cpuWaitNs: 21,
       memoryWaitMs: 5,

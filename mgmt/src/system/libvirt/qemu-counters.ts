@@ -17,6 +17,8 @@ const PAGE_KIB = 4
 
 /** Null is a value that the kernel does not report. */
 export interface KernelCounters {
+  /** Its main thread, which serves the monitor, is stopped or is waiting for storage. */
+  isBlocked: boolean
   cpuTimeNs: number | null
   /** Time that its virtual CPUs were runnable but did not run, added up. */
   cpuWaitNs: number | null
@@ -87,6 +89,7 @@ export function qemuCounters({ proc, cgroups } = PATHS) {
       const delays = domain.cpuThreads.map(thread => runDelayOf(read(`${directory}/task/${thread}/schedstat`)))
       const ticks = Number(fields[11]) + Number(fields[12])
       counters.set(domain, {
+        isBlocked: /[DTt]/.test(fields[0] ?? ''),
         // The control group counts in microseconds, the process only in ticks.
         cpuTimeNs: known(group === null ? ticks * TICK_NS : usageNsOf(read(`${group}/cpu.stat`))),
         cpuWaitNs: delays.length === 0 ? null : sum(delays),

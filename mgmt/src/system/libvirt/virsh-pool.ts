@@ -3,6 +3,8 @@ import { type VirshCommand, VirshSession } from './virsh-session.ts'
 
 /** Idle time after which an additional session is closed. */
 const SPARE_IDLE_MS = 30_000
+/** A command that takes longer is waiting for its domain. */
+const STALLED_MS = 2_000
 
 interface Waiting {
   command: VirshCommand
@@ -16,6 +18,8 @@ export interface PoolSize {
   max: number
   /** Number of sessions that stay open. */
   min: number
+  /** Up to this many sessions with a stalled command do not count towards `max`. */
+  maxStalled?: number
 }
 
 /**
@@ -28,6 +32,7 @@ export class VirshPool {
   #sessions: VirshSession[] = []
   readonly #queue: Waiting[] = []
   readonly #spareTimers = new Map<VirshSession, NodeJS.Timeout>()
+  readonly #stalled = new Set<VirshSession>()
   #closed = false
 
   constructor(uri: string, size: PoolSize = { max: 4, min: 1 }) {
@@ -60,17 +65,24 @@ export class VirshPool {
     if (waiting === undefined) return
     clearTimeout(this.#spareTimers.get(session))
     this.#spareTimers.delete(session)
+    const stall = setTimeout(() => {
+      this.#stalled.add(session)
+      if (this.#queue.length > 0) this.#next()
+    }, STALLED_MS)
     session
       .run(waiting.command, waiting.timeoutMs)
       .then(waiting.resolve, waiting.reject)
       .finally(() => {
+        clearTimeout(stall)
+        this.#stalled.delete(session)
         if (this.#queue.length > 0) this.#next()
         else this.#rest(session)
       })
   }
 
   #open(): VirshSession | undefined {
-    if (this.#closed || this.#sessions.length >= this.#size.max) return undefined
+    const { max, maxStalled = 0 } = this.#size
+    if (this.#closed || this.#sessions.length >= max + Math.min(this.#stalled.size, maxStalled)) return undefined
     const session: VirshSession = new VirshSession(this.#uri, () => {
       this.#sessions = this.#sessions.filter(each => each !== session)
       clearTimeout(this.#spareTimers.get(session))

@@ -10,6 +10,8 @@ import type { VirshCommand } from './virsh-session.ts'
 
 /** libvirt responds at once, but not about a domain that it is starting on a slow host. */
 const SHORT_MS = 60_000
+/** For reads whose callers send no second one meanwhile. Ending one would not free the worker that it has in libvirtd. */
+const HUNG_MS = 24 * 3_600_000
 /** QEMU under emulation needs long until its monitor responds; the first definition queries its capabilities. */
 const START_MS = 120_000
 const SCREENSHOT_MS = 60_000
@@ -24,7 +26,7 @@ const GUEST_MS = 90_000
  * starting one takes longer than all that the start of a VM requires of us; questions about a VM that is starting wait
  * in one of them.
  */
-const READ_SESSIONS = { max: 4, min: 2 }
+const READ_SESSIONS = { max: 4, min: 2, maxStalled: 128 }
 const WRITE_SESSIONS = { max: 32, min: 1 }
 /** Guests have sessions of their own: those that hang only delay each other. */
 const GUEST_SESSIONS = { max: 16, min: 0 }
@@ -54,9 +56,19 @@ export class Virsh {
     this.#guests.close()
   }
 
+  /** Asks libvirtd something that involves no domain. */
+  async ping(): Promise<void> {
+    await this.#query({ name: 'nodememstats' })
+  }
+
   /** All domains, running or not. */
-  async list(): Promise<{ id: string; name: string }[]> {
-    return parseDomainList(await this.#query({ name: 'list', options: ['--all', '--uuid', '--name'] }))
+  async list(timeoutMs = SHORT_MS): Promise<{ id: string; name: string }[]> {
+    return parseDomainList(await this.#query({ name: 'list', options: ['--all', '--uuid', '--name'] }, timeoutMs))
+  }
+
+  /** Like `list`, but it waits for as long as a domain hangs. */
+  listWhenReady(): ReturnType<Virsh['list']> {
+    return this.list(HUNG_MS)
   }
 
   /** Domains that are on, paused ones included. */
@@ -113,25 +125,28 @@ export class Virsh {
 
   /**
    * State and definitions of a domain: that for the next start, and the current one, which is the same while it is off.
+   * It waits for as long as the domain hangs.
    */
   async describe(domain: string): Promise<{ stats: DomainStats | undefined; inactive: string; live: string }> {
     const args = [domain]
-    const [stats = '', inactive = '', live = ''] = await this.#queryAll([
-      { name: 'domstats', options: ['--raw', '--state'], args },
-      { name: 'dumpxml', options: ['--inactive'], args },
-      { name: 'dumpxml', args },
-    ])
+    const [stats = '', inactive = '', live = ''] = await this.#queryAll(
+      [
+        { name: 'domstats', options: ['--raw', '--state'], args },
+        { name: 'dumpxml', options: ['--inactive'], args },
+        { name: 'dumpxml', args },
+      ],
+      HUNG_MS,
+    )
     return { stats: parseDomainStats(stats)[0], inactive, live }
   }
 
   /** The definition for the next start, and whether that continues from memory that another tool saved. */
   async nextStart(domain: string): Promise<{ xml: string; isSaved: boolean }> {
-    const [xml = '', saved = ''] = await this.#queryAll([
+    const [xml = '', info = ''] = await this.#queryAll([
       { name: 'dumpxml', options: ['--inactive'], args: [domain] },
-      // `virsh managedsave`
-      { name: 'list', options: ['--all', '--with-managed-save', '--uuid', '--name'] },
+      { name: 'dominfo', args: [domain] },
     ])
-    return { xml, isSaved: parseDomainList(saved).some(({ id }) => id === domain) }
+    return { xml, isSaved: /^Managed save: +yes$/m.test(info) }
   }
 
   /** Asks the guest to shut down; may take as long as the guest needs, see `#askGuest`. */
@@ -166,9 +181,8 @@ export class Virsh {
     await this.#run({ name: 'domrename', args: [domain, name] })
   }
 
-  /** State of all domains, running or not; or of one. */
-  async states(domain?: string): Promise<DomainStats[]> {
-    const args = domain === undefined ? [] : [domain]
+  async states(domain: string): Promise<DomainStats[]> {
+    const args = [domain]
     return parseDomainStats(await this.#query({ name: 'domstats', options: ['--raw', '--state'], args }))
   }
 
@@ -177,16 +191,16 @@ export class Virsh {
     return await this.#query({ name: 'domblkerror', args: [domain] })
   }
 
-  /** What QEMU counts for the memory and the disks of these domains, or of all running ones. It may return others too. */
-  async stats(domains?: readonly string[]): Promise<DomainStats[]> {
+  /**
+   * What QEMU counts for the memory and the disks of a domain; undefined when that is gone. It waits for as long as QEMU
+   * hangs, and libvirt allows no other operation on the domain meanwhile, except stopping it.
+   */
+  async stats(domain: string): Promise<DomainStats | undefined> {
     const options = ['--raw', '--nowait', '--balloon', '--block']
-    if (domains === undefined)
-      return parseDomainStats(await this.#query({ name: 'domstats', options: [...options, '--list-active'] }))
     try {
-      return parseDomainStats(await this.#query({ name: 'domstats', options, args: domains }))
+      return parseDomainStats(await this.#query({ name: 'domstats', options, args: [domain] }, HUNG_MS))[0]
     } catch (error) {
-      // One domain that is gone fails the whole command.
-      if (isNotFound(error)) return await this.stats()
+      if (isNotFound(error)) return undefined
       throw error
     }
   }
@@ -263,12 +277,12 @@ export class Virsh {
     return typeof reply === 'object' && reply !== null && 'return' in reply ? reply.return : undefined
   }
 
-  #query(command: VirshCommand): Promise<string> {
-    return this.#queries.run(command, SHORT_MS)
+  #query(command: VirshCommand, timeoutMs = SHORT_MS): Promise<string> {
+    return this.#queries.run(command, timeoutMs)
   }
 
-  async #queryAll([first, ...and]: readonly [VirshCommand, ...VirshCommand[]]): Promise<string[]> {
-    return (await this.#query({ ...first, and })).split('\0')
+  async #queryAll([first, ...and]: readonly [VirshCommand, ...VirshCommand[]], timeoutMs?: number): Promise<string[]> {
+    return (await this.#query({ ...first, and }, timeoutMs)).split('\0')
   }
 
   #run(command: VirshCommand, timeoutMs = SHORT_MS): Promise<string> {

@@ -3,9 +3,9 @@ import { putQemuElement, qemuElements } from './qemu-namespace.ts'
 import { alias, aliasOf } from './spec.ts'
 
 /**
- * The libvirt of earlier versions has no NVMe disks, and has to run the same definition after a rollback.
- * Each is defined as a SCSI disk, so that libvirt opens, confines, snapshots and
- * copies its files as usual, and only the device that the guest sees is replaced (adr/0048).
+ * The libvirt of earlier versions has no NVMe disks, and has to run the same definition after a rollback. Each is
+ * therefore defined as a SCSI disk, so that libvirt opens, confines, snapshots and copies its files as usual, and only the
+ * device that the guest sees is replaced (adr/0048).
  */
 
 /** Separates these disks from the real ones on the VirtIO SCSI controller, which are all on target 0. */

@@ -3,7 +3,7 @@ import type { KernelCounters } from '../../system/libvirt/qemu-counters.ts'
 import type { RunningDomain } from '../../system/libvirt/running-domains.ts'
 import { libvirtSamples } from './samples.ts'
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }))
+beforeEach(() => void vi.useFakeTimers({ toFake: ['performance', 'setTimeout', 'clearTimeout'] }))
 afterEach(() => void vi.useRealTimers())
 
 function testVm(name: string) {
@@ -18,6 +18,7 @@ function testVm(name: string) {
     isAgentConnected: false,
   }
   const kernel: KernelCounters = {
+    isBlocked: false,
     cpuTimeNs: 0,
     cpuWaitNs: 0,
     memoryWaitMs: 0,
@@ -33,20 +34,19 @@ function testVm(name: string) {
     ['block.0.name', 'vda'],
     ...disk.map(field => [`block.0.${field}`, '0'] as const),
   ])
-  return { domain, kernel, qemu, queries: 0, isListed: true }
+  return { domain, kernel, qemu, queries: 0, isListed: true, response: Promise.resolve() }
 }
 
 /** Two VMs that have been idle for a while. `next` takes the sample of the first one five seconds later. */
 async function idleHost() {
   const vm = testVm('web')
   const other = testVm('other')
-  const stats = async (ids?: readonly string[]) =>
-    [vm, other]
-      .filter(({ domain, isListed }) => isListed && (ids?.includes(domain.id) ?? true))
-      .map(each => {
-        each.queries += 1
-        return { name: each.domain.name, values: new Map(each.qemu) }
-      })
+  const stats = async (id: string) => {
+    const asked = id === 'web' ? vm : other
+    asked.queries += 1
+    await asked.response
+    return asked.isListed ? { name: id, values: new Map(asked.qemu) } : undefined
+  }
   const samples = libvirtSamples({ stats }, () => new Map([vm, other].map(each => [each.domain, { ...each.kernel }])))
   const next = async () => {
     vi.advanceTimersByTime(5_000)
@@ -56,7 +56,7 @@ async function idleHost() {
   await next()
   vm.queries = 0
   other.queries = 0
-  return { vm, other, next }
+  return { vm, other, next, samples }
 }
 
 test('an idle VM has the current counters of the kernel, and its QEMU is asked once a minute', async () => {
@@ -119,4 +119,28 @@ test('a VM that ends during a sample is left out', async () => {
   vm.kernel.storageBytes = 1
   vm.isListed = false
   expect(await next()).toBeUndefined()
+})
+
+test.each(['is blocked', 'has lost its storage'])('a QEMU that %s is not asked', async how => {
+  const { vm, samples } = await idleHost()
+  Object.assign(vm.kernel, { storageBytes: 1, netRxBytes: 7, isBlocked: how === 'is blocked' })
+  const [sample] = await samples(() => how === 'has lost its storage')
+  expect(sample).toMatchObject({ netRxBytes: 7, diskReadOps: null })
+  expect(vm.queries).toBe(0)
+})
+
+test('a QEMU that hangs during its query is asked only once, and the others keep their values', async () => {
+  const { vm, other, samples, next } = await idleHost()
+  const { promise, resolve } = Promise.withResolvers<void>()
+  vm.response = promise
+  for (const { kernel } of [vm, other]) kernel.storageBytes = null
+  const expected = [{ residentMiB: 512, diskReadOps: null }, { diskReadOps: 0 }]
+  const first = samples()
+  await vi.runAllTimersAsync()
+  expect(await first).toMatchObject(expected)
+  expect(await samples()).toMatchObject(expected)
+  expect([vm.queries, other.queries]).toEqual([1, 2])
+  resolve()
+  await vi.runAllTimersAsync()
+  expect(await next()).toMatchObject({ diskReadOps: 0 })
 })

@@ -1,13 +1,23 @@
+import { withDeadline } from '../../core/lib/deadline.ts'
+import { succeeds } from '../../core/lib/succeeds.ts'
 import type { KernelCounters } from '../../system/libvirt/qemu-counters.ts'
 import type { RunningDomain } from '../../system/libvirt/running-domains.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
-import type { VmSample } from '../vm.driver.ts'
+import type { VmDriver } from '../vm.driver.ts'
 import { type QemuReport, qemuReportOf, sampleOf } from './qemu-report.ts'
 
 /** A guest that has used less CPU time than this has hardly changed its memory. It is 1 % of a sample's five seconds. */
 const CPU_BETWEEN_QUERIES_NS = 50e6
 /** For requests that reach no storage, such as reads of unallocated blocks. */
 const MAX_AGE_MS = 60_000
+/** QEMUs are asked one after another, but the next one waits only this long for its turn. */
+const TURN_MS = 500
+/** How long a round then waits for the missing responses. */
+const LATE_MS = 8_000
+
+const NO_REPORT = qemuReportOf({ name: '', values: new Map() }, new Map())
+
+const waitAtMost = (ms: number, work: Promise<unknown>) => succeeds(withDeadline(work, ms, 'QEMU is slow'))
 
 /** The last query of a VM's QEMU, with the kernel's counters from before it. */
 interface Query {
@@ -37,33 +47,38 @@ function hasUsedDisks(last: Query, kernel: KernelCounters, { counters }: QemuRep
 
 /**
  * Returns a function that samples all running VMs. A query costs QEMU and libvirtd several milliseconds for each VM, so
- * QEMU is only asked when the kernel's counters show that its own may have changed (adr/0123).
+ * QEMU is only asked when the kernel's counters show that its own may have changed (adr/0123). A VM whose QEMU cannot
+ * respond has only the kernel's counters, and is not asked: the query would block every other operation on it.
  */
 export function libvirtSamples(
   virsh: Pick<Virsh, 'stats'>,
   readKernel: () => ReadonlyMap<RunningDomain, KernelCounters>,
-): () => Promise<VmSample[]> {
+): VmDriver['samples'] {
   /** A domain that was changed or restarted is another object, and so is queried at once. */
   const queries = new WeakMap<RunningDomain, Query>()
-  return async () => {
+  const pending = new Set<string>()
+
+  return async (isCutOff = () => false) => {
     const at = performance.now()
-    const all = [...readKernel()]
-    const due = all.filter(([domain, kernel]) => isDue(queries.get(domain), kernel, at))
-    if (due.length > 0) {
-      const replies = await virsh.stats(due.length === all.length ? undefined : due.map(([{ id }]) => id))
-      const byName = new Map(replies.map(stats => [stats.name, stats]))
-      for (const [domain, kernel] of due) {
-        const stats = byName.get(domain.name)
-        const last = queries.get(domain)
-        queries.delete(domain)
-        if (stats === undefined) continue
-        const report = qemuReportOf(stats, domain.aliases)
-        queries.set(domain, { at, kernel, report, wasActive: last === undefined || hasUsedDisks(last, kernel, report) })
-      }
+    const all = new Map(readKernel())
+    const ask = async (domain: RunningDomain, kernel: KernelCounters, last: Query | undefined) => {
+      pending.add(domain.id)
+      const stats = await virsh.stats(domain.id).finally(() => pending.delete(domain.id))
+      if (stats === undefined) return void all.delete(domain)
+      const report = qemuReportOf(stats, domain.aliases)
+      queries.set(domain, { at, kernel, report, wasActive: last === undefined || hasUsedDisks(last, kernel, report) })
     }
-    return all.flatMap(([domain, kernel]) => {
-      const query = queries.get(domain)
-      return query === undefined ? [] : [sampleOf(domain.id, kernel, query.report)]
-    })
+    const asked: Promise<void>[] = []
+    for (const [domain, kernel] of all) {
+      const last = queries.get(domain)
+      if (!isDue(last, kernel, at)) continue
+      queries.delete(domain)
+      if (kernel.isBlocked || pending.has(domain.id) || isCutOff(domain.id)) continue
+      const query = ask(domain, kernel, last)
+      asked.push(query)
+      await waitAtMost(TURN_MS, query)
+    }
+    await waitAtMost(LATE_MS, Promise.allSettled(asked))
+    return [...all].map(([domain, kernel]) => sampleOf(domain.id, kernel, queries.get(domain)?.report ?? NO_REPORT))
   }
 }

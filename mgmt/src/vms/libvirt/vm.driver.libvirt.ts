@@ -2,13 +2,13 @@ import type { Duplex } from 'node:stream'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { isReadable } from '../../system/disks/dd.ts'
 import { removeUnfinishedRules } from '../../system/libvirt/apparmor.ts'
-import { isMarked, mark, removeLog, removeVariables, startedAt } from '../../system/libvirt/libvirt-files.ts'
+import { isMarked, mark, removeLog, removeVariables } from '../../system/libvirt/libvirt-files.ts'
 import { qemuCounters } from '../../system/libvirt/qemu-counters.ts'
 import { runningDomains } from '../../system/libvirt/running-domains.ts'
+import { storedIdOf } from '../../system/libvirt/stored-domains.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
 import { isLeaving, isNotRunning } from '../../system/libvirt/virsh-error.ts'
 import { virshEvents } from '../../system/libvirt/virsh-events.ts'
-import type { DomainStats } from '../../system/libvirt/virsh-output.ts'
 import { cryptPassword } from '../../system/openssl.ts'
 import { libvirtBackups } from '../backup/driver/backup.driver.libvirt.ts'
 import { removeSeedOf, writeSeedOf } from '../cloud-init/seed.libvirt.ts'
@@ -19,19 +19,17 @@ import { keepingClusters } from '../domain-xml/disk-space.ts'
 import { parseXml, writeXml } from '../domain-xml/el.ts'
 import { onIoThreads } from '../domain-xml/io-threads.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
-import { domainParser } from '../domain-xml/parsed.ts'
 import { patchDomain } from '../domain-xml/patch.ts'
 import { files, uniqueName } from '../domain-xml/spec.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
-import { pendingChanges } from '../hardware/hardware.ts'
-import type { AgentCommand, ObservedVm, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
+import type { AgentCommand, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
 import { libvirtMoves } from './disk-migration.ts'
-import { kvmFailureOf } from './kvm-failure.ts'
+import { domainReader, isActive } from './domain-reader.ts'
 import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
-import { agentError, asApiError, hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
+import { agentError, asApiError, powerOf } from './messages.ts'
 import { checkPciDevices } from './pci.ts'
 import { libvirtSamples } from './samples.ts'
 import { libvirtSecureBoot } from './secure-boot.ts'
@@ -51,11 +49,11 @@ const PROCESS_IS_GONE = /does not provide mount namespace|domain is not running/
 
 const UNKNOWN_MACHINE = /does not support machine type/
 
-const isActive = (stats: DomainStats): boolean => !['off', 'crashed'].includes(powerOf(stats))
-
 class LibvirtDriver implements VmDriver {
   readonly #virsh: Virsh
   readonly #detachMs: number
+  readonly list: VmDriver['list']
+  readonly get: VmDriver['get']
   readonly backups: VmDriver['backups']
   readonly secureBoot = libvirtSecureBoot
   readonly windowsSetup: VmDriver['windowsSetup']
@@ -86,13 +84,14 @@ class LibvirtDriver implements VmDriver {
   /** Ids by name as last read: the events of libvirt identify domains by name. */
   readonly #ids = new Map<string, string>()
   readonly #running = runningDomains()
-  readonly #inactive = domainParser()
-  readonly #live = domainParser()
   readonly #eventWatchers = new Set<() => void>()
 
   constructor(virsh: Virsh, detachMs: number) {
     this.#virsh = virsh
     this.#detachMs = detachMs
+    const reader = domainReader(virsh, this.#ids)
+    this.list = reader.list
+    this.get = reader.get
     this.backups = libvirtBackups(virsh)
     this.windowsSetup = libvirtWindowsSetup(virsh)
     const snapshots = libvirtSnapshots(virsh)
@@ -126,32 +125,8 @@ class LibvirtDriver implements VmDriver {
     this.#virsh.close()
   }
 
-  async list(): Promise<ObservedVm[]> {
-    const domains = await this.#virsh.list()
-    this.#ids.clear()
-    for (const { id, name } of domains) this.#ids.set(name, id)
-    const states = new Map((await this.#virsh.states()).map(stats => [stats.name, stats]))
-    const seen = await Promise.all(
-      domains.map(({ id, name }) => {
-        const stats = states.get(name)
-        // Renamed or created between the two queries.
-        return stats === undefined ? this.get(id) : this.#observe(id, stats)
-      }),
-    )
-    return seen.filter(vm => vm !== undefined)
-  }
-
-  async ping(): Promise<void> {
-    await this.#virsh.list()
-  }
-
-  async get(id: string): Promise<ObservedVm | undefined> {
-    const found = await this.#virsh.unlessGone(id, () => this.#virsh.describe(id))
-    if (found?.stats !== undefined) return await this.#seen(id, found.stats, found)
-    for (const [name, known] of this.#ids) if (known === id) this.#ids.delete(name)
-    this.#inactive.forget(id)
-    this.#live.forget(id)
-    return undefined
+  ping(): Promise<void> {
+    return this.#virsh.ping()
   }
 
   async isAutostartDue(): Promise<boolean> {
@@ -323,50 +298,10 @@ class LibvirtDriver implements VmDriver {
         yield { type: 'all' }
         continue
       }
-      try {
-        if (!this.#ids.has(event.domain)) await this.#learnNames()
-      } catch {
-        yield { type: 'all' }
-        continue
-      }
-      const id = this.#ids.get(event.domain)
       // A domain that was never read, and is gone already, changes nothing.
+      const id = this.#ids.get(event.domain) ?? (await storedIdOf(event.domain))
       if (id !== undefined) yield { type: 'changed', id }
     }
-  }
-
-  async #observe(id: string, stats: DomainStats): Promise<ObservedVm | undefined> {
-    const inactive = await this.#virsh.findXml(id, 'inactive')
-    if (inactive === undefined) return undefined
-    const live = isActive(stats) ? await this.#virsh.findXml(id, 'live') : undefined
-    return await this.#seen(id, stats, { inactive, live: live ?? inactive })
-  }
-
-  async #seen(id: string, stats: DomainStats, xml: { inactive: string; live: string }): Promise<ObservedVm> {
-    const domain = this.#inactive.parse(id, xml.inactive)
-    this.#ids.set(domain.name, id)
-    const on = isActive(stats)
-    const running = on ? this.#live.parse(id, xml.live) : undefined
-    const live = running?.hardware ?? null
-    // It may have been stopped since.
-    const pausedFor = hasIoError(stats) ? ioErrorOf(await this.#virsh.diskErrors(id).catch(() => '')) : undefined
-    return {
-      id,
-      name: domain.name,
-      power: powerOf(stats),
-      startedAt: running ? (running.startedAt ?? (await startedAt(domain.name))) : null,
-      managed: domain.managed,
-      hardware: domain.hardware,
-      live,
-      restartRequired: live !== null && pendingChanges(live, domain.hardware).length > 0,
-      problem: problemOf(stats, domain.hardware.options.watchdog, pausedFor) ?? (await kvmFailureOf(stats)),
-      pausedFor,
-      layout: domain.layout,
-    }
-  }
-
-  async #learnNames(): Promise<void> {
-    for (const { id, name } of await this.#virsh.list()) this.#ids.set(name, id)
   }
 
   /** The guest releases a disk in its own time, and libvirt reports that by an event; without events it is polled. */

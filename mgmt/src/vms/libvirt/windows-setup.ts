@@ -34,7 +34,7 @@ export const libvirtWindowsSetup = (virsh: Virsh): WindowsSetupDriver => ({
   },
 
   async pressBootKey(id) {
-    const [stats] = await virsh.stats([id])
+    const stats = await virsh.stats(id)
     if (stats === undefined || (sumOf(stats, 'block', 'rd.bytes') ?? 0) > BOOTED_BYTES) return false
     await virsh.inSession({ name: 'send-key', args: [id, BOOT_KEY] })
     return true

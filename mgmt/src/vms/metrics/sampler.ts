@@ -3,6 +3,7 @@ import type { Core } from '../../core/api/ports.ts'
 import { FINE_SECONDS, History } from '../../core/metrics/history.ts'
 import { VM_SERIES } from '../../core/metrics/series.rules.ts'
 import type { RecentLoad, VmCounters } from '../../monitoring.port.ts'
+import type { StoragePort } from '../../storage/storage.port.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { countersOf, filled, pointSince, type Readings, readingsAfter } from './rates.ts'
@@ -37,6 +38,7 @@ export function createSampler(
   core: Pick<Core, 'metrics' | 'workers'>,
   anyRuns: () => boolean,
   configOf: (id: string) => VmConfig | undefined,
+  storage: Pick<StoragePort, 'describeVolume' | 'sharedPools'>,
 ): Sampler {
   const history = new History(VM_SERIES, core.metrics)
   let before = new Map<string, Readings>()
@@ -44,10 +46,15 @@ export function createSampler(
   let trails = new Map<string, Trail>()
   let resident = new Map<string, number | undefined>()
 
+  const isCutOff = (id: string) => {
+    const poolIds = configOf(id)?.disks.map(({ volumeId }) => storage.describeVolume(volumeId)?.poolId) ?? []
+    return storage.sharedPools().some(pool => pool.status === 'offline' && poolIds.includes(pool.id))
+  }
+
   const sampleAll = async () => {
     // The counters are read when the call begins, however long a busy hypervisor then takes.
     const at = Date.now()
-    const samples = anyRuns() ? await driver.samples() : []
+    const samples = anyRuns() ? await driver.samples(isCutOff) : []
     // The archive is closed after a stop.
     if (core.workers.signal.aborted) return
     const points = new Map<string, VmPoint>()
