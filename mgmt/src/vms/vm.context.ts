@@ -1,13 +1,9 @@
 import type { StreamPort } from '../cluster/cluster.port.ts'
 import type { ProtectionPort } from '../cluster/failover/protection.port.ts'
 import type { PlacementPort } from '../cluster/placement/placement.port.ts'
-import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
-import type { Core, Requestor } from '../core/api/ports.ts'
+import type { Core } from '../core/api/ports.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
-import { assertOwn } from '../core/store/own.ts'
-import type { Task } from '../core/tasks/task.schema.ts'
-import type { TaskControl } from '../core/tasks/task-engine.ts'
 import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
 import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
@@ -63,7 +59,7 @@ export interface VmPorts {
 }
 
 /** All that the parts of VMs share. Each takes only the members that it needs. */
-export interface VmContext extends Omit<VmLocks, 'assertFree'> {
+export interface VmContext extends VmLocks {
   readonly core: Core
   readonly records: VmRecords
   readonly driver: VmDriver
@@ -104,23 +100,6 @@ export interface VmContext extends Omit<VmLocks, 'assertFree'> {
   learn(id: string): Promise<void>
   /** True when the next start would not apply the config: the definition is missing, or another tool changed it. */
   needsDefinition(id: string): boolean
-  /**
-   * Throws `locked` while a task uses the VM, `illegal_state` when its state does not allow `verb` or it belongs to
-   * another host.
-   */
-  assertCan(verb: VmVerb, record: StoredVm): void
-  /**
-   * Starts a task on one VM; nothing else changes the VM, the volumes `volumeIds`, or `more`, until it ends. A task
-   * that the next service start would complete anyway is not `cancellable`.
-   */
-  task(
-    kind: string,
-    title: string,
-    record: StoredVm,
-    by: Requestor,
-    run: (task: TaskControl) => Promise<void>,
-    options?: { volumeIds?: readonly string[]; more?: readonly ResourceRef[]; cancellable?: boolean },
-  ): Promise<Task>
 }
 
 /** The store, the hypervisor and storage. */
@@ -158,7 +137,6 @@ export function createContext(
   const { records, observer, sampler, guestAddresses } = parts
   const { storage, networks } = ports
   const specs = new Map<string, VmSpec>()
-  const { assertFree, ...locks } = vmLocks(core, records)
   const shuttingDown = new Set<string>()
   const customisationProblems = new Map<string, string>()
   const hooks: VmContext['hooks'] = { arrival: [], deletion: [], firmware: [] }
@@ -255,8 +233,18 @@ export function createContext(
     })
   }
 
+  const assertState = (verb: VmVerb, record: StoredVm) => {
+    const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
+    const vm = view(record)
+    const reason = whyNot(verb, vm) ?? (verb === 'start' ? hostRefusal() : undefined)
+    // With the power state, a client can tell a VM that is already where it should be from a failure.
+    if (reason !== undefined) throw new ApiError('illegal_state', reason, { details: { power: vm.state.power } })
+    const maintenance = verb === 'start' || verb === 'revert' ? ports.maintenance.whyNoVms(record.hostId) : undefined
+    if (maintenance !== undefined) throw new ApiError('illegal_state', `Not possible: ${maintenance}`)
+  }
+
   return {
-    ...locks,
+    ...vmLocks(core, records, assertState),
     core,
     records,
     driver,
@@ -329,26 +317,5 @@ export function createContext(
       return record !== undefined && core.owns(record) ? record : undefined
     },
     follow: parts.follow,
-
-    assertCan(verb, record) {
-      if (verb !== 'console') assertFree(record.id, verb)
-      const hostRefusal = () => whyHostCannotRun(record.config, ports.hosts.virtualisation(record.hostId))
-      const vm = view(record)
-      const reason = whyNot(verb, vm) ?? (verb === 'start' ? hostRefusal() : undefined)
-      // With the power state, a client can tell a VM that is already where it should be from a failure.
-      if (reason !== undefined) throw new ApiError('illegal_state', reason, { details: { power: vm.state.power } })
-      const maintenance = verb === 'start' || verb === 'revert' ? ports.maintenance.whyNoVms(record.hostId) : undefined
-      if (maintenance !== undefined) throw new ApiError('illegal_state', `Not possible: ${maintenance}`)
-    },
-
-    async task(kind, title, record, { name: requestor }, run, { volumeIds = [], more = [], cancellable = true } = {}) {
-      const targets = [
-        { kind: 'vms', id: record.id, name: record.name } as const,
-        ...volumeIds.map(id => ({ kind: 'volumes', id, name: `a disk of ${record.name}` }) as const),
-        ...more,
-      ]
-      assertOwn(core, records.find(record.id) ?? record)
-      return await core.tasks.start({ kind, title, targets, requestor, cancellable }, run)
-    },
   }
 }

@@ -58,21 +58,33 @@ it('a hold admits only some requests, and background work waits until it is lift
   const locks = newLocks()
   const reconcile = vi.fn(async () => {})
   locks.setHold(VM.id, REPAIR, true)
-  locks.assertFree(VM, 'stop')
-  expect(() => locks.assertFree(VM, 'start')).toThrow(expect.objectContaining(busy('it is being repaired')))
+  locks.assertFree(VM, ['stop'])
+  expect(() => locks.assertFree(VM, ['start'])).toThrow(expect.objectContaining(busy('it is being repaired')))
   const waiting = locks.reconcile(VM, 'it is being updated', signal, reconcile)
-  await locks.edit(VM, 'it is being stopped', async () => {})
+  await locks.edit(VM, 'it is being stopped', async () => {}, { verbs: ['stop'] })
+  for (const admission of [{ verbs: ['stop', 'start'] }, {}])
+    await expect(locks.edit(VM, 'it is being restarted', vi.fn(), admission)).rejects.toThrow(/being repaired/)
   expect(reconcile).not.toHaveBeenCalled()
   locks.setHold(VM.id, REPAIR, false)
   await waiting
-  locks.assertFree(VM, 'start')
+  locks.assertFree(VM, ['start'])
+})
+
+it('a hold that is placed while a request waits for the lock refuses it', async () => {
+  const locks = newLocks()
+  const reconciled = Promise.withResolvers<void>()
+  void locks.reconcile(VM, 'it is being updated', signal, () => reconciled.promise)
+  const edit = locks.edit(VM, 'it is being started', vi.fn(), { verbs: ['start'] })
+  locks.setHold(VM.id, REPAIR, true)
+  reconciled.resolve()
+  await expect(edit).rejects.toThrow(/being repaired/)
 })
 
 it('a hold can have its own refusal, and admit background work', () => {
   const locks = newLocks()
   const refusal = new ApiError('illegal_state', 'Continue the restore first.')
   locks.setHold(VM.id, { operation: 'it is being restored', allows: ['background'], refusal: () => refusal }, true)
-  expect(() => locks.assertFree(VM, 'snapshot')).toThrow(refusal)
+  expect(() => locks.assertFree(VM, ['snapshot'])).toThrow(refusal)
   expect(locks.isLocked(VM.id)).toBe(false)
 })
 

@@ -6,17 +6,22 @@ import type { Task } from './task.schema.ts'
 /** Reconciling takes a few calls to an engine. When that hangs, clients get a response before they time out. */
 const RECONCILE_WAIT_MS = 20_000
 
-/**
- * A lock that outlasts tasks: an operation has left the resource in a state that only some requests can deal with.
- * `start` and `edit` ignore it, because a task or an edit is what ends that state.
- */
+/** A lock that outlasts tasks: an operation has left the resource in a state that only some requests can deal with. */
 export interface Hold {
   /** Completes `"web" is busy: …`. */
   operation: string
-  /** The requests that it admits, as they are named in `assertFree`. With `background`, the work of the service does not wait. */
+  /** The verbs that it admits. With `background`, the work of the service does not wait. */
   allows: readonly string[]
   /** Replaces the error `locked`, where waiting does not help. */
   refusal?(): ApiError
+}
+
+/** What is checked in the tick that takes a lock, so that nothing can come between. */
+export interface Admission {
+  /** All that the operation does: each hold must allow each. Without the list, every hold refuses it. */
+  verbs?: readonly string[]
+  /** Throws to refuse. With `isResumed`, a task takes its lock again. */
+  check?(isResumed: boolean): void
 }
 
 /**
@@ -25,7 +30,7 @@ export interface Hold {
  */
 export interface Locks {
   /** Runs a short change that a client has requested. Throws `locked`, like the start of a task. */
-  edit<T>(target: ResourceRef, operation: string, run: () => Promise<T>): Promise<T>
+  edit<T>(target: ResourceRef, operation: string, run: () => Promise<T>, admission?: Admission): Promise<T>
   /**
    * Waits for the lock, and runs a short change that nobody has requested. Clients cannot see it coming, so their tasks
    * and edits wait for it instead of failing.
@@ -38,8 +43,8 @@ export interface Locks {
   whileIdle<T>(ids: readonly string[], operation: string, signal: AbortSignal, run: Yielding<T>): Promise<T>
   /** Waits for the lock, and calls `take`. A task or an edit that `take` starts before its first `await` gets the lock. */
   whenFree<T>(targetId: string, signal: AbortSignal, take: () => T | Promise<T>): Promise<T>
-  /** Throws `locked` during a task or an edit, and the refusal of a hold that does not allow `request`. */
-  assertFree(target: ResourceRef, request?: string): void
+  /** Throws `locked` during a task or an edit, and the refusal of a hold that does not allow all `verbs`. */
+  assertFree(target: ResourceRef, verbs?: readonly string[]): void
   /** Whether `whenFree` would wait for more than `whileIdle` to yield. */
   isLocked(targetId: string): boolean
   /** What `assertFree` would refuse for, as an `operation`. */
@@ -93,14 +98,23 @@ export function createLocks(
   }
   const yields = (id: string) => holders.get(id)?.kind === 'idle'
   const isReconciling = ({ id }: ResourceRef) => holders.get(id)?.kind === 'reconciliation' || yields(id)
-  const holdAgainst = (id: string, request: string) => holds.get(id)?.find(({ allows }) => !allows.includes(request))
-  const isLocked = (id: string) => (holders.has(id) && !yields(id)) || holdAgainst(id, 'background') !== undefined
+  const holdAgainst = (id: string, verbs: Admission['verbs']) =>
+    holds.get(id)?.find(({ allows }) => !verbs?.every(verb => allows.includes(verb)))
+  const isLocked = (id: string) => (holders.has(id) && !yields(id)) || holdAgainst(id, ['background']) !== undefined
   const isTaken = (id: string) => isLocked(id) || yields(id)
 
   const assertUnlocked = (target: ResourceRef) => {
     const holder = holders.get(target.id)
     if (holder === undefined) return
     throw holder.kind === 'task' ? busyWithTask(target, taskOf(holder.taskId)) : busy(target, holder.operation)
+  }
+
+  const assertAdmitted = (targets: readonly ResourceRef[], { verbs, check }: Admission, isResumed = false) => {
+    for (const target of targets) {
+      const hold = holdAgainst(target.id, verbs)
+      if (hold !== undefined) throw hold.refusal?.() ?? busy(target, hold.operation)
+    }
+    check?.(isResumed)
   }
 
   /** Calls `take` in the same tick in which it finds no obstacle, so that no other waiter can come between. */
@@ -110,13 +124,18 @@ export function createLocks(
   }
 
   /** For a request: waits for reconciliations, and throws `locked` for any other holder. */
-  const admit = async <T>(targets: readonly ResourceRef[], take: () => T | Promise<T>): Promise<T> => {
+  const admit = async <T>(
+    targets: readonly ResourceRef[],
+    admission: Admission,
+    take: () => T | Promise<T>,
+  ): Promise<T> => {
     let deadline: AbortSignal | undefined
     for (let target = targets.find(isReconciling); target && !deadline?.aborted; target = targets.find(isReconciling)) {
       deadline ??= AbortSignal.timeout(reconcileWaitMs)
       await demandRelease(target.id, deadline).catch(() => {})
     }
     for (const target of targets) assertUnlocked(target)
+    assertAdmitted(targets, admission)
     return await take()
   }
 
@@ -132,7 +151,8 @@ export function createLocks(
 
   const locks: Locks = {
     isLocked,
-    edit: (target, operation, run) => admit([target], () => runLocked(target, { kind: 'edit', operation }, run)),
+    edit: (target, operation, run, admission = {}) =>
+      admit([target], admission, () => runLocked(target, { kind: 'edit', operation }, run)),
     reconcile: (target, operation, signal, run) =>
       locks.whenFree(target.id, signal, () => runLocked(target, { kind: 'reconciliation', operation }, run)),
     async whileIdle(ids, operation, signal, run) {
@@ -146,16 +166,15 @@ export function createLocks(
       }
     },
     whenFree: (id, signal, take) => waitFor(() => (isTaken(id) ? id : undefined), signal, take),
-    assertFree(target, request) {
+    assertFree(target, verbs = []) {
       if (!isReconciling(target)) assertUnlocked(target)
-      const hold = request === undefined ? undefined : holdAgainst(target.id, request)
-      if (hold !== undefined) throw hold.refusal?.() ?? busy(target, hold.operation)
+      assertAdmitted([target], { verbs })
     },
     operationOn(id, request) {
       const holder = holders.get(id)
       if (holder?.kind === 'task') return `the task "${taskOf(holder.taskId).title}" is running`
       if (holder?.kind === 'edit') return holder.operation
-      return request === undefined ? undefined : holdAgainst(id, request)?.operation
+      return request === undefined ? undefined : holdAgainst(id, [request])?.operation
     },
     holder(id) {
       const holder = holders.get(id)
@@ -180,9 +199,12 @@ export function createLocks(
     locks,
     admit,
     take,
-    takeAgain(task: Task, signal: AbortSignal): Promise<void> {
+    takeAgain(task: Task, admission: Admission, signal: AbortSignal): Promise<void> {
       const obstacle = () => task.targets.find(({ id }) => holders.has(id) && !isHolder(task, id))?.id
-      return waitFor(obstacle, signal, () => take(task))
+      return waitFor(obstacle, signal, () => {
+        assertAdmitted(task.targets, admission, true)
+        take(task)
+      })
     },
     release(task: Task): void {
       for (const { id } of task.targets) if (isHolder(task, id)) release(id)

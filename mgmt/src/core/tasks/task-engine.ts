@@ -1,6 +1,6 @@
 import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
-import type { Locks } from './locks.ts'
+import type { Admission, Locks } from './locks.ts'
 import type { Task } from './task.schema.ts'
 
 /** The context of a running task. All calls are cheap; progress is persisted and published at a limited rate. */
@@ -18,14 +18,14 @@ export interface TaskContext {
 export interface TaskControl extends TaskContext {
   /** Shows the task as `pending` while it waits in a queue. It keeps its locks, and can be cancelled. */
   setQueued(isQueued: boolean): void
-  /** Waits for the locks that `unlock` has released, and takes them again. The targets may have changed meanwhile. */
+  /** Waits for the locks that `unlock` has released, and takes them again. Throws if the task is no longer admitted. */
   relock(): Promise<void>
 }
 
 /** Abort reason of a cancelled task; when the service stops, the reason is a different one. */
 export const CANCELLED = new ApiError('illegal_state', 'The task was cancelled')
 
-export interface TaskSpec {
+export interface TaskSpec extends Admission {
   /** Dotted verb, for example `vm.create`. */
   kind: string
   /** One line for the user: "Create virtual machine web-1". */

@@ -6,7 +6,7 @@ import type { EventHub } from '../events/event-hub.ts'
 import { asOwnGroup, type Holder } from '../shares/share.rules.ts'
 import { createShares, type Release } from '../shares/shares.ts'
 import type { SqlDatabase } from '../store/database.ts'
-import { createLocks } from './locks.ts'
+import { type Admission, createLocks } from './locks.ts'
 import { failed, interrupted, newTask, now, succeeded, withLine } from './running-task.ts'
 import type { Task } from './task.schema.ts'
 import { KEEP_TASKS, type TaskStore, taskStore } from './task.store.ts'
@@ -31,6 +31,7 @@ export interface TaskRunner extends TaskEngine {
 
 interface Running {
   task: Task
+  admission: Admission
   abort: AbortController
   why?: 'cancel' | 'stop'
   timer?: NodeJS.Timeout
@@ -113,7 +114,7 @@ export function createTaskRunner(
     },
     unlock: () => taskLocks.release(entry.task),
     async relock() {
-      await taskLocks.takeAgain(entry.task, entry.abort.signal)
+      await taskLocks.takeAgain(entry.task, entry.admission, entry.abort.signal)
       notifyTargets(entry.task)
     },
   })
@@ -146,7 +147,7 @@ export function createTaskRunner(
     const task = { ...newTask(spec), ...(spec.continues && { id: spec.continues }), ...(before && partOf(before)) }
     if (before === undefined) store.insert(task)
     else store.update(task)
-    const entry: Running = { task, abort: new AbortController(), ended: Promise.resolve(task) }
+    const entry: Running = { task, admission: spec, abort: new AbortController(), ended: Promise.resolve(task) }
     const holder = holderNamed(task.requestor)
     if (!holder.isAdministrator) entry.releaseShare = shares.add(holder)
     running.set(task.id, entry)
@@ -169,7 +170,7 @@ export function createTaskRunner(
 
   return {
     ...locks,
-    start: (spec, run) => taskLocks.admit(spec.targets, () => begin(spec, run)),
+    start: (spec, run) => taskLocks.admit(spec.targets, spec, () => begin(spec, run)),
 
     async wait(taskId, signal) {
       const ended = running.get(taskId)?.ended

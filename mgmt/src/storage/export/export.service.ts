@@ -139,7 +139,14 @@ export function createExportService(context: StorageContext): ExportService {
       // A VM that is started in the meantime would write to the volume that is being copied.
       const targets: ResourceRef[] = [ref, ...context.usage().usersOfVolume(volumeId)]
       const title = `Export volume ${record.name}`
-      const spec = { kind: 'volume.export', title, targets, requestor: requestor.name, cancellable: true }
+      const spec = {
+        kind: 'volume.export',
+        title,
+        targets,
+        verbs: ['export'],
+        requestor: requestor.name,
+        cancellable: true,
+      }
       const task = await core.tasks.start(spec, async task => {
         offer(exportId, ref, `${record.name}.qcow2`, [await pack(volumeId, 'qcow2', task)])
       })

@@ -64,7 +64,14 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
         // No other task may change a VM that uses it in the meantime.
         const targets = [refOf('volumes', record), refOf('volumes', original), ...context.usage().usersOfVolume(id)]
         const title = `Clone volume ${original.name} to ${name}`
-        const spec = { kind: 'volume.clone', title, targets, requestor: requestor.name, cancellable: true }
+        const spec = {
+          kind: 'volume.clone',
+          title,
+          targets,
+          verbs: ['snapshot'],
+          requestor: requestor.name,
+          cancellable: true,
+        }
         return { task: await core.tasks.start(spec, run), volumeId: record.id }
       } catch (error) {
         await undoVolume(context, record)

@@ -102,11 +102,13 @@ export function createVmBackups(
       const vm = context.require(vmId)
       if ((isArriving || (isBooting && vm.config.autostart)) && isOff(context.observer.get(vmId)))
         throw new ApiError('locked', `"${vm.name}" is being started or migrated. Try again in a moment.`)
-      context.assertCan('snapshot', vm)
       const volumeIds = vm.config.disks.map(({ volumeId }) => volumeId)
       const title = `Back up ${vm.name}`
       return await withResult(core.tasks, keep =>
-        context.task('vm.backup', title, vm, by, task => keep(backUp(context, vm, request, task)), { volumeIds }),
+        context.task('vm.backup', title, vm, by, task => keep(backUp(context, vm, request, task)), {
+          verbs: ['snapshot'],
+          volumeIds,
+        }),
       )
     },
 
@@ -158,11 +160,7 @@ export function createVmBackups(
 
     neededBackups: async () => (await links.list()).map(({ id, value }) => ({ ...value, vmId: id })),
 
-    async resume(vmId, by) {
-      const vm = context.require(vmId)
-      context.assertCan('start', vm)
-      return await continueRestore(context, vm, by, { starts: true })
-    },
+    resume: async (vmId, by) => await continueRestore(context, context.require(vmId), by, { starts: true }),
 
     async startOnExport(vmId, start) {
       const backup = (await links.get(vmId))?.value
@@ -187,7 +185,7 @@ export function createVmBackups(
     async repair(id) {
       if (!(await replacementJournal(context).has(id))) return
       const finish = () => finishReplacement(context, id, message => core.log.warn({ vm: id }, message))
-      await (context.own(id) ? context.edit(id, 'an interrupted restore is being finished', finish) : finish())
+      await (context.own(id) ? context.edit(id, [], 'an interrupted restore is being finished', finish) : finish())
     },
 
     async recover() {

@@ -4,7 +4,6 @@ import { newId } from '../../core/lib/id.ts'
 import { together } from '../../core/lib/together.ts'
 import { times } from '../../core/quotas/quota.rules.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
-import { assertOwn } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
@@ -28,7 +27,7 @@ import type { VmClone, VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { adaptersOfClones, fixedAddresses } from './clone.rules.ts'
 
-type Context = VmBasics & Pick<VmContext, 'checks' | 'forget' | 'hasAgent' | 'assertCan'>
+type Context = VmBasics & Pick<VmContext, 'checks' | 'forget' | 'hasAgent' | 'assertCan' | 'task'>
 
 /** Batch size for linked clones. Completed batches are kept when the task is cancelled. */
 const AT_ONCE = 16
@@ -180,11 +179,9 @@ export async function cloneVm(
       clones[index] = await records.create({ name: each, projectId, config, phase: 'creating', hostId })
     }
     await together(names.map(create))
-    const targets = [original, ...clones].map(({ id, name }) => ({ kind: 'vms', id, name }) as const)
+    const more = clones.map(({ id, name }) => ({ kind: 'vms', id, name }) as const)
     const title = count === 1 ? `Clone ${original.name} to ${name}` : `Create ${count} clones of ${original.name}`
-    const spec = { kind: 'vm.clone', title, targets, requestor: by.name, cancellable: true }
-    assertOwn(core, records.find(original.id) ?? original)
-    const task = await core.tasks.start(spec, run)
+    const task = await context.task('vm.clone', title, original, by, run, { verbs: ['snapshot'], more })
     return { task, vmId: clones[0]?.id ?? '' }
   } catch (error) {
     // There are gaps where a name was taken.

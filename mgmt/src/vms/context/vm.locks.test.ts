@@ -27,7 +27,7 @@ function witness({ tasks }: TestCore) {
     return caller.run(holder, run).finally(() => working.delete(holder))
   }
   const { start, edit, reconcile } = tasks
-  tasks.edit = (vm, name, run) => edit(vm, name, () => watch('edit', { name }, run))
+  tasks.edit = (vm, name, run, admission) => edit(vm, name, () => watch('edit', { name }, run), admission)
   tasks.reconcile = (vm, name, signal, run) => reconcile(vm, name, signal, () => watch('reconciliation', { name }, run))
   tasks.start = (spec, run) =>
     start(spec, task => {

@@ -1,12 +1,20 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { Core } from '../../core/api/ports.ts'
+import type { Core, Requestor } from '../../core/api/ports.ts'
 import { assertOwn } from '../../core/store/own.ts'
-import type { Hold } from '../../core/tasks/locks.ts'
+import type { Admission, Hold } from '../../core/tasks/locks.ts'
+import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskControl } from '../../core/tasks/task-engine.ts'
 import { VM_RULES, type VmVerb } from '../vm.rules.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 
-type VmHold = Hold & { allows: readonly (VmVerb | 'background')[] }
+/**
+ * All that an operation does to a VM, in order. Its holds must allow each verb, and its state the first. `background` is
+ * work of the service that checks the state itself. Work that no hold may keep out, such as a repair, has no verbs.
+ */
+export type VmVerbs = readonly (VmVerb | 'background')[]
+
+type VmHold = Hold & { allows: VmVerbs }
 
 /** While a task switches the disks of a VM to other files, its definition does not show the current ones. */
 export const SWITCHING_FILES: VmHold = { operation: 'its disks are being switched to other files', allows: [] }
@@ -62,25 +70,64 @@ export function startLockOf({ tasks }: Pick<Core, 'tasks'>, id: string): keyof t
 export const NOT_REPAIRED =
   'An interrupted snapshot or restore has not been repaired yet. The repair is retried automatically.'
 
-/** See `Locks`. */
+/** See `Locks`. All but `reconcile` throw `illegal_state` for a VM that belongs to another host. */
 export interface VmLocks {
-  /** Also throws `illegal_state` for a VM that belongs to another host. So does `edit`. */
-  assertFree(id: string, verb?: VmVerb): void
-  edit<T>(id: string, operation: string, run: () => Promise<T>): Promise<T>
+  /** The dry run of `task` and `edit`, for previews, and to refuse a request before it is validated. */
+  assertCan(verbs: VmVerb | VmVerbs, record: StoredVm): void
+  /**
+   * Starts a task on one VM; nothing else changes the VM, the volumes `volumeIds`, or `more`, until it ends. A task
+   * that the next service start would complete anyway is not `cancellable`.
+   */
+  task(
+    kind: string,
+    title: string,
+    record: StoredVm,
+    by: Requestor,
+    run: (task: TaskControl) => Promise<void>,
+    options: { verbs: VmVerbs; volumeIds?: readonly string[]; more?: readonly ResourceRef[]; cancellable?: boolean },
+  ): Promise<Task>
+  edit<T>(id: string, verbs: VmVerbs, operation: string, run: () => Promise<T>): Promise<T>
   /** Does nothing if, after the wait, the VM is deleted or belongs to another host. */
   reconcile(id: string, operation: string, signal: AbortSignal, run: (vm: StoredVm) => Promise<void>): Promise<void>
 }
 
-export function vmLocks(core: Core, records: Pick<VmRecords, 'find'>): VmLocks {
+/** `assertState` throws when the state of a VM does not allow a verb. */
+export function vmLocks(
+  core: Core,
+  records: Pick<VmRecords, 'find' | 'known'>,
+  assertState: (verb: VmVerb, vm: StoredVm) => void,
+): VmLocks {
   const ownVm = (id: string): ResourceRef => {
     const record = records.find(id)
     if (record !== undefined) assertOwn(core, record)
     return { kind: 'vms', id, name: record?.name ?? id }
   }
 
+  const assertFirst = ([verb]: VmVerbs, id: string) => {
+    if (verb !== undefined && verb !== 'background') assertState(verb, records.known(id))
+  }
+  const admission = (id: string, verbs: VmVerbs): Admission => ({
+    verbs,
+    check(isResumed) {
+      ownVm(id)
+      if (!isResumed) assertFirst(verbs, id)
+    },
+  })
+
   return {
-    assertFree: (id, verb) => core.tasks.assertFree(ownVm(id), verb),
-    edit: async (id, ...how) => await core.tasks.edit(ownVm(id), ...how),
+    assertCan(verbs, { id }) {
+      if (verbs !== 'console') core.tasks.assertFree(ownVm(id), [verbs].flat())
+      assertFirst([verbs].flat(), id)
+    },
+    async task(kind, title, { id, name }, by, run, { verbs, volumeIds = [], more = [], cancellable = true }) {
+      const volumes = volumeIds.map(volumeId => ({ kind: 'volumes', id: volumeId, name: `a disk of ${name}` }))
+      const targets = [{ ...ownVm(id), name }, ...volumes, ...more]
+      return await core.tasks.start(
+        { kind, title, targets, requestor: by.name, cancellable, ...admission(id, verbs) },
+        run,
+      )
+    },
+    edit: async (id, verbs, operation, run) => await core.tasks.edit(ownVm(id), operation, run, admission(id, verbs)),
     async reconcile(id, operation, signal, run) {
       const name = records.find(id)?.name
       if (name === undefined) return

@@ -14,7 +14,7 @@ export async function repairInTask(
   { title, signal, cancellable = false }: { title: string; signal: AbortSignal; cancellable?: boolean },
   run: (task: TaskContext) => Promise<void>,
 ): Promise<void> {
-  const task = await context.task('vm.repair', title, vm, BY_THE_SERVICE, run, { cancellable })
+  const task = await context.task('vm.repair', title, vm, BY_THE_SERVICE, run, { verbs: [], cancellable })
   const { error } = await context.core.tasks.wait(task.id, signal)
   if (error !== null) throw new Error(`${title}: ${error.message}`)
 }

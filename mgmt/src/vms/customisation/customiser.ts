@@ -90,7 +90,7 @@ export function createCustomiser(
   const begin = async (id: string) => {
     if (!isDue(id)) return
     const vm = context.require(id)
-    await context.task('vm.customise', `Customise the guest OS of ${vm.name}`, vm, BY_THE_SERVICE, async task => {
+    const run = async (task: TaskControl) => {
       const attempt = {}
       attempts.set(id, attempt)
       try {
@@ -100,6 +100,9 @@ export function createCustomiser(
         if (isCurrent && error instanceof Error) problems.set(id, error.message)
         throw error
       }
+    }
+    await context.task('vm.customise', `Customise the guest OS of ${vm.name}`, vm, BY_THE_SERVICE, run, {
+      verbs: ['background'],
     })
   }
 

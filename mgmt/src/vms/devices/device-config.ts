@@ -8,6 +8,7 @@ import type { DiskLimits } from '../hardware/hardware.schema.ts'
 import { underCeilingOf } from '../hardware/lowest-limits.rules.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import type { VmContext } from '../vm.context.ts'
+import type { VmVerb } from '../vm.rules.ts'
 import type { VmConfig, VmShownConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { shownVolume } from '../vm.view.ts'
@@ -184,7 +185,7 @@ export function changedDevices(
 
 /** Validates changed settings of the devices that a VM has. */
 export async function checkChangedDevices(
-  context: Pick<VmContext, 'core' | 'checks' | 'assertCan'>,
+  context: Pick<VmContext, 'core' | 'checks'>,
   record: StoredVm,
   next: VmConfig,
 ): Promise<void> {
@@ -200,10 +201,7 @@ export async function checkChangedDevices(
   requireLevelFor(context.core.level, {
     nics: next.nics.map(({ addresses, fixedAddress }) => ({ addresses, fixedAddress })),
   })
-  if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) {
-    context.assertCan('changeBus', record)
-    context.checks.disks(next, next.disks.map(busOf))
-  }
+  if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) context.checks.disks(next, next.disks.map(busOf))
   const claimsOf = (nic?: VmNic) => [nic?.networkId, nic?.addresses, nic?.fixedAddress]
   for (const [index, nic] of next.nics.entries())
     if (!isDeepStrictEqual(claimsOf(nic), claimsOf(nics[index])))
@@ -211,3 +209,6 @@ export async function checkChangedDevices(
   for (const [index, { networkId }] of next.nics.entries())
     if (networkId !== nics[index]?.networkId) await context.checks.network(networkId)
 }
+
+export const deviceVerbs = (before: VmConfig, next: VmConfig): VmVerb[] =>
+  isDeepStrictEqual(next.disks.map(busOf), before.disks.map(busOf)) ? ['editHardware'] : ['changeBus', 'editHardware']

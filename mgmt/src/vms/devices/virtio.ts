@@ -2,7 +2,8 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
+import type { VmVerbs } from '../context/vm.locks.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { planAddDisk, planRemoveDisk } from '../lifecycle/vm.plan.ts'
@@ -36,7 +37,7 @@ export async function prepareVirtio(
   const needsDisk = vm.config.disks.every(disk => disk.bus !== 'virtio')
   if (needsDisk && vm.config.disks.length >= LIMITS.disks.max)
     throw refused(`A VM has at most ${LIMITS.disks.max} disks. Change the bus of a data disk to VirtIO instead.`)
-  return await context.task('vm.prepare-virtio', `Prepare ${vm.name} for VirtIO`, vm, by, async task => {
+  const run = async (task: TaskControl) => {
     const isOn = !isOff(await context.observer.refresh(vm.id))
     if (driversImageId !== undefined) {
       const imageId = await context.tools.storage.bringImage(driversImageId, task)
@@ -49,6 +50,9 @@ export async function prepareVirtio(
     const disk = { kind: 'createVolume', diskId: newId(), ...volume, bus: 'virtio', temporary: true } as const
     await runSteps(context.tools, vm.id, planAddDisk(disk, isOn), task)
     await context.observer.refresh(vm.id)
+  }
+  return await context.task('vm.prepare-virtio', `Prepare ${vm.name} for VirtIO`, vm, by, run, {
+    verbs: ['attachDisk', 'changeMedia'],
   })
 }
 
@@ -71,7 +75,8 @@ export async function switchToVirtio(
   shutdownMs = SHUTDOWN_MS,
 ): Promise<Task> {
   const wasRunning = context.powerOf(vm) === 'running'
-  context.assertCan(wasRunning ? 'shutdown' : 'changeBus', vm)
+  const verbs: VmVerbs = wasRunning ? ['shutdown', 'changeBus', 'snapshot', 'start'] : ['changeBus', 'snapshot']
+  context.assertCan(verbs, vm)
   const reason = whyNotToVirtio(context.view(vm).config)
   if (reason !== undefined) throw refused(reason)
   snapshots.refuseTake(vm)
@@ -82,7 +87,7 @@ export async function switchToVirtio(
     task.log('Changing its disks and network adapters to VirtIO')
     await redefine(context, context.require(vm.id), ({ config }) => ({ config: withVirtio(config) }))
   }
-  return await context.task('vm.switch-to-virtio', `Switch ${vm.name} to VirtIO`, vm, by, async task => {
+  const run = async (task: TaskControl) => {
     if (!wasRunning) return await change(task)
     await notingReboot(context, vm.id, task, async () => {
       // No other task may start it before it has its new devices.
@@ -95,7 +100,8 @@ export async function switchToVirtio(
         await context.observer.refresh(vm.id)
       }
     })
-  })
+  }
+  return await context.task('vm.switch-to-virtio', `Switch ${vm.name} to VirtIO`, vm, by, run, { verbs })
 }
 
 /** Gives a VM that is off the buses and models of a snapshot again. Unlike a revert, that keeps its data. */
@@ -109,7 +115,7 @@ export async function undoVirtio(
   const then = snapshots.stateOf(vm.id, snapshotId).vm
   const next = withDevicesOf(vm.config, then)
   context.checks.disks(next, next.disks.map(busOf))
-  await context.edit(vm.id, 'the switch to VirtIO is being undone', () =>
+  await context.edit(vm.id, ['changeBus'], 'the switch to VirtIO is being undone', () =>
     redefine(context, vm, ({ config }) => ({ config: withDevicesOf(config, then) })),
   )
 }

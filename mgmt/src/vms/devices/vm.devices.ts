@@ -18,7 +18,15 @@ import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { NewDisk, NewNic, VmDiskUpdate, VmNicUpdate } from './device-config.schema.ts'
-import { changedDisk, changedNic, checkChangedDevices, checkNames, checkNewDisk, newNic } from './device-config.ts'
+import {
+  changedDisk,
+  changedNic,
+  checkChangedDevices,
+  checkNames,
+  checkNewDisk,
+  deviceVerbs,
+  newNic,
+} from './device-config.ts'
 import { busOf, whyNoHotPlug } from './devices.rules.ts'
 import type { DiskBus } from './devices.schema.ts'
 
@@ -53,7 +61,10 @@ export async function addDisk(context: Context, record: StoredVm, wanted: NewDis
   }
   // Locked too: two VMs that request one volume at the same time must not both get it.
   const volumeIds = disk.kind === 'attachVolume' ? [disk.volumeId] : []
-  return await context.task('vm.add-disk', `Add a disk to ${record.name}`, record, by, run, { volumeIds })
+  return await context.task('vm.add-disk', `Add a disk to ${record.name}`, record, by, run, {
+    verbs: ['attachDisk'],
+    volumeIds,
+  })
 }
 
 /** Removes a disk, from the running guest too; its volume is kept unless it is to be deleted. */
@@ -79,7 +90,10 @@ export async function removeDisk(
   }
   // Locked too: until the removal has finished, it must not be attached elsewhere.
   const volumeIds = [disk.volumeId]
-  return await context.task('vm.remove-disk', `Remove a disk from ${record.name}`, record, by, run, { volumeIds })
+  return await context.task('vm.remove-disk', `Remove a disk from ${record.name}`, record, by, run, {
+    verbs: ['detachDisk'],
+    volumeIds,
+  })
 }
 
 /**
@@ -106,11 +120,12 @@ async function updateDevices(
   change: (config: VmConfig) => VmConfig,
 ): Promise<StoredVm> {
   const next = change(record.config)
-  context.assertCan('editHardware', record)
+  const verbs = deviceVerbs(record.config, next)
+  context.assertCan(verbs, record)
   await checkChangedDevices(context, record, next)
   // The store skips an unchanged record only when it is given the revision.
   const revision = isDeepStrictEqual(next, record.config) ? record.revision : undefined
-  return await context.edit(record.id, 'a device is being changed', () =>
+  return await context.edit(record.id, verbs, 'a device is being changed', () =>
     redefine(context, record, ({ config }) => ({ config: change(config) }), revision),
   )
 }
@@ -120,10 +135,9 @@ export async function growDisk(context: Context, volumeId: string, sizeBytes: nu
   const { records, driver, tools } = context
   const record = [...records.complete()].find(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
   if (record === undefined) throw notFound('virtual machine', `with the volume ${volumeId}`)
-  context.assertCan('growDisk', record)
   if (record.config.disks.some(disk => disk.volumeId === volumeId && busOf(disk) === 'nvme'))
     throw new ApiError('illegal_state', 'An NVMe disk cannot grow while its VM is on. Shut it down first.')
-  await context.edit(record.id, 'a disk is being enlarged', async () => {
+  await context.edit(record.id, ['growDisk'], 'a disk is being enlarged', async () => {
     await tools.noteFiles(record)
     const { path } = await tools.storage.volumeForVm(volumeId)
     await driver.growDisk(record.id, path, sizeBytes)
@@ -138,7 +152,7 @@ export async function addNic(context: Context, record: StoredVm, wanted: NewNic)
   requireLevelFor(context.core.level, { nics: [wanted] })
   checkNames(context, 'network adapter', [...record.config.nics, wanted], record.config.nics)
   const nic = await newNic(context, { projectId: record.projectId, nics: record.config.nics }, wanted)
-  return await context.edit(record.id, 'a network adapter is being added', () =>
+  return await context.edit(record.id, ['editHardware'], 'a network adapter is being added', () =>
     redefine(context, record, current => ({ config: { ...current.config, nics: [...current.config.nics, nic] } })),
   )
 }
@@ -173,8 +187,7 @@ function withoutNic(config: VmConfig, nicId: string): VmConfig {
 /** Removes a network adapter, from the running guest too: if the guest does not release it, a restart does. */
 export async function removeNic(context: Context, record: StoredVm, nicId: string): Promise<StoredVm> {
   if (!record.config.nics.some(nic => nic.id === nicId)) throw notFound('network adapter', nicId)
-  context.assertCan('editHardware', record)
-  return await context.edit(record.id, 'a network adapter is being removed', () =>
+  return await context.edit(record.id, ['editHardware'], 'a network adapter is being removed', () =>
     redefine(context, record, current => ({ config: withoutNic(current.config, nicId) })),
   )
 }

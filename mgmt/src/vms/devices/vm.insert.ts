@@ -1,5 +1,6 @@
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import type { TaskControl } from '../../core/tasks/task-engine.ts'
 import { DRIVES, type Drive } from '../context/vm.media.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
@@ -32,7 +33,7 @@ export async function insertLater(context: Context, vm: StoredVm, media: RemoteM
   const names = await Promise.all(wanted.map(async ({ imageId }) => (await tools.storage.describeImage(imageId)).name))
   for (const { key } of wanted) pendingInserts.set(key, request)
   const title = `Insert ${names.join(' and ')} into ${vm.name}`
-  return await context.task('vm.insert-media', title, vm, by, async task => {
+  const run = async (task: TaskControl) => {
     task.unlock()
     try {
       const here: RemoteMedia = {}
@@ -49,15 +50,15 @@ export async function insertLater(context: Context, vm: StoredVm, media: RemoteM
     } finally {
       for (const { key } of wanted) if (pendingInserts.get(key) === request) pendingInserts.delete(key)
     }
-  })
+  }
+  return await context.task('vm.insert-media', title, vm, by, run, { verbs: [] })
 }
 
 async function insert(context: Context, vmId: string, media: RemoteMedia): Promise<void> {
   if (Object.keys(media).length === 0) return
   const record = context.require(vmId)
-  if (media.cdromImageId !== undefined) context.assertCan('changeMedia', record)
-  if (media.driversImageId !== undefined) context.assertCan('editHardware', record)
-  await context.edit(vmId, 'a CD is being inserted', () =>
+  const verbs = Object.keys(media).map(drive => (drive === 'cdromImageId' ? 'changeMedia' : 'editHardware'))
+  await context.edit(vmId, verbs, 'a CD is being inserted', () =>
     redefine(
       context,
       record,

@@ -51,7 +51,7 @@ export function createRestarter(
       }
     }
     const task = await core.tasks.whenFree(vm.id, signal, () =>
-      context.task('vm.restart', title, vm, BY_THE_SERVICE, run),
+      context.task('vm.restart', title, vm, BY_THE_SERVICE, run, { verbs: ['background'] }),
     )
     await core.tasks.wait(task.id, signal)
   }

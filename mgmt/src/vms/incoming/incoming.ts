@@ -36,7 +36,9 @@ export function createIncomingVms(context: BackupContext, host: IncomingDriver, 
   }
   const whenFree = (vmId: string, operation: string, { signal }: TaskContext, run: (vm: StoredVm) => Promise<void>) =>
     core.tasks
-      .whenFree(vmId, signal, () => context.edit(requireOwn(vmId).id, operation, () => run(context.require(vmId))))
+      .whenFree(vmId, signal, () =>
+        context.edit(requireOwn(vmId).id, ['background'], operation, () => run(context.require(vmId))),
+      )
       .finally(() => observer.refresh(vmId).catch(() => {}))
 
   return {

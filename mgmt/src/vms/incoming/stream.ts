@@ -23,7 +23,10 @@ export function createStreams(context: BackupContext, host: IncomingDriver): Inc
     })
     await using _server = await host.serve(vmId, new Map(exports))
     if (starts && isOff(await observer.refresh(vmId))) {
-      await startVm(context, vmId, { reason: 'user', from: { socket: host.socketOf(vmId) } })
+      const start = () => startVm(context, vmId, { reason: 'user', from: { socket: host.socketOf(vmId) } })
+      await core.tasks.whenFree(vmId, task.signal, () =>
+        context.edit(vmId, ['background'], 'it is being started', start),
+      )
       await observer.refresh(vmId)
     }
     await onStarted()

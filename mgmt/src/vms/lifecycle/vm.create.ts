@@ -184,7 +184,7 @@ export async function buildVm(
     }
   }
   try {
-    return { task: await context.task(kind, title, vm, by, run, locked), vmId: vm.id }
+    return { task: await context.task(kind, title, vm, by, run, { ...locked, verbs: [] }), vmId: vm.id }
   } catch (error) {
     await records.delete(vm.id)
     context.forget(vm.id)
@@ -235,7 +235,7 @@ export async function deleteVm(
     context.forget(record.id)
   }
   const title = `Delete virtual machine ${record.name}`
-  return await context.task('vm.delete', title, record, by, run, { cancellable: false })
+  return await context.task('vm.delete', title, record, by, run, { verbs: ['delete'], cancellable: false })
 }
 
 /** Finishes a deletion that was interrupted. */

@@ -6,7 +6,7 @@ import { candidateOf } from '../../network/security/membership.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import { usesIgnition } from '../cloud-init/raw-user-data.rules.ts'
 import { DRIVES, type Drive, isImageHere, mediaHere } from '../context/vm.media.ts'
-import { changedDevices, checkChangedDevices, refuseChanged } from '../devices/device-config.ts'
+import { changedDevices, checkChangedDevices, deviceVerbs, refuseChanged } from '../devices/device-config.ts'
 import { busOf } from '../devices/devices.rules.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { withSettings } from '../hardware/vm.settings.ts'
@@ -25,6 +25,7 @@ type Context = VmBasics & Pick<VmContext, 'checks' | 'view' | 'presets' | 'asser
 const HARDWARE = [
   ...Object.keys(HardwareOptions.shape),
   'customisation',
+  'cloudInit',
   'guestType',
   'cpus',
   'memoryMiB',
@@ -79,12 +80,15 @@ async function changesOf(context: Context, record: StoredVm, update: VmUpdate): 
   return { config, name, changed }
 }
 
-/** The actions that a set of changed fields requires; texts, tags, folder and autostart can always be changed. */
-function verbsFor(changed: ReadonlySet<string>): VmVerb[] {
+/** Those that need the VM to be off come first. Texts, tags, folder and autostart can always be changed. */
+function verbsFor(before: VmConfig, changes: Changes): VmVerb[] {
+  const { config, changed } = changes
   const verbs: VmVerb[] = []
-  if (changed.has('name')) verbs.push('rename')
-  if (HARDWARE.some(key => changed.has(key))) verbs.push('editHardware')
   if (changed.has('template')) verbs.push('convert')
+  // A running VM needs the file of its Ignition config again when it is migrated.
+  if (removesCloudInit(changes) || (usesIgnition(before) && !usesIgnition(config))) verbs.push('removeCloudInit')
+  if (HARDWARE.some(key => changed.has(key))) verbs.push(...deviceVerbs(before, config))
+  if (changed.has('name')) verbs.push('rename')
   if (changed.has('cdromImageId')) verbs.push('changeMedia')
   return verbs
 }
@@ -115,10 +119,7 @@ const removesCloudInit = ({ config, changed }: Changes) => changed.has('cloudIni
 async function checkedChanges(context: Context, record: StoredVm, update: VmUpdate): Promise<Changes> {
   const changes = await changesOf(context, record, update)
   const { config, changed } = changes
-  for (const verb of verbsFor(changed)) context.assertCan(verb, record)
-  // A running VM needs the file of its Ignition config again when it is migrated.
-  const removesIgnition = usesIgnition(record.config) && !usesIgnition(config)
-  if (removesCloudInit(changes) || removesIgnition) context.assertCan('removeCloudInit', record)
+  for (const verb of verbsFor(record.config, changes)) context.assertCan(verb, record)
   if (changed.has('guestType') && (await context.tools.windowsSetups.get(record.id))?.value.answers)
     throw new ApiError('illegal_state', 'Windows is not set up yet. Discard its answer file to change the guest OS.')
   if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
@@ -162,9 +163,9 @@ export async function updateVm(
   const { name, changed } = changes
   const remote = await insertAvailable(context, record.config, changes)
   const config = setsCeilings(context.core, by) ? withCeilings(record.config, changes.config) : changes.config
-  await context.edit(record.id, 'its settings are being changed', async () => {
-    if (verbsFor(changed).length === 0 && !changed.has('cloudInit'))
-      return await context.records.update(record.id, { config }, revision)
+  const verbs = verbsFor(record.config, changes)
+  await context.edit(record.id, verbs, 'its settings are being changed', async () => {
+    if (verbs.length === 0) return await context.records.update(record.id, { config }, revision)
     if (changed.has('cpus') || changed.has('memoryMiB'))
       await keepCounting(context.core, record.id, heldSizeOf(config, (await context.observer.refresh(record.id))?.live))
     if (removesCloudInit(changes)) await removeSeed(context, record)

@@ -91,7 +91,6 @@ export function createMigrationService(
     relocate: async (vm, by) => (await migrate(vm, {}, by, { isUrgent: true })).task,
     options: async vmId => await optionsOf(context.require(vmId)),
     async startElsewhere(vm, by) {
-      context.assertCan('start', vm)
       const hostId = await placement.hostToStartOn(toMove(vm, snapshotsOf(vm.id)))
       if (hostId === undefined) return undefined
       // Nothing is copied, and a start must not wait for migrations that take hours.

@@ -112,7 +112,9 @@ export function createRecovery(
     const title = isSource
       ? `Recover the interrupted migration of ${vm.name}`
       : `Take over ${vm.name} from ${migration.sourceName}`
-    const task = await context.task('vm.arrive', title, vm, BY_THE_SERVICE, task => complete(vmId, migration, task))
+    const task = await context.task('vm.arrive', title, vm, BY_THE_SERVICE, task => complete(vmId, migration, task), {
+      verbs: ['background'],
+    })
     const { error } = await core.tasks.wait(task.id, signal)
     // Until it is known which host has the VM, neither may start it. Other failures are left to its next start.
     if (error === null || !(isSource || error.code === 'unavailable')) return

@@ -5,6 +5,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskControl } from '../../core/tasks/task-engine.ts'
+import type { VmVerbs } from '../context/vm.locks.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
 import { largerOf } from '../resource-pools/held-size.rules.ts'
@@ -40,6 +41,12 @@ export interface Source {
   ): Promise<{ task: Task; hostName: string; hasBegun(): boolean }>
   /** VMs that are queued or being migrated: their target hosts do not count them yet. */
   inFlight(): readonly IncomingVm[]
+}
+
+function verbsOf(mode: MoveMode, starts: boolean): VmVerbs {
+  if (mode === 'live') return ['migrateRunning']
+  if (mode === 'restart') return ['shutdown', 'migrate', 'start']
+  return starts ? ['migrate', 'start'] : ['migrate']
 }
 
 const idsOf = (snapshots: readonly StoredSnapshot[]) => snapshots.map(({ id }) => id)
@@ -152,7 +159,7 @@ export function createSource(
     async migrate(vm, wanted, by, { isEvacuation = false, isUrgent = false } = {}) {
       const { poolId, live, shutDown, start = false, reason } = wanted
       const isRunning = context.powerOf(vm) === 'running'
-      context.assertCan(isRunning && live ? 'migrateRunning' : isRunning && shutDown ? 'shutdown' : 'migrate', vm)
+      context.assertCan(verbsOf(isRunning && live ? 'live' : isRunning && shutDown ? 'restart' : 'offline', start), vm)
       refuseBound(vm)
       const snapshots = snapshotsOf(vm.id)
       const volumeIds = volumesOf(vm, snapshots)
@@ -202,8 +209,9 @@ export function createSource(
           await ticket.release(hasArrived)
         }
       }
+      const verbs = verbsOf(mode, start)
       const title = `Migrate ${vm.name} to ${target.name}`
-      const task = await context.task('vm.migrate', title, vm, by, run, { volumeIds }).catch(async error => {
+      const task = await context.task('vm.migrate', title, vm, by, run, { verbs, volumeIds }).catch(async error => {
         await ticket.release()
         throw error
       })

@@ -21,12 +21,11 @@ const archived = (files: readonly { name: string; content: ExportPart }[]): Expo
 
 /** Creates an OVA of a VM that is off, for download: description, manifest, and its disks as VMDK. */
 export async function exportVm(
-  context: Pick<VmContext, 'tools' | 'assertCan' | 'task'>,
+  context: Pick<VmContext, 'tools' | 'task'>,
   record: StoredVm,
   networkName: (id: string) => Promise<string>,
   by: Requestor,
 ): Promise<{ task: Task; exportId: string }> {
-  context.assertCan('export', record)
   const { exports } = context.tools.storage
   const { name, config } = record
   const exportId = newId()
@@ -52,6 +51,9 @@ export async function exportVm(
       throw error
     }
   }
-  const task = await context.task('vm.export', `Export virtual machine ${name}`, record, by, run, { volumeIds })
+  const task = await context.task('vm.export', `Export virtual machine ${name}`, record, by, run, {
+    verbs: ['export'],
+    volumeIds,
+  })
   return { task, exportId }
 }

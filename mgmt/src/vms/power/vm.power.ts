@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
-import { assertOwn } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
+import type { VmVerbs } from '../context/vm.locks.ts'
 import type { PowerContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
@@ -33,8 +33,9 @@ export async function actOnVm(
   by: Requestor,
   shutdownMs = SHUTDOWN_MS,
 ): Promise<Task> {
-  context.assertCan(action, record)
-  return await context.task(`vm.${action}`, `${TITLES[action]} ${record.name}`, record, by, async task => {
+  const isPowerCycle = action === 'reboot' && context.observer.get(record.id)?.restartRequired
+  const verbs: VmVerbs = isPowerCycle ? ['reboot', 'shutdown', 'start'] : [action]
+  const run = async (task: TaskControl) => {
     try {
       // `startForUser` applies admission control before the task begins, so that the response has its refusal.
       if (action === 'start') await startVm(context, record.id, { reason: 'automatic' })
@@ -50,7 +51,8 @@ export async function actOnVm(
       // The next GET returns the current state, even before an event has arrived.
       await context.observer.refresh(record.id).catch(() => {})
     }
-  })
+  }
+  return await context.task(`vm.${action}`, `${TITLES[action]} ${record.name}`, record, by, run, { verbs })
 }
 
 /** Starts a VM for a user, subject to admission control. `elsewhere` returns a task if it starts on another host. */
@@ -106,7 +108,6 @@ export async function powerCycle(context: PowerContext, id: string, task: TaskCo
   await notingReboot(context, id, task, async () => {
     if (!(await shutDown(context, id, task, ms))) return
     await task.relock()
-    assertOwn(context.core, context.require(id))
     task.log('Starting it with the changed hardware')
     if (isOff(context.observer.get(id))) await startVm(context, id, { reason: 'reboot' })
   })

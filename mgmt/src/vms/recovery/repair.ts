@@ -66,7 +66,7 @@ export function createRepairs(
       await finishLifecycle(context, id, signal)
       const isArriving = context.own(id) !== undefined && (await openRecords(core.store, arrivalRecord).has(id))
       // The arrival installs the firmware state from before the operation, which the repair may have to replace.
-      if (isArriving) await context.edit(id, 'it is arriving from a failed host', () => context.finishArrival(id))
+      if (isArriving) await context.edit(id, [], 'it is arriving from a failed host', () => context.finishArrival(id))
       await backups.repair(id)
       await snapshots.repair(id, signal, isArriving)
       core.tasks.setHold(id, AWAITING_REPAIR, false)

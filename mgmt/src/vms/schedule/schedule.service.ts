@@ -65,7 +65,9 @@ export function createScheduleService(
       await snapshots.takeScheduled(context.require(vmId), schedule, task)
     }
     await core.tasks.whenFree(vmId, signal, () =>
-      context.task('vm.scheduled-snapshot', title, vm, BY_THE_SERVICE, take),
+      context.task('vm.scheduled-snapshot', title, vm, BY_THE_SERVICE, take, {
+        verbs: [refusal === undefined ? 'snapshot' : 'background'],
+      }),
     )
   }
 

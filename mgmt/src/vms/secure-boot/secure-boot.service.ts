@@ -3,7 +3,7 @@ import { isOff } from '../power/vm.power.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmSecureBoot } from './secure-boot.schema.ts'
 
-type Context = Pick<VmContext, 'driver' | 'observer' | 'require' | 'view' | 'assertCan' | 'edit' | 'finishArrival'>
+type Context = Pick<VmContext, 'driver' | 'observer' | 'require' | 'view' | 'edit' | 'finishArrival'>
 
 export interface SecureBootService {
   get(id: string): Promise<VmSecureBoot>
@@ -24,8 +24,7 @@ export function createSecureBootService(context: Context): SecureBootService {
     get,
     async updateCertificates(id) {
       if (!hasSecureBoot(id)) throw new ApiError('illegal_state', 'Not possible: it does not use Secure Boot')
-      context.assertCan('updateCertificates', context.require(id))
-      await context.edit(id, 'its Secure Boot certificates are being updated', async () => {
+      await context.edit(id, ['updateCertificates'], 'its Secure Boot certificates are being updated', async () => {
         await context.finishArrival(id)
         if (!isOff(await observer.refresh(id)))
           throw new ApiError('illegal_state', 'The VM was started in the meantime. Shut it down, and try again.')

@@ -257,7 +257,7 @@ export function createSnapshotService(
       checkTake(vm, wanted)
       await checkQuota(vms.core.store, vm, { snapshots: 1 })
       const run = async (task: Work) => void (await take(vm, wanted, task))
-      return await vms.task('vm.snapshot', `Take a snapshot of ${vm.name}`, vm, by, run)
+      return await vms.task('vm.snapshot', `Take a snapshot of ${vm.name}`, vm, by, run, { verbs: ['snapshot'] })
     },
 
     async update(vmId, id, { name, description }) {
@@ -288,18 +288,21 @@ export function createSnapshotService(
         await revertTo(context, vms.require(vmId), { ...revert, snapshot: findReady(vmId, id) }, task)
       }
       const title = `Revert ${vm.name} to "${snapshot.config.title}"`
-      return await vms.task('vm.revert', title, vm, by, run, { cancellable: false })
+      return await vms.task('vm.revert', title, vm, by, run, { verbs: ['revert'], cancellable: false })
     },
 
     async remove(vmId, id, by) {
       const vm = vms.require(vmId)
       const snapshot = find(vmId, id)
       // Deleting a snapshot whose repair keeps failing is the way out of `AWAITING_REPAIR`, which allows this verb.
-      vms.assertCan(isInterrupted(snapshot) ? 'editHardware' : 'snapshot', vm)
+      const verb = isInterrupted(snapshot) ? 'editHardware' : 'snapshot'
+      vms.assertCan(verb, vm)
       await refuseBase(snapshot)
       await requireSpaceForMerge(context, snapshot)
       const title = `Delete the snapshot "${snapshot.config.title}" of ${vm.name}`
-      return await vms.task('vm.delete-snapshot', title, vm, by, task => deleteSnapshot(context, id, task))
+      return await vms.task('vm.delete-snapshot', title, vm, by, task => deleteSnapshot(context, id, task), {
+        verbs: [verb],
+      })
     },
 
     stateOf: (vmId, id) => findReady(vmId, id).config,

@@ -119,7 +119,7 @@ export async function replaceDisks(
       conditions: [unchanged(context, vm), leftover, ...ofVm.map(snapshots.deleting)],
     })
   }
-  await (core.owns(vm) ? context.edit(vm.id, 'it is failing over to its replica', handOver) : handOver())
+  await (core.owns(vm) ? context.edit(vm.id, [], 'it is failing over to its replica', handOver) : handOver())
   await context.standbys.forget(standby)
   await openKind(core, replicationKind).delete(standby.id)
 

@@ -8,7 +8,7 @@ import type { Step } from '../../../core/kinds/transaction.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { unpackFirmware } from '../../context/firmware.ts'
-import { switchFiles } from '../../context/vm.locks.ts'
+import { switchFiles, type VmVerbs } from '../../context/vm.locks.ts'
 import { busOf } from '../../devices/devices.rules.ts'
 import { newGeneration } from '../../devices/identity.ts'
 import { firmwareRecord } from '../../failover/failover.kind.ts'
@@ -143,8 +143,8 @@ export async function restoreInPlace(
   }
   if (context.require(vm.id).revision !== vm.revision)
     throw new ApiError('locked', `"${vm.name}" has just been changed. Try again.`)
-  context.assertCan('restore', vm)
+  const verbs: VmVerbs = wanted.start ? ['restore', 'start'] : ['restore']
   const volumeIds = [...replaced, ...restored].map(({ volumeId }) => volumeId)
-  const task = await context.task('vm.restore', `Restore ${vm.name} from a backup`, vm, by, run, { volumeIds })
+  const task = await context.task('vm.restore', `Restore ${vm.name} from a backup`, vm, by, run, { verbs, volumeIds })
   return { task, vmId: vm.id }
 }

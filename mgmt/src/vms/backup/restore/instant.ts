@@ -6,7 +6,7 @@ import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { assertOwn } from '../../../core/store/own.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
-import { CANCELLED, type TaskContext } from '../../../core/tasks/task-engine.ts'
+import { CANCELLED, type TaskContext, type TaskControl } from '../../../core/tasks/task-engine.ts'
 import { disksOf } from '../../context/vm.disks.ts'
 import { RESTORING } from '../../context/vm.locks.ts'
 import { startVm } from '../../power/start.ts'
@@ -138,7 +138,7 @@ export async function continueRestore(
   by: Requestor,
   { starts }: { starts: boolean },
 ): Promise<Task> {
-  return await context.task('vm.restore', `Continue the restore of ${vm.name}`, vm, by, task =>
+  const run = (task: TaskControl) =>
     thenEndExport(context, vm.id, task, async () => {
       const backup = (await linksOf(context).get(vm.id))?.value
       if (backup === undefined) return
@@ -148,6 +148,8 @@ export async function continueRestore(
         await startVm(context, vm.id, { reason: 'user', from: { socket } })
       }
       await pullAll(context, vm, backup, task)
-    }),
-  )
+    })
+  return await context.task('vm.restore', `Continue the restore of ${vm.name}`, vm, by, run, {
+    verbs: [starts ? 'start' : 'background'],
+  })
 }

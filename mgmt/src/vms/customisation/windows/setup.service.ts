@@ -63,7 +63,9 @@ export function createWindowsSetupService(context: Context): WindowsSetupService
     get,
     async discard(id) {
       if (await setups.has(context.require(id).id))
-        await context.edit(id, 'its answer file is being removed', () => removeAnswers(id, () => setups.delete(id)))
+        await context.edit(id, ['editHardware'], 'its answer file is being removed', () =>
+          removeAnswers(id, () => setups.delete(id)),
+        )
       return await get(id)
     },
     start() {

@@ -7,6 +7,7 @@ import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { MoveStatus, SentVolume, VolumeCopy, VolumeMovePort } from '../../../storage/migration/move.port.ts'
 import { volumeKind } from '../../../storage/storage.kind.ts'
 import type { VolumeMove } from '../../../storage/storage.schema.ts'
+import type { VmVerbs } from '../../context/vm.locks.ts'
 import type { Mirror, VolumeUsers } from './volume-users.ts'
 
 /** Files that a move left are deleted within this time after their pool is back, or their VM is off. */
@@ -154,11 +155,16 @@ export function createDiskMoves(
     }
   }
 
-  const startMove = (volume: ResourceRef, requestor: string, run: (task: TaskContext) => Promise<void>) => {
+  const startMove = (
+    volume: ResourceRef,
+    requestor: string,
+    run: (task: TaskContext) => Promise<void>,
+    verbs: VmVerbs = [],
+  ) => {
     // No other task may change a VM that uses it in the meantime.
     const targets = [volume, ...users.usersOfVolume(volume.id)]
     const title = `Move volume ${volume.name}`
-    return core.tasks.start({ kind: 'volume.move', title, targets, requestor, cancellable: true }, run)
+    return core.tasks.start({ kind: 'volume.move', title, targets, verbs, requestor, cancellable: true }, run)
   }
 
   /** Continues a mirror that the hypervisor still has; otherwise commits or aborts. */
@@ -221,7 +227,7 @@ export function createDiskMoves(
       const { volume } = await moves.status(id)
       core.tasks.assertFree(volume)
       await check(id, to)
-      return await startMove(volume, by.name, task => moveWithin(id, to, task))
+      return await startMove(volume, by.name, task => moveWithin(id, to, task), ['moveDisk'])
     },
 
     async toMove(ids, poolId) {

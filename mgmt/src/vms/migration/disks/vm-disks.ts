@@ -38,5 +38,8 @@ export async function moveDisks(
       await moves.moveWithin(volumeId, { poolId }, task)
     }
   }
-  return await context.task('vm.move-disks', `Move the disks of ${vm.name}`, vm, by, move, { volumeIds })
+  return await context.task('vm.move-disks', `Move the disks of ${vm.name}`, vm, by, move, {
+    verbs: ['moveDisk'],
+    volumeIds,
+  })
 }

@@ -73,7 +73,10 @@ export function serveSource(context: PlanContext, locks: StartLocks, hasSnapshot
         }
       }
       const title = `Shut down ${vm.name} for its failover to ${caller.name}`
-      const start = () => context.task('vm.shutdown', title, vm, { name: `site ${caller.name}` }, run)
+      const start = () =>
+        context.task('vm.shutdown', title, vm, { name: `site ${caller.name}` }, run, {
+          verbs: ['background', 'shutdown'],
+        })
       await core.tasks.preempt(vm.id, 'vm.backup')
       await succeeded(context, await core.tasks.whenFree(vm.id, caller.signal, start), caller.signal)
       return { wasStopped }

@@ -1,8 +1,8 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
-import type { TaskContext } from '../../../core/tasks/task-engine.ts'
-import { startLockOf } from '../../context/vm.locks.ts'
+import type { TaskContext, TaskControl } from '../../../core/tasks/task-engine.ts'
+import { startLockOf, type VmVerbs } from '../../context/vm.locks.ts'
 import { deleteVm } from '../../lifecycle/vm.create.ts'
 import { refuseOriginal } from '../../lifecycle/vm.original.ts'
 import { isOff } from '../../power/vm.power.ts'
@@ -28,10 +28,13 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
     await refuseOriginal(context, vm)
   }
 
+  const verbsOf = ({ id }: StoredVm): VmVerbs =>
+    isOff(observer.get(id)) ? ['migrate'] : ['migrateRunning', 'shutdown']
+
   const checkSource = async (vm: StoredVm, siteId: string) => {
     const { id, name, config } = vm
     core.level.require(3, 'Migration to another site')
-    context.assertCan(isOff(observer.get(id)) ? 'migrate' : 'migrateRunning', vm)
+    context.assertCan(verbsOf(vm), vm)
     if (startLockOf(core, id)) throw new ApiError('illegal_state', `"${name}" has already failed over to another site.`)
     if (config.pciDevices?.length || config.usbDevices?.length)
       throw new ApiError('illegal_state', `"${name}" has passthrough devices. Remove them first.`)
@@ -129,11 +132,12 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks, has
       if (!wanted.keepSource) await requireDeletable(vm)
       await checkTarget(vm, wanted, null)
       const title = `Migrate ${vm.name} to the site ${siteName(context, wanted.siteId)}`
-      return await context.task('vm.migrate-to-site', title, vm, by, async task => {
+      const run = async (task: TaskControl) => {
         if (migrating.has(vmId)) throw new ApiError('illegal_state', `"${vm.name}" is already being migrated.`)
         migrating.add(vmId)
         await migrate(vm, wanted, by, task).finally(() => migrating.delete(vmId))
-      })
+      }
+      return await context.task('vm.migrate-to-site', title, vm, by, run, { verbs: verbsOf(vm) })
     },
   }
 }

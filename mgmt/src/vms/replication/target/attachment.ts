@@ -48,7 +48,10 @@ async function takeDisks(context: ReplicationContext, standby: StoredStandby, vm
     context.forget(vm.id)
   }
   const { result } = await withResult(core.tasks, keep =>
-    context.task('vm.delete', title, vm, BY_THE_SERVICE, task => keep(take(task)), { cancellable: false }),
+    context.task('vm.delete', title, vm, BY_THE_SERVICE, task => keep(take(task)), {
+      verbs: ['background', 'delete'],
+      cancellable: false,
+    }),
   )
   await result
 }
