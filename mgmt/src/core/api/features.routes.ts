@@ -106,6 +106,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'hardware-health': 1,
   'host-workarounds': 3,
   'portable-snapshots': 4,
+  'deep-backing-chains': 4,
 }
 
 const ApiInfo = z

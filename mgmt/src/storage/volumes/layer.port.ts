@@ -34,6 +34,8 @@ export interface LayerPort {
   connect(volumeId: string, incoming?: AbortSignal): Promise<void>
   /** A file name that the volume does not use yet. */
   nextFile(volumeId: string): Promise<DiskFile>
+  /** Throws when an overlay of the current file would have more backing files than every host can run. */
+  checkDepth(volumeId: string): Promise<void>
   /** Creates `file` as an empty overlay of `base`. */
   add(volumeId: string, base: DiskFile, file: DiskFile): Promise<void>
   /**

@@ -25,7 +25,7 @@ it.each([
       running -= 1
     },
   }
-  const driver = { ...kind, layers, volumeInfo: async () => ({ virtualSizeBytes: 1 }) }
+  const driver = { ...kind, layers, volumeInfo: async () => ({ files: [], virtualSizeBytes: 1 }) }
   const pools = { usable: async () => {}, driverOf: () => driver }
   // Only what cloning needs.
   const service = createLayerService({ core, records, pools } as unknown as StorageContext)

@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { type Step, transact } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles, type VolumeDriver } from '../storage.driver.ts'
@@ -61,8 +62,21 @@ export function createLayerService(context: StorageContext): LayerPort {
     if (sizeBytes === undefined) throw new Error(`${file.path} is missing`)
     return sizeBytes
   }
+  const checkDepth = async (volumeId: string, base?: DiskFile) => {
+    const { record, driver } = await open(volumeId)
+    const file = base ?? driver.currentFile(record)
+    const depth = (await driver.volumeInfo({ id: volumeId, config: { file } }))?.files.length ?? 0
+    const { max, belowLevel4 } = LIMITS.backingFiles
+    if (depth > max)
+      throw new ApiError(
+        'illegal_state',
+        `A disk can have at most ${max} backing files: one for each snapshot, including those that a linked clone is based on. Delete snapshots, or create a full clone from one.`,
+      )
+    if (depth > belowLevel4) core.level.require(4, `A disk with more than ${belowLevel4} backing files (snapshots)`)
+  }
   return {
     sizeOf,
+    checkDepth,
     async ensurePermanentName(volumeId) {
       const { record, driver, layers } = await open(volumeId)
       const file = await layers.ensurePermanentName(record)
@@ -104,6 +118,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     async clone({ volumeId, file }, { name, owner, linked, poolId: wantedId }, { progress, signal }) {
       const { record: original, driver, layers } = await open(volumeId)
       const sizeBytes = await requireSize(volumeId, file)
+      if (linked) await checkDepth(volumeId, file)
       const { provisioning } = original.config
       const poolId = (linked ? undefined : wantedId) ?? original.config.poolId
       if (poolId !== original.config.poolId) await pools.takesNew(poolId)

@@ -255,6 +255,7 @@ export function createSnapshotService(
     async take(vmId, wanted, by) {
       const vm = vms.require(vmId)
       checkTake(vm, wanted)
+      for (const { volumeId } of vm.config.disks) await storage.layers.checkDepth(volumeId)
       await checkQuota(vms.core.store, vm, { snapshots: 1 })
       const run = async (task: Work) => void (await take(vm, wanted, task))
       return await vms.task('vm.snapshot', `Take a snapshot of ${vm.name}`, vm, by, run, { verbs: ['snapshot'] })

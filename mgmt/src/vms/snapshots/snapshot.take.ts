@@ -38,6 +38,7 @@ export async function takeSnapshot(
   const observed = await vms.observer.refresh(vm.id)
   const moves: Move[] = []
   for (const { volumeId } of remainingDisks(vm.config)) {
+    await storage.layers.checkDepth(volumeId)
     if (!isOn(observed)) await storage.layers.ensurePermanentName(volumeId)
     const { path, format } = await storage.volumeForVm(volumeId)
     moves.push({ volumeId, file: { path, format }, next: await storage.layers.nextFile(volumeId) })
