@@ -25,9 +25,9 @@ it('fails at once with the reason while the pool is offline, but still returns p
   const { presence, driver } = pool()
   await expect(driver.deleteVolume()).rejects.toThrow('is being connected')
   presence.note(away)
-  await expect(driver.deleteVolume()).rejects.toBe(away)
-  await expect(driver.layers.remove()).rejects.toBe(away)
-  expect(() => driver.streamUpload()).toThrow(away)
+  await expect(driver.deleteVolume()).rejects.toThrow(away.message)
+  await expect(driver.layers.remove()).rejects.toThrow(away.message)
+  expect(() => driver.streamUpload()).toThrow(away.message)
   expect([driver.volumePath('a'), driver.layers.statePath()]).toEqual(['/pool/a', '/pool/state'])
 
   presence.note(undefined)
@@ -40,7 +40,7 @@ it('ends a hanging call when the pool goes offline', async () => {
   presence.note(undefined)
   const asked = driver.listVolumeIds()
   presence.note(away)
-  await expect(asked).rejects.toBe(away)
+  await expect(asked).rejects.toThrow(away.message)
 })
 
 it('reports only changes', () => {

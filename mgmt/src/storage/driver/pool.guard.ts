@@ -1,4 +1,5 @@
-import { ApiError } from '../../core/api/errors.ts'
+import type { ApiError } from '../../core/api/errors.ts'
+import { asNotReady, StorageNotReady } from '../not-ready.rules.ts'
 
 /** Methods that do not access the pool. */
 const WITHOUT_POOL: ReadonlySet<PropertyKey> = new Set([
@@ -18,7 +19,7 @@ const READS: ReadonlySet<PropertyKey> = new Set([
 ])
 
 /** The first attempt to connect a pool has not ended, so nothing has failed yet. */
-export class ConnectingError extends ApiError {
+export class ConnectingError extends StorageNotReady {
   constructor() {
     super('unavailable', 'The pool is being connected. Try again in a few seconds.')
   }
@@ -37,8 +38,8 @@ export class Availability {
   /** Sets the problem. True when that is a change. */
   note(problem: ApiError | undefined): boolean {
     const isChange = problem?.message !== this.#problem?.message
-    this.#problem = problem
-    if (problem !== undefined) for (const reject of this.#waiting) reject(problem)
+    this.#problem = problem && asNotReady(problem)
+    if (this.#problem !== undefined) for (const reject of this.#waiting) reject(this.#problem)
     return isChange
   }
 
@@ -49,6 +50,12 @@ export class Availability {
     work.then(resolve, reject)
     return await promise.finally(() => this.#waiting.delete(reject))
   }
+}
+
+/** A pool can report its space, and so be online, while it opens no files: an NFS server does so in its grace period. */
+function explainTimeout(error: unknown): never {
+  if (!(error instanceof Error && 'timedOut' in error && error.timedOut)) throw error
+  throw new StorageNotReady('unavailable', 'The pool did not respond in time. Try again in a moment.', { cause: error })
 }
 
 /**
@@ -66,7 +73,8 @@ export function guarded<T extends object>(driver: T, presence: Availability): T 
         const { problem } = presence
         if (problem === undefined) {
           const result: unknown = Reflect.apply(value, target, args)
-          return READS.has(name) ? presence.whileOnline(Promise.resolve(result)) : result
+          if (READS.has(name)) return presence.whileOnline(Promise.resolve(result)).catch(explainTimeout)
+          return name === 'connect' ? Promise.resolve(result).catch(explainTimeout) : result
         }
         if (SYNCHRONOUS.has(name)) throw problem
         return Promise.reject(problem)

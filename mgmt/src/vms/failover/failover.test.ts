@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Condition } from '../../core/store/store.ts'
+import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { deathAt } from '../../testing/death.ts'
 import { recordKey } from '../../testing/keys.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
@@ -108,7 +109,7 @@ test('VMs start in their order and with their delays, even when the first has to
     ...driver,
     async act(id, action) {
       const { name = '' } = (await driver.get(id)) ?? {}
-      if (name === 'database' && isLocked) throw new ApiError('in_use', 'One of its disks is in use.')
+      if (name === 'database' && isLocked) throw new StorageNotReady('in_use', 'One of its disks is in use.')
       await driver.act(id, action)
       starts.push({ name, at: performance.now() })
     },

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { pollUntil, retry } from '../../core/lib/retry.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/start.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
@@ -12,7 +12,7 @@ import { noteRelocation } from './restart.store.ts'
 import { delayAfter, delaysBefore } from './start-order.rules.ts'
 
 export const FAILOVER_TIMES = {
-  /** A storage server releases the locks of a failed host within this time. */
+  /** A storage server releases the locks of a failed host, or ends its grace period, within this time. */
   lockedMs: 5 * 60_000,
   /** For any other error, before another host is tried. */
   failingMs: 30_000,
@@ -24,10 +24,6 @@ export const FAILOVER_TIMES = {
 export type FailoverTimes = typeof FAILOVER_TIMES
 
 type Task = Pick<TaskContext, 'signal' | 'log'>
-
-/** Ceph and NFS report a lock in other words than a local file system does. */
-const isLockedDisk = (error: unknown) =>
-  error instanceof ApiError && (error.code === 'in_use' || /\block(s|ed)?\b/i.test(error.message))
 
 /** Waits for the VMs that come before it in the start order, on whichever hosts they are, and for their delay. */
 async function awaitTurn(
@@ -57,15 +53,18 @@ export async function startAfterFailure(context: PowerContext, vmId: string, tas
   await awaitTurn(context, vmId, task, times)
   const began = performance.now()
   let reason = ''
-  let isTemporary = false
+  /** Waiting for the storage, or for this host's lease, is not a failed attempt. */
+  let failingSince: number | undefined
   const start = () =>
     startVm(context, vmId, { reason: 'automatic' }).catch(async error => {
-      isTemporary = isLockedDisk(error) || (await context.whyNotHere(vmId)) !== undefined
+      const isTemporary = error instanceof StorageNotReady || (await context.whyNotHere(vmId)) !== undefined
+      failingSince = isTemporary ? undefined : (failingSince ?? performance.now())
       if (error.message !== reason) task.log(`It cannot start yet: ${error.message}`)
       reason = error.message
       throw error
     })
-  const when = () => performance.now() - began < (isTemporary ? times.lockedMs : times.failingMs)
+  const when = () =>
+    performance.now() < (failingSince === undefined ? began + times.lockedMs : failingSince + times.failingMs)
   await retry(start, { everyMs: times.retryMs, signal: task.signal, when }).catch(async error => {
     if (!task.signal.aborted && hasLevel(context))
       await noteRelocation(context.core, context.require(vmId)).catch(() => task.log('No other host can be tried'))

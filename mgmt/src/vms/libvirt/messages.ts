@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { VirshError } from '../../system/libvirt/virsh-error.ts'
 import { type DomainStats, numberOf } from '../../system/libvirt/virsh-output.ts'
 import type { PowerState } from '../vm.schema.ts'
@@ -93,11 +94,6 @@ const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] =
   ],
   [/No space left on device/i, 'no_space', 'The storage of the host is full. Free up space first.'],
   [
-    /Failed to get ["']?write["']? lock|Failed to get shared/i,
-    'in_use',
-    'One of its disks is in use by another program.',
-  ],
-  [
     /is already (running|active)|domain is not running|is not active/i,
     'illegal_state',
     'Not possible: its power state has just changed. Refresh.',
@@ -124,6 +120,16 @@ const EXPLAINED: [RegExp, ConstructorParameters<typeof ApiError>[0], string][] =
   ],
 ]
 
+/** QEMU reports these only as text. */
+const NOT_READY: typeof EXPLAINED = [
+  [/Failed to get (shared )?["']?[\w ]+["']? lock/i, 'in_use', 'One of its disks is in use by another program.'],
+  [
+    /Failed to (un)?lock byte|(Could not (re)?open|Cannot access (storage|backing) file) .*: (Resource temporarily unavailable|Stale file handle|Connection timed out)/i,
+    'unavailable',
+    'The storage of one of its disks is not ready. Try again in a moment.',
+  ],
+]
+
 const REFUSED = /unable to execute QEMU agent command '[^']*': (.*)/s
 
 /** Why a guest agent did not carry out a command: its own message, or that there is none. */
@@ -145,7 +151,11 @@ export function asApiError(error: unknown): unknown {
       cause: error,
     })
   }
-  const [, code, message] = EXPLAINED.find(([pattern]) => pattern.test(error.reason)) ?? []
-  if (code !== undefined && message !== undefined) return new ApiError(code, message, { cause: error })
+  const known = [...NOT_READY, ...EXPLAINED].find(([pattern]) => pattern.test(error.reason))
+  if (known !== undefined) {
+    const [, code, message] = known
+    const Kind = NOT_READY.includes(known) ? StorageNotReady : ApiError
+    return new Kind(code, message, { cause: error })
+  }
   return new ApiError('unavailable', `The hypervisor reported an error: ${error.reason}`, { cause: error })
 }

@@ -1,10 +1,12 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { unlessLocked } from '../../core/tasks/when-unlocked.ts'
 import type { RunContext } from '../../core/workers/workers.ts'
+import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { actOnVm, isOff, SHUTDOWN_MS } from './vm.power.ts'
+import { startVm } from './start.ts'
+import { isOff, SHUTDOWN_MS } from './vm.power.ts'
 import { waitingVms } from './vm.waiting.ts'
 
 /** A storage server boots within this time. One that is lost must not keep the VMs of other pools off. */
@@ -29,7 +31,7 @@ export async function disksAvailable({ tools }: Pick<VmContext, 'tools'>, { conf
     for (const { volumeId } of config.disks) await tools.storage.volumeForVm(volumeId)
     return true
   } catch (error) {
-    return !isUnavailable(error)
+    return !(error instanceof StorageNotReady || isUnavailable(error))
   }
 }
 
@@ -58,12 +60,26 @@ export function createAutostart(context: PowerContext & Pick<VmContext, 'own' | 
   /** The end of the start delay of the last VM. */
   let notBefore = 0
   const ownOf = (ids: Iterable<string>) => inStartOrder([...new Set(ids)].flatMap(id => context.own(id) ?? []))
+  const isAwaited = ({ id }: StoredVm) => performance.now() < (deadlines.get(id) ?? Number.POSITIVE_INFINITY)
 
-  /** False when the VM is locked. */
+  /** False when the VM is locked, or its storage is not ready yet. */
   const start = async (vm: StoredVm, signal: AbortSignal): Promise<boolean> => {
+    let isTooEarly = false
+    const run = async () => {
+      try {
+        await startVm(context, vm.id, { reason: 'automatic' })
+      } catch (error) {
+        isTooEarly = error instanceof StorageNotReady
+        throw error
+      } finally {
+        await observer.refresh(vm.id).catch(() => {})
+      }
+    }
     try {
       await core.tasks.preempt(vm.id, 'vm.backup')
-      const task = await unlessLocked(actOnVm(context, vm, 'start', BY_THE_SERVICE))
+      const task = await unlessLocked(
+        context.task('vm.start', `Start ${vm.name}`, vm, BY_THE_SERVICE, run, { verbs: ['start'] }),
+      )
       if (task === undefined) return false
       const { status, error } = await core.tasks.wait(task.id, signal)
       if (error?.code === 'interrupted') throw new ApiError('unavailable', 'The service is stopping.')
@@ -74,19 +90,19 @@ export function createAutostart(context: PowerContext & Pick<VmContext, 'own' | 
       if (isOff(observer.get(vm.id)))
         core.log.error({ err: error, vm: vm.name }, 'a VM could not be started with the host')
     }
-    return true
+    return !(isTooEarly && isAwaited(vm))
   }
 
   /** Starts one VM after another, because a host is busy after its boot. Returns the ids of those that have to wait. */
   const startAll = async (vms: readonly StoredVm[], signal: AbortSignal): Promise<string[]> => {
     const waiting: StoredVm[] = []
-    const isAwaited = ({ id }: StoredVm) => performance.now() < (deadlines.get(id) ?? Number.POSITIVE_INFINITY)
     let isDelayed = false
     for (const vm of vms) {
-      if (vm.phase !== 'ready' || (observer.known && !isOff(observer.get(vm.id)))) continue
+      const isKnown = observer.known && observer.get(vm.id)?.power !== 'unknown'
+      if (vm.phase !== 'ready' || (isKnown && !isOff(observer.get(vm.id)))) continue
       isDelayed ||= performance.now() < notBefore
       const isBlocked =
-        !observer.known || context.whyNoVms(vm.hostId) !== undefined || (await context.whyNotHere(vm.id)) !== undefined
+        !isKnown || context.whyNoVms(vm.hostId) !== undefined || (await context.whyNotHere(vm.id)) !== undefined
       const when = isBlocked || isDelayed ? 'later' : await context.tools.gate.mayAutostart(vm.id)
       if (when === 'never') continue
       const isDue = when === 'now' && !comesAfter(vm, waiting.filter(isAwaited))

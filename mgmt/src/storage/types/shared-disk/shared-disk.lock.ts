@@ -1,11 +1,11 @@
 import { z } from 'zod'
-import { ApiError } from '../../../core/api/errors.ts'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import { transact } from '../../../core/kinds/transaction.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
 import { pollUntil } from '../../../core/lib/retry.ts'
 import type { Store } from '../../../core/store/store.ts'
+import { StorageNotReady } from '../../not-ready.rules.ts'
 
 export const WAIT_MS = 60_000
 const POLL_MS = 200
@@ -105,7 +105,7 @@ export function groupLock(options: LockOptions): GroupLock {
       const existing = await held()
       holder = existing?.by ?? ''
       if (existing !== undefined && !(await isVoid(existing))) {
-        if (await isAbandoned(existing)) throw new ApiError('unavailable', await whyHeld(holder))
+        if (await isAbandoned(existing)) throw new StorageNotReady('unavailable', await whyHeld(holder))
         return undefined
       }
       const deadline = now() + START_MS
@@ -113,7 +113,7 @@ export function groupLock(options: LockOptions): GroupLock {
       return revision === undefined ? undefined : { revision, deadline }
     }
     const taken = await pollUntil(attempt, { everyMs: POLL_MS, forMs: waitMs })
-    if (taken === undefined) throw new ApiError('unavailable', await whyHeld(holder))
+    if (taken === undefined) throw new StorageNotReady('unavailable', await whyHeld(holder))
     return taken
   }
   const release = async (revision: number) => {
