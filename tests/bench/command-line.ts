@@ -1,4 +1,3 @@
-import { loadavg } from 'node:os'
 import { writeLqxPackage } from '../../automation/cli/package.ts'
 import { SimService } from '../lib/service.ts'
 import { lqxVariables, Workstation } from '../lib/workstation.ts'
@@ -51,7 +50,7 @@ export async function benchCommandLine(): Promise<Figure[]> {
     user.write('bare.cjs', BARE_REQUEST)
     const what = `\`lqx vm list\` with ${await user.run('lqx vm list | wc -l')} VMs, against starting Node.js and making that TLS request`
     const [list, bare] = await timed(user, 'lqx vm list', 'node bare.cjs')
-    const note = `the installed package on Node.js ${await user.run('node --version')}, median of ${RUNS}: ${list.cpu} against ${bare.cpu} ms of CPU time; ${list.clock} against ${bare.clock} ms on the clock at load average ${loadavg()[0]?.toFixed(0)}`
+    const note = `the installed package on Node.js ${await user.run('node --version')}, median of ${RUNS}: ${list.cpu} against ${bare.cpu} ms of CPU time; ${list.clock} against ${bare.clock} ms on the clock`
     return [figure({ key: 'lqxListRatio', what, goal: '≤ 1.5', unit: '×', note }, list.cpu / bare.cpu, { atMost: 1.5 })]
   } finally {
     await service.stop()

@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { cpus, totalmem } from 'node:os'
 import { parseArgs } from 'node:util'
+import { IMAGE_KERNEL, KVM_CACHE } from '../../image/paths.ts'
+import { accelerator } from '../../image/qemu/kvm-probe.ts'
 import { inRepo } from '../lib/paths.ts'
 import { benchApi } from './api.ts'
 import { benchAppliance } from './appliance.ts'
@@ -96,7 +98,8 @@ for (const name of chosen) {
   }
 }
 
-const machine = `${cpus().length} CPUs (${cpus()[0]?.model.trim() ?? 'unknown'}), ${Math.round(totalmem() / 2 ** 30)} GiB, ${existsSync('/dev/kvm') ? 'with' : 'without'} KVM`
+const hasKvm = (await accelerator(IMAGE_KERNEL, KVM_CACHE)) === 'kvm'
+const machine = `${cpus().length} CPUs (${cpus()[0]?.model.trim() ?? 'unknown'}), ${Math.round(totalmem() / 2 ** 30)} GiB, ${hasKvm ? 'with' : 'without'} KVM`
 mkdirSync(inRepo('build'), { recursive: true })
 writeFileSync(inRepo('build/bench.json'), `${JSON.stringify({ at, machine, figures }, undefined, 2)}\n`)
 process.stdout.write(`Measured on ${machine}:\n\n${[...HEADER, ...rows].join('\n')}\n`)

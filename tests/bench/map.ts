@@ -1,4 +1,3 @@
-import { loadavg } from 'node:os'
 import type { Page } from 'playwright-core'
 import type { ClusterMap } from '../../mgmt/src/cluster/map/map.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
@@ -67,7 +66,7 @@ async function benchAppearing({ context }: Visitor, service: SimService): Promis
     const seconds = runs.map(run => run[key] / 1000).sort((a, b) => a - b)
     return quantile(seconds, 0.5)
   }
-  const note = `CPU time of the page (${median('page').toFixed(2)} s) and the service (${median('service').toFixed(2)} s) until the first screenful is drawn in a new tab, median of ${LOADS}; ${median('clock').toFixed(1)} s on the clock at load average ${loadavg()[0]?.toFixed(0)}`
+  const note = `CPU time of the page (${median('page').toFixed(2)} s) and the service (${median('service').toFixed(2)} s) until the first screenful is drawn in a new tab, median of ${LOADS}; ${median('clock').toFixed(1)} s on the clock`
   return figure({ key: 'mapAppearsS', what: `${OF}: appears`, goal: '≤ 1 s', unit: 's', note }, median('both'), {
     atMost: 1,
   })

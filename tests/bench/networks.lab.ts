@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs'
-import { loadavg } from 'node:os'
 import { it } from 'vitest'
 import { gateOf } from '../../mgmt/src/network/routers/devices.rules.ts'
 import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
@@ -95,7 +94,6 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
     ended: 0,
     duplicates: 0,
     lost: {},
-    load: 0,
   }
   let gate = ''
   const { untilActiveOn } = site
@@ -236,6 +234,6 @@ onContainers('networks', { name: 'bench-networks', tolerated: [/recirc_id \d+ le
         () => results.ended++,
       )
     }
-    writeFileSync(RESULT, JSON.stringify({ ...results, load: loadavg()[1] }))
+    writeFileSync(RESULT, JSON.stringify(results))
   })
 })

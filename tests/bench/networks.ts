@@ -24,8 +24,6 @@ export interface NetworkResults {
   overlaps: number
   /** Pings, by what happened meanwhile. */
   lost: Record<string, number>
-  /** The load average of this computer. */
-  load: number
 }
 
 const atMost = (key: string, what: string, value: number, limit: number, unit: string, note: string) =>
@@ -40,13 +38,12 @@ export function networkFigures({
   ended,
   duplicates,
   lost,
-  load,
   pauses,
   suspensions,
   ...times
 }: NetworkResults): Figure[] {
   const slowest = (key: keyof typeof times, what: string, limit: number, method: string) => {
-    const note = `slowest of ${times[key].length}, fastest ${Math.min(...times[key]).toFixed(1)} s; ${method}; load average ${load.toFixed(0)}`
+    const note = `slowest of ${times[key].length}, fastest ${Math.min(...times[key]).toFixed(1)} s; ${method}`
     return atMost(key, what, Math.max(...times[key]), limit, 's', note)
   }
   const total = Object.values(lost).reduce((sum, count) => sum + count, 0)

@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs'
-import { loadavg } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import type { Replication } from '../../mgmt/src/vms/replication/replication.schema.ts'
@@ -24,7 +23,6 @@ const AGE = sized({ vms: 50, seconds: 120 }, { vms: 2, seconds: 2 })
 const CPU = sized({ vms: 10, seconds: 95, idleSeconds: 20 }, { vms: 1, seconds: 5, idleSeconds: 1 })
 
 const workersOn = (host: string) => processesOf(host, 'limiquantix-replication.service')
-const load = () => loadavg()[0] ?? 0
 
 /** The milliseconds of CPU time that the hosts use while `work` lasts. */
 async function usageDuring(work: Promise<unknown>) {
@@ -73,7 +71,7 @@ onContainers('two distant sites', { name: NAME }, hosts => {
     const busy = await usageDuring(delay(CPU.seconds * 1000))
     const cycles = await until('there were cycles', async () => (await commits()) - before || undefined, soon)
     const each = (side: 'source' | 'target') => (busy[side] - (idle[side] * busy.ms) / idle.ms) / cycles
-    return { cycles, source: each('source'), target: each('target'), load: load() }
+    return { cycles, source: each('source'), target: each('target') }
   }
 
   const measureAge = async (siteId: string): Promise<Replications['age']> => {
@@ -85,7 +83,7 @@ onContainers('two distant sites', { name: NAME }, hosts => {
       expect(times).toHaveLength(AGE.vms)
       oldestSeconds = Math.max(oldestSeconds, (Date.now() - Math.min(...times)) / 1000)
     }
-    return { ...AGE, oldestSeconds, load: load() }
+    return { ...AGE, oldestSeconds }
   }
 
   it('replicate guests that write once a second', { timeout: 3_600_000 }, async () => {

@@ -10,9 +10,9 @@ export const ROUND_TRIP_MS = 50
 
 /** What `replication.lab.ts` has measured. */
 export interface Replications {
-  age: { vms: number; seconds: number; oldestSeconds: number; load: number }
+  age: { vms: number; seconds: number; oldestSeconds: number }
   /** Milliseconds for each cycle, above the idle use of the hosts. */
-  cpu: { cycles: number; source: number; target: number; load: number }
+  cpu: { cycles: number; source: number; target: number }
   workerMiB: number
 }
 
@@ -22,14 +22,14 @@ export function replicationFigures({ age, cpu, workerMiB }: Replications): Figur
     what: `age of replicas, ${age.vms} VMs on a host, ${ROUND_TRIP_MS} ms between the sites`,
     goal: '≤ 60 s',
     unit: 's',
-    note: `the oldest that the target listed within ${age.seconds} s, with a cycle every 30 s; load average ${age.load.toFixed(0)}`,
+    note: `the oldest that the target listed within ${age.seconds} s, with a cycle every 30 s`,
   }
   const cycle = {
     key: 'replication.cpu',
     what: 'CPU for a cycle with few changes on two disks',
     goal: '≤ 100 ms',
     unit: 'ms',
-    note: `${cpu.source.toFixed(0)} ms on the source and ${cpu.target.toFixed(0)} ms on the target: all processes, with QEMU, libvirt and applying the logs; mean of ${cpu.cycles}; load average ${cpu.load.toFixed(0)}`,
+    note: `${cpu.source.toFixed(0)} ms on the source and ${cpu.target.toFixed(0)} ms on the target: all processes, with QEMU, libvirt and applying the logs; mean of ${cpu.cycles}`,
   }
   const memory = {
     key: 'replication.memory',

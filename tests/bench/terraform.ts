@@ -1,4 +1,3 @@
-import { loadavg } from 'node:os'
 import { PLAN, TOFU, Tofu } from '../lib/automation/tofu.ts'
 import { accessTo } from '../lib/automation/workspace.ts'
 import { SimService } from '../lib/service.ts'
@@ -30,7 +29,7 @@ export async function benchTerraform(): Promise<Figure[]> {
     const [, real, user, system] = /No changes\..* real (\S+) user (\S+) sys (\S+)/.exec(output) ?? []
     if (real === undefined) throw new Error(`the plan has a difference: ${output.slice(-2000)}`)
     const client = Number(user) + Number(system)
-    const note = `with a disk and a network adapter each, at load average ${loadavg()[0]?.toFixed(0)}; CPU time ${client.toFixed(1)} s in OpenTofu and the provider, ${served.toFixed(1)} s in the service`
+    const note = `with a disk and a network adapter each; CPU time ${client.toFixed(1)} s in OpenTofu and the provider, ${served.toFixed(1)} s in the service`
     const fields = { key: 'terraformPlanS', what: `OpenTofu plans ${VMS} VMs`, goal: '≤ 15 s', unit: 's', note }
     return [figure(fields, Number(real), { atMost: 15 })]
   } finally {
