@@ -113,6 +113,10 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
     service: {
       engine,
       open,
+      async isLocal(targetId) {
+        const target = await store.targets.get(targetId)
+        return target !== undefined && (await repositories.hostOf(target.config.location)) !== undefined
+      },
       noteUnreadable: verification.noteUnreadable,
       async backupsOn(targetId, { reread }) {
         const target = await targets.require(targetId)

@@ -14,6 +14,8 @@ export interface RepositoryPort {
    * feature has started. Throws `not_found`, or `unavailable`.
    */
   open(targetId: string): Promise<{ repository: Repository; repositoryId: string }>
+  /** Whether only one host can reach a target: it is in a local pool, or on USB drives. */
+  isLocal(targetId: string): Promise<boolean>
   /** Marks a backup as damaged, and keeps new backups from relying on these packs. */
   noteUnreadable(targetId: string, packs: readonly string[], backupId: string): Promise<void>
 }

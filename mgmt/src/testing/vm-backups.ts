@@ -14,6 +14,7 @@ export async function testVmBackups(options: TestVmsOptions = {}) {
       repositoryId: path,
       repository: { location: { type: 'directory', path }, passphrase: 'x' },
     }),
+    isLocal: async targetId => targetId === 'local',
     noteUnreadable: async () => {},
   } satisfies RepositoryPort
   const t = await testVms({ ...options, repositories: () => repositories })

@@ -207,6 +207,10 @@ export function createVmService(
   const diskMoves = createDiskMoves(core, storage.moves, volumeUsers(context, usage))
   const migration = createMigrationService(context, {
     disks: diskMoves,
+    async needsLocalBackup(id) {
+      const needed = (await backups.neededBackups()).find(({ vmId }) => vmId === id)
+      return needed !== undefined && (await options.repositories?.().isLocal(needed.targetId)) === true
+    },
     schedules,
     placement,
     hostName: hosts.hostName,

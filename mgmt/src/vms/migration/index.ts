@@ -39,6 +39,7 @@ export function createMigrationService(
     disks: DiskMoves
     schedules: ScheduleService
     snapshots: Pick<SnapshotRecords, 'all' | 'ofVm'>
+    needsLocalBackup(vmId: string): Promise<boolean>
     hostName(hostId: string): string
     peers: StreamPort
     members(): MemberPort

@@ -1,9 +1,11 @@
 import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import { blocker, type Obstacle } from '../../core/api/obstacle.schema.ts'
+import { RESTORING } from '../context/vm.locks.ts'
 import type { DiskMoves } from '../migration/disks/disk-moves.ts'
 import { whySnapshotsStay } from '../migration/disks/local-disks.ts'
 import { toMove, volumesOf, whyNotWhileRunning } from '../migration/migration.rules.ts'
+import { type StartCheckContext, whyNotStart } from '../power/start-check.ts'
 import type { SnapshotRecords, StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
@@ -23,15 +25,20 @@ export interface Obstacles {
 }
 
 export function createObstacles(
-  { records, observer, powerOf, tools: { storage } }: Pick<VmContext, 'records' | 'observer' | 'powerOf' | 'tools'>,
+  context: StartCheckContext & Pick<VmContext, 'powerOf'>,
   parts: {
     placement: Pick<PlacementPort, 'localResources'>
     snapshots: Pick<SnapshotRecords, 'ofVm'>
     disks: Pick<DiskMoves, 'toMove'>
+    /** Whether a VM runs from a backup that only one host can read. */
+    needsLocalBackup(vmId: string): Promise<boolean>
     /** Empty for an unknown host. */
     hostName(hostId: string): string
   },
 ): Obstacles {
+  const { core, records, observer, powerOf } = context
+  const { storage } = context.tools
+
   const ofMigration: Obstacles['ofMigration'] = async (vm, snapshots) => {
     const power = powerOf(vm)
     const local = await parts.placement.localResources(toMove(vm, snapshots))
@@ -49,12 +56,18 @@ export function createObstacles(
     })
   }
 
+  const whyNotStartElsewhere = async (vm: StoredVm) => {
+    if (core.tasks.hasHold(vm.id, RESTORING) && (await parts.needsLocalBackup(vm.id)))
+      return 'It is still being restored from a backup target that only its current host can read.'
+    return (await whyNotStart(context, vm, { reason: 'failover' }))?.message
+  }
+
   const verdictOn = async (vm: StoredVm) => {
     const snapshots = parts.snapshots.ofVm(vm.id)
     const local = await parts.placement.localResources(toMove(vm, snapshots))
     // Only a disk that was detached can belong to another VM.
     const vms = volumesOf(vm, snapshots).length > vm.config.disks.length ? [...records.all()] : []
-    return verdictOf({ vm, snapshots, vms, local })
+    return verdictOf({ vm, snapshots, vms, local }, await whyNotStartElsewhere(vm))
   }
 
   const refusalOf = async (volumeId: string, poolId: string): Promise<Obstacle[]> => {
