@@ -95,7 +95,9 @@ export function firstSiteStage(context: StageContext): void {
     const schedule = { every: 'day', time: new Date(Date.now() - 3_600_000).toISOString().slice(11, 16) }
     await context.api.change('PATCH', '/api/v1/backup-jobs/Nightly', { schedule, bandwidthMiBps: 500 })
     await click('Save')
-    await page.getByRole('dialog').getByText('was changed in the meantime').waitFor()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    const config = { schedule, bandwidthMiBps: 500, retention: { last: 5 } }
+    expect(await context.api.get('/api/v1/backup-jobs/Nightly')).toMatchObject({ config })
     await page.reload()
   })
 

@@ -26,7 +26,7 @@ const maintenance = (isWanted: boolean) =>
     permission,
     applies: ({ config }: Pool) => (config.maintenance ?? false) !== isWanted,
     whyNot: whyBusy,
-    run: (pool: Pool) => poolApi.update(pool, { maintenance: isWanted }),
+    run: (pool: Pool) => poolApi.update(pool.id, { maintenance: isWanted }, '*'),
   }) as const
 
 const CHANGE = {

@@ -1,5 +1,4 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import type { Volume } from '../../../mgmt/api-types.ts'
 import { queries } from '../api/queries.ts'
 import { EditDialog } from '../pages/EditDialog.tsx'
@@ -8,7 +7,6 @@ import { AttachVolume } from '../pages/volumes/AttachVolume.tsx'
 import { CloneVolume } from '../pages/volumes/CloneVolume.tsx'
 import { GrowVolume } from '../pages/volumes/GrowVolume.tsx'
 import { MoveVolume } from '../pages/volumes/MoveVolume.tsx'
-import { volumeApi } from '../pages/volumes/volume-api.ts'
 import type { DialogProps } from './action.ts'
 
 /* The dialogs of `volume-actions.ts`, loaded when the first one is opened. */
@@ -22,15 +20,6 @@ export const Move = ({ item, onClose }: Props) => <MoveVolume volume={item} onCl
 export const Export = ({ item, onClose }: Props) => <ExportDialog of={item} kind="volumes" onClose={onClose} />
 
 export function Edit({ item, onClose }: Props) {
-  const [seen] = useState(item)
   const others = useQuery(queries.volumes()).data
-  return (
-    <EditDialog
-      item={seen}
-      kind="volumes"
-      others={others}
-      save={change => volumeApi.update(seen, change)}
-      onClose={onClose}
-    />
-  )
+  return <EditDialog item={item} kind="volumes" others={others} onClose={onClose} />
 }

@@ -33,12 +33,18 @@ export function untagged<Resource extends object>(resource: Resource): Resource 
   return rest as Resource
 }
 
+/** The entry of a list that is being edited, as it is now. @throws ApiFailure if it is gone */
+export function entryIn<Entry extends { id: string }>(list: readonly Entry[], edited: { id: string }): Entry {
+  const entry = list.find(({ id }) => id === edited.id)
+  if (entry) return entry
+  throw deletedMeanwhile()
+}
+
 export const deletedMeanwhile = (): ApiFailure =>
   new ApiFailure(404, { code: 'not_found', message: 'Someone else has deleted this entry in the meantime.' })
 
 /** The entries of a list besides the one that is being edited. @throws ApiFailure if that one is gone */
 export function othersThan<Entry extends { id: string }>(edited: { id: string } | undefined, list: readonly Entry[]) {
-  const others = list.filter(({ id }) => id !== edited?.id)
-  if (edited && others.length === list.length) throw deletedMeanwhile()
-  return others
+  const entry = edited && entryIn(list, edited)
+  return list.filter(each => each !== entry)
 }

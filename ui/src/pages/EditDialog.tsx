@@ -1,61 +1,65 @@
-import { type ReactNode, useState } from 'react'
-import { fieldErrors, toFailure } from '../api/errors.ts'
+import type { ReactNode } from 'react'
+import type { Image, Volume } from '../../../mgmt/api-types.ts'
+import type { Named } from '../actions/action.ts'
+import { api } from '../api/client.ts'
+import { byId } from '../api/current.ts'
+import { toFailure } from '../api/errors.ts'
 import { FormDialog } from '../components/FormDialog.tsx'
-import { useAction } from '../components/useAction.ts'
+import { type FormState, useForm } from '../forms/useForm.ts'
 import { Field } from '../ui/Field.tsx'
 import { Input, TextArea } from '../ui/Input.tsx'
 import { nameProblem, takenNames } from './names.ts'
 
-interface Named {
-  id: string
-  name: string
-  config: { description: string }
-}
+type Names = { name: string; description: string }
 
 interface Props {
-  /** As it was when the dialog opened. */
   item: Named
   kind: 'images' | 'volumes' | 'pools'
   /** All resources of this kind, because names are unique. */
   others: readonly Named[] | undefined
-  save: (change: { name?: string; description?: string }) => Promise<unknown>
-  /** Further fields, and whether they can be saved. */
+  form: Omit<FormState<Names>, 'field' | 'toggle'>
+  /** Further fields, and why they cannot be saved. */
   children?: ReactNode
-  more?: { isChanged: boolean; problem: string | null }
+  problem?: string | null
   onClose: () => void
 }
 
 const TEXTS = { images: 'image', volumes: 'volume', pools: 'pool' } as const
 
-/** Changes name and description of an image, volume or pool. */
-export function EditDialog({ item, kind, others, save: update, children, more, onClose }: Props) {
-  const [name, setName] = useState(item.name)
-  const [description, setDescription] = useState(item.config.description)
-  const taken = takenNames(others, item.id)
-  const save = useAction({
-    title: `Change ${item.name}`,
-    run: () =>
-      update({ ...(name !== item.name && { name }), ...(description !== item.config.description && { description }) }),
-    done: `${name} saved`,
-    refresh: [[kind]],
-    onSuccess: onClose,
-    quiet: true,
-  })
-  const errors = fieldErrors(save.error)
-  const isTaken = save.error && toFailure(save.error).code === 'name_taken'
+/** The frame of a form that begins with a name and a description. */
+export function NamesDialog({ item, kind, others, form, children, problem, onClose }: Props) {
+  const { errors } = form
+  const isTaken = form.error && toFailure(form.error).code === 'name_taken'
   const refusedName = isTaken ? `Another ${TEXTS[kind]} already has this name.` : null
-  const nameIssue = nameProblem(name, taken, TEXTS[kind])
-  const unchanged = name === item.name && description === item.config.description && more?.isChanged !== true
-  const reason = nameIssue ?? more?.problem ?? (unchanged ? 'No changes to save' : null)
+  const nameIssue = nameProblem(form.draft.name, takenNames(others, item.id), TEXTS[kind])
+  const reason = nameIssue ?? problem ?? form.unchanged
   return (
-    <FormDialog size="sm" onClose={onClose} title={`Edit ${item.name}`} action="Save" reason={reason} submit={save}>
+    <FormDialog size="sm" onClose={onClose} title={`Edit ${item.name}`} action="Save" reason={reason} submit={form}>
       <Field label="Name" error={nameIssue ?? refusedName ?? errors.name}>
-        <Input value={name} onChange={event => setName(event.target.value)} />
+        <Input {...form.text('name')} />
       </Field>
       <Field label="Description" error={errors.description}>
-        <TextArea rows={3} value={description} onChange={event => setDescription(event.target.value)} />
+        <TextArea rows={3} {...form.text('description')} />
       </Field>
       {children}
     </FormDialog>
   )
+}
+
+type EditProps = Pick<Props, 'others' | 'onClose'> & { kind: 'images' | 'volumes'; item: Image | Volume }
+
+/** Changes name and description of an image or a volume. */
+export function EditDialog(props: EditProps) {
+  const { item, kind, onClose } = props
+  const form = useForm({
+    resource: item,
+    read: byId(`/${kind}/{id}`),
+    toDraft: ({ name, config }) => ({ name, description: config.description }),
+    save: (_, { changes, ifMatch }) =>
+      api('PATCH', `/${kind}/{id}`, { params: { id: item.id }, body: changes, ifMatch }),
+    done: (_, { name }) => `${name} saved`,
+    refresh: [[kind]],
+    onSuccess: onClose,
+  })
+  return <NamesDialog {...props} form={form} />
 }

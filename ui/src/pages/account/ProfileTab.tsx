@@ -1,11 +1,12 @@
 import { useQueryClient } from '@tanstack/react-query'
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import { useSession } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { queries, storeToken } from '../../api/queries.ts'
 import { Ago } from '../../components/Ago.tsx'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { Form } from '../../forms/Form.tsx'
 import { useStore } from '../../stores/create-store.ts'
 import { setTheme, type Theme, themeStore } from '../../stores/theme.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -40,12 +41,11 @@ function ChangePassword() {
       setRepeated('')
     },
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     if (ready) change.mutate()
   }
   return (
-    <form onSubmit={submit} className="flex max-w-100 flex-col gap-4 py-1">
+    <Form submit={change} onSubmit={submit} className="flex max-w-100 flex-col gap-4 py-1">
       <Field label="Current password">
         <Input
           type="password"
@@ -79,7 +79,7 @@ function ChangePassword() {
           Change the password
         </Button>
       </div>
-    </form>
+    </Form>
   )
 }
 

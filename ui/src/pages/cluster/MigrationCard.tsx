@@ -1,12 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useState } from 'react'
 import type { Cluster, MigrationSettings } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
-import { api } from '../../api/client.ts'
+import { api, getTagged } from '../../api/client.ts'
 import { migrationSettings } from '../../api/placement-queries.ts'
-import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
-import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
+import { CardForm } from '../../forms/CardForm.tsx'
+import { useForm } from '../../forms/useForm.ts'
 import { Card } from '../../ui/Card.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
@@ -34,53 +32,45 @@ const FIELDS = [
   },
 ] as const
 
+const draftOf = (settings: MigrationSettings | undefined) =>
+  Object.fromEntries(FIELDS.map(({ key }) => [key, String(settings?.[key] || '')])) as Record<Key, string>
+
+const bodyOf = (texts: Partial<Record<Key, string>>): Partial<MigrationSettings> =>
+  Object.fromEntries(FIELDS.flatMap(({ key, parse }) => (texts[key] === undefined ? [] : [[key, parse(texts[key])]])))
+
 /** How many migrations run at once, and how fast. */
 export function MigrationCard({ cluster }: { cluster: Cluster }) {
   const denied = useDenied('settings:write') ?? cluster.readOnlyReason
   const { data } = useQuery(migrationSettings())
-  const [edits, setEdits] = useState<Partial<Record<Key, string>>>({})
-  const save = useAction<Partial<MigrationSettings>>({
-    title: 'Change the migration limits',
-    run: body => api('PATCH', '/cluster/migration', { body, ifMatch: '*' }),
+  const form = useForm({
+    resource: data,
+    read: () => getTagged('/cluster/migration'),
+    toDraft: draftOf,
+    save: (_, { changes, ifMatch }) => api('PATCH', '/cluster/migration', { body: bodyOf(changes), ifMatch }),
     done: 'Migration limits saved',
     refresh: [['members']],
   })
   if (data === undefined) return null
-  const fields = FIELDS.map(field => {
-    const text = edits[field.key] ?? String(data[field.key] || '')
-    return { ...field, text, value: field.parse(text) }
-  })
-  const changed = fields.filter(({ key, value }) => value !== data[key])
+  const fields = FIELDS.map(field => ({ ...field, value: field.parse(form.draft[field.key]) }))
   const isValid = fields.every(({ value }) => value !== null)
-  const reason = denied ?? (changed.length === 0 ? 'Nothing was changed' : isValid ? null : 'Correct the values first')
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) save.mutate(Object.fromEntries(changed.map(({ key, value }) => [key, value])))
-  }
+  const reason = denied ?? form.unchanged ?? (isValid ? null : 'Correct the values first')
   return (
     <Card title="Migration limits">
-      <form onSubmit={submit} className="flex flex-col items-start gap-3">
+      <CardForm submit={form} action="Save limits" reason={reason}>
         <div className="grid w-full gap-4 sm:grid-cols-3">
-          {fields.map(({ key, label, hint, error, suffix, text, value }) => (
+          {fields.map(({ key, label, hint, error, suffix, value }) => (
             <Field key={key} label={label} hint={hint} error={value === null ? error : undefined}>
               <Input
                 inputMode="decimal"
                 suffix={suffix}
                 placeholder={suffix && 'No limit'}
-                value={text}
                 disabled={denied !== null}
-                onChange={event => setEdits({ ...edits, [key]: event.target.value })}
+                {...form.text(key)}
               />
             </Field>
           ))}
         </div>
-        <div className="flex flex-wrap gap-2">
-          <Button type="submit" busy={save.isPending} disabledReason={reason}>
-            Save limits
-          </Button>
-          <CopyAs reason={reason} />
-        </div>
-      </form>
+      </CardForm>
     </Card>
   )
 }

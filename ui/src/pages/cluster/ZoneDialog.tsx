@@ -1,10 +1,10 @@
-import { useId, useState } from 'react'
+import { useId } from 'react'
 import type { Cluster, ClusterMember } from '../../../../mgmt/api-types.ts'
 import { zonesOf } from '../../../../mgmt/src/cluster/zones/zone.rules.ts'
 import { api } from '../../api/client.ts'
-import { fieldErrors } from '../../api/errors.ts'
+import { entryIn } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 
@@ -12,21 +12,23 @@ type Props = { cluster: Cluster; member: ClusterMember; onClose: () => void }
 
 /** Puts a host into a zone, or takes it out. */
 export function ZoneDialog({ cluster, member, onClose }: Props) {
-  const [typed, setTyped] = useState(member.zone ?? '')
   const listId = useId()
-  const zone = typed.trim().replaceAll(/\s+/g, '-') || null
-  const title = `Set the zone of ${member.name}`
-  const save = useAction({
-    title,
-    quiet: true,
-    run: () => api('PATCH', '/cluster/members/{id}', { params: { id: member.id }, body: { zone } }),
+  const form = useForm({
+    resource: member,
+    read: async () => entryIn((await api('GET', '/cluster')).members, member),
+    toDraft: ({ zone }) => ({ zone: zone ?? '' }),
+    save: ({ zone }) =>
+      api('PATCH', '/cluster/members/{id}', {
+        params: { id: member.id },
+        body: { zone: zone.trim().replaceAll(/\s+/g, '-') || null },
+      }),
     refresh: [['members']],
     onSuccess: onClose,
   })
   return (
     <FormDialog
       onClose={onClose}
-      title={title}
+      title={`Set the zone of ${member.name}`}
       description={
         member.role === 'witness'
           ? 'A witness belongs in a third location, where it needs no zone. Only give it one if it fails together with other hosts.'
@@ -34,14 +36,14 @@ export function ZoneDialog({ cluster, member, onClose }: Props) {
       }
       action="Save"
       reason={null}
-      submit={save}
+      submit={form}
     >
       <Field
         label="Zone"
         hint="An existing or a new one, such as room-a. Leave it empty for none."
-        error={fieldErrors(save.error).zone}
+        error={form.errors.zone}
       >
-        <Input value={typed} list={listId} maxLength={63} onChange={event => setTyped(event.target.value)} />
+        <Input list={listId} maxLength={63} {...form.text('zone')} />
       </Field>
       <datalist id={listId}>
         {zonesOf(cluster.members).map(name => (

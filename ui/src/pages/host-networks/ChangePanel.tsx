@@ -1,21 +1,28 @@
 import { type ReactNode, useState } from 'react'
 import type { HostNetworkConfig } from '../../../../mgmt/api-types.ts'
-import { api } from '../../api/client.ts'
+import { api, getTagged } from '../../api/client.ts'
+import { deletedMeanwhile } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
+import type { Progress } from '../../forms/Form.tsx'
 import { ConfirmWithin } from '../hosts/network/ConfirmWithin.tsx'
 import { type Issues, refusedFields } from './host-network-form.ts'
 
-/** `etag` is that of the configuration that the change is based on. */
-export const proposeChange = (config: HostNetworkConfig, etag: string, confirmWithinSeconds = 120) =>
-  api('PUT', '/cluster/host-networks', { body: { config, confirmWithinSeconds }, ifMatch: etag })
+export const readOverview = () => getTagged('/cluster/host-networks')
+
+export const proposeChange = (config: HostNetworkConfig, ifMatch: string, confirmWithinSeconds = 120) =>
+  api('PUT', '/cluster/host-networks', { body: { config, confirmWithinSeconds }, ifMatch })
+
+/** Where an uplink or host network is in its list now; after the end for a new one. @throws ApiFailure if it is gone */
+export function placeOf(item: { name: string } | undefined, list: readonly { name: string }[]): number {
+  const index = item ? list.findIndex(({ name }) => name === item.name) : list.length
+  if (index < 0) throw deletedMeanwhile()
+  return index
+}
 
 type Props = {
   title: string
-  /** The whole configuration, with the edited item. */
-  config: HostNetworkConfig
-  etag: string
-  /** The item's place in it, such as `networks.2`, and its entries for hosts. */
+  form: Progress & { mutate(): void; draft: { seconds: string }; change(part: { seconds: string }): void }
+  /** The item's place in the configuration, such as `networks.2`, and its entries for hosts. */
   path: string
   entries: readonly { hostId: string }[]
   issues: Issues
@@ -24,25 +31,16 @@ type Props = {
 }
 
 /** The form of an uplink or host network, which is applied as a pending change. */
-export function ChangePanel({ title, config, etag, path, entries, issues, onClose, children }: Props) {
-  const [seconds, setSeconds] = useState('120')
+export function ChangePanel({ title, form, path, entries, issues, onClose, children }: Props) {
   const [submitted, setSubmitted] = useState<Props['entries']>()
-  const apply = useAction({
-    title,
-    run: () => proposeChange(config, etag, Number(seconds)),
-    refresh: [['hosts']],
-    onSuccess: onClose,
-    quiet: true,
-  })
   const submit = () => {
     setSubmitted(entries)
-    if (Object.keys(issues).length === 0) apply.mutate()
-    else apply.reset()
+    if (Object.keys(issues).length === 0) form.mutate()
   }
   return (
-    <FormDialog onClose={onClose} title={title} action="Apply" submit={apply} onSubmit={submit}>
-      {children(submitted ? { ...refusedFields(apply.error, path, submitted), ...issues } : {})}
-      <ConfirmWithin value={seconds} onChange={setSeconds} />
+    <FormDialog onClose={onClose} title={title} action="Apply" submit={form} onSubmit={submit}>
+      {children(submitted ? { ...refusedFields(form.error, path, submitted), ...issues } : {})}
+      <ConfirmWithin value={form.draft.seconds} onChange={seconds => form.change({ seconds })} />
     </FormDialog>
   )
 }

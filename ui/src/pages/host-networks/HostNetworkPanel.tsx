@@ -1,19 +1,12 @@
-import { type ChangeEvent, useState } from 'react'
 import type { HostNetworkOverview, HostNetworkPurpose } from '../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../api/client.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { ChangePanel, Group } from './ChangePanel.tsx'
-import {
-  draftIssues,
-  filledFromRange,
-  type HostNetworkDraft,
-  hostNetworkDraft,
-  hostNetworkOf,
-  withNetwork,
-} from './host-network-form.ts'
+import { ChangePanel, Group, placeOf, proposeChange, readOverview } from './ChangePanel.tsx'
+import { draftIssues, filledFromRange, hostNetworkDraft, hostNetworkOf, withNetwork } from './host-network-form.ts'
 import { PURPOSES } from './host-network-view.ts'
 import { RouteFields } from './RouteFields.tsx'
 import { UplinkField } from './UplinkField.tsx'
@@ -21,14 +14,26 @@ import { UplinkField } from './UplinkField.tsx'
 type Props = { overview: Tagged<HostNetworkOverview>; index: number; onClose: () => void }
 
 /** Creates a host network, or edits the one at `index`. */
-export function HostNetworkPanel({ overview: { config, hosts, etag }, index, onClose }: Props) {
+export function HostNetworkPanel({ overview, index, onClose }: Props) {
+  const { config, hosts } = overview
   const existing = config.networks[index]
-  const [draft, setDraft] = useState(() => hostNetworkDraft(existing))
-  const change = (values: Partial<HostNetworkDraft>) => setDraft(current => ({ ...current, ...values }))
-  const text = (field: 'name' | 'vlan' | 'mtu' | 'subnet' | 'first' | 'last') => ({
-    value: draft[field],
-    onChange: (event: ChangeEvent<HTMLInputElement>) => change({ [field]: event.target.value }),
+  const form = useForm({
+    resource: overview,
+    read: readOverview,
+    toDraft: ({ config }) => ({
+      ...hostNetworkDraft(config.networks[placeOf(existing, config.networks)]),
+      seconds: '120',
+    }),
+    save: (draft, { current: { config }, ifMatch }) =>
+      proposeChange(
+        withNetwork(config, placeOf(existing, config.networks), hostNetworkOf(draft)),
+        ifMatch,
+        Number(draft.seconds),
+      ),
+    refresh: [['hosts']],
+    onSuccess: onClose,
   })
+  const { draft, change, text } = form
   const toggle = (purpose: HostNetworkPurpose, isOn: boolean) =>
     change({ purposes: isOn ? [...draft.purposes, purpose] : draft.purposes.filter(each => each !== purpose) })
   const network = hostNetworkOf(draft)
@@ -36,8 +41,7 @@ export function HostNetworkPanel({ overview: { config, hosts, etag }, index, onC
   return (
     <ChangePanel
       title={existing ? `Edit ${existing.name}` : 'Create host network'}
-      config={withNetwork(config, index, network)}
-      etag={etag}
+      form={form}
       path={`networks.${index}`}
       entries={network.hosts}
       issues={draftIssues(draft)}
@@ -58,7 +62,7 @@ export function HostNetworkPanel({ overview: { config, hosts, etag }, index, onC
               />
             ))}
           </Group>
-          <UplinkField value={draft.uplink} error={errors.uplink} onChange={uplink => change({ uplink })} />
+          <UplinkField error={errors.uplink} {...form.field('uplink')} />
           <div className="grid gap-4 sm:grid-cols-2">
             <Field label="VLAN" error={errors.vlan} hint="Leave empty for untagged traffic.">
               <Input inputMode="numeric" placeholder="None" {...text('vlan')} />

@@ -5,6 +5,7 @@ import type { HostNetworkOverview } from '../../../../mgmt/api-types.ts'
 import { brokenPaths } from '../../../../mgmt/src/network/host-networks/paths/paths.rules.ts'
 import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
+import { withCurrent } from '../../api/current.ts'
 import { hostNetworks } from '../../api/host-network-queries.ts'
 import { isOpenChange } from '../../api/pending-change.ts'
 import { queries } from '../../api/queries.ts'
@@ -18,7 +19,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { LastChange } from '../hosts/network/NetworkTab.tsx'
-import { proposeChange } from './ChangePanel.tsx'
+import { placeOf, proposeChange, readOverview } from './ChangePanel.tsx'
 import { HostNetworkPanel } from './HostNetworkPanel.tsx'
 import { type HostEntry, MANAGEMENT_UPLINK } from './host-network-view.ts'
 import { HostNetworkTable, type Place, UplinkTable } from './LinkTables.tsx'
@@ -73,14 +74,17 @@ function HostNetworks({ overview }: { overview: Tagged<HostNetworkOverview> }) {
   const denied = useDenied('settings:write') ?? (isBusy ? 'Confirm or revert the pending change first' : null)
   const [hostId, setHostId] = useSearchParam('host', hosts[0]?.hostId ?? '')
   const host = hosts.find(each => each.hostId === hostId) ?? hosts[0]
-  // A form keeps the version that it was opened with, so that it cannot overwrite a change made meanwhile.
+  // A form keeps the version that it was opened with, in which its item has this place.
   const [open, setOpen] = useState<Place & { overview: Tagged<HostNetworkOverview> }>()
   const onEdit = (place: Place) => setOpen({ ...place, overview })
   const close = () => setOpen(undefined)
   const remove = useAction<Place & { overview: Tagged<HostNetworkOverview> }>({
     title: 'Change the host networks',
-    run: ({ list, index, overview: { config: seen, etag } }) =>
-      proposeChange({ ...seen, [list]: seen[list].toSpliced(index, 1) }, etag),
+    run: ({ list, index, overview: seen }) =>
+      withCurrent(readOverview, ({ config }, ifMatch) => {
+        const place = placeOf(seen.config[list][index], config[list])
+        return proposeChange({ ...config, [list]: config[list].toSpliced(place, 1) }, ifMatch)
+      }),
     refresh: [['hosts']],
   })
   const askToDelete = async (place: Place) => {

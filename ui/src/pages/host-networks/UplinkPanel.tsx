@@ -1,24 +1,37 @@
-import { useState } from 'react'
 import { BOND_MODES } from '../../../../installer/bond.labels.ts'
 import type { HostNetworkOverview } from '../../../../mgmt/api-types.ts'
 import { interfacesOf, named } from '../../../../mgmt/src/network/host-networks/host-network.rules.ts'
 import type { Tagged } from '../../api/client.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { ChangePanel, Group } from './ChangePanel.tsx'
-import { draftIssues, type UplinkDraft, uplinkDraft, uplinkOf, withUplink } from './host-network-form.ts'
+import { ChangePanel, Group, placeOf, proposeChange, readOverview } from './ChangePanel.tsx'
+import { draftIssues, uplinkDraft, uplinkOf, withUplink } from './host-network-form.ts'
 import { type HostEntry, linkText } from './host-network-view.ts'
 
 type Props = { overview: Tagged<HostNetworkOverview>; index: number; onClose: () => void }
 
 /** Creates an uplink, or edits the one at `index`. */
-export function UplinkPanel({ overview: { config, hosts, etag }, index, onClose }: Props) {
+export function UplinkPanel({ overview, index, onClose }: Props) {
+  const { config, hosts } = overview
   const existing = config.uplinks[index]
-  const [draft, setDraft] = useState(() => uplinkDraft(existing))
-  const change = (values: Partial<UplinkDraft>) => setDraft(current => ({ ...current, ...values }))
+  const form = useForm({
+    resource: overview,
+    read: readOverview,
+    toDraft: ({ config }) => ({ ...uplinkDraft(config.uplinks[placeOf(existing, config.uplinks)]), seconds: '120' }),
+    save: (draft, { current: { config }, ifMatch }) =>
+      proposeChange(
+        withUplink(config, placeOf(existing, config.uplinks), uplinkOf(draft)),
+        ifMatch,
+        Number(draft.seconds),
+      ),
+    refresh: [['hosts']],
+    onSuccess: onClose,
+  })
+  const { draft, change } = form
   const uplink = uplinkOf(draft)
   const chosen = (hostId: string) => draft.interfaces[hostId] ?? []
 
@@ -48,8 +61,7 @@ export function UplinkPanel({ overview: { config, hosts, etag }, index, onClose 
   return (
     <ChangePanel
       title={existing ? `Edit ${existing.name}` : 'Create uplink'}
-      config={withUplink(config, index, uplink)}
-      etag={etag}
+      form={form}
       path={`uplinks.${index}`}
       entries={uplink.hosts}
       issues={draftIssues(draft)}
@@ -58,7 +70,7 @@ export function UplinkPanel({ overview: { config, hosts, etag }, index, onClose 
       {errors => (
         <>
           <Field label="Name" error={errors.name} required>
-            <Input value={draft.name} onChange={event => change({ name: event.target.value })} />
+            <Input {...form.text('name')} />
           </Field>
           <p className={errors.hosts ? 'text-bad' : 'text-ink-2'}>
             {errors.hosts ?? 'Select the network interfaces of each host. Two or more form a bond.'}
@@ -88,11 +100,11 @@ export function UplinkPanel({ overview: { config, hosts, etag }, index, onClose 
           ))}
           {uplink.hosts.some(({ interfaces }) => interfaces.length > 1) && (
             <Field label="Bond mode" hint={BOND_MODES.find(({ value }) => value === draft.bondMode)?.needs}>
-              <Select options={BOND_MODES} value={draft.bondMode} onChange={bondMode => change({ bondMode })} />
+              <Select options={BOND_MODES} {...form.field('bondMode')} />
             </Field>
           )}
           <Field label="MTU for VMs" error={errors.mtu} hint="Host networks on this uplink have their own MTU.">
-            <Input inputMode="numeric" value={draft.mtu} onChange={event => change({ mtu: event.target.value })} />
+            <Input inputMode="numeric" {...form.text('mtu')} />
           </Field>
         </>
       )}

@@ -186,15 +186,7 @@ export function ImagesPage() {
         }
       />
       {copied && <ImageCopies image={copied} onClose={() => setCopied(null)} />}
-      {edited && (
-        <EditDialog
-          item={edited}
-          kind="images"
-          others={query.data}
-          save={change => imageApi.update(edited, change)}
-          onClose={() => setEdited(null)}
-        />
-      )}
+      {edited && <EditDialog item={edited} kind="images" others={query.data} onClose={() => setEdited(null)} />}
     </DropZone>
   )
 }

@@ -1,16 +1,8 @@
 import type { Image, ImageImport, Upload } from '../../../../mgmt/api-types.ts'
-import { api, getTagged } from '../../api/client.ts'
-import { guardedChange } from '../../api/guarded-change.ts'
+import { api } from '../../api/client.ts'
 
 /** Changes to images. All throw `ApiFailure`. */
 export const imageApi = {
-  update: (seen: Image, body: { name?: string; description?: string }) =>
-    guardedChange({
-      seen,
-      wanted: body,
-      read: () => getTagged('/images/{id}', { params: { id: seen.id } }),
-      send: ifMatch => api('PATCH', '/images/{id}', { params: { id: seen.id }, body, ifMatch }),
-    }),
   /** The host downloads it. */
   import: (body: ImageImport, idempotencyKey: string) =>
     api('POST', '/images/actions/import', { body, idempotencyKey }),

@@ -1,10 +1,11 @@
-import { type FormEvent, useEffect, useRef, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import type { Host, Installation, InstallationAnswers, InstallationPlan } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
+import { Form } from '../../forms/Form.tsx'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
@@ -81,14 +82,13 @@ export function InstallForm({
   }
   const next = beside(1)
   const back = beside(-1)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     if (next !== undefined && whyNotNext(step, draft, disk) === null) goTo(next)
   }
   const noPlan = plan.isPending ? 'The plan is being created' : 'There is no plan: go back and change the settings'
   const change = { draft, onChange }
   return (
-    <form noValidate onSubmit={submit} className="flex max-w-3xl flex-col gap-4">
+    <Form submit={install} noValidate onSubmit={submit} className="flex max-w-3xl flex-col gap-4">
       <Steps ids={ids} current={step} />
       <div ref={top} tabIndex={-1} className="outline-none">
         <Card title={STEPS.find(({ id }) => id === step)?.label}>
@@ -134,6 +134,6 @@ export function InstallForm({
           </Button>
         )}
       </div>
-    </form>
+    </Form>
   )
 }

@@ -6,10 +6,11 @@ import { useProjects } from '../../api/access-queries.ts'
 import { useMayEverywhere } from '../../api/can.ts'
 import { projectStore } from '../../api/chosen-project.ts'
 import type { Tagged } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 import { fieldErrors, toFailure } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { NetworkForm } from './NetworkForm.tsx'
 import { networkApi } from './network-api.ts'
@@ -66,30 +67,27 @@ function Panel({ existing, networks, onClose }: PanelProps) {
   const isMember = !useMayEverywhere('networks:write')
   const [onlyProject] = useProjects()
   const range = (projectStore.get() ?? onlyProject)?.config.addressRange
-  const [draft, setDraft] = useState(() =>
-    isMember && !existing ? privateDraft(range, networks) : networkDraft(existing, networks),
-  )
   const [shown, setShown] = useState(existing !== undefined)
   const key = useRef(crypto.randomUUID())
   const others = networks.filter(network => network.id !== existing?.id)
-  const issues = networkIssues(draft, others)
-  const save = useAction({
-    title: existing ? `Change ${existing.name}` : `Create ${draft.name}`,
-    run: (): Promise<unknown> =>
-      existing
-        ? networkApi.update(existing.id, networkRequest(draft), existing.etag)
-        : networkApi.create(networkRequest(draft), key.current),
-    done: existing ? `${draft.name} saved` : `Network ${draft.name} created`,
+  const form = useForm({
+    resource: existing,
+    read: byId('/networks/{id}'),
+    toDraft: network => (isMember && !network ? privateDraft(range, networks) : networkDraft(network, networks)),
+    create: (draft): Promise<unknown> => networkApi.create(networkRequest(draft), key.current),
+    save: (draft, { current, ifMatch }) => networkApi.update(current.id, networkRequest(draft), ifMatch),
+    done: (_, { name }) => (existing ? `${name} saved` : `Network ${name} created`),
     refresh: [['networks'], ['tasks']],
     onSuccess: onClose,
-    quiet: true,
   })
-  const refused = refusedFields(save.error)
+  const { draft, change } = form
+  const issues = networkIssues(draft, others)
+  const refused = refusedFields(form.error)
   const submit = () => {
     setShown(true)
     if (Object.keys(issues).length > 0) return
-    if (save.isError) key.current = crypto.randomUUID()
-    save.mutate()
+    if (form.error) key.current = crypto.randomUUID()
+    form.mutate()
   }
   const addressesChange =
     existing !== undefined &&
@@ -101,12 +99,12 @@ function Panel({ existing, networks, onClose }: PanelProps) {
       onClose={onClose}
       title={existing ? `Edit ${existing.name}` : 'Create network'}
       action={existing ? 'Save changes' : 'Create network'}
-      submit={save}
+      submit={form}
       onSubmit={submit}
     >
       <NetworkForm
         draft={draft}
-        onChange={values => setDraft(current => ({ ...current, ...values }))}
+        onChange={change}
         errors={shown ? { ...issues, ...refused } : refused}
         fixedType={existing !== undefined}
       />

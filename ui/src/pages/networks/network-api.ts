@@ -4,9 +4,8 @@ import { api } from '../../api/client.ts'
 /** Changes to networks. All throw `ApiFailure`. */
 export const networkApi = {
   create: (body: NetworkCreate, idempotencyKey: string) => api('POST', '/networks', { body, idempotencyKey }),
-  /** `etag` is that of the displayed version. */
-  update: (id: string, body: NetworkUpdate, etag: string) =>
-    api('PATCH', '/networks/{id}', { params: { id }, body, ifMatch: etag }),
+  update: (id: string, body: NetworkUpdate, ifMatch: string) =>
+    api('PATCH', '/networks/{id}', { params: { id }, body, ifMatch }),
   delete: (id: string) => api('DELETE', '/networks/{id}', { params: { id }, ifMatch: '*' }),
 }
 

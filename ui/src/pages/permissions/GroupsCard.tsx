@@ -4,12 +4,12 @@ import { useState } from 'react'
 import type { UserGroup } from '../../../../mgmt/api-types.ts'
 import { accessQueries } from '../../api/access-queries.ts'
 import { useDenied } from '../../api/can.ts'
-import type { Tagged } from '../../api/client.ts'
-import { api, getTagged } from '../../api/client.ts'
+import { api } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 import { users } from '../../api/user-queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Field } from '../../ui/Field.tsx'
@@ -19,24 +19,32 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { NameFields } from '../NameFields.tsx'
 import { RowActions } from './RowActions.tsx'
 
-function GroupDialog({ group, onClose }: { group: Tagged<UserGroup> | null; onClose: () => void }) {
-  const [names, setNames] = useState({ name: group?.name ?? '', description: group?.config.description ?? '' })
-  const [members, setMembers] = useState(group?.config.users ?? [])
-  const [external, setExternal] = useState(group?.config.externalGroups.join('\n') ?? '')
+const draftOf = (group: UserGroup | undefined) => ({
+  name: group?.name ?? '',
+  description: group?.config.description ?? '',
+  users: group?.config.users ?? [],
+  directoryGroups: group?.config.externalGroups.join('\n') ?? '',
+})
+
+const bodyOf = ({ directoryGroups, ...draft }: ReturnType<typeof draftOf>) => ({
+  ...draft,
+  externalGroups: directoryGroups.split('\n').flatMap(line => line.trim() || []),
+})
+
+function GroupDialog({ group, onClose }: { group: UserGroup | null; onClose: () => void }) {
   const items = (useQuery(users()).data ?? []).map(({ name, fullName }) => ({
     value: name,
     label: name,
     description: fullName,
   }))
-  const body = { ...names, users: members, externalGroups: external.split('\n').flatMap(line => line.trim() || []) }
   const title = group ? `Edit ${group.name}` : 'Create group'
-  const save = useAction({
-    title,
-    quiet: true,
-    run: () =>
-      group
-        ? api('PATCH', '/user-groups/{id}', { params: { id: group.id }, ifMatch: group.etag, body })
-        : api('POST', '/user-groups', { body }),
+  const form = useForm({
+    resource: group ?? undefined,
+    read: byId('/user-groups/{id}'),
+    toDraft: draftOf,
+    create: draft => api('POST', '/user-groups', { body: bodyOf(draft) }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/user-groups/{id}', { params: { id: current.id }, body: bodyOf(draft), ifMatch }),
     refresh: [['user-groups'], ['grants']],
     onSuccess: onClose,
   })
@@ -44,17 +52,17 @@ function GroupDialog({ group, onClose }: { group: Tagged<UserGroup> | null; onCl
     <FormDialog
       title={title}
       action={group ? 'Save' : 'Create'}
-      reason={names.name ? null : 'Enter a name'}
-      submit={save}
+      reason={form.draft.name ? null : 'Enter a name'}
+      submit={form}
       onClose={onClose}
     >
-      <NameFields draft={names} error={save.error} onChange={setNames} />
-      <MultiPicker label="Users" nouns={['a user', 'users']} items={items} value={members} onChange={setMembers} />
+      <NameFields draft={form.draft} error={form.error} onChange={form.change} />
+      <MultiPicker label="Users" nouns={['a user', 'users']} items={items} {...form.field('users')} />
       <Field
         label="Directory groups"
         hint="Groups in LDAP, SAML or OpenID Connect whose users are members too, one per line."
       >
-        <TextArea rows={3} value={external} onChange={({ target }) => setExternal(target.value)} />
+        <TextArea rows={3} {...form.text('directoryGroups')} />
       </Field>
     </FormDialog>
   )
@@ -63,12 +71,7 @@ function GroupDialog({ group, onClose }: { group: Tagged<UserGroup> | null; onCl
 export function GroupsCard() {
   const query = useQuery(accessQueries.groups())
   const denied = useDenied('settings:write')
-  const [edited, setEdited] = useState<Tagged<UserGroup> | null>()
-  const edit = useAction({
-    title: 'Edit group',
-    run: (id: string) => getTagged('/user-groups/{id}', { params: { id } }),
-    onSuccess: group => setEdited(group),
-  })
+  const [edited, setEdited] = useState<UserGroup | null>()
   const add = (
     <Button icon={<Plus />} disabledReason={denied} onClick={() => setEdited(null)}>
       Create group
@@ -84,7 +87,13 @@ export function GroupsCard() {
       <p key="external" className="max-w-80 truncate">
         {config.externalGroups.join('; ')}
       </p>,
-      <RowActions key="actions" kind="user-groups" id={id} name={name} onEdit={() => edit.mutate(id)} />,
+      <RowActions
+        key="actions"
+        kind="user-groups"
+        id={id}
+        name={name}
+        onEdit={() => setEdited(query.data?.find(group => group.id === id))}
+      />,
     ],
   })
   return (

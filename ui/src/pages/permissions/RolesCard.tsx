@@ -5,11 +5,11 @@ import type { AccessRole } from '../../../../mgmt/api-types.ts'
 import { SCOPED } from '../../../../mgmt/src/access/grants/roles.rules.ts'
 import { accessQueries } from '../../api/access-queries.ts'
 import { useDenied } from '../../api/can.ts'
-import type { Tagged } from '../../api/client.ts'
-import { api, getTagged } from '../../api/client.ts'
+import { api } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
@@ -18,34 +18,32 @@ import { NameFields } from '../NameFields.tsx'
 import { type GrantablePermission, PERMISSION_LABELS, permissionsText } from './labels.ts'
 import { RowActions } from './RowActions.tsx'
 
-function RoleDialog({ role, onClose }: { role: Tagged<AccessRole> | null; onClose: () => void }) {
-  const [body, setBody] = useState({
-    name: role?.name ?? '',
-    ...(role?.config ?? { description: '', permissions: [] as GrantablePermission[] }),
-  })
+function RoleDialog({ role, onClose }: { role: AccessRole | null; onClose: () => void }) {
   const title = role ? `Edit ${role.name}` : 'Create role'
-  const save = useAction({
-    title,
-    quiet: true,
-    run: () =>
-      role
-        ? api('PATCH', '/roles/{id}', { params: { id: role.id }, ifMatch: role.etag, body })
-        : api('POST', '/roles', { body }),
+  const form = useForm({
+    resource: role ?? undefined,
+    read: byId('/roles/{id}'),
+    toDraft: role => ({
+      name: role?.name ?? '',
+      ...(role?.config ?? { description: '', permissions: [] as GrantablePermission[] }),
+    }),
+    create: body => api('POST', '/roles', { body }),
+    save: (body, { current, ifMatch }) => api('PATCH', '/roles/{id}', { params: { id: current.id }, body, ifMatch }),
     refresh: [['roles'], ['grants']],
     onSuccess: onClose,
   })
-  const { permissions } = body
-  const reason = body.name === '' ? 'Enter a name' : permissions.length === 0 ? 'Select a permission' : null
+  const { name, permissions } = form.draft
+  const reason = name === '' ? 'Enter a name' : permissions.length === 0 ? 'Select a permission' : null
   return (
     <FormDialog
       size="lg"
       title={title}
       action={role ? 'Save' : 'Create'}
       reason={reason}
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
-      <NameFields draft={body} error={save.error} onChange={setBody} />
+      <NameFields draft={form.draft} error={form.error} onChange={form.change} />
       {[true, false].map(isScoped => (
         <fieldset key={String(isScoped)} className="grid gap-2 sm:grid-cols-2">
           <legend className="pb-2 font-medium">{isScoped ? 'In any scope' : 'Only on the installation'}</legend>
@@ -57,8 +55,7 @@ function RoleDialog({ role, onClose }: { role: Tagged<AccessRole> | null; onClos
                 label={PERMISSION_LABELS[each]}
                 checked={permissions.includes(each)}
                 onChange={isOn =>
-                  setBody({
-                    ...body,
+                  form.change({
                     permissions: isOn ? [...permissions, each] : permissions.filter(other => other !== each),
                   })
                 }
@@ -73,12 +70,7 @@ function RoleDialog({ role, onClose }: { role: Tagged<AccessRole> | null; onClos
 export function RolesCard() {
   const query = useQuery(accessQueries.roles())
   const denied = useDenied('settings:write')
-  const [edited, setEdited] = useState<Tagged<AccessRole> | null>()
-  const edit = useAction({
-    title: 'Edit role',
-    run: (id: string) => getTagged('/roles/{id}', { params: { id } }),
-    onSuccess: role => setEdited(role),
-  })
+  const [edited, setEdited] = useState<AccessRole | null>()
   const add = (
     <Button icon={<Plus />} disabledReason={denied} onClick={() => setEdited(null)}>
       Create role
@@ -96,7 +88,13 @@ export function RolesCard() {
           Built in
         </p>
       ) : (
-        <RowActions key="actions" kind="roles" id={id} name={name} onEdit={() => edit.mutate(id)} />
+        <RowActions
+          key="actions"
+          kind="roles"
+          id={id}
+          name={name}
+          onEdit={() => setEdited(query.data?.find(role => role.id === id))}
+        />
       ),
     ],
   })

@@ -1,16 +1,12 @@
-import { useState } from 'react'
 import type { Pool } from '../../../../mgmt/api-types.ts'
+import { byId } from '../../api/current.ts'
 import { withApiName } from '../../api/shown-names.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { EditDialog } from '../EditDialog.tsx'
+import { NamesDialog } from '../EditDialog.tsx'
 import { addressChange, addressOf } from './pool-address.ts'
 import { poolApi } from './pool-api.ts'
-
-const withDescription = (pool: Pool) => ({
-  ...pool,
-  config: { ...pool.config, description: pool.config.description ?? '' },
-})
 
 interface Props {
   pool: Pool
@@ -20,26 +16,38 @@ interface Props {
 
 /** Changes name and description of a pool, and the address of an NFS server or an existing Ceph cluster. */
 export function EditPool({ pool: latest, pools, onClose }: Props) {
-  const [pool] = useState(withApiName(latest))
-  const [address, setAddress] = useState(() => addressOf(pool))
+  const pool = withApiName(latest)
+  const form = useForm({
+    resource: pool,
+    read: byId('/pools/{id}'),
+    toDraft: pool => ({ name: pool.name, description: pool.config.description ?? '', address: addressOf(pool) }),
+    save(_, { current, ifMatch, changes: { address = null, ...names } }) {
+      const moved = addressChange(current, address)
+      if ('problem' in moved) throw new Error(moved.problem)
+      return poolApi.update(pool.id, { ...names, ...moved }, ifMatch)
+    },
+    done: (_, { name }) => `${name} saved`,
+    refresh: [['pools']],
+    onSuccess: onClose,
+  })
+  const { address } = form.draft
   const change = addressChange(pool, address)
   const problem = 'problem' in change ? change.problem : null
   return (
-    <EditDialog
-      item={withDescription(pool)}
-      kind="pools"
-      others={pools?.map(withDescription)}
-      save={fields => poolApi.update(pool, { ...fields, ...('problem' in change ? {} : change) })}
-      more={{ isChanged: Object.keys(change).length > 0, problem }}
-      onClose={onClose}
-    >
+    <NamesDialog item={pool} kind="pools" others={pools} form={form} problem={problem} onClose={onClose}>
       {address?.type === 'nfs' && (
         <>
           <Field label="Server" hint="A new address must point to the same directory.">
-            <Input value={address.server} onChange={event => setAddress({ ...address, server: event.target.value })} />
+            <Input
+              value={address.server}
+              onChange={event => form.change({ address: { ...address, server: event.target.value } })}
+            />
           </Field>
           <Field label="Exported directory">
-            <Input value={address.path} onChange={event => setAddress({ ...address, path: event.target.value })} />
+            <Input
+              value={address.path}
+              onChange={event => form.change({ address: { ...address, path: event.target.value } })}
+            />
           </Field>
         </>
       )}
@@ -48,7 +56,7 @@ export function EditPool({ pool: latest, pools, onClose }: Props) {
           <Field label="Monitors" hint="Their addresses, separated by commas.">
             <Input
               value={address.monitors}
-              onChange={event => setAddress({ ...address, monitors: event.target.value })}
+              onChange={event => form.change({ address: { ...address, monitors: event.target.value } })}
             />
           </Field>
           <Field label="Key" hint="Only if the user’s key has changed.">
@@ -56,11 +64,11 @@ export function EditPool({ pool: latest, pools, onClose }: Props) {
               type="password"
               autoComplete="off"
               value={address.key}
-              onChange={event => setAddress({ ...address, key: event.target.value.trim() })}
+              onChange={event => form.change({ address: { ...address, key: event.target.value.trim() } })}
             />
           </Field>
         </>
       )}
-    </EditDialog>
+    </NamesDialog>
   )
 }

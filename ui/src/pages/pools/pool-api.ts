@@ -1,17 +1,11 @@
 import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate } from '../../../../mgmt/api-types.ts'
-import { api, getTagged } from '../../api/client.ts'
-import { guardedChange } from '../../api/guarded-change.ts'
+import { api } from '../../api/client.ts'
 
 /** Changes to pools. All throw `ApiFailure`. */
 export const poolApi = {
   create: (body: PoolCreate, idempotencyKey: string) => api('POST', '/pools', { body, idempotencyKey }),
-  update: (seen: Pool, body: PoolUpdate) =>
-    guardedChange({
-      seen,
-      wanted: body,
-      read: () => getTagged('/pools/{id}', { params: { id: seen.id } }),
-      send: ifMatch => api('PATCH', '/pools/{id}', { params: { id: seen.id }, body, ifMatch }),
-    }),
+  update: (id: string, body: PoolUpdate, ifMatch: string) =>
+    api('PATCH', '/pools/{id}', { params: { id }, body, ifMatch }),
   /**
    * `hostId` is the host that has the disks: any host can serve a shared pool, and would otherwise look for them
    * locally.

@@ -1,13 +1,12 @@
-import { useState } from 'react'
 import type { Project } from '../../../../mgmt/api-types.ts'
 import { freePart } from '../../../../mgmt/src/access/projects/address-range.rules.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import type { Tagged } from '../../api/client.ts'
 import { api } from '../../api/client.ts'
-import { fieldErrors } from '../../api/errors.ts'
+import { byId } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useNavigateTo } from '../../components/Link.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
@@ -25,45 +24,51 @@ const HINTS = {
   imageIds: 'Members can also upload their own.',
 }
 
+const draftOf = (project: Project | undefined, usedRanges: string[]) => ({
+  name: project?.name ?? '',
+  ...(project?.config ?? { ...EMPTY, addressRange: freePart('10.192.0.0/10', 20, usedRanges) }),
+  limits: textsOf(project?.config.diskLimits),
+})
+
+function bodyOf({ limits: texts, ...draft }: ReturnType<typeof draftOf>) {
+  const { limits } = limitsFrom(texts)
+  // Without limits the field is left out, because it needs feature level 3.
+  return draft.diskLimits || Object.keys(limits).length > 0 ? { ...draft, diskLimits: limits } : draft
+}
+
 export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>; onClose: () => void }) {
   const ranges = useProjects().flatMap(({ config }) => config.addressRange ?? [])
-  const [draft, setBody] = useState(() => ({
-    name: project?.name ?? '',
-    ...(project?.config ?? { ...EMPTY, addressRange: freePart('10.192.0.0/10', 20, ranges) }),
-  }))
-  const [texts, setTexts] = useState(() => textsOf(draft.diskLimits))
-  const { limits, problem } = limitsFrom(texts)
-  // Without limits the field is left out, because it needs feature level 3.
-  const body = draft.diskLimits || Object.keys(limits).length > 0 ? { ...draft, diskLimits: limits } : draft
   const go = useNavigateTo()
   const title = project ? `Edit ${project.name}` : 'Create project'
-  const save = useAction({
-    title,
-    quiet: true,
-    run: () =>
-      project
-        ? api('PATCH', '/projects/{id}', { params: { id: project.id }, ifMatch: project.etag, body })
-        : api('POST', '/projects', { body }),
+  const form = useForm({
+    resource: project,
+    read: byId('/projects/{id}'),
+    toDraft: project => draftOf(project, ranges),
+    create: draft => api('POST', '/projects', { body: bodyOf(draft) }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/projects/{id}', { params: { id: current.id }, body: bodyOf(draft), ifMatch }),
     refresh: [['projects']],
     onSuccess: ({ id }) => (project ? onClose() : go(paths.project(id))),
   })
+  const { draft, change } = form
+  const { problem } = limitsFrom(draft.limits)
   return (
     <FormDialog
       title={title}
       action={project ? 'Save' : 'Create'}
-      reason={body.name ? problem : 'Enter a name'}
-      submit={save}
+      reason={draft.name ? problem : 'Enter a name'}
+      submit={form}
       onClose={onClose}
     >
-      <NameFields draft={draft} error={save.error} onChange={setBody} />
+      <NameFields draft={draft} error={form.error} onChange={change} />
       <Field
         label="Address range"
-        error={fieldErrors(save.error).addressRange}
+        error={form.errors.addressRange}
         hint="Members can create private networks in it. It must not be in use elsewhere in your network."
       >
         <Input
-          value={body.addressRange ?? ''}
-          onChange={({ target }) => setBody({ ...draft, addressRange: target.value.trim() || null })}
+          value={draft.addressRange ?? ''}
+          onChange={({ target }) => change({ addressRange: target.value.trim() || null })}
         />
       </Field>
       {useShareable().map(({ field, ...picker }) => (
@@ -71,19 +76,19 @@ export function ProjectDialog({ project, onClose }: { project?: Tagged<Project>;
           key={field}
           {...picker}
           hint={HINTS[field]}
-          value={body[field]}
-          onChange={ids => setBody({ ...draft, [field]: ids })}
+          value={draft[field]}
+          onChange={ids => change({ [field]: ids })}
         />
       ))}
       <fieldset className="flex flex-col gap-2">
         <legend className="mb-1.5 text-sm font-medium">Limits for each disk</legend>
-        <DiskLimitFields texts={texts} onChange={setTexts} />
+        <DiskLimitFields texts={draft.limits} onChange={limits => form.change({ limits })} />
       </fieldset>
       <Checkbox
         label="Members can raise limits"
         hint="Otherwise they cannot exceed what an administrator has set for a VM or a disk. The limits above always apply."
         checked={draft.membersRaiseLimits ?? false}
-        onChange={membersRaiseLimits => setBody({ ...draft, membersRaiseLimits })}
+        onChange={membersRaiseLimits => change({ membersRaiseLimits })}
       />
     </FormDialog>
   )

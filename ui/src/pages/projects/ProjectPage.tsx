@@ -54,7 +54,7 @@ function ProjectView({ project }: { project: Tagged<Project> }) {
   const denied = useDenied('settings:write') ?? (id === DEFAULT_PROJECT_ID ? 'The default project is built in' : null)
   const remove = useAction({
     title: `Delete ${name}`,
-    run: () => api('DELETE', '/projects/{id}', { params: { id }, ifMatch: project.etag }),
+    run: () => api('DELETE', '/projects/{id}', { params: { id }, ifMatch: '*' }),
     refresh: [['projects', 'list']],
     onSuccess: () => go(paths.projects()),
   })

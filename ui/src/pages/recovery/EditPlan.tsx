@@ -1,12 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
 import { ArrowUp, Plus, Trash2 } from 'lucide-react'
-import { useState } from 'react'
 import type { RecoveryPlan, StandbyVm } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 import { queries } from '../../api/queries.ts'
-import { useGuardedEdit } from '../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
@@ -130,12 +129,29 @@ function Networks({ value, standbys, onChange }: Editing<Mapping>) {
 
 type Props = { plan?: RecoveryPlan; standbys: readonly StandbyVm[]; onClose: () => void }
 
+const draftOf = (plan: RecoveryPlan | undefined) => ({
+  name: plan?.name ?? '',
+  groups: (plan?.config.groups ?? [EMPTY_GROUP]).map((group, key): Group => ({ ...group, key })),
+  networkMappings: plan?.config.networkMappings ?? [],
+})
+
+const bodyOf = (draft: ReturnType<typeof draftOf>) => ({
+  ...draft,
+  groups: draft.groups.filter(group => group.standbyVmIds.length > 0).map(({ key: _, ...group }) => group),
+})
+
 export function EditPlan({ plan, standbys, onClose }: Props) {
-  const [name, setName] = useState(plan?.name ?? '')
-  const [groups, setGroups] = useState<Group[]>(
-    (plan?.config.groups ?? [EMPTY_GROUP]).map((group, key) => ({ ...group, key })),
-  )
-  const [networkMappings, setMappings] = useState(plan?.config.networkMappings ?? [])
+  const form = useForm({
+    resource: plan,
+    read: byId('/recovery-plans/{id}'),
+    toDraft: draftOf,
+    create: draft => api('POST', '/recovery-plans', { body: bodyOf(draft) }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/recovery-plans/{id}', { params: { id: current.id }, body: bodyOf(draft), ifMatch }),
+    refresh: PLAN_KEYS,
+    onSuccess: onClose,
+  })
+  const { name, groups, networkMappings } = form.draft
   const memberIds = groups.flatMap(group => group.standbyVmIds)
   const members = standbys.filter(({ id }) => memberIds.includes(id))
   const [unmapped] = members.flatMap(({ config, state }) =>
@@ -144,20 +160,7 @@ export function EditPlan({ plan, standbys, onClose }: Props) {
         networkId === null && ![...networkMappings, ...config.networkMappings].some(each => each.from === from),
     ),
   )
-  const filled = groups.filter(group => group.standbyVmIds.length > 0)
-  const body = { name, groups: filled.map(({ key: _, ...group }) => group), networkMappings }
   const title = plan ? `Edit ${plan.name}` : 'Create recovery plan'
-  const edit = useGuardedEdit('recovery-plans', plan)
-  const save = useAction({
-    title,
-    quiet: true,
-    run: () =>
-      plan
-        ? edit(body, ifMatch => api('PATCH', '/recovery-plans/{id}', { params: { id: plan.id }, body, ifMatch }))
-        : api('POST', '/recovery-plans', { body }),
-    refresh: PLAN_KEYS,
-    onSuccess: onClose,
-  })
   const nameIssue = nameProblem(name, new Set(), 'recovery plan')
   return (
     <FormDialog
@@ -168,14 +171,14 @@ export function EditPlan({ plan, standbys, onClose }: Props) {
       reason={
         nameIssue ?? (memberIds.length === 0 ? 'Add a standby VM' : unmapped && `Choose a network for ${unmapped.from}`)
       }
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
       <Field label="Name" error={name === '' ? null : nameIssue}>
-        <Input value={name} onChange={event => setName(event.target.value.trim())} />
+        <Input value={name} onChange={event => form.change({ name: event.target.value.trim() })} />
       </Field>
-      <Groups value={groups} standbys={standbys} plan={plan} onChange={setGroups} />
-      <Networks value={networkMappings} standbys={members} onChange={setMappings} />
+      <Groups standbys={standbys} plan={plan} {...form.field('groups')} />
+      <Networks standbys={members} {...form.field('networkMappings')} />
     </FormDialog>
   )
 }

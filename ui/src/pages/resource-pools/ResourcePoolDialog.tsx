@@ -1,11 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import type { ResourcePool } from '../../../../mgmt/api-types.ts'
 import { accessQueries } from '../../api/access-queries.ts'
 import { api, type Tagged } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
-import { useAmounts } from '../../components/useAmounts.tsx'
+import { AmountFields, amountsOf, amountTexts, whyNotAmounts } from '../../forms/amounts.tsx'
+import { useForm } from '../../forms/useForm.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
@@ -23,14 +23,17 @@ const FIELDS = {
 
 type Props = { pools: readonly ResourcePool[]; existing?: Tagged<ResourcePool>; onClose: () => void }
 
-export function ResourcePoolDialog({ pools, existing, onClose }: Props) {
-  const [name, setName] = useState(existing?.name ?? '')
-  const [description, setDescription] = useState(existing?.config.description ?? '')
-  const [parentId, setParentId] = useState('')
-  const [projectIds, setProjectIds] = useState(existing?.config.projectIds ?? [])
-  const projects = useQuery(accessQueries.projects()).data ?? []
-  const { values, reason, inputs } = useAmounts(FIELDS, existing?.config)
-  const body = {
+const draftOf = (pool: ResourcePool | undefined) => ({
+  name: pool?.name ?? '',
+  description: pool?.config.description ?? '',
+  parentId: '',
+  projectIds: pool?.config.projectIds ?? [],
+  ...amountTexts(FIELDS, pool?.config),
+})
+
+function bodyOf({ name, description, projectIds, ...texts }: ReturnType<typeof draftOf>) {
+  const values = amountsOf(FIELDS, texts)
+  return {
     ...values,
     name: name.trim(),
     description,
@@ -39,37 +42,42 @@ export function ResourcePoolDialog({ pools, existing, onClose }: Props) {
     cpuReservation: values.cpuReservation ?? 0,
     memoryReservationMiB: values.memoryReservationMiB ?? 0,
   }
-  const save = useAction({
-    title: 'Save the resource pool',
-    run: () =>
-      existing
-        ? api('PATCH', '/resource-pools/{id}', { params: { id: existing.id }, body, ifMatch: existing.etag })
-        : api('POST', '/resource-pools', { body: { ...body, parentId: parentId || null } }),
-    done: `${body.name} ${existing ? 'saved' : 'created'}`,
+}
+
+export function ResourcePoolDialog({ pools, existing, onClose }: Props) {
+  const projects = useQuery(accessQueries.projects()).data ?? []
+  const form = useForm({
+    resource: existing,
+    read: byId('/resource-pools/{id}'),
+    toDraft: draftOf,
+    create: draft => api('POST', '/resource-pools', { body: { ...bodyOf(draft), parentId: draft.parentId || null } }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/resource-pools/{id}', { params: { id: current.id }, body: bodyOf(draft), ifMatch }),
+    done: ({ name }) => `${name} ${existing ? 'saved' : 'created'}`,
     refresh: [['resource-pools']],
     onSuccess: onClose,
-    quiet: true,
   })
+  const { name, projectIds } = form.draft
   return (
     <FormDialog
       title={existing ? `Edit ${existing.name}` : 'Create resource pool'}
       action={existing ? 'Save' : 'Create'}
-      reason={body.name === '' ? 'Enter a name' : reason}
-      submit={save}
+      reason={name.trim() === '' ? 'Enter a name' : whyNotAmounts(FIELDS, form.draft)}
+      submit={form}
       onClose={onClose}
     >
       <Field label="Name" required>
-        <Input value={name} onChange={event => setName(event.target.value)} />
+        <Input {...form.text('name')} />
       </Field>
       <Field label="Description">
-        <Input value={description} onChange={event => setDescription(event.target.value)} />
+        <Input {...form.text('description')} />
       </Field>
       {!existing && pools.length > 0 && (
         <Field label="Parent" hint="It cannot be changed later.">
-          <Select options={poolOptions(pools, 'None')} value={parentId} onChange={setParentId} />
+          <Select options={poolOptions(pools, 'None')} {...form.field('parentId')} />
         </Field>
       )}
-      {inputs}
+      <AmountFields fields={FIELDS} value={form.draft} onChange={form.change} />
       <fieldset>
         <legend className="mb-1.5 font-medium">Projects</legend>
         <div className="flex flex-wrap gap-x-5 gap-y-2">
@@ -78,7 +86,9 @@ export function ResourcePoolDialog({ pools, existing, onClose }: Props) {
               key={id}
               label={label}
               checked={projectIds.includes(id)}
-              onChange={isOn => setProjectIds(isOn ? [...projectIds, id] : projectIds.filter(each => each !== id))}
+              onChange={isOn =>
+                form.change({ projectIds: isOn ? [...projectIds, id] : projectIds.filter(each => each !== id) })
+              }
             />
           ))}
         </div>

@@ -3,6 +3,7 @@ import { type ComponentType, type ReactNode, useState } from 'react'
 import type { Router } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
+import { withCurrent } from '../../api/current.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -33,7 +34,11 @@ export function EntryCard<L extends List>({ router, list, title, nameOf, cellsOf
   const denied = useDenied('networks:write')
   const remove = useAction({
     title: `Delete the ${NOUNS[list]}`,
-    run: (entry: { id: string }) => routerApi.update(router, { [list]: othersOf(router, list, entry) }),
+    run: (entry: { id: string }) =>
+      withCurrent(
+        () => routerApi.read(router),
+        (current, ifMatch) => routerApi.update(current, { [list]: othersOf(current, list, entry) }, ifMatch),
+      ),
     refresh: [['routers']],
   })
   const ask = async (entry: Entry<L>) => {

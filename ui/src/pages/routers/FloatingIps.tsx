@@ -1,4 +1,3 @@
-import { useState } from 'react'
 import type { Router } from '../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -11,27 +10,29 @@ import { VmChoice, VmLink } from './RoutedVms.tsx'
 import { uplinkSubnet } from './router-view.ts'
 
 function FloatingIpDialog(props: EntryProps<'floatingIps'>) {
-  const { router, entry } = props
-  const [address, setAddress] = useState(entry?.address ?? '')
-  const [vmId, setVmId] = useState(entry?.vmId ?? null)
-  const [isVirtual, setVirtual] = useState(entry?.targetAddress !== undefined)
-  const [targetAddress, setTargetAddress] = useState(
-    entry?.targetAddress ?? router.state.virtualAddresses?.[0]?.address ?? '',
-  )
-  const { dialog, errorOf } = useEntryForm('floatingIps', props, {
-    address,
-    ...(isVirtual ? { targetAddress } : { vmId }),
+  const { router } = props
+  const { form, dialog, errorOf } = useEntryForm('floatingIps', props, {
+    toDraft: entry => ({
+      address: entry?.address ?? '',
+      vmId: entry?.vmId ?? null,
+      isVirtual: entry?.targetAddress !== undefined,
+      targetAddress: entry?.targetAddress ?? router.state.virtualAddresses?.[0]?.address ?? '',
+    }),
+    toEntry: ({ address, vmId, isVirtual, targetAddress }) => ({
+      address,
+      ...(isVirtual ? { targetAddress } : { vmId }),
+    }),
   })
+  const { address, isVirtual } = form.draft
   return (
     <FormDialog {...dialog} reason={address.trim() ? null : 'Enter an address'}>
       <Field label="Address" required hint={`A free address in ${uplinkSubnet(router)}.`} error={errorOf('address')}>
-        <Input mono value={address} onChange={event => setAddress(event.target.value)} />
+        <Input mono {...form.text('address')} />
       </Field>
       <Switch
         label="Follow a failover"
         hint="For VMs that share an address, as with keepalived."
-        checked={isVirtual}
-        onChange={setVirtual}
+        {...form.toggle('isVirtual')}
       />
       {isVirtual ? (
         <Field
@@ -40,7 +41,7 @@ function FloatingIpDialog(props: EntryProps<'floatingIps'>) {
           hint="Declare it first for the network adapter of each VM."
           error={errorOf('targetAddress')}
         >
-          <Input mono value={targetAddress} onChange={event => setTargetAddress(event.target.value)} />
+          <Input mono {...form.text('targetAddress')} />
         </Field>
       ) : (
         <Field
@@ -48,7 +49,7 @@ function FloatingIpDialog(props: EntryProps<'floatingIps'>) {
           hint="All its ports become reachable, unless it is in a security group. Without a VM, the address is only reserved."
           error={errorOf('vmId')}
         >
-          <VmChoice router={router} value={vmId} onChange={setVmId} />
+          <VmChoice router={router} {...form.field('vmId')} />
         </Field>
       )}
     </FormDialog>

@@ -1,4 +1,3 @@
-import { useState } from 'react'
 import type { Router } from '../../../../mgmt/api-types.ts'
 import { type InProject, inProjectOf, projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
 import { isBackend } from '../../../../mgmt/src/network/routers/balancers/backend.rules.ts'
@@ -28,40 +27,55 @@ const CHECKS = [
   { value: 'none', label: 'VM is running' },
 ] as const
 
+/** An HTTP request needs TCP. */
+const checkFor = (protocol: string, chosen: (typeof CHECKS)[number]['value']) =>
+  chosen === 'http' && protocol !== 'tcp' ? 'port' : chosen
+
 function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
-  const { router, entry } = props
-  const [name, setName] = useState(entry?.name ?? '')
-  const [address, setAddress] = useState(entry?.address ?? externalAddress(router) ?? '')
-  const [ports, setPorts] = useState(portsDraft(entry))
+  const { router } = props
   const projects = useProjects().toSorted(byName)
   const currentId = projectStore.get()?.id
-  const [projectId, setProjectId] = useState(projectIdOf(entry ?? { projectId: currentId }))
-  const [tags, setTags] = useState(entry?.tags ?? [])
-  const [sessionAffinity, setSessionAffinity] = useState(entry?.sessionAffinity ?? false)
-  const [chosen, setChosen] = useState(entry?.check.type ?? 'port')
-  const [path, setPath] = useState(entry?.check.type === 'http' ? entry.check.path : '/')
 
-  const checks = CHECKS.filter(({ value }) => value !== 'http' || ports.protocol === 'tcp')
-  const type = checks.some(({ value }) => value === chosen) ? chosen : 'port'
-  const check = type === 'http' ? { type, path } : { type }
-  const draft = {
-    name: name.trim(),
-    address,
-    ...portsOf(ports),
-    ...inProjectOf({ projectId }),
-    tags,
-    check,
-    ...(sessionAffinity && { sessionAffinity }),
-  }
-  const { dialog, errorOf } = useEntryForm('loadBalancers', props, draft)
-  const count = useRoutedVms(router).filter(vm => isBackend(draft, candidateOf(vm))).length
+  const { form, dialog, errorOf } = useEntryForm('loadBalancers', props, {
+    toDraft: entry => ({
+      name: entry?.name ?? '',
+      address: entry?.address ?? externalAddress(router) ?? '',
+      ports: portsDraft(entry),
+      projectId: projectIdOf(entry ?? { projectId: currentId }),
+      tags: entry?.tags ?? [],
+      sessionAffinity: entry?.sessionAffinity ?? false,
+      healthCheck: entry?.check.type ?? 'port',
+      path: entry?.check.type === 'http' ? entry.check.path : '/',
+    }),
+    toEntry: ({ name, address, ports, projectId, tags, sessionAffinity, healthCheck, path }) => {
+      const type = checkFor(ports.protocol, healthCheck)
+      return {
+        name: name.trim(),
+        address,
+        ...portsOf(ports),
+        ...inProjectOf({ projectId }),
+        tags,
+        check: type === 'http' ? { type, path } : { type },
+        ...(sessionAffinity && { sessionAffinity }),
+      }
+    },
+  })
+  const { name, address, ports, projectId, tags, healthCheck } = form.draft
+  const checks = CHECKS.filter(({ value }) => checkFor(ports.protocol, value) === value)
+  const type = checkFor(ports.protocol, healthCheck)
+  const count = useRoutedVms(router).filter(vm =>
+    isBackend({ ...inProjectOf({ projectId }), tags }, candidateOf(vm)),
+  ).length
   // With a project in the top bar, the VMs of the others are not loaded.
   const isCounted = tags.length > 0 && (currentId ?? projectId) === projectId
   const subnet = uplinkSubnet(router)
   return (
-    <FormDialog {...dialog} reason={draft.name && address && ports.port ? null : 'Enter a name, an address and a port'}>
+    <FormDialog
+      {...dialog}
+      reason={name.trim() && address && ports.port ? null : 'Enter a name, an address and a port'}
+    >
       <Field label="Name" required hint="VMs behind the router can resolve it." error={errorOf('name')}>
-        <Input value={name} onChange={event => setName(event.target.value)} />
+        <Input {...form.text('name')} />
       </Field>
       <Field
         label="Address"
@@ -69,16 +83,12 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
         hint={`${subnet ? `In ${subnet} for external clients. ` : ''}In one of the router's networks for its VMs only.`}
         error={errorOf('address')}
       >
-        <Input mono value={address} onChange={event => setAddress(event.target.value)} />
+        <Input mono {...form.text('address')} />
       </Field>
-      <PortFields value={ports} onChange={setPorts} errorOf={errorOf} />
+      <PortFields {...form.field('ports')} errorOf={errorOf} />
       {projects.length > 1 && (
         <Field label="Backend project" hint="VMs of other projects get no connections." error={errorOf('projectId')}>
-          <Select
-            options={projects.map(({ id, name }) => ({ value: id, label: name }))}
-            value={projectId}
-            onChange={setProjectId}
-          />
+          <Select options={projects.map(({ id, name }) => ({ value: id, label: name }))} {...form.field('projectId')} />
         </Field>
       )}
       <Field
@@ -87,23 +97,22 @@ function LoadBalancerDialog(props: EntryProps<'loadBalancers'>) {
         hint={`VMs in the router's networks with any of these tags${isCounted ? `: currently ${count}` : ''}.`}
         error={errorOf('tags')}
       >
-        <TagInput value={tags} onChange={next => setTags([...next])} />
+        <TagInput value={tags} onChange={next => form.change({ tags: [...next] })} />
       </Field>
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Health check">
-          <Select options={checks} value={type} onChange={setChosen} />
+          <Select options={checks} value={type} onChange={healthCheck => form.change({ healthCheck })} />
         </Field>
         {type === 'http' && (
           <Field label="Path" hint="Healthy with a status from 200 to 399." error={errorOf('check.path')}>
-            <Input mono value={path} onChange={event => setPath(event.target.value)} />
+            <Input mono {...form.text('path')} />
           </Field>
         )}
       </div>
       <Switch
         label="Session affinity"
         hint="All connections from one client go to the same backend."
-        checked={sessionAffinity}
-        onChange={setSessionAffinity}
+        {...form.toggle('sessionAffinity')}
       />
     </FormDialog>
   )

@@ -1,4 +1,3 @@
-import { useState } from 'react'
 import type { Router } from '../../../../mgmt/api-types.ts'
 import { isRange, rangeText } from '../../../../mgmt/src/network/routers/translations/ranges.rules.ts'
 import type { Tagged } from '../../api/client.ts'
@@ -11,19 +10,21 @@ import { VmChoice, VmLink } from './RoutedVms.tsx'
 import { externalAddress, serviceText } from './router-view.ts'
 
 function PortForwardDialog(props: EntryProps<'portForwards'>) {
-  const { router, entry } = props
-  const [ports, setPorts] = useState(portsDraft(entry))
-  const [vmId, setVmId] = useState(entry?.vmId ?? null)
-  const { dialog, errorOf } = useEntryForm('portForwards', props, { ...forwardedPortsOf(ports), vmId: vmId ?? '' })
+  const { router } = props
+  const { form, dialog, errorOf } = useEntryForm('portForwards', props, {
+    toDraft: entry => ({ ports: portsDraft(entry), vmId: entry?.vmId ?? null }),
+    toEntry: ({ ports, vmId }) => ({ ...forwardedPortsOf(ports), vmId: vmId ?? '' }),
+  })
+  const { ports, vmId } = form.draft
   return (
     <FormDialog
       {...dialog}
       description={`Connections to this port of ${externalAddress(router)} go to the target port of the VM.`}
       reason={ports.port.trim() === '' ? 'Enter a port' : vmId === null ? 'Choose a VM' : null}
     >
-      <PortFields takesRange value={ports} onChange={setPorts} errorOf={errorOf} />
+      <PortFields takesRange {...form.field('ports')} errorOf={errorOf} />
       <Field label="Virtual machine" required error={errorOf('vmId')}>
-        <VmChoice router={router} value={vmId} onChange={setVmId} />
+        <VmChoice router={router} {...form.field('vmId')} />
       </Field>
     </FormDialog>
   )

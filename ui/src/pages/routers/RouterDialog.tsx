@@ -1,14 +1,12 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import type { Router } from '../../../../mgmt/api-types.ts'
 import { ETHERNET_MTU, gatewayMtu } from '../../../../mgmt/src/network/overlay/mtu.rules.ts'
 import type { Tagged } from '../../api/client.ts'
-import { fieldErrors } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import { routerQueries } from '../../api/router-queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { TextLink, useNavigateTo } from '../../components/Link.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
@@ -21,19 +19,41 @@ import { UplinkAddresses } from './UplinkAddresses.tsx'
 
 const NONE = 'none'
 
+const draftOf = (router: Router | undefined) => ({
+  name: router?.name ?? '',
+  description: router?.config.description ?? '',
+  networkIds: router?.config.networkIds ?? [],
+  uplink: router?.config.uplink ?? { networkId: NONE, address: '', gateway: '' },
+  hostId: router?.config.preferredHostId ?? NONE,
+})
+
+function bodyOf({ name, uplink, hostId, ...rest }: ReturnType<typeof draftOf>) {
+  const hasUplink = uplink.networkId !== NONE
+  return {
+    name: name.trim(),
+    ...rest,
+    uplink: hasUplink ? uplink : null,
+    preferredHostId: hasUplink && hostId !== NONE ? hostId : null,
+  }
+}
+
 /** Creates a router, or changes its networks and its uplink. */
 export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>; onClose: () => void }) {
-  // Saving fails when the router has changed since the dialog was opened.
-  const [before] = useState(existing)
-  const [name, setName] = useState(before?.name ?? '')
-  const [description, setDescription] = useState(before?.config.description ?? '')
-  const [networkIds, setNetworkIds] = useState(before?.config.networkIds ?? [])
-  const [uplink, setUplink] = useState(before?.config.uplink ?? { networkId: NONE, address: '', gateway: '' })
-  const [hostId, setHostId] = useState(before?.config.preferredHostId ?? NONE)
   const networks = useQuery(queries.networks()).data?.toSorted(byName) ?? []
   const hosts = (useQuery(queries.hosts()).data ?? []).filter(({ state }) => state.role !== 'witness').sort(byName)
-  const others = (useQuery(routerQueries.all()).data ?? []).filter(({ id }) => id !== before?.id)
+  const others = (useQuery(routerQueries.all()).data ?? []).filter(({ id }) => id !== existing?.id)
   const go = useNavigateTo()
+  const form = useForm({
+    resource: existing,
+    read: routerApi.read,
+    toDraft: draftOf,
+    create: draft => routerApi.create(bodyOf(draft)),
+    save: (draft, { current, ifMatch }) => routerApi.update(current, bodyOf(draft), ifMatch),
+    done: router => `${router.name} ${existing ? 'saved' : 'created'}`,
+    refresh: [['routers']],
+    onSuccess: router => (existing ? onClose() : go(paths.router(router.id))),
+  })
+  const { name, networkIds, uplink } = form.draft
 
   const taken = others.flatMap(({ config }) => config.networkIds)
   const overlays = networks.filter(({ id, config }) => config.type === 'overlay' && !taken.includes(id))
@@ -48,35 +68,20 @@ export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>;
     mtu < ETHERNET_MTU
       ? `It drops inbound UDP packets over ${mtu} bytes, the MTU of the networks. For IKE, RADIUS or SIP, use networks with an MTU of ${ETHERNET_MTU}.`
       : undefined
-  const settings = {
-    name: name.trim(),
-    description,
-    networkIds,
-    uplink: hasUplink ? uplink : null,
-    preferredHostId: hasUplink && hostId !== NONE ? hostId : null,
-  }
-  const save = useAction({
-    title: 'Save the router',
-    run: () => (before ? routerApi.update(before, settings) : routerApi.create(settings)),
-    done: router => `${router.name} ${before ? 'saved' : 'created'}`,
-    refresh: [['routers']],
-    onSuccess: router => (before ? onClose() : go(paths.router(router.id))),
-    quiet: true,
-  })
-  const errors = fieldErrors(save.error)
+  const { errors } = form
   return (
     <FormDialog
-      title={before ? `Edit ${before.name}` : 'Create router'}
-      action={before ? 'Save' : 'Create'}
-      reason={settings.name === '' ? 'Enter a name' : networkIds.length === 0 ? 'Choose a network' : null}
-      submit={save}
+      title={existing ? `Edit ${existing.name}` : 'Create router'}
+      action={existing ? 'Save' : 'Create'}
+      reason={name.trim() === '' ? 'Enter a name' : networkIds.length === 0 ? 'Choose a network' : null}
+      submit={form}
       onClose={onClose}
     >
       <Field label="Name" required error={errors.name}>
-        <Input value={name} onChange={event => setName(event.target.value)} />
+        <Input {...form.text('name')} />
       </Field>
       <Field label="Description" error={errors.description}>
-        <Input value={description} onChange={event => setDescription(event.target.value)} />
+        <Input {...form.text('description')} />
       </Field>
       <fieldset className="flex flex-col gap-2">
         <legend className="mb-1.5 font-medium">Overlay networks</legend>
@@ -85,7 +90,9 @@ export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>;
             key={id}
             label={`${network.name} (${segmentOf(network)})`}
             checked={networkIds.includes(id)}
-            onChange={isOn => setNetworkIds(isOn ? [...networkIds, id] : networkIds.filter(each => each !== id))}
+            onChange={isOn =>
+              form.change({ networkIds: isOn ? [...networkIds, id] : networkIds.filter(each => each !== id) })
+            }
           />
         ))}
         {overlays.length > 0 ? (
@@ -104,10 +111,10 @@ export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>;
         <Select
           options={[{ value: NONE, label: 'None' }, ...uplinks]}
           value={uplink.networkId}
-          onChange={networkId => setUplink({ ...uplink, networkId })}
+          onChange={networkId => form.change({ uplink: { ...uplink, networkId } })}
         />
       </Field>
-      {hasUplink && <UplinkAddresses uplink={uplink} errors={errors} onChange={setUplink} />}
+      {hasUplink && <UplinkAddresses uplink={uplink} errors={errors} onChange={uplink => form.change({ uplink })} />}
       {hasUplink && hosts.length > 1 && (
         <Field label="Preferred host" hint="Carries the uplink whenever it can." error={errors.preferredHostId}>
           <Select
@@ -115,8 +122,7 @@ export function RouterDialog({ existing, onClose }: { existing?: Tagged<Router>;
               { value: NONE, label: 'Automatic' },
               ...hosts.map(host => ({ value: host.id, label: host.name })),
             ]}
-            value={hostId}
-            onChange={setHostId}
+            {...form.field('hostId')}
           />
         </Field>
       )}

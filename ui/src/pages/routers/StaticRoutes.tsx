@@ -1,4 +1,3 @@
-import { useState } from 'react'
 import type { Router } from '../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -9,14 +8,16 @@ import { type EntryProps, useEntryForm } from './entries.ts'
 import { uplinkSubnet } from './router-view.ts'
 
 function StaticRouteDialog(props: EntryProps<'routes'>) {
-  const [destination, setDestination] = useState(props.entry?.destination ?? '')
-  const [nextHop, setNextHop] = useState(props.entry?.nextHop ?? '')
-  const { dialog, errorOf } = useEntryForm('routes', props, { destination, nextHop })
+  const { form, dialog, errorOf } = useEntryForm('routes', props, {
+    toDraft: entry => ({ destination: entry?.destination ?? '', nextHop: entry?.nextHop ?? '' }),
+    toEntry: draft => draft,
+  })
+  const { destination, nextHop } = form.draft
   const subnet = uplinkSubnet(props.router)
   return (
     <FormDialog {...dialog} reason={destination.trim() && nextHop.trim() ? null : 'Enter a destination and a next hop'}>
       <Field label="Destination" required hint="A subnet, such as 172.16.0.0/16." error={errorOf('destination')}>
-        <Input mono value={destination} onChange={event => setDestination(event.target.value)} />
+        <Input mono {...form.text('destination')} />
       </Field>
       <Field
         label="Next hop"
@@ -24,7 +25,7 @@ function StaticRouteDialog(props: EntryProps<'routes'>) {
         hint={`The address of a VM in the router's networks${subnet ? `, or of a router in ${subnet}` : ''}.`}
         error={errorOf('nextHop')}
       >
-        <Input mono value={nextHop} onChange={event => setNextHop(event.target.value)} />
+        <Input mono {...form.text('nextHop')} />
       </Field>
     </FormDialog>
   )

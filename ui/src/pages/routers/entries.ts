@@ -1,7 +1,7 @@
 import type { Router, RouterUpdate } from '../../../../mgmt/api-types.ts'
 import type { Tagged } from '../../api/client.ts'
-import { fieldErrors } from '../../api/errors.ts'
-import { useAction } from '../../components/useAction.ts'
+import { othersThan } from '../../api/current.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { routerApi } from './router-api.ts'
 
 /** The lists in the config of a router. */
@@ -17,25 +17,38 @@ export type Entry<L extends List> = Router['config'][L][number]
 export type EntryProps<L extends List> = { router: Tagged<Router>; entry: Entry<L> | undefined; onClose: () => void }
 
 export const othersOf = (router: Router, list: List, entry: { id: string } | undefined) =>
-  router.config[list].filter(({ id }) => id !== entry?.id)
+  othersThan<Entry<List>>(entry, router.config[list])
 
-/** The properties of the `FormDialog` that adds or changes an entry, and the errors of its fields. */
-export function useEntryForm<L extends List>(
+/** The form that adds or changes an entry, the properties of its `FormDialog`, and the errors of its fields. */
+export function useEntryForm<L extends List, Draft extends object>(
   list: L,
   { router, entry, onClose }: EntryProps<L>,
-  draft: NonNullable<RouterUpdate[L]>[number],
+  fields: {
+    toDraft: (entry: Entry<L> | undefined) => Draft
+    toEntry: (draft: NoInfer<Draft>) => NonNullable<RouterUpdate[L]>[number]
+  },
 ) {
-  const others = othersOf(router, list, entry)
-  const submit = useAction({
-    title: `Save the ${NOUNS[list]}`,
-    // As the last one, because of two entries that conflict, the service refuses the later.
-    run: () => routerApi.update(router, { [list]: [...others, { ...draft, id: entry?.id }] }),
+  const form = useForm({
+    resource: router,
+    read: routerApi.read,
+    toDraft: ({ config }) => fields.toDraft(config[list].find(({ id }) => id === entry?.id) ?? entry),
+    save(draft, { current, ifMatch }) {
+      // As the last one, because of two entries that conflict, the service refuses the later.
+      const entries = [...othersOf(current, list, entry), { ...fields.toEntry(draft), id: entry?.id }]
+      return routerApi.update(current, { [list]: entries }, ifMatch)
+    },
     refresh: [['routers']],
     onSuccess: onClose,
-    quiet: true,
   })
+  const place = router.config[list].length - (entry ? 1 : 0)
   return {
-    dialog: { title: `${entry ? 'Edit' : 'Add'} ${NOUNS[list]}`, action: entry ? 'Save' : 'Add', submit, onClose },
-    errorOf: (field: string) => fieldErrors(submit.error)[`${list}.${others.length}.${field}`],
+    form,
+    dialog: {
+      title: `${entry ? 'Edit' : 'Add'} ${NOUNS[list]}`,
+      action: entry ? 'Save' : 'Add',
+      submit: form,
+      onClose,
+    },
+    errorOf: (field: string) => form.errors[`${list}.${place}.${field}`],
   }
 }

@@ -1,10 +1,12 @@
 import type { Router, RouterCreate, RouterUpdate } from '../../../../mgmt/api-types.ts'
-import { api, type Tagged } from '../../api/client.ts'
+import { api } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 
 /** Changes to routers. All throw `ApiFailure`. */
 export const routerApi = {
   create: (body: RouterCreate) => api('POST', '/routers', { body }),
-  update: ({ id, etag }: Tagged<Router>, body: RouterUpdate) =>
-    api('PATCH', '/routers/{id}', { params: { id }, body, ifMatch: etag }),
+  read: byId('/routers/{id}'),
+  update: ({ id }: Router, body: RouterUpdate, ifMatch: string) =>
+    api('PATCH', '/routers/{id}', { params: { id }, body, ifMatch }),
   delete: (id: string) => api('DELETE', '/routers/{id}', { params: { id }, ifMatch: '*' }),
 }

@@ -1,7 +1,7 @@
-import { useState } from 'react'
 import type { NetworkConfig, Vm } from '../../../../mgmt/api-types.ts'
+import { entryIn } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
@@ -13,16 +13,16 @@ type Props = { vm: Vm; nic: VmNic; networkType: NetworkConfig['type'] | undefine
 /** Declares the addresses of a network adapter. What the guest reports is only a suggestion: it could claim any. */
 export function AddressesDialog({ vm, nic, networkType, onClose }: Props) {
   const isOverlay = networkType === 'overlay'
-  const [text, setText] = useState(nic.addresses?.join(', ') ?? '')
-  const [fixed, setFixed] = useState(nic.fixedAddress ?? '')
-  const addresses = entriesOf(text)
-  const save = useAction({
-    title: 'Save the addresses',
-    run: () => vmApi.updateNic(vm.id, nic.id, { addresses, fixedAddress: fixed.trim() || null }),
+  const form = useForm({
+    resource: nic,
+    read: async () => entryIn((await vmApi.read(vm)).config.nics, nic),
+    toDraft: nic => ({ addresses: nic.addresses?.join(', ') ?? '', fixedAddress: nic.fixedAddress ?? '' }),
+    save: ({ addresses, fixedAddress }) =>
+      vmApi.updateNic(vm.id, nic.id, { addresses: entriesOf(addresses), fixedAddress: fixedAddress.trim() || null }),
     refresh: [['vms'], ['security-groups']],
     onSuccess: onClose,
-    quiet: true,
   })
+  const addresses = entriesOf(form.draft.addresses)
   const suggested = isOverlay ? [] : vm.state.addresses.filter(each => !addresses.includes(each))
   const restriction = networkType === 'layer2' ? '' : ' While it is in a group, the adapter can use no others.'
   const hint = isOverlay
@@ -33,7 +33,7 @@ export function AddressesDialog({ vm, nic, networkType, onClose }: Props) {
       title="Declare addresses"
       description={`${vm.name}, ${nic.mac}`}
       action="Save"
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
       {(isOverlay || nic.fixedAddress) && (
@@ -41,15 +41,19 @@ export function AddressesDialog({ vm, nic, networkType, onClose }: Props) {
           label="Fixed address"
           hint="The IPv4 address that DHCP assigns. After a change, a running guest is offline until you restart it or its network interface."
         >
-          <Input mono placeholder="Automatic" value={fixed} onChange={event => setFixed(event.target.value)} />
+          <Input mono placeholder="Automatic" {...form.text('fixedAddress')} />
         </Field>
       )}
       <Field label="IPv4 and IPv6 addresses" hint={hint}>
-        <Input mono value={text} onChange={event => setText(event.target.value)} />
+        <Input mono {...form.text('addresses')} />
       </Field>
       <div className="flex flex-wrap gap-2 empty:hidden">
         {suggested.map(address => (
-          <Button key={address} size="sm" onClick={() => setText([...addresses, address].join(', '))}>
+          <Button
+            key={address}
+            size="sm"
+            onClick={() => form.change({ addresses: [...addresses, address].join(', ') })}
+          >
             Add {address}
           </Button>
         ))}

@@ -7,7 +7,7 @@ import type { Tagged } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useNavigateTo } from '../../components/Link.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Combobox } from '../../ui/Combobox.tsx'
 import { Field } from '../../ui/Field.tsx'
@@ -26,22 +26,22 @@ const MODES = [
 ] as const
 const OFFERED = SERVICES.filter(({ name }) => ['SSH', 'Remote Desktop', 'HTTP and HTTPS', 'Ping'].includes(name))
 
+const draftOf = (group: SecurityGroup | undefined) => ({
+  name: group?.name ?? '',
+  description: group?.config.description ?? '',
+  mode: group?.config.mode ?? 'enforce',
+  vmIds: group?.config.vmIds ?? [],
+  tags: group?.config.tags ?? [],
+})
+
+const bodyOf = (draft: ReturnType<typeof draftOf>) => ({ ...draft, name: draft.name.trim() })
+
 /** Creates a security group with its first rules, or changes the members and the mode of one. */
 export function GroupDialog({ existing, onClose }: { existing?: Tagged<SecurityGroup>; onClose: () => void }) {
-  // Saving fails when the group has changed since the dialog was opened.
-  const [before] = useState(existing)
-  const [name, setName] = useState(before?.name ?? '')
-  const [description, setDescription] = useState(before?.config.description ?? '')
-  const [mode, setMode] = useState(before?.config.mode ?? 'enforce')
-  const [vmIds, setVmIds] = useState(before?.config.vmIds ?? [])
-  const [tags, setTags] = useState(before?.config.tags ?? [])
   const [allowed, setAllowed] = useState<readonly string[]>([])
   const vms = useQuery(queries.vms()).data ?? []
   const go = useNavigateTo()
 
-  const members = vms.filter(({ id, config }) => isMember({ vmIds, tags }, { vmId: id, tags: config.tags }))
-  const running = members.filter(({ state }) => state.power === 'running').length
-  const settings = { name: name.trim(), description, mode, vmIds, tags }
   const firstRules = [
     ...OFFERED.filter(each => allowed.includes(each.name)).map(({ protocol, ports }) => ({
       direction: 'inbound' as const,
@@ -50,36 +50,41 @@ export function GroupDialog({ existing, onClose }: { existing?: Tagged<SecurityG
     })),
     { direction: 'outbound' as const },
   ]
-  const save = useAction({
-    title: 'Save the security group',
-    run: () => (before ? securityApi.update(before, settings) : securityApi.create({ ...settings, rules: firstRules })),
-    done: group => `${group.name} ${before ? 'saved' : 'created'}`,
+  const form = useForm({
+    resource: existing,
+    read: securityApi.read,
+    toDraft: draftOf,
+    create: draft => securityApi.create({ ...bodyOf(draft), rules: firstRules }),
+    save: (draft, { current, ifMatch }) => securityApi.update(current, bodyOf(draft), ifMatch),
+    done: group => `${group.name} ${existing ? 'saved' : 'created'}`,
     refresh: [['security-groups']],
-    onSuccess: group => (before ? onClose() : go(paths.securityGroup(group.id))),
-    quiet: true,
+    onSuccess: group => (existing ? onClose() : go(paths.securityGroup(group.id))),
   })
+  const { name, mode, vmIds, tags } = form.draft
+  const members = vms.filter(({ id, config }) => isMember({ vmIds, tags }, { vmId: id, tags: config.tags }))
+  const running = members.filter(({ state }) => state.power === 'running').length
   return (
     <FormDialog
-      title={before ? `Edit ${before.name}` : 'Create security group'}
-      action={before ? 'Save' : 'Create'}
-      reason={settings.name === '' ? 'Enter a name' : null}
-      submit={save}
+      title={existing ? `Edit ${existing.name}` : 'Create security group'}
+      action={existing ? 'Save' : 'Create'}
+      reason={name.trim() === '' ? 'Enter a name' : null}
+      submit={form}
       onClose={onClose}
     >
       <Field label="Name" required>
-        <Input value={name} onChange={event => setName(event.target.value)} />
+        <Input {...form.text('name')} />
       </Field>
       <Field label="Description">
-        <Input value={description} onChange={event => setDescription(event.target.value)} />
+        <Input {...form.text('description')} />
       </Field>
       <Field label="VMs with these tags" hint="They join and leave the group with their tags.">
-        <TagInput value={tags} onChange={next => setTags([...next])} />
+        <TagInput value={tags} onChange={next => form.change({ tags: [...next] })} />
       </Field>
       <Field label="Further VMs">
         <Combobox
           items={vms.filter(({ id }) => !vmIds.includes(id)).map(({ id, name: label }) => ({ value: id, label }))}
           value={null}
-          onChange={id => id && setVmIds([...vmIds, id])}
+          onChange={id => id && form.change({ vmIds: [...vmIds, id] })}
           placeholder="Add a VM"
           clearOnSelect
         />
@@ -94,12 +99,12 @@ export function GroupDialog({ existing, onClose }: { existing?: Tagged<SecurityG
                 size="sm"
                 label={`Remove ${vm.name}`}
                 icon={<X />}
-                onClick={() => setVmIds(vmIds.filter(id => id !== vm.id))}
+                onClick={() => form.change({ vmIds: vmIds.filter(id => id !== vm.id) })}
               />
             </li>
           ))}
       </ul>
-      {!before && (
+      {!existing && (
         <fieldset>
           <legend className="mb-1.5 font-medium">Allow inbound from anywhere</legend>
           <div className="flex flex-wrap gap-x-5 gap-y-2">
@@ -117,7 +122,7 @@ export function GroupDialog({ existing, onClose }: { existing?: Tagged<SecurityG
           </p>
         </fieldset>
       )}
-      <RadioCards label="Mode" cards={MODES} value={mode} onChange={setMode} />
+      <RadioCards label="Mode" cards={MODES} {...form.field('mode')} />
       {mode === 'enforce' && running > 0 && (
         <Notice tone="warn" title={`This applies to ${running} running ${running === 1 ? 'VM' : 'VMs'} at once`}>
           Connections that no rule allows end. To try the rules first, choose Log only.

@@ -1,11 +1,10 @@
-import { useState } from 'react'
 import type { SecurityGroup } from '../../../../mgmt/api-types.ts'
 import { DEFAULT_PROJECT_ID } from '../../../../mgmt/src/core/api/project-id.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import type { Tagged } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useNavigateTo } from '../../components/Link.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { MultiPicker } from '../../ui/MultiPicker.tsx'
@@ -20,55 +19,57 @@ const SCOPES = [
   { value: 'all-except', label: 'All projects', description: 'Also those that are created later.' },
 ] as const
 
+const draftOf = (group: SecurityGroup | undefined) => ({
+  name: group?.name ?? '',
+  description: group?.config.description ?? '',
+  mandatory: group?.config.mandatory ?? { scope: 'only' as const, projectIds: [] },
+})
+
+const bodyOf = (draft: ReturnType<typeof draftOf>) => ({ ...draft, name: draft.name.trim() })
+
 /** Creates a mandatory group, or changes its projects. */
 export function MandatoryGroupDialog({ existing, onClose }: { existing?: Tagged<SecurityGroup>; onClose: () => void }) {
-  // Saving fails when the group has changed since the dialog was opened.
-  const [before] = useState(existing)
-  const [name, setName] = useState(before?.name ?? '')
-  const [description, setDescription] = useState(before?.config.description ?? '')
-  const [mandatory, setMandatory] = useState(before?.config.mandatory ?? { scope: 'only' as const, projectIds: [] })
   const projects = useProjects().toSorted(byName)
   const go = useNavigateTo()
 
-  const settings = { name: name.trim(), description, mandatory }
-  const save = useAction({
-    title: 'Save the mandatory group',
-    run: () =>
-      before
-        ? securityApi.update(before, settings)
-        : securityApi.create({ ...settings, projectId: DEFAULT_PROJECT_ID }),
-    done: group => `${group.name} ${before ? 'saved' : 'created'}`,
+  const form = useForm({
+    resource: existing,
+    read: securityApi.read,
+    toDraft: draftOf,
+    create: draft => securityApi.create({ ...bodyOf(draft), projectId: DEFAULT_PROJECT_ID }),
+    save: (draft, { current, ifMatch }) => securityApi.update(current, bodyOf(draft), ifMatch),
+    done: group => `${group.name} ${existing ? 'saved' : 'created'}`,
     refresh: [['security-groups']],
-    onSuccess: group => (before ? onClose() : go(paths.securityGroup(group.id))),
-    quiet: true,
+    onSuccess: group => (existing ? onClose() : go(paths.securityGroup(group.id))),
   })
+  const { name, mandatory } = form.draft
   return (
     <FormDialog
-      title={before ? `Edit ${before.name}` : 'Create mandatory group'}
+      title={existing ? `Edit ${existing.name}` : 'Create mandatory group'}
       description="Its rules come before those of other groups, and members of projects cannot change or leave it."
-      action={before ? 'Save' : 'Create'}
-      reason={settings.name === '' ? 'Enter a name' : null}
-      submit={save}
+      action={existing ? 'Save' : 'Create'}
+      reason={name.trim() === '' ? 'Enter a name' : null}
+      submit={form}
       onClose={onClose}
     >
       <Field label="Name" required>
-        <Input value={name} onChange={event => setName(event.target.value)} />
+        <Input {...form.text('name')} />
       </Field>
       <Field label="Description">
-        <Input value={description} onChange={event => setDescription(event.target.value)} />
+        <Input {...form.text('description')} />
       </Field>
       <RadioCards
         label="Applies to"
         cards={SCOPES}
         value={mandatory.scope}
-        onChange={scope => setMandatory({ scope, projectIds: [] })}
+        onChange={scope => form.change({ mandatory: { scope, projectIds: [] } })}
       />
       <MultiPicker
         label={mandatory.scope === 'only' ? 'Projects' : 'Except'}
         nouns={['a project', 'projects']}
         items={projects.map(project => ({ value: project.id, label: project.name }))}
         value={mandatory.projectIds}
-        onChange={projectIds => setMandatory({ ...mandatory, projectIds })}
+        onChange={projectIds => form.change({ mandatory: { ...mandatory, projectIds } })}
       />
       <Notice tone="warn" title="This applies to running VMs at once">
         Even without rules, they can only use the MAC addresses of their adapters. Nested VMs and bridged containers

@@ -6,9 +6,10 @@ import { parsePorts } from '../../../../mgmt/src/network/security/ports.rules.ts
 import { RULE_PRIORITY } from '../../../../mgmt/src/network/security/precedence.rules.ts'
 import { hasPorts, normalProtocol } from '../../../../mgmt/src/network/security/protocols.rules.ts'
 import type { Tagged } from '../../api/client.ts'
+import { entryIn } from '../../api/current.ts'
 import { securityQueries } from '../../api/security-queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
@@ -59,24 +60,64 @@ function priorityProblem(priority: number): string | undefined {
     : `Enter a number from ${first} to ${last}.`
 }
 
+function draftOf(group: SecurityGroup, rule: SecurityRule | undefined) {
+  const service = rule ? (serviceOf(rule)?.name ?? (hasPorts(rule.protocol) ? rule.protocol : 'other')) : 'tcp'
+  return {
+    service,
+    otherProtocol: service === 'other' ? (rule?.protocol ?? '') : '',
+    ports: rule ? (rule.ports ?? 'all') : '',
+    peer: rule ? choiceOf(rule.peer, group.id) : 'any',
+    addresses: rule?.peer.type === 'addresses' ? rule.peer.cidrs.join(', ') : '',
+    description: rule?.description ?? '',
+    action: rule?.action ?? (group.config.mandatory && !rule ? 'deny' : 'allow'),
+    priority: String(rule?.priority ?? ''),
+    log: rule?.log ?? false,
+  }
+}
+type Draft = ReturnType<typeof draftOf>
+
+function serviceIn({ service, otherProtocol }: Draft) {
+  const preset = SERVICES.find(({ name }) => name === service)
+  const protocol = preset?.protocol ?? (service === 'other' ? (normalProtocol(otherProtocol) ?? '') : service)
+  return { preset, protocol }
+}
+
+function ruleOf(draft: Draft) {
+  const { action, priority, ports, description, log } = draft
+  const { preset, protocol } = serviceIn(draft)
+  const peer = peerOf(draft.peer, entriesOf(draft.addresses))
+  return {
+    ...(action === 'deny' && { action }),
+    ...(priority.trim() !== '' && { priority: Number(priority) }),
+    protocol,
+    ports: hasPorts(protocol) ? (preset?.ports ?? ports) : null,
+    peer,
+    description,
+    log,
+  }
+}
+
 /** Adds a rule to a group, or changes one. */
 export function RuleDialog({ group, direction, rule, onClose }: Props) {
   const others = (useQuery(securityQueries.groups()).data ?? []).filter(({ id }) => id !== group.id)
-  const [service, setService] = useState(
-    rule ? (serviceOf(rule)?.name ?? (hasPorts(rule.protocol) ? rule.protocol : 'other')) : 'tcp',
-  )
-  const [other, setOther] = useState(service === 'other' ? (rule?.protocol ?? '') : '')
-  const [ports, setPorts] = useState(rule ? (rule.ports ?? 'all') : '')
-  const [choice, setChoice] = useState(rule ? choiceOf(rule.peer, group.id) : 'any')
-  const [addresses, setAddresses] = useState(rule?.peer.type === 'addresses' ? rule.peer.cidrs.join(', ') : '')
-  const [description, setDescription] = useState(rule?.description ?? '')
-  const [action, setAction] = useState(rule?.action ?? (group.config.mandatory && !rule ? 'deny' : 'allow'))
-  const [priority, setPriority] = useState(String(rule?.priority ?? ''))
-  const [log, setLog] = useState(rule?.log ?? false)
   const [isChecked, setChecked] = useState(false)
 
-  const preset = SERVICES.find(({ name }) => name === service)
-  const protocol = preset?.protocol ?? (service === 'other' ? (normalProtocol(other) ?? '') : service)
+  const form = useForm({
+    resource: group,
+    read: securityApi.read,
+    toDraft: group => draftOf(group, group.config.rules.find(({ id }) => id === rule?.id) ?? rule),
+    save(draft, { current, ifMatch }) {
+      const { rules } = current.config
+      const edited = rule && entryIn(rules, rule)
+      const next = { direction, ...ruleOf(draft) }
+      const changed = rules.map(each => (each === edited ? { ...next, id: each.id } : each))
+      return securityApi.update(current, { rules: edited ? changed : [...rules, next] }, ifMatch)
+    },
+    refresh: [['security-groups']],
+    onSuccess: onClose,
+  })
+  const { service, ports, peer: choice, addresses, priority } = form.draft
+  const { preset, protocol } = serviceIn(form.draft)
   // An empty field must not open all ports by accident.
   const parsed = preset ?? (ports.trim() === '' ? { problem: 'Enter ports, or "all".' } : parsePorts(ports))
   const problems = {
@@ -85,62 +126,35 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
     ports: hasPorts(protocol) && 'problem' in parsed ? parsed.problem : undefined,
     addresses: choice === 'addresses' ? cidrProblem(entriesOf(addresses)) : undefined,
   }
-  const save = useAction({
-    title: 'Save the rule',
-    run() {
-      const peer = peerOf(choice, entriesOf(addresses))
-      const next = {
-        direction,
-        ...(action === 'deny' && { action }),
-        ...(priority.trim() !== '' && { priority: Number(priority) }),
-        protocol,
-        ports: hasPorts(protocol) ? (preset?.ports ?? ports) : null,
-        peer,
-        description,
-        log,
-      }
-      const { rules } = group.config
-      const changed = rules.map(each => (each.id === rule?.id ? { ...next, id: each.id } : each))
-      return securityApi.update(group, { rules: rule ? changed : [...rules, next] })
-    },
-    refresh: [['security-groups']],
-    onSuccess: onClose,
-    quiet: true,
-  })
   const send = () => {
     setChecked(true)
-    if (!Object.values(problems).some(Boolean)) save.mutate()
+    if (!Object.values(problems).some(Boolean)) form.mutate()
   }
   return (
     <FormDialog
       title={`${rule ? 'Edit' : 'Add'} ${direction} rule`}
       action={rule ? 'Save' : 'Add'}
-      submit={save}
+      submit={form}
       onSubmit={send}
       onClose={onClose}
     >
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Action">
-          <Select options={ACTIONS} value={action} onChange={setAction} />
+          <Select options={ACTIONS} {...form.field('action')} />
         </Field>
         <Field
           label="Priority"
           hint="The lowest number decides. In a tie, Deny wins."
           error={isChecked && problems.priority}
         >
-          <Input
-            inputMode="numeric"
-            placeholder={String(RULE_PRIORITY.default)}
-            value={priority}
-            onChange={event => setPriority(event.target.value)}
-          />
+          <Input inputMode="numeric" placeholder={String(RULE_PRIORITY.default)} {...form.text('priority')} />
         </Field>
         <Field label="Service">
-          <Select options={SERVICE_OPTIONS} value={service} onChange={setService} />
+          <Select options={SERVICE_OPTIONS} {...form.field('service')} />
         </Field>
         {service === 'other' && (
           <Field label="Protocol" hint="Such as GRE, OSPF, or 103." error={isChecked && problems.protocol}>
-            <Input mono value={other} onChange={event => setOther(event.target.value)} />
+            <Input mono {...form.text('otherProtocol')} />
           </Field>
         )}
         {hasPorts(protocol) && (
@@ -152,10 +166,7 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
             <Input
               mono
               value={preset?.ports ?? ports}
-              onChange={event => {
-                setService(protocol)
-                setPorts(event.target.value)
-              }}
+              onChange={event => form.change({ service: protocol, ports: event.target.value })}
             />
           </Field>
         )}
@@ -163,8 +174,7 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
       <Field label={direction === 'inbound' ? 'Source' : 'Destination'}>
         <Select
           options={[...PEER_OPTIONS, ...others.map(({ id, name }) => ({ value: id, label: `Members of ${name}` }))]}
-          value={choice}
-          onChange={setChoice}
+          {...form.field('peer')}
         />
       </Field>
       {choice === 'addresses' && (
@@ -173,13 +183,13 @@ export function RuleDialog({ group, direction, rule, onClose }: Props) {
           hint="Such as 10.0.0.0/24, 192.0.2.7, 192.0.2.10-192.0.2.20, 2001:db8::/32."
           error={isChecked && problems.addresses}
         >
-          <Input mono value={addresses} onChange={event => setAddresses(event.target.value)} />
+          <Input mono {...form.text('addresses')} />
         </Field>
       )}
       <Field label="Description">
-        <Input value={description} maxLength={200} onChange={event => setDescription(event.target.value)} />
+        <Input maxLength={200} {...form.text('description')} />
       </Field>
-      <Checkbox label="Log the packets that it matches" checked={log} onChange={setLog} />
+      <Checkbox label="Log the packets that it matches" {...form.toggle('log')} />
     </FormDialog>
   )
 }

@@ -7,6 +7,7 @@ import { hasPorts } from '../../../../mgmt/src/network/security/protocols.rules.
 import { describePeer, describeService } from '../../../../mgmt/src/network/security/wording.rules.ts'
 import { useMayEverywhere } from '../../api/can.ts'
 import type { Tagged } from '../../api/client.ts'
+import { othersThan, withCurrent } from '../../api/current.ts'
 import { securityQueries } from '../../api/security-queries.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
@@ -48,7 +49,10 @@ export function RulesCard({
   const remove = useAction({
     title: 'Delete the rule',
     run: (rule: SecurityRule) =>
-      securityApi.update(group, { rules: group.config.rules.filter(({ id }) => id !== rule.id) }),
+      withCurrent(
+        () => securityApi.read(group),
+        (current, ifMatch) => securityApi.update(current, { rules: othersThan(rule, current.config.rules) }, ifMatch),
+      ),
     refresh: [['security-groups']],
   })
   const ask = async (rule: SecurityRule) => {

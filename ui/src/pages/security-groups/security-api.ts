@@ -1,10 +1,12 @@
 import type { SecurityGroup, SecurityGroupCreate, SecurityGroupUpdate } from '../../../../mgmt/api-types.ts'
-import { api, type Tagged } from '../../api/client.ts'
+import { api } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 
 /** Changes to security groups. All throw `ApiFailure`. */
 export const securityApi = {
   create: (body: SecurityGroupCreate) => api('POST', '/security-groups', { body }),
-  update: ({ id, etag }: Tagged<SecurityGroup>, body: SecurityGroupUpdate) =>
-    api('PATCH', '/security-groups/{id}', { params: { id }, body, ifMatch: etag }),
+  read: byId('/security-groups/{id}'),
+  update: ({ id }: SecurityGroup, body: SecurityGroupUpdate, ifMatch: string) =>
+    api('PATCH', '/security-groups/{id}', { params: { id }, body, ifMatch }),
   delete: (id: string) => api('DELETE', '/security-groups/{id}', { params: { id }, ifMatch: '*' }),
 }

@@ -1,8 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
-import { useRef, useState } from 'react'
-import type { Acme, AcmeUpdate } from '../../../../mgmt/api-types.ts'
+import { useState } from 'react'
+import type { Acme } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../api/client.ts'
+import { withCurrent } from '../../api/current.ts'
 import { queries } from '../../api/queries.ts'
 import { isOpen } from '../../api/task-state.ts'
 import { Ago } from '../../components/Ago.tsx'
@@ -75,18 +76,18 @@ function Content({ acme }: { acme: Tagged<Acme> }) {
   const denied = useDenied('settings:write')
   const ordering = useOrdering()
   const [seconds, setSeconds] = useState('120')
-  // ETag of the displayed values, so that changes by others are not overwritten.
-  const seen = useRef(acme.etag)
-  const save = useAction<AcmeUpdate, Acme>({
-    title: 'Certificates from a CA',
-    run: async body => {
-      const saved = await api('PUT', '/certificate/acme', { body, ifMatch: seen.current })
-      seen.current = (await getTagged('/certificate/acme')).etag
-      return saved
-    },
-    done: ({ config }) => (config.enabled ? 'Settings saved. Request a certificate next' : 'Turned off'),
+  const disable = useAction({
+    title: 'Turn off renewal',
+    run: () =>
+      withCurrent(
+        () => getTagged('/certificate/acme'),
+        ({ config }, ifMatch) => {
+          const externalAccount = config.externalAccount && { ...config.externalAccount, hmacKey: null }
+          return api('PUT', '/certificate/acme', { body: { ...config, enabled: false, externalAccount }, ifMatch })
+        },
+      ),
+    done: 'Turned off',
     refresh: REFRESH,
-    quiet: true,
   })
   const order = useAction({
     title: 'Request a certificate',
@@ -95,16 +96,13 @@ function Content({ acme }: { acme: Tagged<Acme> }) {
   })
   const turnOff = async () => {
     const message = 'The current certificate stays until it expires. Settings and account are kept.'
-    if (!(await confirm({ title: 'Turn off renewal?', message, action: 'Turn off', danger: false }))) return
-    const { externalAccount, ...rest } = acme.config
-    const account = externalAccount === null ? null : { ...externalAccount, hmacKey: null }
-    save.mutate({ ...rest, enabled: false, externalAccount: account })
+    if (await confirm({ title: 'Turn off renewal?', message, action: 'Turn off', danger: false })) disable.mutate()
   }
   const off = acme.config.enabled ? null : 'Save the settings first'
   return (
     <div className="flex flex-col gap-4 py-1">
       <State acme={acme} />
-      <AcmeForm config={acme.config} save={save.mutate} error={save.error} busy={save.isPending} denied={denied} />
+      <AcmeForm acme={acme} denied={denied} />
       <ConfirmWithin value={seconds} onChange={setSeconds} />
       <div className="flex flex-wrap gap-2">
         <Button

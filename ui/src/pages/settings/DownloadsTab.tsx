@@ -13,13 +13,13 @@ import { UpdateFeedCard } from './UpdateFeedCard.tsx'
 
 function PrivateAddresses({ current }: { current: Tagged<DownloadSettings> }) {
   const denied = useDenied('settings:write')
-  // Shown from the click until the saved settings are reloaded with a new ETag.
-  const [chosen, setChosen] = useState<{ allow: boolean; instead: string }>()
-  const isSaving = chosen?.instead === current.etag
+  // Shown from the click until the saved settings are read again.
+  const [chosen, setChosen] = useState<{ allow: boolean; instead: DownloadSettings }>()
+  const isSaving = chosen?.instead === current
   const save = useAction({
     title: 'Change the download settings',
     run: (allowPrivateAddresses: boolean) =>
-      api('PUT', '/settings/downloads', { body: { allowPrivateAddresses }, ifMatch: current.etag }),
+      api('PUT', '/settings/downloads', { body: { allowPrivateAddresses }, ifMatch: '*' }),
     done: 'Download settings saved',
     refresh: [['settings', 'one', 'downloads']],
   })
@@ -29,7 +29,7 @@ function PrivateAddresses({ current }: { current: Tagged<DownloadSettings> }) {
       hint="Images can then be imported from servers in your own network. Anyone who can import images can then also make the host send requests to services there that trust it."
       checked={isSaving ? chosen.allow : current.allowPrivateAddresses}
       onChange={allow => {
-        setChosen({ allow, instead: current.etag })
+        setChosen({ allow, instead: current })
         save.mutate(allow, { onError: () => setChosen(undefined) })
       }}
       disabled={denied !== null || isSaving}

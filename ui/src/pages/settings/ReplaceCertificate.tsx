@@ -1,12 +1,10 @@
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Certificate } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
 import { api } from '../../api/client.ts'
 import { fieldErrors } from '../../api/errors.ts'
-import { CopyAs } from '../../components/copy-as/CopyAs.tsx'
-import { FormError } from '../../components/FormError.tsx'
 import { useAction } from '../../components/useAction.ts'
-import { Button } from '../../ui/Button.tsx'
+import { CardForm } from '../../forms/CardForm.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Field } from '../../ui/Field.tsx'
 import { TextArea } from '../../ui/Input.tsx'
@@ -35,13 +33,9 @@ export function ReplaceCertificate({ current }: { current: Certificate }) {
   const errors = fieldErrors(replace.error)
   const missing = certificate === '' || key === '' ? 'Paste the certificate and its private key' : null
   const reason = denied ?? missing
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null || reason === undefined) replace.mutate()
-  }
   return (
     <Card title="Upload a certificate">
-      <form onSubmit={submit} className="flex flex-col gap-4 py-1">
+      <CardForm submit={replace} action="Apply certificate" reason={reason}>
         <Field
           label="Certificate chain (PEM)"
           error={errors.certificate}
@@ -70,14 +64,7 @@ export function ReplaceCertificate({ current }: { current: Certificate }) {
           />
         </Field>
         <ConfirmWithin value={seconds} onChange={setSeconds} />
-        <FormError error={replace.error} />
-        <div className="flex flex-wrap gap-2">
-          <Button type="submit" busy={replace.isPending} disabledReason={reason}>
-            Apply certificate
-          </Button>
-          <CopyAs reason={reason} />
-        </div>
-      </form>
+      </CardForm>
     </Card>
   )
 }

@@ -23,8 +23,7 @@ export function TwoFactorPolicy() {
   const denied = useDenied('settings:write')
   const save = useAction({
     title: 'Change who needs a second factor',
-    run: (requiredFor: RequiredFor) =>
-      api('PUT', '/settings/two-factor', { body: { requiredFor }, ifMatch: query.data?.etag ?? '*' }),
+    run: (requiredFor: RequiredFor) => api('PUT', '/settings/two-factor', { body: { requiredFor }, ifMatch: '*' }),
     done: 'Saved',
     refresh: [twoFactorSettings().queryKey, twoFactorStatus().queryKey],
   })

@@ -9,14 +9,14 @@ import { Modal } from '../../ui/Modal.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { formatDateTime } from '../../util/time.ts'
-import { useGrant } from './useGrant.tsx'
+import { GrantFields, grantDraft, grantOf, whyNotGrant } from './GrantFields.tsx'
 
 export function CodeDialog({ sites, onClose }: { sites: readonly Site[]; onClose: () => void }) {
   const [before] = useState(sites)
-  const { accepts, reason, inputs } = useGrant({ role: null, replicas: null })
+  const [grant, setGrant] = useState(grantDraft({ role: null, replicas: null }))
   const create = useAction({
     title: 'Create pairing code',
-    run: () => api('POST', '/sites/actions/make-code', { body: { accepts } }),
+    run: () => api('POST', '/sites/actions/make-code', { body: { accepts: grantOf(grant) } }),
     quiet: true,
   })
   if (create.data === undefined) {
@@ -25,11 +25,11 @@ export function CodeDialog({ sites, onClose }: { sites: readonly Site[]; onClose
         title="Create pairing code"
         description="The other site uses the code to connect to this one. Choose what it may do here."
         action="Create code"
-        reason={reason}
+        reason={whyNotGrant(grant)}
         submit={create}
         onClose={onClose}
       >
-        {inputs}
+        <GrantFields value={grant} onChange={part => setGrant({ ...grant, ...part })} />
       </FormDialog>
     )
   }

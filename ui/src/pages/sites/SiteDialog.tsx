@@ -1,37 +1,46 @@
-import { useState } from 'react'
 import type { Site } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
-import { fieldErrors } from '../../api/errors.ts'
-import { useGuardedEdit } from '../../api/useGuardedEdit.ts'
+import { byId } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
+import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { useGrant } from './useGrant.tsx'
+import { GrantFields, grantDraft, grantOf, whyNotGrant } from './GrantFields.tsx'
+
+const draftOf = (site: Site | undefined) => ({
+  name: site?.name ?? '',
+  address: site?.config.address ?? '',
+  code: '',
+  // The site that connects is usually a branch, which the other one manages.
+  ...grantDraft(site?.config.accepts ?? { role: 'administrator', replicas: null }),
+})
+
+const bodyOf = ({ name, ...grant }: ReturnType<typeof draftOf>) => ({
+  ...(name.trim() && { name: name.trim() }),
+  accepts: grantOf(grant),
+})
 
 /** Pairs with a site, or edits one. */
 export function SiteDialog({ site, onClose }: { site?: Site; onClose: () => void }) {
-  const [name, setName] = useState(site?.name ?? '')
-  const [address, setAddress] = useState(site?.config.address ?? '')
-  const [code, setCode] = useState('')
-  // The site that connects is usually a branch, which the other one manages.
-  const { accepts, reason, inputs } = useGrant(site?.config.accepts ?? { role: 'administrator', replicas: null })
-  const guarded = useGuardedEdit('sites', site)
   const connects = site?.config.address !== null
   const title = site ? `Edit ${site.name}` : 'Pair with site'
-  const save = useAction({
-    title,
-    run() {
-      const common = { ...(name.trim() && { name: name.trim() }), accepts }
-      if (!site) return api('POST', '/sites', { body: { ...common, address: address.trim(), code } })
-      const body = { ...common, ...(connects && { address: address.trim() }) }
-      return guarded(body, ifMatch => api('PATCH', '/sites/{id}', { params: { id: site.id }, body, ifMatch }))
-    },
+  const form = useForm({
+    resource: site,
+    read: byId('/sites/{id}'),
+    toDraft: draftOf,
+    create: draft =>
+      api('POST', '/sites', { body: { ...bodyOf(draft), address: draft.address.trim(), code: draft.code } }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/sites/{id}', {
+        params: { id: current.id },
+        body: { ...bodyOf(draft), ...(connects && { address: draft.address.trim() }) },
+        ifMatch,
+      }),
     refresh: [['sites']],
     onSuccess: onClose,
-    quiet: true,
   })
-  const errors = fieldErrors(save.error)
+  const { address, code } = form.draft
+  const { errors } = form
   const missing = (connects && !address.trim() && 'Enter the address') || (!site && !code.trim() && 'Enter the code')
   return (
     <FormDialog
@@ -42,8 +51,8 @@ export function SiteDialog({ site, onClose }: { site?: Site; onClose: () => void
           : 'First create a pairing code at the other site. This site connects to it, also from behind NAT.'
       }
       action={site ? 'Save' : 'Pair'}
-      reason={missing || reason}
-      submit={save}
+      reason={missing || whyNotGrant(form.draft)}
+      submit={form}
       onClose={onClose}
     >
       {connects && (
@@ -53,22 +62,18 @@ export function SiteDialog({ site, onClose }: { site?: Site; onClose: () => void
           error={errors.address}
           required
         >
-          <Input value={address} placeholder="hq.example.com" onChange={event => setAddress(event.target.value)} />
+          <Input placeholder="hq.example.com" {...form.text('address')} />
         </Field>
       )}
       {!site && (
         <Field label="Pairing code" error={errors.code} required>
-          <Input mono autoComplete="off" value={code} onChange={event => setCode(event.target.value)} />
+          <Input mono autoComplete="off" {...form.text('code')} />
         </Field>
       )}
       <Field label="Name" error={errors.name}>
-        <Input
-          value={name}
-          placeholder={site?.name ?? 'By default, the name of its cluster or host'}
-          onChange={event => setName(event.target.value)}
-        />
+        <Input placeholder={site?.name ?? 'By default, the name of its cluster or host'} {...form.text('name')} />
       </Field>
-      {inputs}
+      <GrantFields value={form.draft} onChange={form.change} />
     </FormDialog>
   )
 }

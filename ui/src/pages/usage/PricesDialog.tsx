@@ -1,9 +1,8 @@
-import { useState } from 'react'
 import type { Prices } from '../../../../mgmt/api-types.ts'
-import { api, type Tagged } from '../../api/client.ts'
+import { api, getTagged, type Tagged } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
-import { useAction } from '../../components/useAction.ts'
-import { useAmounts } from '../../components/useAmounts.tsx'
+import { AmountFields, amountsOf, amountTexts, whyNotAmounts } from '../../forms/amounts.tsx'
+import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 
@@ -15,31 +14,36 @@ const FIELDS = {
   addresses: { label: 'Floating IP address', hint: 'Per month.', empty: '0' },
 }
 
+const draftOf = (prices: Prices) => ({ currency: prices.currency, ...amountTexts(FIELDS, prices) })
+
+const bodyOf = ({ currency, ...texts }: ReturnType<typeof draftOf>) => ({
+  currency,
+  ...Object.fromEntries(Object.entries(amountsOf(FIELDS, texts)).map(([item, price]) => [item, price ?? 0])),
+})
+
 export function PricesDialog({ prices, onClose }: { prices: Tagged<Prices>; onClose: () => void }) {
-  const [currency, setCurrency] = useState(prices.currency)
-  const { values, reason, inputs } = useAmounts(FIELDS, prices)
-  const body = { currency, ...Object.fromEntries(Object.entries(values).map(([item, price]) => [item, price ?? 0])) }
-  const save = useAction({
-    title: 'Save the prices',
-    run: () => api('PUT', '/prices', { body, ifMatch: prices.etag }),
+  const form = useForm({
+    resource: prices,
+    read: () => getTagged('/prices'),
+    toDraft: draftOf,
+    save: (draft, { ifMatch }) => api('PUT', '/prices', { body: bodyOf(draft), ifMatch }),
     done: 'Prices saved',
     refresh: [['usage']],
     onSuccess: onClose,
-    quiet: true,
   })
   return (
     <FormDialog
       title="Edit prices"
       description="They apply to the whole current month and later ones. Past months keep their prices."
       action="Save"
-      reason={reason}
-      submit={save}
+      reason={whyNotAmounts(FIELDS, form.draft)}
+      submit={form}
       onClose={onClose}
     >
       <Field label="Currency" hint="A code of three letters, such as EUR.">
-        <Input value={currency} onChange={event => setCurrency(event.target.value)} />
+        <Input {...form.text('currency')} />
       </Field>
-      {inputs}
+      <AmountFields fields={FIELDS} value={form.draft} onChange={form.change} />
     </FormDialog>
   )
 }

@@ -3,12 +3,12 @@ import { Pencil } from 'lucide-react'
 import { useState } from 'react'
 import type { ProjectQuota as Quota } from '../../../../mgmt/api-types.ts'
 import { useDenied } from '../../api/can.ts'
-import { api, type Tagged } from '../../api/client.ts'
+import { api, getTagged, type Tagged } from '../../api/client.ts'
 import { readTagged } from '../../api/query.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { QueryState } from '../../components/QueryState.tsx'
-import { useAction } from '../../components/useAction.ts'
-import { useAmounts } from '../../components/useAmounts.tsx'
+import { AmountFields, amountsOf, amountTexts, whyNotAmounts } from '../../forms/amounts.tsx'
+import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Meter } from '../../ui/Meter.tsx'
@@ -28,25 +28,26 @@ type Item = keyof typeof FIELDS
 const POLL_MS = 15_000
 
 function QuotaDialog({ id, quota, onClose }: { id: string; quota: Tagged<Quota>; onClose: () => void }) {
-  const { values, reason, inputs } = useAmounts(FIELDS, quota.config)
-  const save = useAction({
-    title: 'Save the quota',
-    run: () => api('PUT', '/projects/{id}/quota', { params: { id }, body: values, ifMatch: quota.etag }),
+  const form = useForm({
+    resource: quota,
+    read: () => getTagged('/projects/{id}/quota', { params: { id } }),
+    toDraft: ({ config }) => amountTexts(FIELDS, config),
+    save: (draft, { ifMatch }) =>
+      api('PUT', '/projects/{id}/quota', { params: { id }, body: amountsOf(FIELDS, draft), ifMatch }),
     done: 'Quota saved',
     refresh: [['projects', 'one', id]],
     onSuccess: onClose,
-    quiet: true,
   })
   return (
     <FormDialog
       title="Edit quota"
       description="A limit below the current use prevents growth. Nothing is stopped or deleted."
       action="Save"
-      reason={reason}
-      submit={save}
+      reason={whyNotAmounts(FIELDS, form.draft)}
+      submit={form}
       onClose={onClose}
     >
-      {inputs}
+      <AmountFields fields={FIELDS} value={form.draft} onChange={form.change} />
     </FormDialog>
   )
 }

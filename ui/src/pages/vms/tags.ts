@@ -1,6 +1,5 @@
 import type { Vm } from '../../../../mgmt/api-types.ts'
-import { getTagged } from '../../api/client.ts'
-import { toFailure } from '../../api/errors.ts'
+import { withCurrent } from '../../api/current.ts'
 import { tagsProblem } from './create/validate.ts'
 import { vmApi } from './vm-api.ts'
 
@@ -19,16 +18,13 @@ export function countTags(vms: readonly Pick<Vm, 'config'>[]): { tag: string; co
 }
 
 /** Changes some tags of a VM. Those that others change at the same time are kept. */
-export async function changeTagsOf(id: string, change: TagChange, attempts = 3): Promise<void> {
-  const { config, etag } = await getTagged('/vms/{id}', { params: { id } })
-  const tags = changedTags(config.tags, change)
-  const problem = tagsProblem(tags)
-  if (problem) throw new Error(problem)
-  if (tags.join('\n') === config.tags.join('\n')) return
-  try {
-    await vmApi.update(id, { tags }, etag)
-  } catch (error) {
-    if (toFailure(error).code !== 'etag_mismatch' || attempts <= 1) throw error
-    await changeTagsOf(id, change, attempts - 1)
-  }
-}
+export const changeTagsOf = (id: string, change: TagChange): Promise<void> =>
+  withCurrent(
+    () => vmApi.read({ id }),
+    async ({ config }, ifMatch) => {
+      const tags = changedTags(config.tags, change)
+      const problem = tagsProblem(tags)
+      if (problem) throw new Error(problem)
+      if (tags.join('\n') !== config.tags.join('\n')) await vmApi.update(id, { tags }, ifMatch)
+    },
+  )

@@ -9,6 +9,7 @@ import type {
 } from '../../../../mgmt/api-types.ts'
 import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
+import { byId } from '../../api/current.ts'
 
 /** A disk to add: an existing volume, or a new one. */
 export type DiskRequest =
@@ -38,9 +39,8 @@ export const vmApi = {
       body: { poolId, volumeIds: volumeIds && [...volumeIds] },
     }),
   act: (id: string, action: VmAction) => api('POST', `/vms/{id}/actions/${action}`, { params: { id } }),
-  /** `etag` is that of the displayed VM. */
-  update: (id: string, body: VmUpdate, etag: string) =>
-    api('PATCH', '/vms/{id}', { params: { id }, body, ifMatch: etag }),
+  read: byId('/vms/{id}'),
+  update: (id: string, body: VmUpdate, ifMatch: string) => api('PATCH', '/vms/{id}', { params: { id }, body, ifMatch }),
   /** The user has confirmed the VM by name, so any ETag is accepted. */
   delete: (id: string, deleteVolumes: boolean) =>
     api('DELETE', '/vms/{id}', { params: { id }, query: { deleteVolumes }, ifMatch: '*' }),

@@ -25,7 +25,7 @@ export function GrowVolume({ volume, onClose }: { volume: Volume; onClose: () =>
         : null
   const grow = useAction({
     title: `Grow ${volume.name}`,
-    run: (sizeBytes: number) => volumeApi.update(volume, { sizeBytes }),
+    run: (sizeBytes: number) => volumeApi.grow(volume.id, sizeBytes),
     done: `${volume.name} was resized`,
     refresh: [['volumes'], ['pools']],
     onSuccess: onClose,

@@ -1,13 +1,11 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import type { AlertRule } from '../../../../../mgmt/api-types.ts'
 import { METRICS, metricsOf } from '../../../../../mgmt/src/insights/metrics.rules.ts'
 import { api } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
+import { byId } from '../../../api/current.ts'
 import { queries } from '../../../api/queries.ts'
-import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { SEVERITIES } from '../../../components/alerts/severities.ts'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
@@ -44,44 +42,52 @@ const COMPARISONS = [
 /** Those of which too little is the problem. */
 const FALLING: readonly Config['metric'][] = ['freeBytes', 'untilFullDays']
 
+function draftOf(rule: AlertRule | undefined) {
+  const { name = '', config = NEW } = rule ?? {}
+  return {
+    name,
+    ...config,
+    threshold: String(config.threshold / METRICS[config.metric].factor),
+    minutes: String(config.minutes),
+  }
+}
+
+const bodyOf = (draft: ReturnType<typeof draftOf>) => ({
+  ...draft,
+  threshold: Number(draft.threshold) * METRICS[draft.metric].factor,
+  minutes: Number(draft.minutes),
+})
+
 export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: () => void }) {
-  const [name, setName] = useState(rule?.name ?? '')
-  const [config, setConfig] = useState(rule?.config ?? NEW)
-  const { target, metric } = config
-  const { unit, factor } = METRICS[metric]
-  const [threshold, setThreshold] = useState(String(config.threshold / factor))
-  const [minutes, setMinutes] = useState(String(config.minutes))
+  const form = useForm({
+    resource: rule,
+    read: byId('/alert-rules/{id}'),
+    toDraft: draftOf,
+    create: draft => api('POST', '/alert-rules', { body: bodyOf(draft) }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/alert-rules/{id}', { params: { id: current.id }, body: bodyOf(draft), ifMatch }),
+    refresh: [['alert-rules']],
+    onSuccess: onClose,
+  })
+  const { draft: config, change } = form
+  const { name, target, metric, threshold } = config
+  const { unit } = METRICS[metric]
   const [hosts, pools] = [useQuery(queries.hosts()).data, useQuery(queries.pools()).data]
-  const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
   const changeTarget = (next: Config['target']) => {
     const offered = metricsOf(next)
     change({ target: next, metric: offered.includes(metric) ? metric : (offered[0] ?? metric), ...EVERYTHING })
   }
-  const edit = useGuardedEdit('alert-rules', rule)
-  const save = useAction({
-    title: 'Save the rule',
-    quiet: true,
-    run: () => {
-      const body = { name, ...config, threshold: Number(threshold) * factor, minutes: Number(minutes) }
-      return rule === undefined
-        ? api('POST', '/alert-rules', { body })
-        : edit(body, ifMatch => api('PATCH', '/alert-rules/{id}', { params: { id: rule.id }, body, ifMatch }))
-    },
-    refresh: [['alert-rules']],
-    onSuccess: onClose,
-  })
-  const errors = fieldErrors(save.error)
+  const { errors } = form
   const missing = name.trim() === '' || threshold === '' ? 'Enter a name and a threshold first' : null
   return (
-    <ItemDialog noun="alert rule" editedName={rule?.name} missing={missing} save={save} onClose={onClose}>
+    <ItemDialog noun="alert rule" editedName={rule?.name} missing={missing} save={form} onClose={onClose}>
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Name" error={errors.name}>
-          <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
+          <Input maxLength={80} {...form.text('name')} />
         </Field>
         <Field label="Severity">
           <Select
-            value={config.severity}
-            onChange={severity => change({ severity })}
+            {...form.field('severity')}
             options={(['info', 'warning', 'critical'] as const).map(value => ({
               value,
               label: SEVERITIES[value].label,
@@ -101,40 +107,17 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
       </div>
       <div className="grid gap-4 sm:grid-cols-3">
         <Field label="Condition" error={errors.comparison}>
-          <Select value={config.comparison} options={COMPARISONS} onChange={comparison => change({ comparison })} />
+          <Select options={COMPARISONS} {...form.field('comparison')} />
         </Field>
         <Field label="Threshold" error={errors.threshold}>
-          <Input
-            type="number"
-            min={0}
-            step="any"
-            suffix={unit}
-            value={threshold}
-            onChange={event => setThreshold(event.target.value)}
-          />
+          <Input type="number" min={0} step="any" suffix={unit} {...form.text('threshold')} />
         </Field>
         <Field label="Duration" error={errors.minutes}>
-          <Input
-            type="number"
-            min={0}
-            max={1440}
-            suffix="min"
-            value={minutes}
-            onChange={event => setMinutes(event.target.value)}
-          />
+          <Input type="number" min={0} max={1440} suffix="min" {...form.text('minutes')} />
         </Field>
       </div>
-      {target === 'hosts' && (
-        <ResourceChecks legend="Hosts" items={hosts} value={config.hostIds} onChange={hostIds => change({ hostIds })} />
-      )}
-      {target === 'pools' && (
-        <ResourceChecks
-          legend="Storage pools"
-          items={pools}
-          value={config.poolIds}
-          onChange={poolIds => change({ poolIds })}
-        />
-      )}
+      {target === 'hosts' && <ResourceChecks legend="Hosts" items={hosts} {...form.field('hostIds')} />}
+      {target === 'pools' && <ResourceChecks legend="Storage pools" items={pools} {...form.field('poolIds')} />}
       {target === 'vms' && (
         <>
           <VmPicker value={config.vmIds} onChange={ids => change({ vmIds: [...ids] })} />
@@ -144,13 +127,9 @@ export function AlertRuleDialog({ rule, onClose }: { rule?: AlertRule; onClose: 
         </>
       )}
       <Field label="Description" hint="Optional. Shown in the alert, for example to say what to do.">
-        <Input
-          value={config.description}
-          maxLength={400}
-          onChange={event => change({ description: event.target.value })}
-        />
+        <Input maxLength={400} {...form.text('description')} />
       </Field>
-      {rule && <Switch label="Enable this rule" checked={config.enabled} onChange={enabled => change({ enabled })} />}
+      {rule && <Switch label="Enable this rule" {...form.toggle('enabled')} />}
     </ItemDialog>
   )
 }

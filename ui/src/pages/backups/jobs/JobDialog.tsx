@@ -1,24 +1,23 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import type { BackupJob, BackupTarget } from '../../../../../mgmt/api-types.ts'
 import { expiredOn } from '../../../../../mgmt/src/backups/jobs/retention.rules.ts'
 import { DEFAULT_RETRIES } from '../../../../../mgmt/src/backups/jobs/retry.rules.ts'
 import { selectsNothing } from '../../../../../mgmt/src/backups/jobs/selection.rules.ts'
 import { BACKUP_KEYS, backupQueries } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
+import { byId } from '../../../api/current.ts'
 import { queries } from '../../../api/queries.ts'
-import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { ScheduleField } from '../../../components/ScheduleField.tsx'
 import { ownZone } from '../../../components/schedule.ts'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { optionOf, retentionText } from '../backup-labels.ts'
-import { FormDialog, NumberField, Section } from '../FormDialog.tsx'
+import { NumberField, Section } from '../FormDialog.tsx'
 import { ExcludedDisks } from './ExcludedDisks.tsx'
 import { ReportChannels } from './ReportChannels.tsx'
 import { RetentionFields } from './RetentionFields.tsx'
@@ -72,21 +71,15 @@ function Expiring({ id, config }: { id: string; config: Config }) {
 
 export function JobDialog({ job, targets, onClose, onSaved }: Props) {
   const writable = targets.filter(({ config }) => !config.readOnly)
-  const [name, setName] = useState(job?.name ?? '')
-  const [config, setConfig] = useState(() => job?.config ?? newConfig(writable[0]?.id))
-  const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
-  const { schedule, backupTargetId, copyBackupTargetId } = config
-  const edit = useGuardedEdit('backup-jobs', job)
-  const save = useAction({
-    title: 'Save the job',
-    quiet: true,
-    run: () => {
+  const form = useForm({
+    resource: job,
+    read: byId('/backup-jobs/{id}'),
+    toDraft: job => ({ name: job?.name ?? '', ...(job?.config ?? newConfig(writable[0]?.id)) }),
+    create: body => api('POST', '/backup-jobs', { body }),
+    save(draft, { current: { id, config }, ifMatch }) {
       // An absent field would keep the number that the job has.
-      const retries = config.retries ?? (job?.config.retries === undefined ? undefined : DEFAULT_RETRIES)
-      const body = { name, ...config, retries }
-      return job
-        ? edit(body, ifMatch => api('PATCH', '/backup-jobs/{id}', { params: { id: job.id }, body, ifMatch }))
-        : api('POST', '/backup-jobs', { body })
+      const retries = draft.retries ?? (config.retries === undefined ? undefined : DEFAULT_RETRIES)
+      return api('PATCH', '/backup-jobs/{id}', { params: { id }, body: { ...draft, retries }, ifMatch })
     },
     refresh: BACKUP_KEYS,
     onSuccess() {
@@ -94,6 +87,8 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
       onSaved?.()
     },
   })
+  const { draft: config, change } = form
+  const { name, schedule, backupTargetId, copyBackupTargetId } = config
   const used = targets.filter(({ id }) => id === backupTargetId || id === copyBackupTargetId)
   const others = writable.filter(({ id }) => id !== backupTargetId)
   return (
@@ -102,14 +97,12 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
       title={job ? `Edit ${job.name}` : 'Create backup job'}
       action={job ? 'Save' : 'Create'}
       reason={missing(name, config)}
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={save.mutate}
+      submit={form}
       onClose={onClose}
     >
       <div className="grid gap-3 sm:grid-cols-2">
-        <Field label="Name" error={fieldErrors(save.error).name}>
-          <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
+        <Field label="Name" error={form.errors.name}>
+          <Input maxLength={80} {...form.text('name')} />
         </Field>
         <Field label="Target">
           <Select
@@ -133,7 +126,7 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
         </div>
       </Section>
       <Section title="Backups to keep">
-        <RetentionFields value={config.retention} schedule={schedule} onChange={retention => change({ retention })} />
+        <RetentionFields schedule={schedule} {...form.field('retention')} />
         {job && <Expiring id={job.id} config={config} />}
       </Section>
       {others.length > 0 && (
@@ -163,16 +156,14 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
             hint="Optional. Applies to each host."
             suffix="MiB/s"
             max={100_000}
-            value={config.bandwidthMiBps}
-            onChange={bandwidthMiBps => change({ bandwidthMiBps })}
+            {...form.field('bandwidthMiBps')}
           />
           <NumberField
             label="Boot test every"
             hint="Optional. Starts a new backup of each running VM, without network."
             suffix="days"
             max={365}
-            value={config.bootTestDays}
-            onChange={bootTestDays => change({ bootTestDays })}
+            {...form.field('bootTestDays')}
           />
           <NumberField
             label="Retries"
@@ -183,17 +174,11 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
             onChange={retries => change({ retries: retries ?? undefined })}
           />
         </div>
-        <Checkbox
-          label="Quiesce the file systems"
-          hint="In guests whose agent responds."
-          checked={config.quiesce}
-          onChange={quiesce => change({ quiesce })}
-        />
+        <Checkbox label="Quiesce the file systems" hint="In guests whose agent responds." {...form.toggle('quiesce')} />
         <Checkbox
           label="Include a settings report"
           hint="The settings of hosts and cluster, without secrets, for rebuilding the site."
-          checked={config.includeSettings}
-          onChange={includeSettings => change({ includeSettings })}
+          {...form.toggle('includeSettings')}
         />
       </Section>
       <ReportChannels

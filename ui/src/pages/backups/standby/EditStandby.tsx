@@ -1,10 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import type { BackupTarget, StandbyVm } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
+import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
@@ -17,34 +16,40 @@ import { STANDBY_KEYS, standbyQueries } from './standby-queries.ts'
 
 type Props = { standby: StandbyVm; targets: readonly BackupTarget[]; onClose: () => void }
 
-export function EditStandby({ standby: { id, config, state, ...standby }, targets, onClose }: Props) {
-  const { sourceVmId, replication, enabled: _enabled, ...settings } = config
-  const [draft, setDraft] = useState<
-    StandbyDraft & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
-  >({
-    ...settings,
-    name: standby.name,
-  })
-  const change = (part: Partial<typeof draft>) => setDraft({ ...draft, ...part })
-  const sources = useQuery({ ...standbyQueries.sources(draft.backupTargetId), enabled: !replication })
-  const source = sources.data?.find(({ vmId }) => vmId === sourceVmId)
-  const title = `Edit ${standby.name}`
-  const body = { ...draft, maxLagHours: draft.maxLagHours ?? undefined }
-  const edit = useGuardedEdit('standby-vms', { ...standby, id, config })
-  const save = useAction({
-    title,
-    quiet: true,
-    run: () => edit(body, ifMatch => api('PATCH', '/standby-vms/{id}', { params: { id }, body, ifMatch })),
+type Draft = StandbyDraft & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
+
+function draftOf({ name, config }: StandbyVm): Draft {
+  const { sourceVmId: _source, replication: _replication, enabled: _enabled, ...settings } = config
+  return { ...settings, name }
+}
+
+export function EditStandby({ standby, targets, onClose }: Props) {
+  const { state } = standby
+  const { sourceVmId, replication } = standby.config
+  const form = useForm({
+    resource: standby,
+    read: byId('/standby-vms/{id}'),
+    toDraft: draftOf,
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/standby-vms/{id}', {
+        params: { id: current.id },
+        body: { ...draft, maxLagHours: draft.maxLagHours ?? undefined },
+        ifMatch,
+      }),
     refresh: STANDBY_KEYS,
     onSuccess: onClose,
   })
+  const { draft, change } = form
+  const sources = useQuery({ ...standbyQueries.sources(draft.backupTargetId), enabled: !replication })
+  const source = sources.data?.find(({ vmId }) => vmId === sourceVmId)
+  const title = `Edit ${standby.name}`
   const nameIssue = nameProblem(draft.name, new Set(), 'standby VM')
   return (
     <FormDialog
       title={title}
       action="Save"
       reason={nameIssue ?? whyIncomplete(draft, state.networks)}
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
       <Field label="Name" error={nameIssue}>
@@ -52,11 +57,7 @@ export function EditStandby({ standby: { id, config, state, ...standby }, target
       </Field>
       {!replication && (
         <Field label="Target">
-          <Select
-            options={targets.map(optionOf)}
-            value={draft.backupTargetId}
-            onChange={backupTargetId => change({ backupTargetId })}
-          />
+          <Select options={targets.map(optionOf)} {...form.field('backupTargetId')} />
         </Field>
       )}
       <SourceInstallation

@@ -1,55 +1,45 @@
-import { useState } from 'react'
 import type { BackupTarget } from '../../../../../mgmt/api-types.ts'
 import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
-import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
+import { byId } from '../../../api/current.ts'
+import { FormDialog } from '../../../components/FormDialog.tsx'
 import { TIME_ZONES } from '../../../components/schedule.ts'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { FormDialog, NumberField } from '../FormDialog.tsx'
+import { NumberField } from '../FormDialog.tsx'
 import { LocationFields } from './LocationFields.tsx'
 import { draftOf, locationOf, missingIn } from './target-draft.ts'
 
 export function EditTarget({ target, onClose }: { target: BackupTarget; onClose: () => void }) {
-  const { location: stored, ...settings } = target.config
-  const [draft, setDraft] = useState({ name: target.name, ...settings })
-  const [location, setLocation] = useState(() => draftOf(stored))
-  const [isMoving, setMoving] = useState(false)
-  const change = (part: Partial<typeof draft>) => setDraft(before => ({ ...before, ...part }))
-  const { maintenance } = draft
-  const title = `Edit ${target.name}`
-  const edit = useGuardedEdit('backup-targets', target)
-  const save = useAction({
-    title,
-    quiet: true,
-    run: () =>
-      edit(draft, ifMatch =>
-        api('PATCH', '/backup-targets/{id}', {
-          params: { id: target.id },
-          body: { ...draft, ...(isMoving && { location: locationOf(location) }) },
-          ifMatch,
-        }),
-      ),
+  const form = useForm({
+    resource: target,
+    read: byId('/backup-targets/{id}'),
+    toDraft: ({ name, config }) => ({ name, ...config, location: draftOf(config.location), isMoving: false }),
+    save: ({ location, isMoving, ...settings }, { current, ifMatch }) =>
+      api('PATCH', '/backup-targets/{id}', {
+        params: { id: current.id },
+        body: { ...settings, ...(isMoving && { location: locationOf(location) }) },
+        ifMatch,
+      }),
     refresh: BACKUP_KEYS,
     onSuccess: onClose,
   })
+  const { draft, change } = form
+  const { maintenance, location, isMoving } = draft
   return (
     <FormDialog
       size="lg"
-      title={title}
+      title={`Edit ${target.name}`}
       action="Save"
       reason={isMoving ? missingIn(location) : null}
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={save.mutate}
+      submit={form}
       onClose={onClose}
     >
-      <Field label="Name" error={fieldErrors(save.error).name}>
-        <Input value={draft.name} maxLength={80} onChange={event => change({ name: event.target.value })} />
+      <Field label="Name" error={form.errors.name}>
+        <Input maxLength={80} {...form.text('name')} />
       </Field>
       <div className="grid gap-3 sm:grid-cols-2">
         <Field label="Daily maintenance" hint="Verifies data and deletes expired backups. Jobs wait for it.">
@@ -80,25 +70,22 @@ export function EditTarget({ target, onClose }: { target: BackupTarget; onClose:
           hint="Optional. Raises an alert at 85 %; backups continue."
           suffix="GiB"
           max={1e9}
-          value={draft.quotaGiB}
-          onChange={quotaGiB => change({ quotaGiB })}
+          {...form.field('quotaGiB')}
         />
       </div>
       <Checkbox
         label="Read-only"
         hint="No backups are added or deleted, and Object Lock is not extended."
-        checked={draft.readOnly}
-        onChange={readOnly => change({ readOnly })}
+        {...form.toggle('readOnly')}
       />
-      {stored.type !== 'usb' && (
+      {target.config.location.type !== 'usb' && (
         <Checkbox
           label="Change the connection"
           hint="A new address or new keys for the same repository."
-          checked={isMoving}
-          onChange={setMoving}
+          {...form.toggle('isMoving')}
         />
       )}
-      {isMoving && <LocationFields value={location} onChange={setLocation} error={save.error} />}
+      {isMoving && <LocationFields {...form.field('location')} error={form.error} />}
     </FormDialog>
   )
 }

@@ -4,6 +4,7 @@ import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { CopyText } from '../../../ui/CopyText.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -70,52 +71,70 @@ function Result({ result, name, form, change }: ResultProps) {
 
 type Props = { member: ClusterMember; saved: Bmc | undefined; onClose: () => void }
 
+/** Ends a save without a message of its own, because the result of the test says why. */
+const NOT_PASSED = new Error('The BMC has not passed its test.')
+
 /** Saving begins with a test, which may ask to confirm the certificate or the identity. */
 export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
-  const [form, setForm] = useState(() => formOf(saved))
-  const action = useAction({
-    title: `Configure the BMC of ${name}`,
+  const params = { id }
+  const [result, setResult] = useState<BmcTest & { isSaving: boolean }>()
+  async function check(draft: Form, isSaving: boolean) {
+    setResult(undefined)
+    const found = await api('POST', '/cluster/members/{id}/bmc/actions/test', {
+      params,
+      body: { settings: settingsOf(draft) },
+    })
+    setResult({ ...found, isSaving })
+    return found.problem === null && (found.verified || draft.allowUnverified)
+  }
+  const test = useAction({
+    title: `Test the BMC of ${name}`,
     quiet: true,
-    async run({ form, isSaving }: { form: Form; isSaving: boolean }) {
-      const [params, settings] = [{ id }, settingsOf(form)]
-      const result = await api('POST', '/cluster/members/{id}/bmc/actions/test', { params, body: { settings } })
-      const isSaved = isSaving && result.problem === null && (result.verified || form.allowUnverified)
-      if (isSaved) await api('PUT', '/cluster/members/{id}/bmc', { params, body: settings })
-      return { result, isSaved }
+    run: (draft: Form) => check(draft, false),
+    refresh: [['members']],
+  })
+  const put = (draft: Form) => api('PUT', '/cluster/members/{id}/bmc', { params, body: settingsOf(draft) })
+  const save = useForm({
+    resource: { saved },
+    read: async () => ({ saved: (await api('GET', '/cluster/bmcs')).items.find(({ hostId }) => hostId === id) }),
+    toDraft: ({ saved }) => formOf(saved),
+    async save(draft) {
+      test.reset()
+      if (!(await check(draft, true))) throw NOT_PASSED
+      await put(draft)
     },
     refresh: [['members']],
-    onSuccess: ({ isSaved }) => isSaved && onClose(),
+    onSuccess: onClose,
   })
-  const change = (fields: Partial<Form>) => setForm({ ...form, ...fields })
+  const { draft: form, change } = save
+  const error = test.error ?? (save.error === NOT_PASSED ? null : save.error)
   const changeAccess = (fields: Partial<Form>) => {
     change(fields)
-    action.reset()
+    setResult(undefined)
+    test.reset()
   }
   /** What was confirmed for one BMC does not apply to another. */
   const changeBmc = (fields: Partial<Form>) => changeAccess({ ...fields, fingerprint: null, allowUnverified: false })
-  const result = action.data?.result
   const untrusted = result?.untrustedFingerprint ?? null
-  const run = (isSaving: boolean) => action.mutate({ form, isSaving })
   const trust = () => {
     change({ fingerprint: untrusted })
-    action.mutate({ form: { ...form, fingerprint: untrusted }, isSaving: action.variables?.isSaving === true })
+    if (result?.isSaving) save.mutateWith({ fingerprint: untrusted })
+    else test.mutate({ ...form, fingerprint: untrusted })
   }
-  const errors = fieldErrors(action.error)
+  const errors = fieldErrors(error)
   const errorOf = (field: keyof Form) => errors[`settings.${field}`] ?? errors[field]
-  const isBusy = (isSaving: boolean) => action.isPending && action.variables.isSaving === isSaving
   return (
     <FormDialog
-      requests={() => api('PUT', '/cluster/members/{id}/bmc', { params: { id }, body: settingsOf(form) })}
+      requests={() => put(form)}
       onClose={onClose}
       title={`BMC of ${name}`}
       description="The other hosts must be able to reach it. Testing and saving do not change the power state."
       action="Save"
       reason={untrusted === null ? null : 'Verify and trust the certificate first'}
-      submit={{ isPending: isBusy(true), error: action.error }}
-      onSubmit={() => !action.isPending && run(true)}
+      submit={{ ...save, error }}
       secondary={
         <>
-          <Button busy={isBusy(false)} onClick={() => run(false)}>
+          <Button busy={test.isPending} onClick={() => test.mutate(form)}>
             Test
           </Button>
           {untrusted !== null && (

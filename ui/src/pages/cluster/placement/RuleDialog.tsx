@@ -1,11 +1,10 @@
-import { useState } from 'react'
 import type { Cluster, PlacementRule } from '../../../../../mgmt/api-types.ts'
 import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { zonesOf } from '../../../../../mgmt/src/cluster/zones/zone.rules.ts'
 import { api } from '../../../api/client.ts'
-import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
+import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
@@ -38,25 +37,22 @@ const toggled = (list: readonly string[], item: string, isOn: boolean) =>
 
 /** Creates or edits an affinity rule. */
 export function RuleDialog({ cluster, rule, onClose }: Props) {
-  const [name, setName] = useState(rule?.name ?? '')
-  const [config, setConfig] = useState<Config>(rule?.config ?? EMPTY)
-  const change = (part: Partial<Config>) => setConfig(before => ({ ...before, ...part }))
-  const edit = useGuardedEdit('cluster/placement-rules', rule)
-  const save = useAction({
-    title: 'Save the rule',
-    quiet: true,
-    run: () => {
-      const body = { name, ...forItsType(config) }
-      return rule === undefined
-        ? api('POST', '/cluster/placement-rules', { body })
-        : edit(body, ifMatch =>
-            api('PATCH', '/cluster/placement-rules/{id}', { params: { id: rule.id }, body, ifMatch }),
-          )
-    },
+  const form = useForm({
+    resource: rule,
+    read: byId('/cluster/placement-rules/{id}'),
+    toDraft: rule => ({ name: rule?.name ?? '', ...(rule?.config ?? EMPTY) }),
+    create: ({ name, ...config }) => api('POST', '/cluster/placement-rules', { body: { name, ...forItsType(config) } }),
+    save: ({ name, ...config }, { current, ifMatch }) =>
+      api('PATCH', '/cluster/placement-rules/{id}', {
+        params: { id: current.id },
+        body: { name, ...forItsType(config) },
+        ifMatch,
+      }),
     refresh: [['members']],
     onSuccess: onClose,
   })
-  const reason = missing(name, config)
+  const { draft: config, change } = form
+  const reason = missing(config.name, config)
   const { zones: chosenZones = [] } = config
   const zones = [...new Set([...zonesOf(cluster.members.filter(runsVms)), ...chosenZones])]
   return (
@@ -65,16 +61,15 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
       title={rule === undefined ? 'Create affinity rule' : `Edit ${rule.name}`}
       action={rule === undefined ? 'Create' : 'Save'}
       reason={reason}
-      submit={save}
+      submit={form}
     >
       <Field label="Name">
-        <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
+        <Input maxLength={80} {...form.text('name')} />
       </Field>
       <RadioCards
         label="Rule"
         columns={3}
-        value={config.type}
-        onChange={type => change({ type })}
+        {...form.field('type')}
         cards={(['apart', 'together', 'hosts'] as const).map(value => ({ value, ...RULE_TYPES[value] }))}
       />
       {config.type !== 'hosts' && (zones.length > 0 || config.scope === 'zone') && (
@@ -118,8 +113,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
       )}
       <RadioCards
         label="If no host satisfies the rule"
-        value={config.strength}
-        onChange={strength => change({ strength })}
+        {...form.field('strength')}
         cards={[
           { value: 'should', label: 'Run the VM anyway', description: 'The rule is then shown as violated.' },
           {
@@ -129,9 +123,7 @@ export function RuleDialog({ cluster, rule, onClose }: Props) {
           },
         ]}
       />
-      {rule !== undefined && (
-        <Switch label="Enable this rule" checked={config.enabled} onChange={enabled => change({ enabled })} />
-      )}
+      {rule !== undefined && <Switch label="Enable this rule" {...form.toggle('enabled')} />}
     </FormDialog>
   )
 }

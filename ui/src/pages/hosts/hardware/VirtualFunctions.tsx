@@ -1,10 +1,11 @@
-import { type FormEvent, useState } from 'react'
 import type { Host, Inventory } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { FormError } from '../../../components/FormError.tsx'
+import { Form } from '../../../forms/Form.tsx'
+import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Input } from '../../../ui/Input.tsx'
@@ -12,29 +13,25 @@ import { Input } from '../../../ui/Input.tsx'
 type Device = Inventory['pci'][number]
 
 function Row({ host, device }: { host: Host; device: Device }) {
-  const { most = 0, present = 0 } = device.virtualFunctions ?? {}
-  const [text, setText] = useState(String(present))
+  const { most = 0 } = device.virtualFunctions ?? {}
   const denied = useDenied('settings:write')
-  const count = Number(text)
-  const isValid = /^\d+$/.test(text) && count <= most
-  const save = useAction({
-    title: `Change the virtual functions of ${device.address}`,
-    run: () =>
-      api('PUT', '/hosts/{id}/hardware/virtual-functions', {
-        params: { id: host.id },
-        body: { address: device.address, count },
-      }),
+  const { address } = device
+  const params = { id: host.id }
+  const form = useForm({
+    resource: device,
+    read: async () =>
+      (await api('GET', '/hosts/{id}/hardware', { params })).pci.find(each => each.address === address) ?? device,
+    toDraft: ({ virtualFunctions }) => ({ count: String(virtualFunctions?.present ?? 0) }),
+    save: ({ count }) =>
+      api('PUT', '/hosts/{id}/hardware/virtual-functions', { params, body: { address, count: Number(count) } }),
     refresh: [queries.hardware(host.id).queryKey],
     done: 'Virtual functions changed',
   })
-  const reason = count === present ? 'No changes to save' : isValid ? denied : `Enter a number up to ${most}`
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) save.mutate()
-  }
+  const isValid = /^\d+$/.test(form.draft.count) && Number(form.draft.count) <= most
+  const reason = form.unchanged ?? (isValid ? denied : `Enter a number up to ${most}`)
   return (
     <li>
-      <form onSubmit={submit} className="flex flex-wrap items-center gap-3">
+      <Form submit={form} reason={reason} onSubmit={form.mutate} className="flex flex-wrap items-center gap-3">
         <span className="min-w-0 flex-1 truncate">
           {device.device || device.kind} <span className="font-mono text-xs text-ink-3">{device.address}</span>
         </span>
@@ -43,15 +40,15 @@ function Row({ host, device }: { host: Host; device: Device }) {
             aria-label={`Virtual functions of ${device.address}`}
             inputMode="numeric"
             suffix={`of ${most}`}
-            value={text}
-            onChange={event => setText(event.target.value)}
+            {...form.text('count')}
           />
         </span>
-        <Button type="submit" busy={save.isPending} disabledReason={reason}>
+        <Button type="submit" busy={form.isPending} disabledReason={reason}>
           Save
         </Button>
         <CopyAs reason={reason} />
-      </form>
+      </Form>
+      <FormError error={form.error} />
     </li>
   )
 }
@@ -67,7 +64,7 @@ export function VirtualFunctionsCard({ host, devices }: { host: Host; devices: r
       </p>
       <ul className="flex flex-col gap-2">
         {able.map(device => (
-          <Row key={`${device.address} ${device.virtualFunctions?.present}`} host={host} device={device} />
+          <Row key={device.address} host={host} device={device} />
         ))}
       </ul>
     </Card>

@@ -1,5 +1,4 @@
 import { useQuery } from '@tanstack/react-query'
-import { useRef, useState } from 'react'
 import { formatDuration } from '../../../../../automation/commands/text.ts'
 import type { Forward, ForwardConfig, Host } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
@@ -9,7 +8,7 @@ import { queries } from '../../../api/queries.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
 import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
@@ -129,27 +128,17 @@ function Fields({ config, onChange, error }: FieldsProps) {
 export function ForwardDialog({ host, onClose }: { host: Host; onClose: () => void }) {
   const denied = useDenied('settings:write')
   const forward = useQuery(queries.forward(host.id))
-  const [config, setConfig] = useState<ForwardConfig>()
-  if (config === undefined && forward.data) setConfig(forward.data.config)
-  // ETag of the displayed values, so that changes by others are not overwritten.
-  const seen = useRef<string | undefined>(undefined)
-  if (seen.current === undefined) seen.current = forward.data?.etag
-  const save = useAction<ForwardConfig, Forward>({
-    title: 'Forward logs',
-    quiet: true,
-    run: async config => {
-      await api('PUT', '/hosts/{id}/log-forwarding', {
+  const form = useForm({
+    resource: forward.data,
+    read: () => getTagged('/hosts/{id}/log-forwarding', { params: { id: host.id } }),
+    toDraft: (forward): Partial<ForwardConfig> => forward?.config ?? {},
+    save: (draft, { current, ifMatch }) =>
+      api('PUT', '/hosts/{id}/log-forwarding', {
         params: { id: host.id },
-        body: config,
-        ifMatch: seen.current ?? '',
-      })
-      const saved = await getTagged('/hosts/{id}/log-forwarding', { params: { id: host.id } })
-      seen.current = saved.etag
-      return saved
-    },
+        body: { ...current.config, ...draft, ca: draft.ca?.trim() ? draft.ca : null },
+        ifMatch,
+      }),
     done: 'Settings saved',
-    // The service splits `server:port` into two fields.
-    onSuccess: saved => setConfig(saved.config),
     refresh: [['hosts', 'one', host.id, 'forward']],
   })
   return (
@@ -160,14 +149,13 @@ export function ForwardDialog({ host, onClose }: { host: Host; onClose: () => vo
       action="Save"
       cancel="Close"
       reason={denied}
-      submit={save}
-      onSubmit={() => config && save.mutate({ ...config, ca: config.ca?.trim() ? config.ca : null })}
+      submit={form}
     >
       <QueryState query={forward} what="log forwarding">
         {data => (
           <div className="flex flex-col gap-4">
             <State state={data.state} />
-            <Fields config={config ?? data.config} onChange={setConfig} error={save.error} />
+            <Fields config={{ ...data.config, ...form.draft }} onChange={form.change} error={form.error} />
           </div>
         )}
       </QueryState>

@@ -1,13 +1,9 @@
-import { type FormEvent, useState } from 'react'
-import type { Host, NetworkBoot, PxeConfig } from '../../../../../mgmt/api-types.ts'
+import type { Host, NetworkBoot } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
-import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
-import { FormError } from '../../../components/FormError.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { CardForm } from '../../../forms/CardForm.tsx'
+import { useForm } from '../../../forms/useForm.ts'
 import { confirm } from '../../../stores/confirm.ts'
-import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
@@ -38,57 +34,43 @@ const MODES = [
 /** Network boot settings. */
 export function ServingCard({ host, boot }: { host: Host; boot: Tagged<NetworkBoot> }) {
   const denied = useDenied('settings:write')
-  const [config, setConfig] = useState(boot.config)
-  // ETag of the displayed values, so that changes by others are not overwritten.
-  const [etag, setEtag] = useState(boot.etag)
-  const save = useAction<PxeConfig>({
-    title: 'Change network boot',
-    quiet: true,
-    run: async body => {
-      await api('PUT', '/hosts/{id}/network-boot', { params: { id: host.id }, body, ifMatch: etag })
-      setEtag((await getTagged('/hosts/{id}/network-boot', { params: { id: host.id } })).etag)
-    },
+  const form = useForm({
+    resource: boot,
+    read: () => getTagged('/hosts/{id}/network-boot', { params: { id: host.id } }),
+    toDraft: ({ config }) => config,
+    save: (body, { ifMatch }) => api('PUT', '/hosts/{id}/network-boot', { params: { id: host.id }, body, ifMatch }),
     done: 'Settings saved',
     refresh: [['hosts', 'one', host.id, 'network-boot']],
   })
+  const { draft: config, change } = form
   const { dhcp } = config
-  const errors = fieldErrors(save.error)
-  const same = JSON.stringify(config) === JSON.stringify(boot.config)
-  const reason = denied ?? (same ? 'No changes to save' : null)
-  const submit = async (event: FormEvent) => {
-    event.preventDefault()
-    if (reason !== null) return
-    const isRisky = config.enabled && dhcp.mode === 'full'
-    const isSure =
-      !isRisky ||
-      (await confirm({
-        title: 'Enable the DHCP server on this network?',
-        message:
-          'On a network that already has a DHCP server, machines would get wrong addresses. Continue only if there is no other DHCP server on the uplink of this host.',
-        action: 'Enable DHCP server',
-        typeName: host.name,
-      }))
-    if (isSure) save.mutate(config)
-  }
+  const { errors } = form
+  const mayProceed = async () =>
+    !config.enabled ||
+    dhcp.mode !== 'full' ||
+    (await confirm({
+      title: 'Enable the DHCP server on this network?',
+      message:
+        'On a network that already has a DHCP server, machines would get wrong addresses. Continue only if there is no other DHCP server on the uplink of this host.',
+      action: 'Enable DHCP server',
+      typeName: host.name,
+    }))
   const range = (values: { rangeStart?: string; rangeEnd?: string }) => {
-    if (dhcp.mode === 'full') setConfig({ ...config, dhcp: { ...dhcp, ...values } })
+    if (dhcp.mode === 'full') change({ dhcp: { ...dhcp, ...values } })
   }
   return (
     <Card title="Boot server">
-      <form onSubmit={event => void submit(event)} className="flex flex-col gap-4 py-1">
+      <CardForm submit={form} primary reason={denied ?? form.unchanged} mayProceed={mayProceed}>
         <Switch
           label="Enable network boot"
           hint="Machines on this network can boot the installer from this host. Turn this off when installation is finished."
-          checked={config.enabled}
-          onChange={enabled => setConfig({ ...config, enabled })}
+          {...form.toggle('enabled')}
         />
         <RadioCards
           label="Addresses"
           cards={MODES}
           value={dhcp.mode}
-          onChange={mode =>
-            setConfig({ ...config, dhcp: mode === 'proxy' ? { mode } : { mode, rangeStart: '', rangeEnd: '' } })
-          }
+          onChange={mode => change({ dhcp: mode === 'proxy' ? { mode } : { mode, rangeStart: '', rangeEnd: '' } })}
         />
         {dhcp.mode === 'full' && (
           <>
@@ -106,20 +88,9 @@ export function ServingCard({ host, boot }: { host: Host; boot: Tagged<NetworkBo
           </>
         )}
         <Field label="Machines without an answer file">
-          <Select
-            options={UNASSIGNED}
-            value={config.unassigned}
-            onChange={unassigned => setConfig({ ...config, unassigned })}
-          />
+          <Select options={UNASSIGNED} {...form.field('unassigned')} />
         </Field>
-        <FormError error={save.error} />
-        <div className="flex flex-wrap gap-2">
-          <Button type="submit" variant="primary" busy={save.isPending} disabledReason={reason}>
-            Save
-          </Button>
-          <CopyAs reason={reason} requests={() => save.mutate(config)} />
-        </div>
-      </form>
+      </CardForm>
     </Card>
   )
 }

@@ -1,17 +1,14 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Change, Host, ManagementNetwork } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
-import { api, type Tagged } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
+import { api, getTagged, type Tagged } from '../../../api/client.ts'
 import { isOpenChange } from '../../../api/pending-change.ts'
 import { queries } from '../../../api/queries.ts'
-import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
-import { FormError } from '../../../components/FormError.tsx'
 import { Link } from '../../../components/Link.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
-import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
+import { CardForm } from '../../../forms/CardForm.tsx'
+import { useForm } from '../../../forms/useForm.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { paths } from '../../../util/paths.ts'
@@ -34,50 +31,35 @@ export function LastChange({ change }: { change: Change }) {
 
 function Management({ host, network, busy }: { host: Host; network: Tagged<ManagementNetwork>; busy: boolean }) {
   const denied = useDenied('settings:write')
-  const [draft, setDraft] = useState(draftOf(network.config))
   const [seconds, setSeconds] = useState('120')
-  const attempt = useAction({
-    title: 'Change the management network',
-    run: () =>
+  const form = useForm({
+    resource: network,
+    read: () => getTagged('/hosts/{id}/management-network', { params: { id: host.id } }),
+    toDraft: ({ config }) => draftOf(config),
+    save: (draft, { ifMatch }) =>
       api('PUT', '/hosts/{id}/management-network', {
         params: { id: host.id },
         body: { config: configOf(draft), confirmWithinSeconds: Number(seconds) },
-        ifMatch: network.etag,
+        ifMatch,
       }),
     refresh: [['hosts']],
-    quiet: true,
   })
+  const { draft, change } = form
   const reason = denied ?? (busy ? 'Confirm or revert the pending change first' : whyNotSubmit(draft, network.config))
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null || reason === undefined) attempt.mutate()
-  }
   return (
-    <form onSubmit={submit} className="flex flex-col gap-4 py-1">
+    <CardForm submit={form} primary action="Apply network" reason={reason}>
       {network.state.problem && (
         <Notice tone="warn" title="The network does not match its configuration">
           {network.state.problem}
         </Notice>
       )}
-      <ManagementForm
-        host={host}
-        draft={draft}
-        onChange={values => setDraft({ ...draft, ...values })}
-        errors={fieldErrors(attempt.error)}
-      />
+      <ManagementForm host={host} draft={draft} onChange={change} errors={form.errors} />
       <Notice tone="info" title="You cannot lock yourself out">
         The change is pending until you confirm it. If you lose the connection, or the host restarts, it is reverted
         automatically.
       </Notice>
       <ConfirmWithin value={seconds} onChange={setSeconds} />
-      <FormError error={attempt.error} />
-      <div className="flex flex-wrap gap-2">
-        <Button type="submit" variant="primary" busy={attempt.isPending} disabledReason={reason}>
-          Apply network
-        </Button>
-        <CopyAs reason={reason} />
-      </div>
-    </form>
+    </CardForm>
   )
 }
 
@@ -101,16 +83,15 @@ export function NetworkTab({ host }: { host: Host }) {
       </p>
       <Card title="Management network">
         <QueryState query={network} what="the management network">
-          {/* A change made elsewhere resets the form. */}
-          {data => <Management key={data.etag} host={host} network={data} busy={busy} />}
+          {data => <Management host={host} network={data} busy={busy} />}
         </QueryState>
       </Card>
       <Card title="Management firewall">
         <QueryState query={firewall} what="the firewall">
-          {data => <FirewallForm key={data.etag} host={host} firewall={data} busy={busy} />}
+          {data => <FirewallForm host={host} firewall={data} busy={busy} />}
         </QueryState>
       </Card>
-      <HostNameCard key={host.name} host={host} busy={busy} />
+      <HostNameCard host={host} busy={busy} />
     </div>
   )
 }

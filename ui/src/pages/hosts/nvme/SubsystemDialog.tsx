@@ -3,11 +3,12 @@ import { useState } from 'react'
 import type { NvmeSubsystem } from '../../../../../mgmt/api-types.ts'
 import { hostNqnOf } from '../../../../../mgmt/src/host/nvme/nvme.rules.ts'
 import { api } from '../../../api/client.ts'
+import { byId } from '../../../api/current.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
-import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { CopyText } from '../../../ui/CopyText.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -69,31 +70,31 @@ function Discovery({ hostId, onClose, onFound }: Props & { onFound: (found: Conf
   )
 }
 
+const portalsIn = (text: string) => text.split(/[\s,;]+/).filter(Boolean)
+
 function Settings({ edited, found, onClose }: Props & { found: readonly Config[] }) {
-  const [draft, setDraft] = useState(draftOf(edited?.config ?? found[0] ?? { nqn: '', portals: [] }, edited?.name))
-  const portals = draft.portals.split(/[\s,;]+/).filter(Boolean)
-  const edit = useGuardedEdit('nvme-subsystems', edited)
-  const save = useAction({
-    title: 'Save the subsystem',
-    quiet: true,
-    run: () => {
-      const body = { name: draft.name, portals }
-      return edited === undefined
-        ? api('POST', '/nvme-subsystems', { body: { ...body, nqn: draft.nqn } })
-        : edit(body, ifMatch => api('PATCH', '/nvme-subsystems/{id}', { params: { id: edited.id }, body, ifMatch }))
-    },
+  const form = useForm({
+    resource: edited,
+    read: byId('/nvme-subsystems/{id}'),
+    toDraft: edited => draftOf(edited?.config ?? found[0] ?? { nqn: '', portals: [] }, edited?.name),
+    create: draft => api('POST', '/nvme-subsystems', { body: { ...draft, portals: portalsIn(draft.portals) } }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/nvme-subsystems/{id}', {
+        params: { id: current.id },
+        body: { name: draft.name, portals: portalsIn(draft.portals) },
+        ifMatch,
+      }),
     refresh: [['nvme-subsystems'], ['hosts']],
     onSuccess: onClose,
   })
-  const errors = fieldErrors(save.error)
-  const input = (field: keyof typeof draft) => (
-    <Input value={draft[field]} onChange={event => setDraft({ ...draft, [field]: event.target.value })} />
-  )
+  const { draft, change } = form
+  const { errors } = form
+  const input = (field: keyof typeof draft) => <Input {...form.text(field)} />
   const select = (
     <Select
       value={draft.nqn}
       options={found.map(({ nqn }) => ({ value: nqn, label: nqn }))}
-      onChange={nqn => setDraft(draftOf(found.find(each => each.nqn === nqn) ?? { nqn, portals }))}
+      onChange={nqn => change(draftOf(found.find(each => each.nqn === nqn) ?? { nqn, portals: [] }))}
     />
   )
   return (
@@ -102,7 +103,7 @@ function Settings({ edited, found, onClose }: Props & { found: readonly Config[]
       description="All hosts connect to it, including hosts that join the cluster later."
       action={edited ? 'Save' : 'Add'}
       reason={Object.values(draft).some(value => value.trim() === '') ? 'Fill in all fields' : null}
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
       {edited === undefined && (

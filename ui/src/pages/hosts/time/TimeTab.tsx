@@ -1,16 +1,12 @@
 import { useQuery } from '@tanstack/react-query'
-import { type FormEvent, useState } from 'react'
 import type { Host, HostTime } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api, getTagged, type Tagged } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import { Ago, useNow } from '../../../components/Ago.tsx'
-import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
-import { FormError } from '../../../components/FormError.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
-import { useAction } from '../../../components/useAction.ts'
-import { Button } from '../../../ui/Button.tsx'
+import { CardForm } from '../../../forms/CardForm.tsx'
+import { useForm } from '../../../forms/useForm.ts'
 import { Card } from '../../../ui/Card.tsx'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -55,53 +51,38 @@ function Clock({ time, receivedAt }: { time: HostTime; receivedAt: number }) {
 function Settings({ host, time, zones }: { host: Host; time: Tagged<HostTime>; zones: readonly string[] }) {
   const denied = useDenied('settings:write')
   const { config } = time
-  const [timeZone, setTimeZone] = useState(config.timeZone)
-  const [servers, setServers] = useState(linesOf(config.ntpServers))
-  // ETag of the displayed values, so that changes by others are not overwritten.
-  const [etag, setEtag] = useState(time.etag)
-  const wanted = { timeZone, ntpServers: serversOf(servers) }
-  const save = useAction({
-    title: 'Change the time settings',
-    quiet: true,
-    run: async () => {
-      await api('PUT', '/hosts/{id}/time', { params: { id: host.id }, body: wanted, ifMatch: etag })
-      return await getTagged('/hosts/{id}/time', { params: { id: host.id } })
-    },
+  const form = useForm({
+    resource: time,
+    read: () => getTagged('/hosts/{id}/time', { params: { id: host.id } }),
+    toDraft: ({ config }) => ({ timeZone: config.timeZone, servers: linesOf(config.ntpServers) }),
+    save: ({ timeZone, servers }, { ifMatch }) =>
+      api('PUT', '/hosts/{id}/time', {
+        params: { id: host.id },
+        body: { timeZone, ntpServers: serversOf(servers) },
+        ifMatch,
+      }),
     done: 'Time settings saved',
     refresh: [['hosts']],
-    onSuccess: fresh => {
-      setEtag(fresh.etag)
-      setServers(linesOf(fresh.config.ntpServers))
-    },
   })
+  const { timeZone, servers } = form.draft
+  const wanted = { timeZone, ntpServers: serversOf(servers) }
   const items = [...new Set([config.timeZone, ...zones])].map(zone => ({ value: zone, label: zone }))
-  const errors = fieldErrors(save.error)
+  const { errors } = form
   const reason = denied ?? (sameConfig(wanted, config) ? 'No changes to save' : null)
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (reason === null) save.mutate()
-  }
   return (
     <Card title="Settings">
-      <form onSubmit={submit} className="flex flex-col gap-4 py-1">
+      <CardForm submit={form} primary reason={reason}>
         <Field label="Time zone" error={errors.timeZone} hint="Used by the console and programs on the host.">
-          <Combobox items={items} value={timeZone} onChange={zone => setTimeZone(zone ?? timeZone)} />
+          <Combobox items={items} value={timeZone} onChange={zone => form.change({ timeZone: zone ?? timeZone })} />
         </Field>
         <Field
           label="Time servers"
           error={errors.ntpServers ?? errors['ntpServers.0']}
           hint="Names or addresses, one per line, up to eight. Leave empty to use the servers from DHCP, or Debian's public pool."
         >
-          <TextArea mono rows={4} value={servers} onChange={event => setServers(event.target.value)} />
+          <TextArea mono rows={4} {...form.text('servers')} />
         </Field>
-        <FormError error={save.error} />
-        <div className="flex flex-wrap gap-2">
-          <Button type="submit" variant="primary" busy={save.isPending} disabledReason={reason}>
-            Save
-          </Button>
-          <CopyAs reason={reason} />
-        </div>
-      </form>
+      </CardForm>
     </Card>
   )
 }

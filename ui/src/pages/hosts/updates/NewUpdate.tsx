@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { HardDriveDownload, Link2, Trash2 } from 'lucide-react'
-import { type FormEvent, useState } from 'react'
+import { useState } from 'react'
 import type { Host, HostUpdate, TaskAccepted } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api } from '../../../api/client.ts'
@@ -10,6 +10,7 @@ import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
 import { CancelTask } from '../../../components/TaskRow.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { Form } from '../../../forms/Form.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
@@ -54,12 +55,11 @@ function FromAddress({ host, denied }: { host: Host; denied: string | null }) {
     onSuccess: task => setTaskId(task.taskId),
   })
   const reason = denied ?? (/^https?:\/\/./.test(url) ? null : 'Enter a URL that begins with https://')
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
+  const submit = () => {
     if (reason === null) fetchIt.mutate()
   }
   return (
-    <form onSubmit={submit} className="flex flex-col gap-3">
+    <Form submit={fetchIt} onSubmit={submit} className="flex flex-col gap-3">
       <Field label="Or from a URL" hint="The host downloads the file directly.">
         <Input value={url} placeholder="https://" onChange={event => setUrl(event.target.value)} />
       </Field>
@@ -71,7 +71,7 @@ function FromAddress({ host, denied }: { host: Host; denied: string | null }) {
         <CopyAs reason={reason} />
       </div>
       {taskId && <Progress taskId={taskId} label="Downloading the update" />}
-    </form>
+    </Form>
   )
 }
 

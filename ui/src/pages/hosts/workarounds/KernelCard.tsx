@@ -2,7 +2,8 @@ import { useState } from 'react'
 import type { Host, KernelSettings } from '../../../../../mgmt/api-types.ts'
 import { CONFIRM_MINUTES } from '../../../../../mgmt/src/host/workarounds/kernel.rules.ts'
 import { useDenied } from '../../../api/can.ts'
-import { api, type Tagged } from '../../../api/client.ts'
+import { api, getTagged, type Tagged } from '../../../api/client.ts'
+import { withCurrent } from '../../../api/current.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
@@ -32,11 +33,16 @@ type Props = { host: Host; kernel: Tagged<KernelSettings>; blocked: string | nul
 export function KernelCard({ host, kernel, blocked }: Props) {
   const [dialog, setDialog] = useState<'edit' | 'reboot'>()
   const cannotReboot = useDenied('hosts:power')
-  const { config, state, etag } = kernel
+  const { config, state } = kernel
   const trial = state.nextBoot ?? state.pending
   const discard = useAction({
     title: 'Discard the kernel settings',
-    run: () => api('PUT', '/hosts/{id}/kernel', { params: { id: host.id }, body: { config }, ifMatch: etag }),
+    run: () =>
+      withCurrent(
+        () => getTagged('/hosts/{id}/kernel', { params: { id: host.id } }),
+        ({ config }, ifMatch) =>
+          api('PUT', '/hosts/{id}/kernel', { params: { id: host.id }, body: { config }, ifMatch }),
+      ),
     refresh: [['hosts']],
   })
   const close = () => setDialog(undefined)

@@ -1,11 +1,9 @@
-import { useState } from 'react'
 import type { Host, KernelSettings } from '../../../../../mgmt/api-types.ts'
 import { CONFIRM_MINUTES } from '../../../../../mgmt/src/host/workarounds/kernel.rules.ts'
 import { KERNEL_ARGUMENTS } from '../../../../../mgmt/src/host/workarounds/kernel-arguments.rules.ts'
-import { api, type Tagged } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
+import { api, getTagged, type Tagged } from '../../../api/client.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { TextArea } from '../../../ui/Input.tsx'
@@ -14,33 +12,39 @@ import { parseBlockedModules, parseModuleOptions } from './kernel-form.ts'
 
 type Props = { host: Host; kernel: Tagged<KernelSettings>; onClose(): void }
 
+function draftOf({ config, state }: KernelSettings) {
+  const { moduleOptions, blockedModules, ...rest } = state.nextBoot ?? config
+  return { ...rest, moduleOptions: moduleOptions.join('\n'), blockedModules: blockedModules.join('\n') }
+}
+
+const configOf = (draft: ReturnType<typeof draftOf>) => ({
+  arguments: draft.arguments,
+  moduleOptions: parseModuleOptions(draft.moduleOptions),
+  blockedModules: parseBlockedModules(draft.blockedModules),
+})
+
 export function KernelDialog({ host, kernel, onClose }: Props) {
-  const initial = kernel.state.nextBoot ?? kernel.config
-  const [ifMatch] = useState(kernel.etag)
-  const [chosen, setChosen] = useState(initial.arguments)
-  const [options, setOptions] = useState(initial.moduleOptions.join('\n'))
-  const [blocked, setBlocked] = useState(initial.blockedModules.join('\n'))
-  const config = {
-    arguments: chosen,
-    moduleOptions: parseModuleOptions(options),
-    blockedModules: parseBlockedModules(blocked),
-  }
-  const save = useAction({
-    title: 'Change the kernel settings',
-    run: () => api('PUT', '/hosts/{id}/kernel', { params: { id: host.id }, body: { config }, ifMatch }),
+  const form = useForm({
+    resource: kernel,
+    read: () => getTagged('/hosts/{id}/kernel', { params: { id: host.id } }),
+    toDraft: draftOf,
+    save: (draft, { ifMatch }) =>
+      api('PUT', '/hosts/{id}/kernel', { params: { id: host.id }, body: { config: configOf(draft) }, ifMatch }),
     refresh: [['hosts']],
     onSuccess: onClose,
-    quiet: true,
   })
-  const errors = fieldErrors(save.error)
+  const chosen = form.draft.arguments
+  const { errors } = form
   const toggle = (argument: string) =>
-    setChosen(chosen.includes(argument) ? chosen.filter(each => each !== argument) : [...chosen, argument])
+    form.change({
+      arguments: chosen.includes(argument) ? chosen.filter(each => each !== argument) : [...chosen, argument],
+    })
   return (
     <FormDialog
       title={`Edit the kernel settings of ${host.name}`}
       action="Try at next boot"
       size="lg"
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
       <p className="text-ink-2">
@@ -53,10 +57,10 @@ export function KernelDialog({ host, kernel, onClose }: Props) {
           hint="One per line, such as kvm.ignore_msrs=1."
           error={errorOf(errors, 'moduleOptions')}
         >
-          <TextArea mono rows={3} value={options} onChange={event => setOptions(event.target.value)} />
+          <TextArea mono rows={3} {...form.text('moduleOptions')} />
         </Field>
         <Field label="Blocked modules" hint="One per line, such as mei_me." error={errorOf(errors, 'blockedModules')}>
-          <TextArea mono rows={3} value={blocked} onChange={event => setBlocked(event.target.value)} />
+          <TextArea mono rows={3} {...form.text('blockedModules')} />
         </Field>
       </div>
       <fieldset className="grid gap-x-4 gap-y-2 sm:grid-cols-2">

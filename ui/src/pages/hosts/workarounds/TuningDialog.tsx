@@ -6,9 +6,9 @@ import {
   TUNING_LABELS,
   type TuningKey,
 } from '../../../../../mgmt/src/host/workarounds/tuning.rules.ts'
-import { api, type Tagged } from '../../../api/client.ts'
+import { api, getTagged, type Tagged } from '../../../api/client.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
@@ -25,37 +25,37 @@ type Props = { host: Host; tuning: Tagged<InterfaceTuning>; nic: TunableInterfac
 
 export function TuningDialog({ host, tuning, nic, onClose }: Props) {
   const { name } = nic
-  const saved = tuning.config.interfaces.find(each => each.name === name)
-  const [edited, setEdited] = useState<Partial<Record<TuningKey, string>>>({})
   const [seconds, setSeconds] = useState('120')
-  const textOf = (key: TuningKey) => edited[key] ?? (saved?.[key] === undefined ? '' : showValue(saved[key]))
-  const edit = (key: TuningKey, text: string) => setEdited({ ...edited, [key]: text.trim() })
-
   const offered = TUNING_KEYS.filter(key => nic.current[key] !== undefined)
-  const given = offered.filter(key => textOf(key) !== '')
-  const values = Object.fromEntries(given.map(key => [key, isRing(key) ? Number(textOf(key)) : textOf(key) === 'on']))
-  const otherNames = tuning.state.interfaces.map(each => each.name).filter(other => other !== name)
-  const others = tuning.config.interfaces.filter(each => otherNames.includes(each.name))
-  const interfaces = given.length === 0 ? others : [...others, { name, ...values }]
-  const save = useAction({
-    title: `Tune ${name}`,
-    run: () =>
-      api('PUT', '/hosts/{id}/interface-tuning', {
-        params: { id: host.id },
-        body: { config: { interfaces }, confirmWithinSeconds: Number(seconds) },
-        ifMatch: tuning.etag,
-      }),
+  const params = { id: host.id }
+  const form = useForm({
+    resource: tuning,
+    read: () => getTagged('/hosts/{id}/interface-tuning', { params }),
+    toDraft({ config }) {
+      const saved = config.interfaces.find(each => each.name === name)
+      return Object.fromEntries(offered.map(key => [key, saved?.[key] === undefined ? '' : showValue(saved[key])]))
+    },
+    save(draft, { current: { config, state }, ifMatch }) {
+      const given = offered.filter(key => draft[key])
+      const values = Object.fromEntries(given.map(key => [key, isRing(key) ? Number(draft[key]) : draft[key] === 'on']))
+      const otherNames = state.interfaces.map(each => each.name).filter(other => other !== name)
+      const others = config.interfaces.filter(each => otherNames.includes(each.name))
+      const interfaces = given.length === 0 ? others : [...others, { name, ...values }]
+      const body = { config: { interfaces }, confirmWithinSeconds: Number(seconds) }
+      return api('PUT', '/hosts/{id}/interface-tuning', { params, body, ifMatch })
+    },
     refresh: [['hosts']],
     onSuccess: onClose,
-    quiet: true,
   })
-  const isValid = given.filter(isRing).every(key => /^[1-9]\d*$/.test(textOf(key)))
+  const textOf = (key: TuningKey) => form.draft[key] ?? ''
+  const edit = (key: TuningKey, text: string) => form.change({ [key]: text.trim() })
+  const isValid = offered.filter(isRing).every(key => /^([1-9]\d*)?$/.test(textOf(key)))
   return (
     <FormDialog
       title={`Edit ${name}`}
       action="Apply"
       reason={isValid ? null : 'Enter ring sizes as whole numbers'}
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
       <p className="text-ink-2">

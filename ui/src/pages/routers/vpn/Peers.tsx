@@ -3,6 +3,7 @@ import { useState } from 'react'
 import type { Vpn, VpnPeer } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
+import { othersThan, withCurrent } from '../../../api/current.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { confirm } from '../../../stores/confirm.ts'
@@ -25,7 +26,11 @@ export function Peers({ vpn }: { vpn: Tagged<Vpn> }) {
   const denied = useDenied('networks:write')
   const remove = useAction({
     title: 'Delete the peer',
-    run: (peer: VpnPeer) => vpnApi.update(vpn, { peers: vpn.config.peers.filter(({ id }) => id !== peer.id) }),
+    run: (peer: VpnPeer) =>
+      withCurrent(
+        () => vpnApi.read(vpn),
+        (current, ifMatch) => vpnApi.update(current, { peers: othersThan(peer, current.config.peers) }, ifMatch),
+      ),
     refresh: [['vpns']],
   })
   const ask = async (peer: VpnPeer) => {

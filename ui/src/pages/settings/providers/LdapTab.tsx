@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { LdapSettings } from '../../../../../mgmt/api-types.ts'
-import { api } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
 import { ldapSettings } from '../../../api/user-queries.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -117,13 +117,14 @@ export function LdapTab() {
   return (
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
       <QueryState query={query} what="the LDAP settings">
-        {({ etag, ...settings }) => (
+        {settings => (
           <ProviderCard
             title="LDAP directory"
             noun="LDAP"
             path="ldap"
-            stored={fieldsOf(settings)}
-            etag={etag}
+            stored={settings}
+            read={() => getTagged('/settings/ldap')}
+            fieldsOf={fieldsOf}
             put={put}
           >
             {form => <LdapFields {...form} settings={settings} />}

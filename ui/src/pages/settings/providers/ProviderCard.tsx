@@ -1,12 +1,12 @@
-import { type FormEvent, type ReactNode, useRef, useState } from 'react'
+import type { ReactNode } from 'react'
 import type { GroupRoles as Rules } from '../../../../../mgmt/src/auth/external.rules.ts'
 import { useDenied } from '../../../api/can.ts'
-import { getTagged } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
+import { withCurrent } from '../../../api/current.ts'
+import type { fieldErrors } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
-import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
-import { FormError } from '../../../components/FormError.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { CardForm } from '../../../forms/CardForm.tsx'
+import { useForm } from '../../../forms/useForm.ts'
 import { confirm } from '../../../stores/confirm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
@@ -19,64 +19,68 @@ export type ProviderForm<Fields> = {
   errors: ReturnType<typeof fieldErrors>
 }
 
-type Props<Fields> = {
+type Props<Settings, Fields> = {
   title: string
   /** In the question before it is turned off. */
   noun: string
   /** Below `/settings/`. */
   path: 'single-sign-on' | 'saml' | 'ldap'
-  /** The stored settings, as the form shows them. */
-  stored: Fields
-  etag: string
+  stored: Settings
+  read: () => Promise<Settings>
+  /** The settings as the form shows them. */
+  fieldsOf: (settings: Settings) => Fields
   put: (fields: Fields, ifMatch: string) => Promise<unknown>
   children: (form: ProviderForm<Fields>) => ReactNode
 }
 
 /** The settings of an identity provider, with the roles of its groups. Saving them turns it on. */
-export function ProviderCard<Fields extends Rules & { enabled: boolean }>({
+export function ProviderCard<Settings extends { enabled: boolean }, Fields extends Rules & { enabled: boolean }>({
   title,
   noun,
   path,
   stored,
-  etag,
+  read,
+  fieldsOf,
   put,
   children,
-}: Props<Fields>) {
+}: Props<Settings, Fields>) {
   const denied = useDenied('settings:write')
-  const [fields, setFields] = useState(stored)
-  const [roles, setRoles] = useState({
-    rows: stored.groups.map((each, id) => ({ ...each, id })),
-    otherwise: stored.otherwise,
-  })
-  // ETag of the displayed values, so that changes by others are not overwritten.
-  const seen = useRef(etag)
-  const save = useAction({
-    title,
-    quiet: true,
-    run: async (values: Fields) => {
-      await put(values, seen.current)
-      seen.current = (await getTagged(`/settings/${path}`)).etag
+  const refresh = [['settings', 'one', path], queries.setup().queryKey]
+  const form = useForm({
+    resource: stored,
+    read,
+    toDraft(settings) {
+      const fields = fieldsOf(settings)
+      return {
+        settings: fields,
+        roles: { rows: fields.groups.map((each, id) => ({ ...each, id })), otherwise: fields.otherwise },
+      }
     },
-    done: (_, { enabled }) => (enabled ? `Saved; users can now log in with ${noun}` : 'Turned off'),
-    refresh: [['settings', 'one', path], queries.setup().queryKey],
+    save({ settings, roles }, { ifMatch }) {
+      const groups = roles.rows.filter(({ group }) => group.trim() !== '').map(({ group, role }) => ({ group, role }))
+      return put({ ...settings, groups, otherwise: roles.otherwise, enabled: true }, ifMatch)
+    },
+    done: `Saved; users can now log in with ${noun}`,
+    refresh,
+  })
+  const { settings: fields, roles } = form.draft
+  const disable = useAction({
+    title: `Turn off ${noun}`,
+    run: () => withCurrent(read, (current, ifMatch) => put({ ...fieldsOf(current), enabled: false }, ifMatch)),
+    done: 'Turned off',
+    refresh,
   })
   const turnOff = async () => {
     const message = 'The sessions of its users end immediately. The settings are kept.'
-    if (await confirm({ title: `Turn off ${noun}?`, message, action: 'Turn off' }))
-      save.mutate({ ...stored, enabled: false })
+    if (await confirm({ title: `Turn off ${noun}?`, message, action: 'Turn off' })) disable.mutate()
   }
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    const groups = roles.rows.filter(({ group }) => group.trim() !== '').map(({ group, role }) => ({ group, role }))
-    save.mutate({ ...fields, groups, otherwise: roles.otherwise, enabled: true })
-  }
-  const errors = fieldErrors(save.error)
+  const { errors } = form
   const groupsError = Object.entries(errors).find(([field]) => /^groups\b/.test(field))?.[1]
   const actions = (
     <>
       <StateBadge tone={stored.enabled ? 'ok' : 'neutral'} label={stored.enabled ? 'On' : 'Off'} />
       {stored.enabled && (
-        <Button disabledReason={denied} busy={save.isPending} onClick={() => void turnOff()}>
+        <Button disabledReason={denied} busy={disable.isPending} onClick={() => void turnOff()}>
           Turn off
         </Button>
       )}
@@ -84,17 +88,19 @@ export function ProviderCard<Fields extends Rules & { enabled: boolean }>({
   )
   return (
     <Card title={title} actions={actions}>
-      <form onSubmit={submit} className="flex flex-col gap-4">
-        {children({ fields, errors, change: values => setFields(current => ({ ...current, ...values })) })}
-        <GroupRoles {...roles} error={groupsError} onChange={values => setRoles({ ...roles, ...values })} />
-        <FormError error={save.error} />
-        <div className="flex flex-wrap gap-2">
-          <Button type="submit" variant="primary" busy={save.isPending} disabledReason={denied}>
-            {stored.enabled ? 'Save the settings' : 'Save and turn on'}
-          </Button>
-          <CopyAs reason={denied} />
-        </div>
-      </form>
+      <CardForm
+        submit={form}
+        primary
+        action={stored.enabled ? 'Save the settings' : 'Save and turn on'}
+        reason={denied}
+      >
+        {children({ fields, errors, change: values => form.change({ settings: { ...fields, ...values } }) })}
+        <GroupRoles
+          {...roles}
+          error={groupsError}
+          onChange={values => form.change({ roles: { ...roles, ...values } })}
+        />
+      </CardForm>
     </Card>
   )
 }

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { SamlSettings } from '../../../../../mgmt/api-types.ts'
-import { api } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
 import { samlSettings } from '../../../api/user-queries.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -90,8 +90,16 @@ export function SamlTab() {
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
       <ReturnAddresses title="Assertion consumer service URLs" noun="URL" path="/api/v1/session/saml/acs" />
       <QueryState query={query} what="the SAML settings">
-        {({ etag, ...settings }) => (
-          <ProviderCard title="SAML provider" noun="SAML" path="saml" stored={fieldsOf(settings)} etag={etag} put={put}>
+        {settings => (
+          <ProviderCard
+            title="SAML provider"
+            noun="SAML"
+            path="saml"
+            stored={settings}
+            read={() => getTagged('/settings/saml')}
+            fieldsOf={fieldsOf}
+            put={put}
+          >
             {form => <SamlFields {...form} />}
           </ProviderCard>
         )}

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import type { SsoSettings } from '../../../../../mgmt/api-types.ts'
-import { api } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
 import { singleSignOn } from '../../../api/user-queries.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -82,13 +82,14 @@ export function SsoTab() {
     <div className="flex max-w-180 flex-col gap-4 px-5 py-4">
       <ReturnAddresses title="Redirect URIs" noun="redirect URI" path="/login" />
       <QueryState query={query} what="the single sign-on settings">
-        {({ etag, ...settings }) => (
+        {settings => (
           <ProviderCard
             title="OpenID Connect provider"
             noun="single sign-on"
             path="single-sign-on"
-            stored={fieldsOf(settings)}
-            etag={etag}
+            stored={settings}
+            read={() => getTagged('/settings/single-sign-on')}
+            fieldsOf={fieldsOf}
             put={put}
           >
             {form => <SsoFields {...form} settings={settings} />}

@@ -1,7 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
-import type { SecurityRecommendation, SecuritySettings } from '../../../../../mgmt/api-types.ts'
+import type { SecurityRecommendation } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
-import { api, getTagged, type Tagged } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
+import { withCurrent } from '../../../api/current.ts'
 import { queries } from '../../../api/queries.ts'
 import { securityRecommendations, securitySettings, twoFactorSettings } from '../../../api/user-queries.ts'
 import { QueryState } from '../../../components/QueryState.tsx'
@@ -16,18 +17,20 @@ import { TrustedProxies } from './TrustedProxies.tsx'
 
 const REFRESH = [securitySettings().queryKey, twoFactorSettings().queryKey, queries.session().queryKey]
 
-async function setRule({ rule, isOn }: SecurityRecommendation, { etag, ...settings }: Tagged<SecuritySettings>) {
-  if (rule !== 'requireSecondFactor')
-    return void (await api('PUT', '/settings/security', { body: { ...settings, [rule]: isOn }, ifMatch: etag }))
-  const ifMatch = (await getTagged('/settings/two-factor')).etag
-  await api('PUT', '/settings/two-factor', { body: { requiredFor: isOn ? 'everyone' : 'none' }, ifMatch })
+function setRule({ rule, isOn }: SecurityRecommendation): Promise<unknown> {
+  if (rule === 'requireSecondFactor')
+    return api('PUT', '/settings/two-factor', { body: { requiredFor: isOn ? 'everyone' : 'none' }, ifMatch: '*' })
+  return withCurrent(
+    () => getTagged('/settings/security'),
+    (settings, ifMatch) => api('PUT', '/settings/security', { body: { ...settings, [rule]: isOn }, ifMatch }),
+  )
 }
 
-function Rules({ rules, settings }: { rules: readonly SecurityRecommendation[]; settings: Tagged<SecuritySettings> }) {
+function Rules({ rules }: { rules: readonly SecurityRecommendation[] }) {
   const denied = useDenied('settings:write')
   const save = useAction({
     title: 'Change the security settings',
-    run: (change: SecurityRecommendation) => setRule(change, settings),
+    run: setRule,
     done: 'Security settings saved',
     refresh: REFRESH,
   })
@@ -99,9 +102,9 @@ export function SecurityTab() {
         {current => (
           <>
             <QueryState query={recommendations} what="the recommendations">
-              {({ rules }) => <Rules rules={rules} settings={current} />}
+              {({ rules }) => <Rules rules={rules} />}
             </QueryState>
-            <TrustedProxies key={current.trustedProxies.join()} current={current} />
+            <TrustedProxies current={current} />
             <CustomerPort />
           </>
         )}

@@ -1,11 +1,9 @@
-import { useState } from 'react'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { hostNameFrom } from '../../../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
 import { rawFormatOf } from '../../../../../mgmt/src/vms/cloud-init/raw-user-data.rules.ts'
-import type { Tagged } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
+import { api, type Tagged } from '../../../api/client.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 import { vmApi } from '../vm-api.ts'
 import { CloudInitFields } from './CloudInitFields.tsx'
@@ -20,20 +18,24 @@ const FIRST_BOOT_ONLY =
 
 /** Changes the cloud-init settings. */
 export function EditCloudInit({ vm, userData, onClose }: Props) {
-  const existing = vm.config.cloudInit
-  const [draft, setDraft] = useState(() => (existing ? cloudInitDraftOf(existing, userData) : EMPTY_CLOUD_INIT))
-  // The VM as it was when the panel was opened, so that changes by others are not overwritten.
-  const [etag] = useState(vm.etag)
-  const hasPassword = existing?.hasPassword ?? false
-  const issues = cloudInitIssues(draft, hasPassword)
-  const save = useAction({
-    title: `Change cloud-init of ${vm.name}`,
-    run: () => vmApi.update(vm.id, { cloudInit: cloudInitRequest(draft) }, etag),
+  const form = useForm({
+    resource: { ...vm, userData },
+    async read() {
+      const current = await vmApi.read(vm)
+      const custom =
+        current.config.cloudInit && (await api('GET', '/vms/{id}/cloud-init/user-data', { params: { id: vm.id } }))
+      return { ...current, userData: custom?.userData ?? '' }
+    },
+    toDraft: ({ config, userData }) =>
+      config.cloudInit ? cloudInitDraftOf(config.cloudInit, userData) : EMPTY_CLOUD_INIT,
+    save: (draft, { ifMatch }) => vmApi.update(vm.id, { cloudInit: cloudInitRequest(draft) }, ifMatch),
     done: vm.state.power === 'off' ? 'Saved; applied at the next start' : 'Saved; applied when the VM is next started',
     refresh: [['vms']],
     onSuccess: onClose,
-    quiet: true,
   })
+  const { draft, change } = form
+  const hasPassword = vm.config.cloudInit?.hasPassword ?? false
+  const issues = cloudInitIssues(draft, hasPassword)
   const reason = Object.values(issues)[0] ?? null
   return (
     <FormDialog
@@ -44,13 +46,13 @@ export function EditCloudInit({ vm, userData, onClose }: Props) {
       action="Save"
       reason={reason}
       noValidate
-      submit={save}
+      submit={form}
     >
       <Notice tone="info">{rawFormatOf(draft) ? FIRST_BOOT_ONLY : REAPPLIED}</Notice>
       <CloudInitFields
         draft={draft}
-        onChange={values => setDraft(current => ({ ...current, ...values }))}
-        errors={{ ...issues, ...cloudInitRefusals(fieldErrors(save.error)) }}
+        onChange={change}
+        errors={{ ...issues, ...cloudInitRefusals(form.errors) }}
         suggestedHostName={hostNameFrom(vm.name)}
         adapters={vm.config.nics.length}
         hasPassword={hasPassword}

@@ -1,7 +1,10 @@
 import { useState } from 'react'
 import type { Folder } from '../../../../../mgmt/api-types.ts'
 import { folderPath, withDescendants } from '../../../../../mgmt/src/vms/folders/folder.rules.ts'
+import { api } from '../../../api/client.ts'
+import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
+import { useForm } from '../../../forms/useForm.ts'
 import { compareValues } from '../../../table/columns.ts'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -24,23 +27,27 @@ export function NameFolder(props: {
   onClose: () => void
 }) {
   const { actions, folder, parentId = null, onClose } = props
-  const [name, setName] = useState(folder?.name ?? '')
+  const form = useForm({
+    resource: folder,
+    read: byId('/folders/{id}'),
+    toDraft: folder => ({ name: folder?.name ?? '' }),
+    create: body => api('POST', '/folders', { body: { ...body, parentId } }),
+    save: (body, { current, ifMatch }) => api('PATCH', '/folders/{id}', { params: { id: current.id }, body, ifMatch }),
+    refresh: [['folders']],
+    onSuccess: onClose,
+  })
   const parent = folderPath(actions.folders, parentId)
-  const isSame = name.trim() === folder?.name
   return (
     <FormDialog
       size="sm"
       title={folder ? `Rename ${folder.name}` : 'Create folder'}
       action={folder ? 'Rename' : 'Create'}
-      reason={name.trim() === '' ? 'Enter a name first' : isSame ? 'No changes to save' : null}
-      submit={actions.save}
+      reason={form.draft.name.trim() === '' ? 'Enter a name first' : form.unchanged}
+      submit={form}
       onClose={onClose}
-      onSubmit={() =>
-        actions.save.mutate(folder ? { id: folder.id, name } : { name, parentId }, { onSuccess: onClose })
-      }
     >
       <Field label="Name" hint={parent === '' ? undefined : `In ${parent}`}>
-        <Input value={name} maxLength={80} onChange={event => setName(event.target.value)} />
+        <Input maxLength={80} {...form.text('name')} />
       </Field>
     </FormDialog>
   )

@@ -26,7 +26,7 @@ type Asked = { what: 'new' | 'rename' | 'move'; folder: Folder | null }
 export function FolderTree({ vms: known, chosen }: { vms: readonly Vm[] | undefined; chosen: string }) {
   const vms = known ?? NONE
   const actions = useFolderActions()
-  const { folders, denied, moveVms, moveFolder, save } = actions
+  const { folders, denied, moveVms, moveFolder } = actions
   const [asked, setAsked] = useState<Asked | null>(null)
   const opened = useStore(openStore)
   const rows = useMemo(() => {
@@ -47,10 +47,7 @@ export function FolderTree({ vms: known, chosen }: { vms: readonly Vm[] | undefi
       if (moving.length > 0) moveVms.mutate({ vms: moving, folderId })
     } else if (dragged.folder !== folderId) moveFolder.mutate({ id: dragged.folder, parentId: folderId })
   }
-  const close = () => {
-    save.reset()
-    setAsked(null)
-  }
+  const close = () => setAsked(null)
   const { what, folder } = asked ?? {}
   return (
     <nav aria-label="Folders" className="flex min-h-0 w-56 shrink-0 flex-col border-t border-r max-lg:hidden">

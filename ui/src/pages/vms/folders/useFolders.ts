@@ -23,7 +23,7 @@ export const useFolderCrumbs = (folderId: string | null | undefined): Crumb[] =>
     .reverse()
     .map(({ id, name }) => ({ label: name, href: paths.vmsIn(id) }))
 
-const change = (id: string, body: { name?: string; parentId?: string | null }) =>
+const change = (id: string, body: { parentId: string | null }) =>
   api('PATCH', '/folders/{id}', { params: { id }, body, ifMatch: '*' })
 
 /** Actions for folders, and for the VMs in them. */
@@ -51,13 +51,6 @@ export function useFolderActions() {
       reportBulk(await file(vms, folderId), place === '' ? 'Removed from the folder' : `Moved to ${place}`)
     },
     refresh: REFRESH,
-  })
-  const save = useAction({
-    title: 'Save the folder',
-    run: ({ id, ...body }: { id?: string; name: string; parentId?: string | null }) =>
-      id === undefined ? api('POST', '/folders', { body }) : change(id, body),
-    refresh: REFRESH,
-    quiet: true,
   })
   const moveFolder = useAction({
     title: 'Move the folder',
@@ -92,7 +85,7 @@ export function useFolderActions() {
       (await listAll('/vms', { query: { folderId: id } })).filter(({ config }) => config.folderId === id),
     onSuccess: (vms, folder) => void confirmRemoval(folder, vms),
   })
-  return { folders, denied, moveVms, moveFolder, save, askToRemove: askToRemove.mutate }
+  return { folders, denied, moveVms, moveFolder, askToRemove: askToRemove.mutate }
 }
 
 export type FolderActions = ReturnType<typeof useFolderActions>

@@ -24,7 +24,7 @@ export function CdromCard({ vm }: { vm: Tagged<Vm> }) {
   const image = images?.find(each => each.id === inserted)
   const change = useAction({
     title: 'Change the CD/DVD',
-    run: (imageId: string | null) => vmApi.update(vm.id, { cdromImageId: imageId }, vm.etag),
+    run: (imageId: string | null) => vmApi.update(vm.id, { cdromImageId: imageId }, '*'),
     done: (changed, cdromImageId) =>
       changedText(changed, { cdromImageId }, cdromImageId === null ? 'CD/DVD ejected' : 'CD/DVD inserted'),
     refresh: [['vms'], ['images'], ['tasks']],

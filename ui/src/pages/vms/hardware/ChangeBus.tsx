@@ -1,8 +1,8 @@
-import { useState } from 'react'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { whyNotTheseBuses } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
+import { entryIn } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { type VmDisk, vmApi } from '../vm-api.ts'
@@ -12,17 +12,18 @@ type Props = { vm: Vm; disk: VmDisk; name: string; onClose: () => void }
 
 /** Connects a disk to another controller. */
 export function ChangeBus({ vm, disk, name, onClose }: Props) {
-  const [bus, setBus] = useState(disk.bus)
-  const buses = vm.config.disks.map(each => (each.id === disk.id ? bus : each.bus))
-  const problem = whyNotTheseBuses(vm.config, buses)
-  const save = useAction({
-    title: `Change the bus of ${name}`,
-    run: () => vmApi.updateDisk(vm.id, disk.id, { bus }),
+  const form = useForm({
+    resource: disk,
+    read: async () => entryIn((await vmApi.read(vm)).config.disks, disk),
+    toDraft: ({ bus }) => ({ bus }),
+    save: draft => vmApi.updateDisk(vm.id, disk.id, draft),
     done: `Bus of ${name} changed`,
     refresh: [['vms']],
     onSuccess: onClose,
-    quiet: true,
   })
+  const { bus } = form.draft
+  const buses = vm.config.disks.map(each => (each.id === disk.id ? bus : each.bus))
+  const problem = whyNotTheseBuses(vm.config, buses)
   return (
     <FormDialog
       size="sm"
@@ -30,11 +31,11 @@ export function ChangeBus({ vm, disk, name, onClose }: Props) {
       title={`Change the bus of ${name}`}
       description="The data is not changed. The guest needs a driver for the new bus; if it does not boot, change the bus back."
       action="Save"
-      reason={problem ?? (bus === disk.bus ? 'No changes to save' : null)}
-      submit={save}
+      reason={problem ?? form.unchanged}
+      submit={form}
     >
       <Field label="Bus" error={problem} hint={busHint(bus)}>
-        <Select options={BUS_OPTIONS} value={bus} onChange={setBus} />
+        <Select options={BUS_OPTIONS} {...form.field('bus')} />
       </Field>
     </FormDialog>
   )

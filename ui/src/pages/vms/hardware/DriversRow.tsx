@@ -15,7 +15,7 @@ export function DriversRow({ vm }: { vm: Tagged<Vm> }) {
       vm={vm}
       label="Driver CD"
       value={current === '' ? 'None' : (isos.find(iso => iso.id === current)?.name ?? 'An image')}
-      draft={{ imageId: current }}
+      draft={config => ({ imageId: config.driversImageId ?? '' })}
       fields={(draft, set) => (
         <Field label="Driver CD" hint="A second CD drive, for example for virtio-win.iso.">
           <Select

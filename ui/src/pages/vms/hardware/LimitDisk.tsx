@@ -1,8 +1,8 @@
-import { useState } from 'react'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useMayEverywhere } from '../../../api/can.ts'
+import { entryIn } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { type VmDisk, vmApi } from '../vm-api.ts'
 import { DiskLimitFields, type Limits, limitsFrom, textsOf } from './DiskLimitFields.tsx'
 
@@ -14,16 +14,15 @@ type Props = { vm: Vm; disk: VmDisk; name: string; onClose: () => void }
 
 /** Limits the throughput of a disk, so that others can use the pool. */
 export function LimitDisk({ vm, disk, name, onClose }: Props) {
-  const [texts, setTexts] = useState(() => textsOf(disk.limits))
-  const { limits, problem } = limitsFrom(texts)
   const isMember = !useMayEverywhere('vms:write')
-  const save = useAction({
-    title: `Limit ${name}`,
-    run: () => vmApi.updateDisk(vm.id, disk.id, { limits }),
+  const form = useForm({
+    resource: disk,
+    read: async () => entryIn((await vmApi.read(vm)).config.disks, disk),
+    toDraft: ({ limits }) => textsOf(limits),
+    save: texts => vmApi.updateDisk(vm.id, disk.id, { limits: limitsFrom(texts).limits }),
     done: `Limits of ${name} saved`,
     refresh: [['vms']],
     onSuccess: onClose,
-    quiet: true,
   })
   return (
     <FormDialog
@@ -32,10 +31,10 @@ export function LimitDisk({ vm, disk, name, onClose }: Props) {
       title={`Limit ${name}`}
       description="Reads and writes combined. Leave a field empty for no limit. A burst lasts up to one second."
       action="Save"
-      reason={problem}
-      submit={save}
+      reason={limitsFrom(form.draft).problem}
+      submit={form}
     >
-      <DiskLimitFields texts={texts} onChange={setTexts} />
+      <DiskLimitFields texts={form.draft} onChange={form.change} />
       {isMember && (
         <p className="text-xs text-ink-3">
           Members of a project cannot exceed what an administrator sets, unless the project allows it.

@@ -30,7 +30,7 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="CPU model"
         value={labelOf(CPU_MODELS, cpuModel)}
-        draft={{ cpuModel }}
+        draft={({ cpuModel }) => ({ cpuModel })}
         fields={(draft, set) => (
           <Field label="CPU model" hint={CPU_MODELS.find(({ value }) => value === draft.cpuModel)?.hint}>
             <Select options={CPU_MODELS} value={draft.cpuModel} onChange={value => set({ cpuModel: value })} />
@@ -42,7 +42,7 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Topology"
         value={`${plural(sockets, 'socket')}, ${plural(threads, 'thread')} per core${numa ? `, ${sockets} NUMA nodes` : ''}`}
-        draft={{ sockets: String(sockets), threads: String(threads), numa }}
+        draft={({ sockets, threads, numa }) => ({ sockets: String(sockets), threads: String(threads), numa })}
         fields={(draft, set) => (
           <div className="grid gap-4 sm:grid-cols-2">
             <Field label="Sockets" hint="Some systems are licensed by socket.">
@@ -84,7 +84,7 @@ export function ProcessorOptions({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="CPU scheduling"
         value={`${labelOf(CPU_PRIORITIES, cpuPriority)} priority, ${limit}`}
-        draft={{ cpuPriority, percent: String(cpuLimitPercent) }}
+        draft={({ cpuPriority, cpuLimitPercent }) => ({ cpuPriority, percent: String(cpuLimitPercent) })}
         fields={(draft, set) => (
           <div className="grid gap-4 sm:grid-cols-2">
             <Field label="Priority" hint="Applies while the host is busy.">
@@ -127,7 +127,7 @@ export function SecurityOptions({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="TPM and Secure Boot"
         value={[tpm && 'TPM 2.0', secureBoot && 'Secure Boot'].filter(Boolean).join(', ') || 'Off'}
-        draft={{ tpm, secureBoot }}
+        draft={({ tpm, secureBoot }) => ({ tpm, secureBoot })}
         fields={(draft, set) => (
           <>
             <Switch
@@ -155,7 +155,7 @@ export function SecurityOptions({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Display"
         value={labelOf(RESOLUTIONS, resolution)}
-        draft={{ resolution }}
+        draft={({ resolution }) => ({ resolution })}
         fields={(draft, set) => (
           <Field label="Resolution" hint="The display’s preferred resolution. Most guests use it automatically.">
             <Select options={RESOLUTIONS} value={draft.resolution} onChange={value => set({ resolution: value })} />
@@ -167,7 +167,7 @@ export function SecurityOptions({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Clipboard"
         value={clipboard ? 'Shared with the console' : 'Not shared'}
-        draft={{ clipboard }}
+        draft={({ clipboard }) => ({ clipboard })}
         fields={(draft, set) => (
           <Switch
             label="Share the clipboard"
@@ -182,7 +182,7 @@ export function SecurityOptions({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Watchdog"
         value={labelOf(WATCHDOG_ACTIONS, watchdog)}
-        draft={{ watchdog }}
+        draft={({ watchdog }) => ({ watchdog })}
         fields={(draft, set) => (
           <Field label="When the guest hangs" hint="For guests that run a watchdog service, such as systemd’s.">
             <Select options={WATCHDOG_ACTIONS} value={draft.watchdog} onChange={value => set({ watchdog: value })} />

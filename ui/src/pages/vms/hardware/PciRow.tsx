@@ -14,7 +14,7 @@ export function PciRow({ vm }: { vm: Tagged<Vm> }) {
       vm={vm}
       label="PCI devices"
       value={current.join(', ') || 'None'}
-      draft={{ chosen: current }}
+      draft={config => ({ chosen: config.pciDevices ?? [] })}
       fields={(draft, set) => <PciChoice vm={vm} chosen={draft.chosen} onChange={chosen => set({ chosen })} />}
       change={({ chosen }) => ({ pciDevices: chosen })}
     />

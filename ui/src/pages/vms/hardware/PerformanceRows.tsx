@@ -24,7 +24,7 @@ export function PerformanceRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="CPU pinning"
         value={pinnedCpus === '' ? 'None' : `Host CPUs ${pinnedCpus}`}
-        draft={{ pinnedCpus }}
+        draft={({ pinnedCpus }) => ({ pinnedCpus })}
         fields={(draft, set) => (
           <>
             <Field
@@ -42,7 +42,7 @@ export function PerformanceRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Huge pages"
         value={hugePages ? 'Reserved' : 'When available'}
-        draft={{ hugePages }}
+        draft={({ hugePages }) => ({ hugePages })}
         fields={(draft, set) => (
           <Switch
             label="Reserve huge pages"
@@ -57,7 +57,7 @@ export function PerformanceRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Parallel I/O"
         value={`${plural(networkQueues, 'network queue')}, ${plural(ioThreads, 'I/O thread')}`}
-        draft={{ queues: String(networkQueues), threads: String(ioThreads) }}
+        draft={({ networkQueues, ioThreads }) => ({ queues: String(networkQueues), threads: String(ioThreads) })}
         fields={(draft, set) => (
           <div className="grid gap-4 sm:grid-cols-2">
             <Field label="Network queues" hint={`For each VirtIO adapter. Recommended: ${recommended.networkQueues}.`}>
@@ -84,7 +84,7 @@ export function PerformanceRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Nested virtualisation"
         value={NESTING_CHOICES.find(({ value }) => value === nestedVirtualisation)?.label}
-        draft={{ nestedVirtualisation }}
+        draft={({ nestedVirtualisation }) => ({ nestedVirtualisation })}
         fields={(draft, set) => (
           <Field label="Nested virtualisation" hint="Gives the guest VT-x or AMD-V, which a hypervisor in it requires.">
             <Select

@@ -27,7 +27,7 @@ export function PlatformRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Guest OS"
         value={GUESTS[guestType].label}
-        draft={{ guestType }}
+        draft={({ guestType }) => ({ guestType })}
         fields={(draft, set) => (
           <Field label="Guest OS" hint="Sets the hardware clock: local time for Windows, UTC for others.">
             <Select options={GUEST_TYPES} value={draft.guestType} onChange={value => set({ guestType: value })} />
@@ -39,7 +39,7 @@ export function PlatformRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Firmware"
         value={firmware === 'uefi' ? 'UEFI' : 'BIOS'}
-        draft={{ firmware }}
+        draft={({ firmware }) => ({ firmware })}
         fields={(draft, set) => (
           <Field label="Firmware" hint="An installed OS usually boots only with the firmware it was installed with.">
             <Select options={FIRMWARES} value={draft.firmware} onChange={value => set({ firmware: value })} />
@@ -51,7 +51,7 @@ export function PlatformRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Virtualisation"
         value={hardwareVirtualisation ? 'Hardware' : 'Emulation (slow)'}
-        draft={{ hardwareVirtualisation }}
+        draft={({ hardwareVirtualisation }) => ({ hardwareVirtualisation })}
         fields={(draft, set) => (
           <Switch
             label="Hardware virtualisation"
@@ -66,7 +66,7 @@ export function PlatformRows({ vm }: { vm: Tagged<Vm> }) {
         vm={vm}
         label="Boot order"
         value={bootOrder.map(device => BOOT_LABELS[device]).join(', ')}
-        draft={{ bootOrder: bootOrder as readonly (typeof bootOrder)[number][] }}
+        draft={({ bootOrder }) => ({ bootOrder: bootOrder as readonly (typeof bootOrder)[number][] })}
         fields={(draft, set) => (
           <BootOrder value={draft.bootOrder} onChange={value => set({ bootOrder: value })} disabledReason={null} />
         )}

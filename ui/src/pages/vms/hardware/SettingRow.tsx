@@ -1,29 +1,33 @@
 import { Pencil } from 'lucide-react'
-import { type FormEvent, type ReactNode, useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import type { Vm, VmUpdate } from '../../../../../mgmt/api-types.ts'
+import { withPresets } from '../../../../../mgmt/src/vms/hardware/hardware.rules.ts'
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
-import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
-import { FormError } from '../../../components/FormError.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { CardForm } from '../../../forms/CardForm.tsx'
+import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
 import { changedText, vmApi } from '../vm-api.ts'
+
+const configOf = ({ config }: Vm) => ({ ...config, ...withPresets(config) })
+type Config = ReturnType<typeof configOf>
 
 export type RowProps<D> = {
   vm: Tagged<Vm>
   label: string
   /** The current setting. */
   value: ReactNode
-  draft: D
+  /** The values of the fields, from a configuration with its presets filled in. */
+  draft: (config: Config) => D
   fields: (draft: D, set: (values: Partial<D>) => void) => ReactNode
   /** The change to save, or why it cannot be saved. */
-  change: (draft: D) => VmUpdate | string
+  change: (draft: D, config: Config) => VmUpdate | string
 }
 
 /** A setting in a list, which is edited in place. */
-export function SettingRow<D>(props: RowProps<D>) {
+export function SettingRow<D extends object>(props: RowProps<D>) {
   const { vm, label, value } = props
   const [editing, setEditing] = useState(false)
   const denied = useDenied('vms:write')
@@ -48,41 +52,38 @@ export function SettingRow<D>(props: RowProps<D>) {
   )
 }
 
-function Editor<D>({ vm, label, draft: initial, fields, change, onClose }: RowProps<D> & { onClose: () => void }) {
-  const [draft, setDraft] = useState(initial)
-  const wanted = change(draft)
-  const save = useAction({
-    title: `Change ${vm.name}`,
-    run: (update: VmUpdate) => vmApi.update(vm.id, update, vm.etag),
-    done: (changed, update) => changedText(changed, update, `${label} saved`),
+function Editor<D extends object>({
+  vm,
+  label,
+  draft,
+  fields,
+  change,
+  onClose,
+}: RowProps<D> & { onClose: () => void }) {
+  const form = useForm({
+    resource: vm,
+    read: vmApi.read,
+    toDraft: vm => draft(configOf(vm)),
+    async save(draft, { current, ifMatch }) {
+      const update = change(draft, configOf(current))
+      if (typeof update === 'string') throw new Error(update)
+      return changedText(await vmApi.update(vm.id, update, ifMatch), update, `${label} saved`)
+    },
+    done: message => message,
     refresh: [['vms']],
     onSuccess: onClose,
-    quiet: true,
   })
-  const submit = (event: FormEvent) => {
-    event.preventDefault()
-    if (typeof wanted !== 'string') save.mutate(wanted)
-  }
+  const wanted = change(form.draft, configOf(vm))
   return (
-    <form
-      aria-label={label}
-      onSubmit={submit}
-      className="flex max-w-120 min-w-0 flex-1 flex-col gap-3 self-stretch py-1"
+    <CardForm
+      primary
+      label={label}
+      submit={form}
+      reason={typeof wanted === 'string' ? wanted : null}
+      secondary={<Button onClick={onClose}>Cancel</Button>}
+      className="max-w-120 min-w-0 flex-1 self-stretch"
     >
-      {fields(draft, values => setDraft(current => ({ ...current, ...values })))}
-      <FormError error={save.error} />
-      <span className="flex gap-2">
-        <Button
-          type="submit"
-          variant="primary"
-          busy={save.isPending}
-          disabledReason={typeof wanted === 'string' ? wanted : null}
-        >
-          Save
-        </Button>
-        <CopyAs reason={typeof wanted === 'string' ? wanted : null} />
-        <Button onClick={onClose}>Cancel</Button>
-      </span>
-    </form>
+      {fields(form.draft, form.change)}
+    </CardForm>
   )
 }

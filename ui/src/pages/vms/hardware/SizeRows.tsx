@@ -23,21 +23,21 @@ export function CpuRow({ vm }: { vm: Tagged<Vm> }) {
           {maxCpus > cpus && <span className="text-ink-3">up to {maxCpus} without a restart</span>}
         </>
       }
-      draft={{ cpus: String(cpus), most: String(maxCpus) }}
+      draft={({ cpus, maxCpus = cpus }) => ({ cpus: String(cpus), maximum: String(maxCpus) })}
       fields={(draft, set) => (
         <div className="grid gap-4 sm:grid-cols-2">
           <Field label="CPUs">
             <Input inputMode="numeric" value={draft.cpus} onChange={event => set({ cpus: event.target.value })} />
           </Field>
           <Field label="Maximum" hint={MAXIMUM_HINT}>
-            <Input inputMode="numeric" value={draft.most} onChange={event => set({ most: event.target.value })} />
+            <Input inputMode="numeric" value={draft.maximum} onChange={event => set({ maximum: event.target.value })} />
           </Field>
         </div>
       )}
-      change={draft => {
-        const [wanted, most] = [wholeNumber(draft.cpus), wholeNumber(draft.most)]
-        if (!isWithin(wanted, LIMITS.cpus) || !isWithin(most, LIMITS.cpus)) return CPU_PROBLEM
-        return most === maxCpus ? { cpus: wanted } : { cpus: wanted, maxCpus: Math.max(wanted, most) }
+      change={(draft, { cpus, maxCpus = cpus }) => {
+        const [wanted, maximum] = [wholeNumber(draft.cpus), wholeNumber(draft.maximum)]
+        if (!isWithin(wanted, LIMITS.cpus) || !isWithin(maximum, LIMITS.cpus)) return CPU_PROBLEM
+        return maximum === maxCpus ? { cpus: wanted } : { cpus: wanted, maxCpus: Math.max(wanted, maximum) }
       }}
     />
   )
@@ -57,23 +57,26 @@ export function MemoryRow({ vm }: { vm: Tagged<Vm> }) {
           )}
         </>
       }
-      draft={{ memory: memoryOf(current), most: memoryOf(maxMemoryMiB) }}
+      draft={({ memoryMiB, maxMemoryMiB = memoryMiB }) => ({
+        memory: memoryOf(memoryMiB),
+        maximum: memoryOf(maxMemoryMiB),
+      })}
       fields={(draft, set) => (
         <div className="grid gap-4 sm:grid-cols-2">
           <Field label="Memory">
             <MemoryInput label="Unit of memory" value={draft.memory} onChange={memory => set({ memory })} />
           </Field>
           <Field label="Maximum" hint={MAXIMUM_HINT}>
-            <MemoryInput label="Unit of the maximum" value={draft.most} onChange={most => set({ most })} />
+            <MemoryInput label="Unit of the maximum" value={draft.maximum} onChange={maximum => set({ maximum })} />
           </Field>
         </div>
       )}
-      change={draft => {
-        const [wanted, most] = [memoryMiB(draft.memory), memoryMiB(draft.most)]
-        if (!isWithin(wanted, LIMITS.memoryMiB) || !isWithin(most, LIMITS.memoryMiB)) return MEMORY_PROBLEM
-        return most === maxMemoryMiB
+      change={(draft, { memoryMiB: current, maxMemoryMiB = current }) => {
+        const [wanted, maximum] = [memoryMiB(draft.memory), memoryMiB(draft.maximum)]
+        if (!isWithin(wanted, LIMITS.memoryMiB) || !isWithin(maximum, LIMITS.memoryMiB)) return MEMORY_PROBLEM
+        return maximum === maxMemoryMiB
           ? { memoryMiB: wanted }
-          : { memoryMiB: wanted, maxMemoryMiB: Math.max(wanted, most) }
+          : { memoryMiB: wanted, maxMemoryMiB: Math.max(wanted, maximum) }
       }}
     />
   )

@@ -24,7 +24,7 @@ export function UsbRow({ vm }: { vm: Tagged<Vm> }) {
       vm={vm}
       label="USB devices"
       value={current.map(id => names.get(id) || id).join(', ') || 'None'}
-      draft={{ chosen: current }}
+      draft={config => ({ chosen: (config.usbDevices ?? []).map(idOf) })}
       fields={(draft, set) => <UsbChoice vm={vm} chosen={draft.chosen} onChange={chosen => set({ chosen })} />}
       change={({ chosen }) => ({
         usbDevices: chosen.map(id => ({ vendorId: id.slice(0, 4), productId: id.slice(5) })),

@@ -1,10 +1,9 @@
-import { useState } from 'react'
-import type { SnapshotSchedule, SnapshotScheduleView, Vm } from '../../../../../mgmt/api-types.ts'
-import { api, type Tagged } from '../../../api/client.ts'
-import { fieldErrors } from '../../../api/errors.ts'
+import type { SnapshotScheduleView, Vm } from '../../../../../mgmt/api-types.ts'
+import { api, getTagged, type Tagged } from '../../../api/client.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { ScheduleField } from '../../../components/ScheduleField.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -21,29 +20,32 @@ export function EditSchedule({
   current: Tagged<SnapshotScheduleView>
   onClose: () => void
 }) {
-  const [draft, setDraft] = useState<SnapshotSchedule>(current.config ?? newSchedule())
-  const { every, time, weekday, timeZone } = draft
-  const [keep, setKeep] = useState(String(draft.keep))
-  const shared = { refresh: [['vms']], onSuccess: onClose, quiet: true }
-  const save = useAction({
-    ...shared,
-    title: 'Save the schedule',
-    done: 'Schedule saved',
-    run: () =>
+  const shared = { refresh: [['vms']], onSuccess: onClose }
+  const form = useForm({
+    resource: current,
+    read: () => getTagged('/vms/{id}/snapshot-schedule', { params: { id: vm.id } }),
+    toDraft: ({ config }) => {
+      const schedule = config ?? newSchedule()
+      return { ...schedule, keep: String(schedule.keep) }
+    },
+    save: (draft, { ifMatch }) =>
       api('PUT', '/vms/{id}/snapshot-schedule', {
         params: { id: vm.id },
-        body: { ...draft, enabled: true, keep: Number(keep) },
-        ifMatch: current.etag,
+        body: { ...draft, enabled: true, keep: Number(draft.keep) },
+        ifMatch,
       }),
+    done: 'Schedule saved',
+    ...shared,
   })
   const remove = useAction({
     ...shared,
+    quiet: true,
     title: 'Remove the schedule',
     done: 'Schedule removed',
-    run: () => api('DELETE', '/vms/{id}/snapshot-schedule', { params: { id: vm.id }, ifMatch: current.etag }),
+    run: () => api('DELETE', '/vms/{id}/snapshot-schedule', { params: { id: vm.id }, ifMatch: '*' }),
   })
-  const errors = fieldErrors(save.error)
-  const set = (change: Partial<SnapshotSchedule>) => setDraft(now => ({ ...now, ...change }))
+  const { draft, change, errors } = form
+  const { every, time, weekday, timeZone } = draft
   return (
     <FormDialog
       size="sm"
@@ -59,14 +61,19 @@ export function EditSchedule({
         )
       }
       noValidate
-      submit={{ ...save, error: save.error ?? remove.error }}
+      submit={{ ...form, error: form.error ?? remove.error }}
     >
       <ScheduleField
         oneWeekday
         value={{ every, time, timeZone, weekdays: [weekday] }}
         onChange={next => {
           if (next.every !== 'once')
-            set({ every: next.every, time: next.time, timeZone: next.timeZone, weekday: next.weekdays[0] ?? weekday })
+            change({
+              every: next.every,
+              time: next.time,
+              timeZone: next.timeZone,
+              weekday: next.weekdays[0] ?? weekday,
+            })
         }}
         errors={errors}
       />
@@ -75,13 +82,12 @@ export function EditSchedule({
         hint="Older scheduled snapshots are deleted. Each one uses space for the data changed since it was taken."
         error={errors.keep && 'Keep 1 to 50 snapshots.'}
       >
-        <Input type="number" min={1} max={50} value={keep} onChange={event => setKeep(event.target.value)} />
+        <Input type="number" min={1} max={50} {...form.text('keep')} />
       </Field>
       <Checkbox
         label="Quiesce the file systems"
         hint="The guest agent flushes all data to disk first. Requires qemu-guest-agent in the guest."
-        checked={draft.quiesce}
-        onChange={quiesce => set({ quiesce })}
+        {...form.toggle('quiesce')}
       />
     </FormDialog>
   )

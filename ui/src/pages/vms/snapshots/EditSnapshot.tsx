@@ -1,33 +1,35 @@
-import { useState } from 'react'
+import { useQueryClient } from '@tanstack/react-query'
 import type { Snapshot, Vm } from '../../../../../mgmt/api-types.ts'
+import { entryIn } from '../../../api/current.ts'
+import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
 import { snapshotApi } from './snapshot-api.ts'
 
 /** Changes the name and the notes of a snapshot. */
 export function EditSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Snapshot; onClose: () => void }) {
-  const [name, setName] = useState(snapshot.name)
-  const [description, setDescription] = useState(snapshot.config.description)
-  const save = useAction({
-    title: `Change ${snapshot.name}`,
-    run: () => snapshotApi.update(vm.id, snapshot.id, { name, description }),
+  const client = useQueryClient()
+  const form = useForm({
+    resource: snapshot,
+    read: async () => entryIn((await client.fetchQuery({ ...queries.snapshots(vm.id), staleTime: 0 })).items, snapshot),
+    toDraft: ({ name, config }) => ({ name, description: config.description }),
+    save: (_, { changes }) => snapshotApi.update(vm.id, snapshot.id, changes),
     refresh: [['vms']],
     onSuccess: onClose,
-    quiet: true,
   })
-  const reason = name.trim() === '' ? 'Enter a name first' : null
+  const reason = form.draft.name.trim() === '' ? 'Enter a name first' : null
   return (
-    <FormDialog size="sm" onClose={onClose} title={`Edit ${snapshot.name}`} action="Save" reason={reason} submit={save}>
+    <FormDialog size="sm" onClose={onClose} title={`Edit ${snapshot.name}`} action="Save" reason={reason} submit={form}>
       <Field
         label="Name"
         {...(snapshot.config.scheduled ? { hint: 'Once renamed, it is no longer deleted by the schedule.' } : {})}
       >
-        <Input value={name} maxLength={100} onChange={event => setName(event.target.value)} />
+        <Input maxLength={100} {...form.text('name')} />
       </Field>
       <Field label="Notes">
-        <TextArea rows={3} value={description} onChange={event => setDescription(event.target.value)} />
+        <TextArea rows={3} {...form.text('description')} />
       </Field>
     </FormDialog>
   )

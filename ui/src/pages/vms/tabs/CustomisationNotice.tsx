@@ -11,7 +11,7 @@ export function CustomisationNotice({ vm }: { vm: Tagged<Vm> }) {
   const denied = useDenied('vms:write')
   const connect = useAction({
     title: `Connect ${vm.name}`,
-    run: () => vmApi.update(vm.id, { customisation: null }, vm.etag),
+    run: () => vmApi.update(vm.id, { customisation: null }, '*'),
     done: `${vm.name} is connected with the identity of its source VM`,
     refresh: [['vms']],
   })

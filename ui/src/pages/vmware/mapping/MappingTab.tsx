@@ -8,6 +8,7 @@ import { FormError } from '../../../components/FormError.tsx'
 import { QueryState } from '../../../components/QueryState.tsx'
 import { TaskProgress } from '../../../components/TaskProgress.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { useUnsaved } from '../../../stores/unsaved.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { MultiPicker } from '../../../ui/MultiPicker.tsx'
@@ -45,10 +46,14 @@ function MappingForm({ sourceId, mapping }: { sourceId: string; mapping: VmwareM
   const client = useQueryClient()
   const apply = useAction({
     title: 'Apply the mapping',
-    run: () =>
-      api('POST', '/vmware-sources/{id}/mapping/actions/apply', { params: { id: sourceId }, body: requestOf(draft) }),
+    run: (choices: VmwareMappingChoices) =>
+      api('POST', '/vmware-sources/{id}/mapping/actions/apply', {
+        params: { id: sourceId },
+        body: requestOf({ ...draft, choices }),
+      }),
     quiet: true,
   })
+  useUnsaved(Object.keys(choices).length > 0 && (choices !== apply.variables || apply.isError))
   const showApplied = useCallback(() => {
     void client.invalidateQueries({ queryKey: [...sourceKey(sourceId), 'mapping'] }).then(() => setChoices({}))
   }, [client, sourceId])
@@ -60,7 +65,12 @@ function MappingForm({ sourceId, mapping }: { sourceId: string; mapping: VmwareM
           <p className="flex-1 text-ink-2">
             All waves follow this mapping. Applying it creates what is missing here, and changes nothing in VMware.
           </p>
-          <Button variant="primary" busy={apply.isPending} disabledReason={denied} onClick={() => apply.mutate()}>
+          <Button
+            variant="primary"
+            busy={apply.isPending}
+            disabledReason={denied}
+            onClick={() => apply.mutate(choices)}
+          >
             Apply mapping
           </Button>
         </div>

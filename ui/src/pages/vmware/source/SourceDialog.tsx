@@ -2,10 +2,12 @@ import { useState } from 'react'
 import type { VmwareCertificate, VmwareSource } from '../../../../../mgmt/api-types.ts'
 import { nameFrom } from '../../../../../mgmt/src/vms/import/name.rules.ts'
 import { api, type Tagged } from '../../../api/client.ts'
+import { byId } from '../../../api/current.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useNavigateTo } from '../../../components/Link.tsx'
 import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input, TextArea } from '../../../ui/Input.tsx'
@@ -32,41 +34,56 @@ const hostAddressesIn = (text: string) =>
     return host === undefined ? [] : { host, address: rest.join(' ') }
   })
 
+const draftOf = (source: VmwareSource | undefined) => ({
+  address: source?.config.address ?? '',
+  user: source?.config.user ?? '',
+  password: '',
+  name: source?.name ?? '',
+  hostAddresses: source?.config.hostAddresses.map(each => `${each.host} ${each.address}`).join('\n') ?? '',
+  fingerprint: source?.config.fingerprint ?? '',
+})
+
+const bodyOf = ({ name, address, fingerprint, user }: ReturnType<typeof draftOf>) => ({
+  name: name.trim() || nameFrom(address),
+  address,
+  fingerprint,
+  user,
+})
+
 /** Shows the certificate first: the password is only sent to a server whose certificate the user has accepted. */
 export function SourceDialog({ existing, onClose }: { existing?: Tagged<VmwareSource>; onClose: () => void }) {
   const { config } = existing ?? {}
   const go = useNavigateTo()
-  const [address, setAddress] = useState(config?.address ?? '')
-  const [user, setUser] = useState(config?.user ?? '')
-  const [password, setPassword] = useState('')
-  const [name, setName] = useState(existing?.name ?? '')
-  const [hosts, setHosts] = useState(config?.hostAddresses.map(each => `${each.host} ${each.address}`).join('\n') ?? '')
   const [accepted, setAccepted] = useState(config?.fingerprint)
 
-  const save = useAction({
-    title: 'Connect to VMware',
-    run(server: Pick<VmwareCertificate, 'address' | 'fingerprint'>) {
-      const { address, fingerprint } = server
-      const body = { name: name.trim() || nameFrom(address), address, fingerprint, user }
-      if (!existing) return api('POST', '/vmware-sources', { body: { ...body, password } })
-      return api('PATCH', '/vmware-sources/{id}', {
-        params: { id: existing.id },
-        ifMatch: existing.etag,
-        body: { ...body, hostAddresses: hostAddressesIn(hosts), ...(password && { password }) },
-      })
-    },
+  const form = useForm({
+    resource: existing,
+    read: byId('/vmware-sources/{id}'),
+    toDraft: draftOf,
+    create: draft => api('POST', '/vmware-sources', { body: { ...bodyOf(draft), password: draft.password } }),
+    save: (draft, { current, ifMatch }) =>
+      api('PATCH', '/vmware-sources/{id}', {
+        params: { id: current.id },
+        body: {
+          ...bodyOf(draft),
+          hostAddresses: hostAddressesIn(draft.hostAddresses),
+          ...(draft.password && { password: draft.password }),
+        },
+        ifMatch,
+      }),
     refresh: [['vmware-sources']],
     onSuccess: ({ id }) => (existing ? onClose() : go(paths.vmwareSource(id))),
-    quiet: true,
   })
+  const { address, user, password } = form.draft
+  const saveFor = ({ address, fingerprint }: VmwareCertificate) => form.mutateWith({ address, fingerprint })
   const inspect = useAction({
     title: 'Read the certificate',
     run: (typed: string) => api('GET', '/vmware-certificate', { query: { address: typed } }),
-    onSuccess: found => found.fingerprint === config?.fingerprint && save.mutate(found),
+    onSuccess: found => found.fingerprint === config?.fingerprint && saveFor(found),
     quiet: true,
   })
   const certificate = inspect.variables === address ? inspect.data : undefined
-  const step = certificate ? save : inspect
+  const step = certificate ? form : inspect
   const errors = fieldErrors(step.error)
   const isNew = certificate !== undefined && certificate.fingerprint !== config?.fingerprint
   const reason = [
@@ -81,32 +98,23 @@ export function SourceDialog({ existing, onClose }: { existing?: Tagged<VmwareSo
       title={existing ? `Edit ${existing.name}` : 'Connect to VMware'}
       action={existing ? 'Save' : certificate ? 'Connect' : 'Continue'}
       reason={reason || null}
-      submit={step}
-      onSubmit={() => (certificate ? save.mutate(certificate) : inspect.mutate(address))}
-      requests={certificate ? () => save.mutate(certificate) : null}
+      submit={{ ...step, isChanged: form.isChanged }}
+      onSubmit={() => (certificate ? saveFor(certificate) : inspect.mutate(address))}
+      requests={certificate ? () => saveFor(certificate) : null}
       onClose={onClose}
     >
       <div className="grid gap-4 sm:grid-cols-2">
         <Field label="Address" hint="vCenter, or a standalone ESXi host" error={errors.address}>
-          <Input value={address} placeholder="vcenter.example.org" onChange={event => setAddress(event.target.value)} />
+          <Input placeholder="vcenter.example.org" {...form.text('address')} />
         </Field>
         <Field label="Name" hint="By default, its address" error={errors.name}>
-          <Input value={name} onChange={event => setName(event.target.value)} />
+          <Input {...form.text('name')} />
         </Field>
         <Field label="User" hint="To assess, a read-only user is enough" error={errors.user}>
-          <Input
-            value={user}
-            placeholder="administrator@vsphere.local"
-            onChange={event => setUser(event.target.value)}
-          />
+          <Input placeholder="administrator@vsphere.local" {...form.text('user')} />
         </Field>
         <Field label="Password" hint={existing && !isNew && 'Leave it empty to keep it'} error={errors.password}>
-          <Input
-            type="password"
-            autoComplete="new-password"
-            value={password}
-            onChange={event => setPassword(event.target.value)}
-          />
+          <Input type="password" autoComplete="new-password" {...form.text('password')} />
         </Field>
       </div>
       {existing && (
@@ -115,13 +123,7 @@ export function SourceDialog({ existing, onClose }: { existing?: Tagged<VmwareSo
           hint="For hosts that cannot be reached by their names in vCenter: a name and an address on each line"
           error={Object.entries(errors).find(([field]) => field.startsWith('hostAddresses'))?.[1]}
         >
-          <TextArea
-            rows={2}
-            mono
-            value={hosts}
-            placeholder="esx01.example.org 192.0.2.11"
-            onChange={event => setHosts(event.target.value)}
-          />
+          <TextArea rows={2} mono placeholder="esx01.example.org 192.0.2.11" {...form.text('hostAddresses')} />
         </Field>
       )}
       {isNew && (

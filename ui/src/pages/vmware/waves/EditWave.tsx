@@ -1,9 +1,8 @@
-import { useState } from 'react'
 import type { ImportWave, WaveVm } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import { useGuardedEdit } from '../../../api/useGuardedEdit.ts'
+import { byId } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
-import { useAction } from '../../../components/useAction.ts'
+import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { nameProblem } from '../../names.ts'
@@ -12,25 +11,22 @@ import { WAVE_KEYS } from './wave-queries.ts'
 
 type Props = { wave: ImportWave; onClose: () => void }
 
-function useSave({ wave, onClose }: Props, body: WaveDraft | Pick<ImportWave['config'], 'renames'>) {
-  const edit = useGuardedEdit('import-waves', wave)
-  return useAction({
-    title: `Edit ${wave.name}`,
-    quiet: true,
-    run: () => edit(body, ifMatch => api('PATCH', '/import-waves/{id}', { params: { id: wave.id }, body, ifMatch })),
-    refresh: WAVE_KEYS,
-    onSuccess: onClose,
-  })
+function draftOf({ name, config, state }: ImportWave): WaveDraft {
+  const { vmwareSourceId: _source, renames: _renames, ...settings } = config
+  return { ...settings, name, vms: state.vms.map(({ ref }) => ref) }
 }
 
 export function EditWave({ wave, onClose }: Props) {
-  const { vmwareSourceId, renames: _, ...settings } = wave.config
-  const [draft, setDraft] = useState<WaveDraft>({
-    ...settings,
-    name: wave.name,
-    vms: wave.state.vms.map(({ ref }) => ref),
+  const form = useForm({
+    resource: wave,
+    read: byId('/import-waves/{id}'),
+    toDraft: draftOf,
+    save: (body, { current, ifMatch }) =>
+      api('PATCH', '/import-waves/{id}', { params: { id: current.id }, body, ifMatch }),
+    refresh: WAVE_KEYS,
+    onSuccess: onClose,
   })
-  const save = useSave({ wave, onClose }, draft)
+  const { draft, change } = form
   const nameIssue = nameProblem(draft.name, new Set(), 'wave')
   return (
     <FormDialog
@@ -38,15 +34,15 @@ export function EditWave({ wave, onClose }: Props) {
       action="Save"
       size="lg"
       reason={nameIssue ?? whyIncomplete(draft)}
-      submit={save}
+      submit={form}
       onClose={onClose}
     >
       <WaveFields
-        sourceId={vmwareSourceId}
+        sourceId={wave.config.vmwareSourceId}
         wave={wave}
         value={draft}
         nameIssue={nameIssue}
-        onChange={part => setDraft({ ...draft, ...part })}
+        onChange={change}
       />
     </FormDialog>
   )
@@ -56,15 +52,25 @@ export const renameOf = ({ config }: ImportWave, { ref, name }: WaveVm) =>
   config.renames.find(({ vm }) => vm === ref || vm.toLowerCase() === name.toLowerCase())
 
 export function RenameVm({ wave, vm, onClose }: Props & { vm: WaveVm }) {
-  const before = renameOf(wave, vm)
-  const [name, setName] = useState(before?.name ?? '')
-  const others = wave.config.renames.filter(each => each !== before)
-  const save = useSave({ wave, onClose }, { renames: name ? [...others, { vm: vm.ref, name }] : others })
+  const form = useForm({
+    resource: wave,
+    read: byId('/import-waves/{id}'),
+    toDraft: wave => ({ name: renameOf(wave, vm)?.name ?? '' }),
+    save({ name }, { current, ifMatch }) {
+      const before = renameOf(current, vm)
+      const others = current.config.renames.filter(each => each !== before)
+      const body = { renames: name ? [...others, { vm: vm.ref, name }] : others }
+      return api('PATCH', '/import-waves/{id}', { params: { id: wave.id }, body, ifMatch })
+    },
+    refresh: WAVE_KEYS,
+    onSuccess: onClose,
+  })
+  const { name } = form.draft
   const nameIssue = name ? nameProblem(name, new Set(), 'virtual machine') : undefined
   return (
-    <FormDialog title={`Rename ${vm.name}`} action="Save" reason={nameIssue} submit={save} onClose={onClose}>
+    <FormDialog title={`Rename ${vm.name}`} action="Save" reason={nameIssue} submit={form} onClose={onClose}>
       <Field label="Name after the cutover" hint="Empty for the name that the assessment shows." error={nameIssue}>
-        <Input value={name} onChange={event => setName(event.target.value.trim())} />
+        <Input value={name} onChange={event => form.change({ name: event.target.value.trim() })} />
       </Field>
     </FormDialog>
   )
