@@ -83,7 +83,7 @@ const scroll = async (page: Page) =>
     return { frames, seconds: (performance.now() - begin) / 1000 }
   })()`)
 
-/** The page of virtual machines, in a browser without a graphics card. */
+/** The page of virtual machines with all of them in the tree, in a browser without a graphics card. */
 async function benchPage(): Promise<Figure[]> {
   const service = await SimService.start({ seed: 1, validateResponses: false, prepare: withVms(SHOWN, 0) })
   const browser = await openBrowser({ optimises: true })
@@ -93,10 +93,11 @@ async function benchPage(): Promise<Figure[]> {
     await visitor.login(PASSWORD)
     const { page } = visitor
     const begin = performance.now()
-    await page.goto('/vms')
+    await page.goto('/vms?tree=folder')
     await page.getByRole('link', { name: 'vm-00001', exact: true }).waitFor()
     const firstTable = (performance.now() - begin) / 1000
     await page.getByRole('status').getByText(String(SHOWN), { exact: true }).waitFor({ timeout: 60_000 })
+    await page.getByRole('button', { name: 'Virtual machines of All' }).click()
     const used = await processorTime(page)
     const times: number[] = []
     const waits: number[] = []

@@ -273,6 +273,15 @@ export const router = createRouter({
   defaultErrorComponent: ErrorPage,
   defaultNotFoundComponent: NotFoundPage,
   scrollRestoration: false,
+  // By default the router reads values as JSON, which turns a filter for "10.10" into "10.1".
+  parseSearch: text => {
+    const search = new URLSearchParams(text)
+    return Object.fromEntries([...search.keys()].map(name => [name, search.getAll(name)]))
+  },
+  stringifySearch: (search: Record<string, string[]>) => {
+    const pairs = Object.entries(search).flatMap(([name, values]) => values.map(value => [name, value]))
+    return pairs.length === 0 ? '' : `?${new URLSearchParams(pairs)}`
+  },
   // The page of another object starts afresh, so that no draft or dialog outlives its object.
   defaultRemountDeps: ({ params }) => params,
 })

@@ -24,28 +24,31 @@ export function viewOf({ href }: { href: string }): string {
   return `${pathname} ${searchParams.get('tab') ?? ''}`
 }
 
-/** The query of the URL, and a function that replaces one parameter of it. */
-function useSearch() {
-  const router = useRouter()
-  const { pathname, searchStr } = useLocation()
-  const replace = (name: string, values: readonly string[]) => {
-    const search = new URLSearchParams(searchStr)
+/** The filter text and the order of a page's table. */
+export const TABLE_PARAMS = { text: 'q', sort: 'sort' } as const
+
+/** A function that replaces one parameter of the URL. */
+function useReplace(name: string) {
+  const { history } = useRouter()
+  return (values: readonly string[]) => {
+    const search = new URLSearchParams(history.location.search)
     search.delete(name)
+    // Another tab has another table.
+    if (name === 'tab') for (const each of Object.values(TABLE_PARAMS)) search.delete(each)
     for (const value of values) search.append(name, value)
     const text = search.toString()
-    router.history.replace(`${pathname}${text ? `?${text}` : ''}`)
+    history.replace(`${history.location.pathname}${text ? `?${text}` : ''}`)
   }
-  return { searchStr, replace }
 }
 
 /** A value in the URL, such as the open tab, which survives a reload and can be shared. */
 export function useSearchParam(name: string, fallback: string): [string, (value: string) => void] {
-  const { searchStr, replace } = useSearch()
-  const set = (value: string) => replace(name, value === fallback ? [] : [value])
-  return [new URLSearchParams(searchStr).get(name) ?? fallback, set]
+  const replace = useReplace(name)
+  const value = useLocation({ select: ({ searchStr }) => new URLSearchParams(searchStr).get(name) })
+  return [value ?? fallback, next => replace(next === fallback ? [] : [next])]
 }
 
-/** The router rewrites a repeated parameter as one with a JSON array. */
+/** Bookmarks from earlier versions have a JSON array in place of a repeated parameter. */
 function valuesOf(text: string): string[] {
   try {
     const list: unknown = JSON.parse(text)
@@ -55,12 +58,9 @@ function valuesOf(text: string): string[] {
   }
 }
 
-/** Several values in the URL, as a parameter that is repeated: the same array until the URL changes. */
+/** Several values in the URL, as a parameter that is repeated: the same array until they change. */
 export function useSearchList(name: string): [readonly string[], (values: readonly string[]) => void] {
-  const { searchStr, replace } = useSearch()
-  const values = useMemo(
-    () => new URLSearchParams(searchStr).getAll(name).flatMap(valuesOf).filter(Boolean),
-    [searchStr, name],
-  )
-  return [values, next => replace(name, next)]
+  const json = useLocation({ select: ({ searchStr }) => JSON.stringify(new URLSearchParams(searchStr).getAll(name)) })
+  const values = useMemo(() => valuesOf(json).flatMap(valuesOf).filter(Boolean), [json])
+  return [values, useReplace(name)]
 }

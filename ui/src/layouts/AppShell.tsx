@@ -8,6 +8,7 @@ import { useDenied } from '../api/can.ts'
 import { projectStore } from '../api/chosen-project.ts'
 import { followEvents } from '../api/events.ts'
 import { useFollowHostNames } from '../api/useShownNames.ts'
+import { InventoryPane } from '../inventory/InventoryPane.tsx'
 import { useStore } from '../stores/create-store.ts'
 import { followedTaskStore, navStore } from '../stores/panels.ts'
 import { showToast } from '../stores/toast.ts'
@@ -22,6 +23,7 @@ import { SectionNav } from './SectionNav.tsx'
 import { TaskDrawer } from './TaskDrawer.tsx'
 import { TopBar } from './TopBar.tsx'
 import { SiteBanner } from './VisitedSite.tsx'
+import { VisitRecorder } from './visits.ts'
 
 /** Shows failed tasks on every page. */
 function reportFailure(task: Task): void {
@@ -56,14 +58,15 @@ function PhoneNav() {
 /** Moves the focus to the top of the new page, like a full page load. */
 function useFocusOnNavigation() {
   const main = useRef<HTMLElement>(null)
-  const { pathname } = useLocation()
+  const pathname = useLocation({ select: location => location.pathname })
   const previous = useRef(pathname)
   // Before the effects of the page, which may scroll to a section.
   useLayoutEffect(() => {
     if (previous.current !== pathname) main.current?.scrollTo(0, 0)
   }, [pathname])
   useEffect(() => {
-    if (previous.current !== pathname) main.current?.focus()
+    // The tree keeps the focus, so that the arrow keys lead on to the next object.
+    if (previous.current !== pathname && !document.activeElement?.closest('[data-tree-row]')) main.current?.focus()
     previous.current = pathname
   }, [pathname])
   return main
@@ -98,18 +101,24 @@ export function AppShell() {
           <LiveBanner />
           <ClusterBanner />
           <ChangeBanner />
-          <SectionNav />
-          <main
-            id="main"
-            ref={main}
-            tabIndex={-1}
-            className="flex min-h-0 flex-1 flex-col overflow-y-auto outline-none"
-          >
-            {hasGrants || isPersonal ? <Outlet key={projectId} /> : <NoAccess />}
-          </main>
+          <div className="flex min-h-0 flex-1">
+            <InventoryPane />
+            <div className="flex min-h-0 min-w-0 flex-1 flex-col">
+              <SectionNav />
+              <main
+                id="main"
+                ref={main}
+                tabIndex={-1}
+                className="flex min-h-0 flex-1 flex-col overflow-y-auto outline-none"
+              >
+                {hasGrants || isPersonal ? <Outlet key={projectId} /> : <NoAccess />}
+              </main>
+            </div>
+          </div>
           <TaskDrawer />
         </div>
         <PhoneNav />
+        <VisitRecorder />
         <CommandPalette />
       </div>
     </ActionProvider>

@@ -1,88 +1,14 @@
 import { Dialog } from '@base-ui/react/dialog'
-import { useQuery } from '@tanstack/react-query'
 import { Command } from 'cmdk'
-import { type Ref, useEffect, useMemo, useRef, useState } from 'react'
+import { type Ref, useEffect, useRef, useState } from 'react'
 import { useActions } from '../actions/useActions.ts'
-import { pageCommandStore } from '../actions/usePageActions.ts'
-import { useSession } from '../api/can.ts'
-import { queries } from '../api/queries.ts'
-import { searchQueries } from '../api/search-queries.ts'
 import { useNavigateTo } from '../components/Link.tsx'
 import { useStore } from '../stores/create-store.ts'
 import { paletteStore } from '../stores/panels.ts'
 import { setTheme } from '../stores/theme.ts'
-import {
-  commandItem,
-  folderItem,
-  helpItems,
-  offeredItems,
-  type PaletteItem,
-  resourceItem,
-  searchItems,
-  snapshotItem,
-  tagItems,
-  taskItem,
-  vmItem,
-  withCommands,
-} from './palette-items.ts'
+import { type PaletteItem, PER_GROUP, shortened } from './palette-items.ts'
 import { useLogout } from './UserMenu.tsx'
-import { useCommands } from './useCommands.ts'
-
-const PER_GROUP = 6
-
-/** Low-priority groups: their results always come last. */
-function useFurtherItems(query: string): PaletteItem[] {
-  const text = query.trim()
-  const tasks = useQuery(queries.tasks()).data
-  const snapshots = useQuery(searchQueries.snapshots(text, PER_GROUP)).data
-  const help = useQuery({ ...searchQueries.help(), enabled: text !== '' }).data
-  const known = useMemo(() => [...(tasks ?? []).map(taskItem), ...helpItems(help ?? [])], [tasks, help])
-  return useMemo(() => {
-    if (text === '') return []
-    return searchItems([...(snapshots ?? []).map(snapshotItem), ...known], text, PER_GROUP)
-  }, [text, snapshots, known])
-}
-
-function useItems(query: string): PaletteItem[] {
-  const vms = useQuery(queries.vms()).data
-  const folders = useQuery(queries.folders()).data
-  const images = useQuery(queries.images()).data
-  const volumes = useQuery(queries.volumes()).data
-  const pools = useQuery(queries.pools()).data
-  const networks = useQuery(queries.networks()).data
-  const hosts = useQuery(queries.hosts()).data
-  const onPage = useStore(pageCommandStore)
-  const commands = useCommands(query, PER_GROUP)
-  // Computed once, not for every typed letter.
-  const resources = useMemo(
-    () => [
-      ...(vms ?? []).map(vmItem),
-      ...(folders ?? []).map(folderItem),
-      ...tagItems(vms ?? []),
-      ...(hosts ?? []).map(one => resourceItem('hosts', one, one.state.addresses)),
-      ...(images ?? []).map(one => resourceItem('images', one)),
-      ...(volumes ?? []).map(one => resourceItem('volumes', one)),
-      ...(pools ?? []).map(one => resourceItem('pools', one)),
-      ...(networks ?? []).map(one => resourceItem('networks', one)),
-    ],
-    [vms, folders, images, volumes, pools, networks, hosts],
-  )
-  const session = useSession()
-  const further = useFurtherItems(query)
-  return useMemo(() => {
-    const fixed = offeredItems(session)
-    const page = onPage.map(command => commandItem(command, 'This page'))
-    if (query.trim() === '') {
-      return [
-        ...fixed.filter(item => item.group === 'Actions'),
-        ...page.slice(0, PER_GROUP),
-        ...fixed.filter(item => item.group === 'Go to'),
-      ]
-    }
-    const found = searchItems([...resources, ...fixed], query, PER_GROUP)
-    return [...withCommands(query, found, searchItems(page, query, PER_GROUP), commands), ...further]
-  }, [query, resources, onPage, commands, further, session])
-}
+import { usePaletteItems } from './usePaletteItems.ts'
 
 /** Unique key of an entry. */
 function entryValue(item: PaletteItem): string {
@@ -93,7 +19,9 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
   const [query, setQuery] = useState('')
   const [chosen, setChosen] = useState('')
   // Not deferred: Enter would open a result for fewer letters.
-  const items = useItems(query)
+  const found = usePaletteItems(query)
+  const [expanded, setExpanded] = useState<string>()
+  const items = query.trim() === '' ? found : shortened(found, query, expanded)
   const best = items[0] ? entryValue(items[0]) : ''
   // Enter selects the best match, unless another was chosen since it changed.
   useEffect(() => setChosen(best), [best])
@@ -104,6 +32,11 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
   const run = (item: PaletteItem) => {
     // It stays selectable, so that Enter does not run another command in its place.
     if (item.disabled) return
+    if ('expand' in item.run) {
+      const next = found.filter(({ group }) => group === item.group)[PER_GROUP]
+      setChosen(next ? entryValue(next) : best)
+      return setExpanded(item.run.expand)
+    }
     paletteStore.set(false)
     if ('href' in item.run) go(item.run.href)
     else if ('theme' in item.run) setTheme(item.run.theme)
@@ -122,7 +55,10 @@ function PaletteBody({ input }: { input: Ref<HTMLInputElement> }) {
       <Command.Input
         ref={input}
         value={query}
-        onValueChange={setQuery}
+        onValueChange={text => {
+          setQuery(text)
+          setExpanded(undefined)
+        }}
         placeholder="Search, or type a command: migrate web-1 to bravo"
         className="h-12 shrink-0 border-b bg-transparent px-4 text-base outline-none pointer-coarse:text-lg"
       />

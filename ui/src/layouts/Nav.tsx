@@ -13,6 +13,7 @@ import { cx } from '../util/cx.ts'
 import { paths } from '../util/paths.ts'
 import { Brand } from './Brand.tsx'
 import { isCurrent, type NavSection, offeredGroups, offeredPages } from './nav-items.ts'
+import { useLastView } from './visits.ts'
 
 /** A tone highlights the entry as needing attention. */
 type Count = { value: number | undefined; tone?: Tone | undefined; unit?: string }
@@ -30,7 +31,8 @@ function Counter({ value, tone, unit }: Count) {
 }
 
 function Entry({ section, counts }: { section: NavSection; counts: Record<string, Count> }) {
-  const { pathname } = useLocation()
+  const pathname = useLocation({ select: location => location.pathname })
+  const lastView = useLastView()
   const href = offeredPages(section, useSession())[0]?.href ?? paths.dashboard()
   const count = counts[href]
   const current = section.pages.some(page => isCurrent(page, pathname))
@@ -38,7 +40,7 @@ function Entry({ section, counts }: { section: NavSection; counts: Record<string
   return (
     <li>
       <Link
-        href={href}
+        href={lastView(href)}
         aria-current={current ? 'page' : undefined}
         onClick={() => navStore.set(false)}
         className={cx(

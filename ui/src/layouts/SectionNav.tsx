@@ -3,6 +3,7 @@ import { useSession } from '../api/can.ts'
 import { Link } from '../components/Link.tsx'
 import { cx } from '../util/cx.ts'
 import { offeredPages, SECTIONS } from './nav-items.ts'
+import { useLastView } from './visits.ts'
 
 /** On a phone, the link of the open page may be beyond the edge. */
 const reveal = (link: HTMLAnchorElement | null) => {
@@ -12,6 +13,7 @@ const reveal = (link: HTMLAnchorElement | null) => {
 /** Links to the pages of the open section. The page of a single resource has breadcrumbs instead. */
 export function SectionNav() {
   const session = useSession()
+  const lastView = useLastView()
   const pathname = useLocation({ select: location => location.pathname.replace(/\/$/, '') })
   const section = SECTIONS.find(({ pages }) => pages.some(({ href }) => href === pathname))
   const pages = section ? offeredPages(section, session) : []
@@ -23,7 +25,7 @@ export function SectionNav() {
         return (
           <Link
             key={href}
-            href={href}
+            href={lastView(href)}
             {...(current && { ref: reveal, 'aria-current': 'page' })}
             className={cx(
               'flex h-7 shrink-0 items-center rounded-sm px-2 outline-offset-[-2px] pointer-coarse:h-10',

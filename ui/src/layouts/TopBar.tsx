@@ -5,6 +5,7 @@ import { queries } from '../api/queries.ts'
 import { isOpen } from '../api/task-state.ts'
 import { ButtonLink, Link } from '../components/Link.tsx'
 import { crumbStore } from '../components/page.ts'
+import { TreeToggle } from '../inventory/InventoryPane.tsx'
 import { useStore } from '../stores/create-store.ts'
 import { navStore, paletteStore, taskDrawerStore } from '../stores/panels.ts'
 import { Breadcrumbs } from '../ui/Breadcrumbs.tsx'
@@ -17,6 +18,7 @@ import { helpFor } from './help-topics.ts'
 import { ProjectSwitcher } from './ProjectSwitcher.tsx'
 import { SiteSwitcher } from './SiteSwitcher.tsx'
 import { UserMenu } from './UserMenu.tsx'
+import { useLastView } from './visits.ts'
 
 /** The palette's shortcut on this platform. */
 const SHORTCUT = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘K' : 'Ctrl K'
@@ -51,18 +53,20 @@ function HelpLink() {
 
 export function TopBar() {
   const crumbs = useStore(crumbStore)
+  const lastView = useLastView()
   return (
     <header className="flex h-11 shrink-0 items-center gap-2 border-b pr-3 pl-5 max-md:pl-2">
       <span className="md:hidden">
         <IconButton label="Open navigation" icon={<MenuIcon />} onClick={() => navStore.set(true)} />
       </span>
+      <TreeToggle />
       <div className="min-w-0 flex-1">
         {crumbs.length > 1 ? (
           <Breadcrumbs
             items={crumbs.map(crumb => ({
               key: crumb.href ?? crumb.label,
               node: crumb.href ? (
-                <Link href={crumb.href} className="rounded-xs hover:text-ink">
+                <Link href={lastView(crumb.href)} className="rounded-xs hover:text-ink">
                   {crumb.label}
                 </Link>
               ) : (

@@ -1,22 +1,16 @@
 import {
   BookOpen,
-  Boxes,
   Camera,
-  Database,
-  Disc3,
-  Folder,
-  HardDrive,
+  Ellipsis,
   LayoutTemplate,
   ListChecks,
   LogOut,
   type LucideIcon,
   Monitor,
   Moon,
-  Network,
   Plus,
   RefreshCw,
   Scale,
-  Server,
   Settings,
   ShieldCheck,
   Sun,
@@ -26,11 +20,12 @@ import {
 } from 'lucide-react'
 import type { Session, SnapshotOfVm, Task, Vm } from '../../../mgmt/api-types.ts'
 import { type Command, UNNAMED } from '../actions/commands.ts'
-import { withApiName } from '../api/shown-names.ts'
 import { TASK_TONES } from '../api/task-state.ts'
 import type { HelpPage } from '../pages/help/help-pages.ts'
 import { ACCOUNT_TABS, SETTINGS_TABS } from '../pages/settings/settings-tabs.ts'
-import { paths } from '../util/paths.ts'
+import { KINDS } from '../search/kinds.ts'
+import { matcher } from '../search/match.ts'
+import { filtered, paths } from '../util/paths.ts'
 import { isCurrent, isOffered, SECTIONS } from './nav-items.ts'
 
 export type PaletteItem = {
@@ -43,7 +38,13 @@ export type PaletteItem = {
   disabled?: boolean
   /** Additional search terms. */
   words?: string
-  run: { href: string } | { theme: 'system' | 'light' | 'dark' } | { logout: true } | { command: Command }
+  resourceId?: string
+  run:
+    | { href: string }
+    | { theme: 'system' | 'light' | 'dark' }
+    | { logout: true }
+    | { command: Command }
+    | { expand: string }
 }
 
 /** Pages and actions that are always available. */
@@ -134,42 +135,6 @@ export function commandItem(command: Command, group: string): PaletteItem {
   return { id, group, label, icon, ...(reason !== null && { detail: reason, disabled: true }), run: { command } }
 }
 
-type Named = { id: string; name: string }
-
-/** Entry of a resource, found by name, id and `more` words. */
-export function resourceItem(
-  kind: 'vms' | 'images' | 'volumes' | 'pools' | 'networks' | 'hosts',
-  one: Named,
-  more: readonly string[] = [],
-): PaletteItem {
-  const known = {
-    vms: { group: 'Virtual machines', icon: Boxes, href: paths.vm(one.id) },
-    images: { group: 'Images', icon: Disc3, href: paths.images() },
-    volumes: { group: 'Volumes', icon: HardDrive, href: paths.volumes(one.name) },
-    pools: { group: 'Storage pools', icon: Database, href: paths.pool(one.id) },
-    networks: { group: 'Networks', icon: Network, href: paths.network(one.id) },
-    hosts: { group: 'Hosts', icon: Server, href: paths.host(one.id) },
-  }[kind]
-  const words = [one.id, withApiName(one).name, ...more].join(' ')
-  return { id: one.id, group: known.group, label: one.name, icon: known.icon, words, run: { href: known.href } }
-}
-
-/** VMs are found by all of their properties, such as an address in a log. */
-export function vmItem(vm: Vm): PaletteItem {
-  const { tags, nics, description, cloudInit } = vm.config
-  const names = [...tags, ...vm.state.addresses, ...nics.map(nic => nic.mac), cloudInit?.hostName ?? '']
-  return resourceItem('vms', vm, [...names, description])
-}
-
-/** Each folder links to its VMs. */
-export const folderItem = ({ id, name }: Named): PaletteItem => ({
-  id,
-  group: 'Folders',
-  label: name,
-  icon: Folder,
-  run: { href: paths.vmsIn(id) },
-})
-
 /** Each tag links to its VMs. */
 export const tagItems = (vms: readonly Vm[]): PaletteItem[] =>
   [...new Set(vms.flatMap(vm => vm.config.tags))].map(tag => ({
@@ -220,29 +185,40 @@ export const helpItems = (pages: readonly Pick<HelpPage, 'name' | 'title' | 'sec
 /** A name that begins with the text is the best match, then a page that is known by it, such as "DRS". */
 function closeness({ label, group, words = '' }: PaletteItem, text: string): number {
   const name = label.toLowerCase()
-  if (name === text) return 3
-  if (name.startsWith(text)) return 2
-  return group === 'Go to' && words.split(' ').includes(text) ? 1 : 0
+  if (name === text) return 4
+  if (name.startsWith(text)) return 3
+  if (group === 'Go to' && words.split(' ').includes(text)) return 2
+  return name.includes(text) ? 1 : 0
 }
 
-/** Entries that match all words, best matches first, at most `limit` per group. */
-export function searchItems(items: readonly PaletteItem[], query: string, limit: number): PaletteItem[] {
+/** Entries that match all words, best matches first. */
+export function searchItems(items: readonly PaletteItem[], query: string): PaletteItem[] {
   const text = query.trim().toLowerCase()
-  const words = text.split(/\s+/)
-  const counts = new Map<string, number>()
+  const matches = matcher(text)
   return items
-    .filter(item => words.every(word => `${item.label} ${item.words ?? ''}`.toLowerCase().includes(word)))
-    .toSorted((a, b) => closeness(b, text) - closeness(a, text))
-    .filter(item => {
-      const count = (counts.get(item.group) ?? 0) + 1
-      counts.set(item.group, count)
-      return count <= limit
-    })
+    .filter(item => matches(`${item.label} ${item.words ?? ''}`.toLowerCase(), item.resourceId))
+    .map(item => ({ item, rank: closeness(item, text) }))
+    .sort((a, b) => b.rank - a.rank)
+    .map(({ item }) => item)
+}
+
+export const PER_GROUP = 6
+/** More results than these are better shown in a table. */
+const MAX_EXPANDED = 100
+
+/** The first entries of each group but the `expanded` one, followed by an entry that shows them all. */
+export function shortened(items: readonly PaletteItem[], query: string, expanded?: string): PaletteItem[] {
+  return [...Map.groupBy(items, ({ group }) => group)].flatMap(([group, all]) => {
+    if (group === expanded || all.length <= PER_GROUP) return all
+    const list = all.length > MAX_EXPANDED && KINDS.find(kind => kind.group === group)?.list
+    const run = list ? { href: filtered(list, query.trim()) } : { expand: group }
+    return [...all.slice(0, PER_GROUP), { id: 'all', group, label: `Show all ${all.length}`, icon: Ellipsis, run }]
+  })
 }
 
 /**
  * Search results, the matching actions of the open page, and commands, in the order in which they are likely meant. A
- * verb without a name comes late: "backup" may also be a page or a VM.
+ * name comes before a verb that is not complete: "re" is the VM redis rather than Reboot.
  */
 export function withCommands(
   query: string,
@@ -252,14 +228,18 @@ export function withCommands(
 ): PaletteItem[] {
   const ranked = (isWanted: (rank: number) => boolean) =>
     commands.filter(({ rank }) => isWanted(rank)).map(command => commandItem(command, 'Commands'))
-  const begun = onPage.filter(({ label }) => label.toLowerCase().startsWith(query.trim().toLowerCase()))
+  const text = query.trim().toLowerCase()
   const all = [
     ...ranked(rank => rank === 0),
-    ...begun,
+    ...found.filter(item => closeness(item, text) > 0),
+    ...onPage.filter(({ label }) => label.toLowerCase().startsWith(text)),
     ...ranked(rank => rank < UNNAMED),
     ...found,
     ...onPage,
     ...ranked(() => true),
   ]
-  return all.filter((item, index) => !('command' in item.run) || all.findIndex(({ id }) => id === item.id) === index)
+  // An action of the open page may also be among the commands.
+  return [...Map.groupBy(all, item => ('command' in item.run ? item.id : item)).values()].flatMap(
+    ([first]) => first ?? [],
+  )
 }

@@ -1,9 +1,6 @@
 const KEY = 'limiquantix.next'
 
-/**
- * The query with which this page was opened. Read before the router starts, which rewrites values that look like
- * numbers.
- */
+/** The query with which this page was opened. Read before the router starts, which may encode it differently. */
 const arrivedWith = window.location.search
 
 /** The host redirects with this query when it has received the response of a SAML provider. */

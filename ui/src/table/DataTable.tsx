@@ -1,4 +1,5 @@
 import { useVirtualizer } from '@tanstack/react-virtual'
+import { Download } from 'lucide-react'
 import {
   type CSSProperties,
   type DragEvent,
@@ -9,9 +10,12 @@ import {
   useState,
 } from 'react'
 import { Button } from '../ui/Button.tsx'
+import { IconButton } from '../ui/IconButton.tsx'
 import { Skeleton } from '../ui/Skeleton.tsx'
+import { saveFile } from '../util/save-file.ts'
 import { type Chooser, ColumnChooser } from './ColumnChooser.tsx'
 import { type Column, minWidthOf, type Sort, tracksOf } from './columns.ts'
+import { csvOf } from './csv.ts'
 import { TableHead } from './TableHead.tsx'
 import { TableRow } from './TableRow.tsx'
 import { BulkBar, FilterBox } from './Toolbar.tsx'
@@ -19,6 +23,7 @@ import { useColumnsThatFit } from './useColumnsThatFit.ts'
 import { useRowKeys } from './useRowKeys.ts'
 import { useRows } from './useRows.ts'
 import { useSelection } from './useSelection.ts'
+import { useView } from './useView.ts'
 
 type Props<T extends object> = {
   /** Label of the table and its filter: "Virtual machines". */
@@ -46,6 +51,10 @@ type Props<T extends object> = {
   initialSort?: Sort
   /** Initial text of the filter. */
   initialFilter?: string
+  /** What the filter finds a row by, besides its columns and its description. Must be stable. */
+  words?: (row: T) => string
+  /** True while rows or values are still being read. */
+  isPartial?: boolean
 }
 
 /** Pixels; larger for touch screens. */
@@ -65,10 +74,10 @@ const isIn = ({ target }: SyntheticEvent, selector: string): boolean =>
 /** Table for long lists: sorting, filtering, selection, keyboard navigation, and virtual rows. */
 export function DataTable<T extends object>(props: Props<T>) {
   const { label, rows, getRowId, rowLabel, onOpen, bulkActions, toolbar, chooser, empty, initialSort } = props
-  const [query, setQuery] = useState(props.initialFilter ?? '')
+  const { query, setQuery, sort, sortBy } = useView(props.initialFilter ?? '', initialSort)
   const [scroller, setScroller] = useState<HTMLElement | null>(null)
   const columns = useColumnsThatFit(props.columns, scroller, chooser?.choice)
-  const { shown, sort, sortBy } = useRows({ columns: props.columns, rows: rows ?? NO_ROWS, query, initialSort })
+  const shown = useRows({ columns: props.columns, rows: rows ?? NO_ROWS, query, sort, words: props.words })
   const selection = useSelection(shown, getRowId)
   const { selected } = selection
   const selectable = bulkActions !== undefined
@@ -112,6 +121,11 @@ export function DataTable<T extends object>(props: Props<T>) {
     if (row) props.onDrag?.(selection.has(row) ? selected : [row], event.dataTransfer)
   }
 
+  const exportCsv = () => {
+    const text = csvOf(shown, chooser ? columns : props.columns)
+    saveFile(new Blob([text], { type: 'text/csv' }), `${label.toLowerCase().replaceAll(' ', '-')}.csv`)
+  }
+
   if (rows?.length === 0 && empty) {
     // The filter stays visible when it matches nothing.
     return (
@@ -141,6 +155,13 @@ export function DataTable<T extends object>(props: Props<T>) {
               {rows && (query ? `${shown.length} of ${rows.length}` : rows.length)}
             </span>
             {chooser && <ColumnChooser all={props.columns} shown={columns} {...chooser} />}
+            <IconButton
+              label="Export CSV"
+              icon={<Download />}
+              className="max-sm:hidden"
+              disabledReason={rows === undefined || props.isPartial ? 'The list is still loading' : null}
+              onClick={exportCsv}
+            />
             {toolbar && <div className="ml-auto flex items-center gap-2 max-sm:w-full">{toolbar}</div>}
           </>
         )}

@@ -1,4 +1,6 @@
 import type { ReactNode } from 'react'
+import { matcher } from '../search/match.ts'
+import { commonWords } from '../search/words.ts'
 
 const MIN_REM = { sm: 32, md: 40, lg: 48, xl: 60, '2xl': 74 } as const
 
@@ -27,6 +29,10 @@ export type Column<Row> = {
   fits?: boolean
   /** False excludes the value from the filter. */
   search?: boolean
+  /** Of the value, for the heading in a CSV file. */
+  unit?: string
+  /** What a CSV file gets, if the value is only fit for sorting. */
+  exported?: (row: Row) => string | number | null | undefined
 }
 
 /** The columns that the user has shown or hidden, by id. */
@@ -64,14 +70,17 @@ export function compareValues(a: string | number | null | undefined, b: string |
 }
 
 /** Returns the searchable text of a row. Cached per row, because every keystroke needs all of them. */
-export function searchText<Row extends object>(columns: readonly Column<Row>[]): (row: Row) => string {
+export function searchText<Row extends object>(
+  columns: readonly Column<Row>[],
+  words?: (row: Row) => string,
+): (row: Row) => string {
   const values = columns.flatMap(column => (column.value && column.search !== false ? [column.value] : []))
   const known = new WeakMap<Row, string>()
   return row => {
     const cached = known.get(row)
     if (cached !== undefined) return cached
-    const text = values
-      .map(value => value(row) ?? '')
+    const text = [...values, commonWords, words]
+      .map(value => value?.(row) ?? '')
       .join('\n')
       .toLowerCase()
     known.set(row, text)
@@ -81,12 +90,9 @@ export function searchText<Row extends object>(columns: readonly Column<Row>[]):
 
 /** Rows that contain all words of `query`, in any order and case. */
 export function filterRows<Row>(rows: readonly Row[], textOf: (row: Row) => string, query: string): readonly Row[] {
-  const words = query.toLowerCase().split(/\s+/).filter(Boolean)
-  if (words.length === 0) return rows
-  return rows.filter(row => {
-    const text = textOf(row)
-    return words.every(word => text.includes(word))
-  })
+  if (query.trim() === '') return rows
+  const matches = matcher(query)
+  return rows.filter(row => matches(textOf(row), (row as { id?: string }).id))
 }
 
 /** Rows sorted by one column; unchanged when the column does not exist. Unknown values stay last. */

@@ -1,7 +1,7 @@
 /** All URLs of the UI. */
 export const paths = {
   dashboard: () => '/',
-  alerts: () => '/alerts',
+  alerts: (tab?: string) => (tab ? `/alerts?tab=${tab}` : '/alerts'),
   monitoring: () => '/monitoring',
   sites: () => '/sites',
   setup: () => '/setup',
@@ -57,6 +57,9 @@ export const paths = {
   account: (tab?: string) => (tab ? `/account?tab=${tab}` : '/account'),
   settings: (tab?: string) => (tab ? `/settings?tab=${tab}` : '/settings'),
 } as const
+
+/** A list with this text in its filter. */
+export const filtered = (list: string, text: string) => `${list}?q=${encodeURIComponent(text)}`
 
 /** URL of a resource's page; undefined when it has none. */
 export function pathOf(ref: { kind: string; id: string }): string | undefined {

@@ -12,6 +12,7 @@ import { Ago } from '../../components/Ago.tsx'
 import { Link, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
+import { hostWords } from '../../search/words.ts'
 import type { Column } from '../../table/columns.ts'
 import { DataTable } from '../../table/DataTable.tsx'
 import { Button } from '../../ui/Button.tsx'
@@ -56,6 +57,7 @@ const columns: readonly Column<Host>[] = [
     align: 'right',
     from: 'sm',
     search: false,
+    unit: '%',
     value: host => host.state.usage.cpuPercent,
     cell: host => formatPercent(host.state.usage.cpuPercent),
   },
@@ -66,6 +68,7 @@ const columns: readonly Column<Host>[] = [
     align: 'right',
     from: 'md',
     search: false,
+    unit: 'bytes',
     value: host => host.state.usage.memoryUsedBytes,
     cell: host => `${formatBytes(host.state.usage.memoryUsedBytes)} of ${formatBytes(host.state.memoryBytes)}`,
   },
@@ -119,6 +122,7 @@ export function HostsPage() {
       <FoundHosts />
       <DataTable
         label="Hosts"
+        words={hostWords}
         columns={columns}
         rows={hosts.data}
         getRowId={host => host.id}

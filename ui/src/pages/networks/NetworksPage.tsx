@@ -8,6 +8,7 @@ import { queries } from '../../api/queries.ts'
 import { ButtonLink, Link, useNavigateTo } from '../../components/Link.tsx'
 import { usePage } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
+import { networkWords } from '../../search/words.ts'
 import type { Column } from '../../table/columns.ts'
 import { DataTable } from '../../table/DataTable.tsx'
 import { Button } from '../../ui/Button.tsx'
@@ -131,6 +132,7 @@ export function NetworksPage() {
       />
       <DataTable<Network>
         label="Networks"
+        words={networkWords}
         columns={columns}
         rows={query.data}
         getRowId={network => network.id}

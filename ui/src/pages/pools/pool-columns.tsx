@@ -89,6 +89,7 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
       width: '9.5rem',
       from: 'sm',
       search: false,
+      unit: 'fraction',
       value: share,
       cell: pool =>
         pool.state.status === 'online' ? (
@@ -104,6 +105,7 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
       from: 'lg',
       align: 'right',
       search: false,
+      unit: 'bytes',
       value: pool => pool.state.capacityBytes,
       cell: pool => (pool.state.capacityBytes > 0 ? formatBytes(pool.state.capacityBytes) : '–'),
     },
@@ -114,6 +116,7 @@ export function poolColumns(hosts: readonly Host[], actions: (pool: Pool) => Rea
       from: 'xl',
       align: 'right',
       search: false,
+      unit: 'bytes',
       value: pool => pool.state.provisionedBytes,
       cell: pool => <Provisioned pool={pool} />,
     },

@@ -64,6 +64,7 @@ const columns: readonly Column<Task>[] = [
     align: 'right',
     from: 'md',
     search: false,
+    unit: 's',
     value: task => taskSeconds(task, Date.parse(task.createdAt)),
     cell: task => <Duration task={task} />,
   },

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { FolderTree as FolderIcon, LayoutGrid, List, X } from 'lucide-react'
+import { LayoutGrid, List, X } from 'lucide-react'
 import { useMemo } from 'react'
 import type { Vm } from '../../../../mgmt/api-types.ts'
 import { queries } from '../../api/queries.ts'
@@ -47,12 +47,11 @@ type Props = {
   vms: readonly Vm[]
   with: ReturnType<typeof useVmFilter>
   canClear: boolean
-  tree: { isShown: boolean; toggle: () => void }
   screens: { isShown: boolean; toggle: () => void }
 }
 
 /** The filters above the list of VMs. */
-export function VmFilters({ vms, with: { filter, ...set }, canClear, tree, screens }: Props) {
+export function VmFilters({ vms, with: { filter, ...set }, canClear, screens }: Props) {
   const choices = useMemo(() => filterChoices(vms), [vms])
   const folders = useFolders()
   const pools = (useQuery(queries.pools()).data ?? []).filter(({ state }) => state.content.includes('volumes'))
@@ -95,13 +94,6 @@ export function VmFilters({ vms, with: { filter, ...set }, canClear, tree, scree
       )}
       <TagFilter tags={choices.tags} chosen={filter.tags} onChange={set.setTags} />
       {canClear && <ClearFilters folder={filter.folder} />}
-      <IconButton
-        label={tree.isShown ? 'Hide tree' : 'Show tree'}
-        icon={<FolderIcon />}
-        aria-pressed={tree.isShown}
-        className="max-lg:hidden"
-        onClick={tree.toggle}
-      />
       <IconButton
         label={screens.isShown ? 'Show as list' : 'Show screens'}
         icon={screens.isShown ? <List /> : <LayoutGrid />}

@@ -5,6 +5,7 @@ import { SelectionActions } from '../../actions/SelectionActions.tsx'
 import { useActions } from '../../actions/useActions.ts'
 import { VM_ACTIONS } from '../../actions/vm-actions.ts'
 import { useNavigateTo } from '../../components/Link.tsx'
+import { vmWords } from '../../search/words.ts'
 import { DataTable } from '../../table/DataTable.tsx'
 import { EmptyState } from '../../ui/EmptyState.tsx'
 import { TablePanel } from '../../ui/Tabs.tsx'
@@ -12,11 +13,11 @@ import { paths } from '../../util/paths.ts'
 import { putDragged } from './folders/drag.ts'
 import { useVmColumns } from './useVmColumns.ts'
 
-type Props = { vms: readonly Vm[] | undefined; empty: ReactNode; toolbar?: ReactNode }
+type Props = { vms: readonly Vm[] | undefined; empty: ReactNode; toolbar?: ReactNode; isPartial?: boolean }
 
 /** A list of VMs with their actions. */
-export function VmTable({ vms, empty, toolbar }: Props) {
-  const { columns, chooser } = useVmColumns()
+export function VmTable({ vms, empty, toolbar, isPartial = false }: Props) {
+  const { columns, chooser, isLoading } = useVmColumns()
   const go = useNavigateTo()
   const { openMenu } = useActions()
   return (
@@ -25,6 +26,8 @@ export function VmTable({ vms, empty, toolbar }: Props) {
       columns={columns}
       chooser={chooser}
       rows={vms}
+      words={vmWords}
+      isPartial={isPartial || isLoading}
       getRowId={vm => vm.id}
       rowLabel={vm => vm.name}
       onOpen={vm => go(paths.vm(vm.id))}

@@ -6,15 +6,11 @@ import { queries } from '../../api/queries.ts'
 import { ButtonLink } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { QueryError } from '../../components/QueryState.tsx'
-import { createStore, useStore } from '../../stores/create-store.ts'
 import { EmptyState } from '../../ui/EmptyState.tsx'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
 import { VmUploads } from '../images/uploads/UploadList.tsx'
-import { FolderTree } from './folders/FolderTree.tsx'
 import { NO_FOLDER } from './folders/folder-tree.ts'
-import { GROUPINGS } from './folders/groups.ts'
-import { InventoryTree } from './folders/InventoryTree.tsx'
 import { useFolders } from './folders/useFolders.ts'
 import { ImportVmButton } from './import/ImportVmButton.tsx'
 import { ScreensView } from './screens/ScreensView.tsx'
@@ -24,12 +20,6 @@ import { filterVms } from './vm-filter.ts'
 
 /** CPU and memory change without events; a long list is refreshed less often. */
 const refreshMs = (count: number) => (count <= 500 ? 5000 : 30_000)
-
-/**
- * Whether the tree is shown next to the list; undefined until the user decides: then it is shown if there are folders,
- * or the URL asks for it.
- */
-const treeStore = createStore<boolean | undefined>(undefined)
 
 function CreateLink({ folder = '' }: { folder?: string }) {
   const denied = useDenied('vms:write')
@@ -57,9 +47,6 @@ export function VmsPage() {
   const volumes = useQuery({ ...queries.volumes(), enabled: pool !== '' }).data
   const folders = useFolders()
   const [layout, setLayout] = useSearchParam('layout', 'list')
-  const [tree] = useSearchParam('tree', '')
-  const by = GROUPINGS.find(({ value }) => value === tree)?.value ?? 'folder'
-  const showsTree = useStore(treeStore) ?? (tree !== '' || folders.length > 0)
   const complete = query.data !== undefined
   const rows = useMemo(() => {
     if (pool !== '' && volumes === undefined) return undefined
@@ -75,7 +62,6 @@ export function VmsPage() {
       vms={vms ?? []}
       with={narrowing}
       canClear={narrowing.isNarrowed && rows?.length !== 0}
-      tree={{ isShown: showsTree, toggle: () => treeStore.set(!showsTree) }}
       screens={{ isShown: showsScreens, toggle: () => setLayout(showsScreens ? 'list' : 'screens') }}
     />
   )
@@ -93,31 +79,21 @@ export function VmsPage() {
       <div className="px-5 pb-3 empty:hidden">
         <VmUploads />
       </div>
-      <div className="flex min-h-0 flex-1">
-        {showsTree &&
-          vms &&
-          (by === 'folder' ? (
-            <FolderTree vms={query.data} chosen={folder} />
-          ) : (
-            <InventoryTree by={by} vms={query.data} chosen={{ host, pool, network }[by]} />
-          ))}
-        <div className="flex min-h-0 min-w-0 flex-1 flex-col">
-          {showsScreens ? (
-            <>
-              <div className="flex min-h-11 shrink-0 items-center justify-end px-5 pb-2">{filters}</div>
-              <ScreensView vms={rows} />
-            </>
-          ) : (
-            <VmTable
-              vms={rows}
-              toolbar={vms && vms.length > 0 ? filters : undefined}
-              empty={
-                narrowing.isNarrowed ? <NoneMatch folder={folder} /> : folder ? <EmptyFolder id={folder} /> : <NoVms />
-              }
-            />
-          )}
-        </div>
-      </div>
+      {showsScreens ? (
+        <>
+          <div className="flex min-h-11 shrink-0 items-center justify-end px-5 pb-2">{filters}</div>
+          <ScreensView vms={rows} />
+        </>
+      ) : (
+        <VmTable
+          isPartial={!complete}
+          vms={rows}
+          toolbar={vms && vms.length > 0 ? filters : undefined}
+          empty={
+            narrowing.isNarrowed ? <NoneMatch folder={folder} /> : folder ? <EmptyFolder id={folder} /> : <NoVms />
+          }
+        />
+      )}
     </>
   )
 }

@@ -1,30 +1,37 @@
 import { useQuery } from '@tanstack/react-query'
-import { useMemo, useState } from 'react'
+import { useMemo } from 'react'
 import { projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
 import { useProjects } from '../../api/access-queries.ts'
-import { useMayEverywhere } from '../../api/can.ts'
+import { backupQueries } from '../../api/backup-queries.ts'
+import { useDenied, useMayEverywhere } from '../../api/can.ts'
 import { vmLoads } from '../../api/monitoring-queries.ts'
+import { queries } from '../../api/queries.ts'
+import { useStore } from '../../stores/create-store.ts'
+import { storedStore } from '../../stores/stored.ts'
 import type { ColumnChoice } from '../../table/columns.ts'
 import { LOAD_COLUMNS, vmColumns } from './vm-columns.tsx'
 
-const KEY = 'limiquantix.vm-columns'
-
-function stored(): ColumnChoice {
-  try {
-    return { ...JSON.parse(localStorage.getItem(KEY) ?? '{}') }
-  } catch {
-    return {}
-  }
-}
+const choiceStore = storedStore<ColumnChoice>('vm-columns', {})
 
 /** The columns of all lists of VMs, and the user's choice among them, which this browser remembers. */
 export function useVmColumns() {
-  const [choice, setChoice] = useState(stored)
-  // The request goes to every host, so it is only sent for a column that is shown.
-  const loads = useQuery({ ...vmLoads(), enabled: LOAD_COLUMNS.some(({ id }) => choice[id]) }).data
+  const choice = useStore(choiceStore)
+  // These requests are costly, so each is only sent for a column that is shown.
+  const loads = useQuery({ ...vmLoads(), enabled: LOAD_COLUMNS.some(({ id }) => choice[id]) })
+  const volumes = useQuery({ ...queries.volumes(), enabled: choice.diskSize === true })
+  const seesBackups = useDenied('backups:read') === null
+  const backups = useQuery({
+    ...backupQueries.coverage({}),
+    refetchInterval: false,
+    enabled: seesBackups && choice.lastBackup === true,
+  })
   const [projects, seesHosts] = [useProjects(), useMayEverywhere('hosts:read')]
   const columns = useMemo(() => {
-    const all = vmColumns(new Map(loads?.map(load => [load.id, load]))).filter(({ id }) => seesHosts || id !== 'host')
+    const all = vmColumns({
+      loads: new Map(loads.data?.map(load => [load.id, load])),
+      sizes: new Map(volumes.data?.map(({ id, config }) => [id, config.sizeBytes])),
+      backupTimes: new Map(backups.data?.rows.map(({ id, lastBackupAt }) => [id, lastBackupAt])),
+    }).filter(({ id }) => (seesHosts || id !== 'host') && (seesBackups || id !== 'lastBackup'))
     if (projects.length < 2) return all
     const names = new Map(projects.map(({ id, name }) => [id, name]))
     return all.toSpliced(2, 0, {
@@ -34,10 +41,7 @@ export function useVmColumns() {
       from: 'md',
       value: vm => names.get(projectIdOf(vm)) ?? '',
     })
-  }, [loads, projects, seesHosts])
-  const onChange = (next: ColumnChoice) => {
-    setChoice(next)
-    localStorage.setItem(KEY, JSON.stringify(next))
-  }
-  return { columns, chooser: { choice, onChange } }
+  }, [loads.data, volumes.data, backups.data, projects, seesHosts, seesBackups])
+  const isLoading = [loads, volumes, backups].some(query => query.isLoading)
+  return { columns, isLoading, chooser: { choice, onChange: choiceStore.set } }
 }

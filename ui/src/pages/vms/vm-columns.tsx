@@ -1,14 +1,22 @@
 import { ShieldCheck, ShieldOff, TriangleAlert } from 'lucide-react'
 import { formatDuration } from '../../../../automation/commands/text.ts'
 import type { Vm, VmLoad } from '../../../../mgmt/api-types.ts'
+import { GUESTS } from '../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import { RowActions } from '../../actions/ActionMenu.tsx'
 import { mainVmAction, VM_ACTIONS } from '../../actions/vm-actions.ts'
-import { useNow } from '../../components/Ago.tsx'
+import { Ago, useNow } from '../../components/Ago.tsx'
 import { Link } from '../../components/Link.tsx'
 import type { Column } from '../../table/columns.ts'
 import { Badge } from '../../ui/Badge.tsx'
 import { paths } from '../../util/paths.ts'
-import { formatMiB, formatMilliseconds, formatOperations, formatPercent, formatRate } from '../../util/units.ts'
+import {
+  formatBytes,
+  formatMiB,
+  formatMilliseconds,
+  formatOperations,
+  formatPercent,
+  formatRate,
+} from '../../util/units.ts'
 import { UsageBar } from './UsageBar.tsx'
 import { VmStatus } from './VmStatus.tsx'
 import { isOn, stateView, uptimeSeconds } from './vm-state.ts'
@@ -77,17 +85,46 @@ function Tags({ vm }: { vm: Vm }) {
 
 /** Averages of the last minute, which the list of VMs does not contain. */
 export const LOAD_COLUMNS = [
-  { id: 'cpuWaitPercent', header: 'CPU wait', format: formatPercent },
-  { id: 'diskOpsPerSecond', header: 'Disk IOPS', format: formatOperations },
-  { id: 'diskBytesPerSecond', header: 'Disk I/O', format: formatRate },
-  { id: 'diskLatencyMs', header: 'Disk latency', format: formatMilliseconds },
-  { id: 'netBytesPerSecond', header: 'Network I/O', format: formatRate },
+  { id: 'cpuWaitPercent', header: 'CPU wait', unit: '%', format: formatPercent },
+  { id: 'diskOpsPerSecond', header: 'Disk IOPS', unit: '1/s', format: formatOperations },
+  { id: 'diskBytesPerSecond', header: 'Disk I/O', unit: 'bytes/s', format: formatRate },
+  { id: 'diskLatencyMs', header: 'Disk latency', unit: 'ms', format: formatMilliseconds },
+  { id: 'netBytesPerSecond', header: 'Network I/O', unit: 'bytes/s', format: formatRate },
 ] as const
 
 const FIGURE = { width: '7.5rem', align: 'right', search: false, optional: true } as const
 
-/** The columns of the list of VMs. `loads` are by the id of the VM. */
-export const vmColumns = (loads: ReadonlyMap<string, VmLoad>): readonly Column<Vm>[] => [
+/** What columns need besides the VMs: loads and times by the id of the VM, and sizes by that of the volume. */
+type Related = {
+  loads: ReadonlyMap<string, VmLoad>
+  backupTimes: ReadonlyMap<string, string | null>
+  sizes: ReadonlyMap<string, number>
+}
+
+function storageColumns({ sizes, backupTimes }: Related): Column<Vm>[] {
+  const sizeOf = ({ config: { disks } }: Vm) =>
+    disks.every(({ volumeId }) => sizes.has(volumeId))
+      ? disks.reduce((sum, { volumeId }) => sum + (sizes.get(volumeId) ?? 0), 0)
+      : null
+  const backupOf = (vm: Vm) => {
+    const at = backupTimes.get(vm.id)
+    return at ? <Ago at={at} /> : at === null ? 'Never' : '–'
+  }
+  return [
+    {
+      ...FIGURE,
+      id: 'diskSize',
+      header: 'Disk size',
+      unit: 'bytes',
+      value: sizeOf,
+      cell: vm => formatBytes(sizeOf(vm)),
+    },
+    { ...FIGURE, id: 'lastBackup', header: 'Last backup', value: vm => backupTimes.get(vm.id), cell: backupOf },
+  ]
+}
+
+/** The columns of the list of VMs. */
+export const vmColumns = (related: Related): readonly Column<Vm>[] => [
   { id: 'name', header: 'Name', fits: true, value: vm => vm.name, cell: vm => <NameCell vm={vm} /> },
   {
     id: 'state',
@@ -110,12 +147,22 @@ export const vmColumns = (loads: ReadonlyMap<string, VmLoad>): readonly Column<V
     ),
   },
   {
+    id: 'os',
+    header: 'Guest OS',
+    width: '9rem',
+    optional: true,
+    search: false,
+    value: vm => GUESTS[vm.config.guestType].label,
+  },
+  { ...FIGURE, id: 'cpus', header: 'CPUs', width: '5rem', value: vm => vm.config.cpus },
+  {
     id: 'cpu',
     header: 'CPU',
     width: '7rem',
     from: 'md',
     fits: true,
     search: false,
+    unit: '%',
     value: vm => vm.state.cpuPercent,
     cell: vm => {
       const percent = vm.state.cpuPercent
@@ -130,6 +177,7 @@ export const vmColumns = (loads: ReadonlyMap<string, VmLoad>): readonly Column<V
     from: 'md',
     align: 'right',
     search: false,
+    unit: 'MiB',
     value: vm => vm.config.memoryMiB,
     cell: vm => formatMiB(vm.config.memoryMiB),
   },
@@ -137,13 +185,15 @@ export const vmColumns = (loads: ReadonlyMap<string, VmLoad>): readonly Column<V
     ...FIGURE,
     id: 'memoryUsed',
     header: 'Used memory',
+    unit: 'MiB',
     value: vm => vm.state.memoryUsedMiB,
     cell: vm => formatMiB(vm.state.memoryUsedMiB),
   },
-  ...LOAD_COLUMNS.map(({ id, header, format }) => {
-    const value = (vm: Vm) => (isOn(vm) ? loads.get(vm.id)?.[id] : null)
-    return { ...FIGURE, id, header, value, cell: (vm: Vm) => format(value(vm)) }
+  ...LOAD_COLUMNS.map(({ id, header, unit, format }) => {
+    const value = (vm: Vm) => (isOn(vm) ? related.loads.get(vm.id)?.[id] : null)
+    return { ...FIGURE, id, header, unit, value, cell: (vm: Vm) => format(value(vm)) }
   }),
+  ...storageColumns(related),
   {
     id: 'addresses',
     header: 'Addresses',
@@ -159,6 +209,11 @@ export const vmColumns = (loads: ReadonlyMap<string, VmLoad>): readonly Column<V
     from: '2xl',
     align: 'right',
     search: false,
+    unit: 's',
+    exported: vm => {
+      const seconds = uptimeSeconds(vm, Date.now())
+      return seconds && Math.floor(seconds)
+    },
     value: vm => (vm.state.startedAt === null ? null : -Date.parse(vm.state.startedAt)),
     cell: vm => (isOn(vm) ? <Uptime vm={vm} /> : <span className="text-ink-3">–</span>),
   },

@@ -85,6 +85,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       width: '6rem',
       align: 'right',
       search: false,
+      unit: 'bytes',
       value: volume => volume.config.sizeBytes,
       cell: volume => formatBytes(volume.config.sizeBytes),
     },
@@ -95,6 +96,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       width: '9.5rem',
       from: 'xl',
       search: false,
+      unit: 'bytes',
       value: volume => volume.state.allocatedBytes,
       cell: volume => (
         <UsageBar
@@ -119,6 +121,7 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       from: pools.length > 1 ? '2xl' : 'xl',
       search: false,
       value: volume => Date.parse(volume.createdAt),
+      exported: volume => volume.createdAt,
       cell: volume => <Ago at={volume.createdAt} />,
     },
     { id: 'actions', header: '', width: '5.25rem', align: 'right', cell: actions },

@@ -73,6 +73,7 @@ const COLUMNS: readonly Column<SnapshotOfVm>[] = [
     align: 'right',
     search: false,
     value: snapshot => Date.parse(snapshot.createdAt),
+    exported: snapshot => snapshot.createdAt,
     cell: snapshot => <Ago at={snapshot.createdAt} />,
   },
   { id: 'actions', header: '', width: '3.25rem', align: 'right', cell: snapshot => <Delete snapshot={snapshot} /> },

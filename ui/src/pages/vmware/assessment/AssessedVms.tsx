@@ -33,8 +33,22 @@ const COLUMNS: readonly Column<AssessedVm>[] = [
     width: '6rem',
     value: vm => (vm.isTemplate ? 'Template' : POWER[vm.power]),
   },
-  { ...FIGURE, id: 'memory', header: 'Memory', value: vm => vm.memoryMiB, cell: vm => formatMiB(vm.memoryMiB) },
-  { ...FIGURE, id: 'used', header: 'Data', value: vm => vm.usedBytes, cell: vm => formatBytes(vm.usedBytes) },
+  {
+    ...FIGURE,
+    id: 'memory',
+    header: 'Memory',
+    unit: 'MiB',
+    value: vm => vm.memoryMiB,
+    cell: vm => formatMiB(vm.memoryMiB),
+  },
+  {
+    ...FIGURE,
+    id: 'used',
+    header: 'Data',
+    unit: 'bytes',
+    value: vm => vm.usedBytes,
+    cell: vm => formatBytes(vm.usedBytes),
+  },
 ]
 
 function filtersFor(vms: readonly AssessedVm[]) {

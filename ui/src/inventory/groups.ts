@@ -1,4 +1,4 @@
-import type { Vm, Volume } from '../../../../../mgmt/api-types.ts'
+import type { Vm, Volume } from '../../../mgmt/api-types.ts'
 
 /** What the tree groups VMs by. */
 export const GROUPINGS = [

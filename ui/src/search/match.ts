@@ -1,0 +1,21 @@
+/** Fewer characters of an id would match by chance: "db" is in one id of ten. */
+const MIN_ID_LENGTH = 8
+/** A MAC address or a part of one, as Windows (52-54-00), Cisco (5254.0019), HP (525400-19) or a DHCP server writes it. */
+const MAC =
+  /^(?:[\da-f]{2}-){2}[\da-f-]*$|^[\da-f]{2}-[\da-f]{2}$|^(?:[\da-f]{4}|[\da-f]{6})[.-][\da-f.-]*$|^[\da-f]{12}$/
+
+const withColons = (word: string) => word.replace(/[.-]/g, '').replace(/..(?=.)/g, '$&:')
+
+/** The one rule of all searches: a text in lower case, or its id, has to contain each word of `query`. */
+export function matcher(query: string): (text: string, id?: string) => boolean {
+  const words = query
+    .toLowerCase()
+    .split(/\s+/)
+    .filter(Boolean)
+    .map(word => ({ word, mac: MAC.test(word) && withColons(word) }))
+  return (text, id = '') =>
+    words.every(
+      ({ word, mac }) =>
+        text.includes(word) || (mac && text.includes(mac)) || (word.length >= MIN_ID_LENGTH && id.includes(word)),
+    )
+}
