@@ -92,7 +92,7 @@ export function FolderTree() {
         onClick={() => setAsked({ what: 'new', folder: null })}
       />
       <Tree branches={branches} />
-      {!hasFolders && !denied && (
+      {isVmList && !hasFolders && !denied && (
         <p className="border-t px-4 py-3 text-xs text-pretty text-ink-3">
           Create a folder for each customer, site or purpose, and drag VMs into it by their names.
         </p>

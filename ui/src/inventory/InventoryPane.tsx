@@ -13,7 +13,9 @@ import { GROUPINGS, type Grouping } from './groups.ts'
 const FolderTree = lazy(async () => ({ default: (await import('./FolderTree.tsx')).FolderTree }))
 const GroupTree = lazy(async () => ({ default: (await import('./GroupTree.tsx')).GroupTree }))
 
-const INVENTORY_PAGE = /^\/(vms(?!\/new$)|hosts|pools|networks)(\/|$)/
+/** With the other pages of their sections, so that the links between those stay in place. */
+const INVENTORY_PAGE =
+  /^\/(vms(?!\/new$)|snapshots|schedules|resource-pools|hosts|pools|volumes|images|(host-)?networks|routers|security-groups)(\/|$)/
 const FITS = matchMedia('(min-width: 64rem)')
 /** From this width on, the tree takes nothing away from the page. */
 const IS_WIDE = matchMedia('(min-width: 104rem)').matches

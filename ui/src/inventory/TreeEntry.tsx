@@ -60,7 +60,7 @@ export function TreeEntry(props: Props) {
         title={label}
         onDragStart={event => dragged && putDragged(event.dataTransfer, dragged)}
         tabIndex={tabIndex}
-        className="flex h-full min-w-0 flex-1 items-center truncate outline-offset-[-2px]"
+        className="flex h-full min-w-0 flex-1 items-center truncate rounded-xs pl-1 outline-offset-[-2px]"
       >
         <span className="truncate">{label}</span>
       </Link>

@@ -4,7 +4,7 @@ import { type Ref, useEffect, useRef, useState } from 'react'
 import { useActions } from '../actions/useActions.ts'
 import { useNavigateTo } from '../components/Link.tsx'
 import { useStore } from '../stores/create-store.ts'
-import { paletteStore } from '../stores/panels.ts'
+import { paletteStore, sessionEndedStore } from '../stores/panels.ts'
 import { setTheme } from '../stores/theme.ts'
 import { type PaletteItem, PER_GROUP, shortened } from './palette-items.ts'
 import { useLogout } from './UserMenu.tsx'
@@ -101,7 +101,8 @@ export function CommandPalette() {
     const onKey = (event: KeyboardEvent) => {
       if (event.key.toLowerCase() !== 'k' || !(event.metaKey || event.ctrlKey) || event.shiftKey) return
       event.preventDefault()
-      paletteStore.set(current => !current)
+      // It would open above the login that covers the page.
+      if (!sessionEndedStore.get()) paletteStore.set(current => !current)
     }
     window.addEventListener('keydown', onKey)
     return () => window.removeEventListener('keydown', onKey)

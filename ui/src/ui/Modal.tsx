@@ -38,7 +38,7 @@ export function Modal(props: ModalProps) {
   return (
     <Dialog.Root open={open} onOpenChange={(next, { reason }) => !next && void dismiss(reason)}>
       <Dialog.Portal>
-        <Dialog.Backdrop className="fade fixed inset-0 z-40 bg-black/30" />
+        <Dialog.Backdrop className="fade fixed inset-0 z-50 bg-black/30" />
         <Dialog.Popup
           role={role}
           initialFocus={initialFocus ?? first.initialFocus}

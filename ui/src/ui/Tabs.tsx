@@ -11,7 +11,7 @@ export function Tabs({ label, tabs, value, onChange }: Props) {
     <Base.Root value={value} onValueChange={next => onChange(String(next))} className="flex min-h-0 flex-1 flex-col">
       <Base.List
         aria-label={label}
-        className="relative flex shrink-0 gap-4 overflow-x-auto border-b px-5 [scrollbar-width:none]"
+        className="relative flex shrink-0 gap-x-4 overflow-x-auto border-b px-5 [scrollbar-width:none] lg:flex-wrap"
       >
         {tabs.map(tab => (
           <Base.Tab
@@ -23,7 +23,7 @@ export function Tabs({ label, tabs, value, onChange }: Props) {
             {tab.count !== undefined && <span className="num text-xs font-normal text-ink-3">{tab.count}</span>}
           </Base.Tab>
         ))}
-        <Base.Indicator className="absolute bottom-0 left-0 h-[1.5px] w-(--active-tab-width) translate-x-(--active-tab-left) bg-ink transition-[translate,width] duration-150" />
+        <Base.Indicator className="absolute top-[calc(var(--active-tab-top)+var(--active-tab-height)-1.5px)] left-0 h-[1.5px] w-(--active-tab-width) translate-x-(--active-tab-left) bg-ink transition-[translate,width] duration-150" />
       </Base.List>
       {tabs.map(tab => (
         <Base.Panel key={tab.id} value={tab.id} className="min-h-0 flex-1 outline-offset-[-2px]">

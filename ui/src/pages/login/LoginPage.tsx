@@ -1,5 +1,5 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
-import { useState } from 'react'
+import { useEffect, useState } from 'react'
 import type { Session } from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
 import { queries, storeToken } from '../../api/queries.ts'
@@ -45,9 +45,11 @@ export function LoginPage() {
   const client = useQueryClient()
   const setup = useQuery(queries.setup()).data
   const session = useQuery(queries.session())
+  useEffect(() => {
+    if (session.data) sessionEndedStore.set(false)
+  }, [session.data])
   const accept = (session: Session) => {
     pending.end()
-    sessionEndedStore.set(false)
     client.setQueryData(queries.session().queryKey, storeToken(session))
   }
   const [query] = useState(pending.query)
