@@ -16,11 +16,11 @@ import type { BackupRef, VmBackupPort } from './backup.port.ts'
 import { checkpointStore } from './checkpoint.store.ts'
 import { readContents, volumeIn } from './contents.ts'
 import { diskName } from './disk-name.rules.ts'
-import { planBootTest, runBootTest } from './restore/boot-test.ts'
+import { startBootTest } from './restore/boot-test.ts'
 import { exportedVms, startExport, stopExport } from './restore/exports.ts'
 import { finishReplacement, replacementJournal, restoreInPlace } from './restore/in-place.ts'
 import { continueRestore, linksOf, restoreInstantly } from './restore/instant.ts'
-import { createInTask, restoreAsNew } from './restore/new-vm.ts'
+import { restoreAsNew } from './restore/new-vm.ts'
 import { networkFor } from './restore/settings.ts'
 
 export interface VmBackups extends VmBackupPort {
@@ -145,18 +145,8 @@ export function createVmBackups(
       return await restoreInPlace(context, backup, await read(backup, wanted), { ...wanted, replaceVmId }, by)
     },
 
-    async bootTest(backup, { timeoutSeconds }, by) {
-      const contents = await read(backup)
-      const plan = await planBootTest(context, contents)
-      const spec = { kind: 'vm.boot-test', title: `Boot test of a backup of ${contents.name}`, by }
-      const test = { backup, timeoutSeconds, hasAgent: contents.hasAgent, excludedDisks: contents.excludedDisks }
-      return await withResult(core.tasks, async keep => {
-        const created = await createInTask(context, plan, spec, (_, task) =>
-          keep(runBootTest(context, plan, test, task)),
-        )
-        return created.task
-      })
-    },
+    bootTest: async (backup, { timeoutSeconds }, by) =>
+      await startBootTest(context, backup, await read(backup), timeoutSeconds, by),
 
     neededBackups: async () => (await links.list()).map(({ id, value }) => ({ ...value, vmId: id })),
 

@@ -12,12 +12,12 @@ import { amountsOfVm } from '../lifecycle/vm.quota.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import { startVm } from '../power/start.ts'
 import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
+import { createTestNetworks } from '../test-vms/networks.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { disksOn, settingsOf } from './config.ts'
 import type { IncomingDriver } from './incoming.driver.ts'
 import type { ImportClaim, IncomingVmPort } from './incoming.port.ts'
 import { createStreams } from './stream.ts'
-import { createTestNetworks } from './test-networks.ts'
 import { createTestStarts } from './test-start.ts'
 
 interface Parts extends Pick<DeviceService, 'updateNic'> {

@@ -71,7 +71,7 @@ export async function startVm(context: PowerContext, id: string, start: Start): 
     context,
     vm,
     { reason },
-    { admission: true, freeMemory: true, files: isDefined, streaming: hasExport },
+    { admission: true, freeMemory: true, reservations: true, files: isDefined, streaming: hasExport },
   )
   const release = reason === 'user' ? await tools.gate.admit(vm) : undefined
   try {

@@ -1,8 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { hasHalted, watchBoot } from '../backup/restore/boot-test.ts'
 import { StandbyVmFailover } from '../standby/standby.schema.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
-import { AGENT_SECONDS, planFailover } from '../standby/start.ts'
+import { planFailover } from '../standby/start.ts'
+import { AGENT_SECONDS, hasHalted, watchBoot } from '../test-vms/watch.ts'
 import { HOST } from './operations.ts'
 import {
   copyPatiently,
@@ -14,8 +14,6 @@ import {
 } from './plan.context.ts'
 import type { RecoveryNetworkMapping } from './plan.schema.ts'
 import { takeoverStore } from './takeover.store.ts'
-
-const UNOBSERVED = { taskId: '', log() {}, progress() {}, unlock() {} }
 
 export const failoverWith = (mappings: readonly RecoveryNetworkMapping[]) =>
   StandbyVmFailover.parse({
@@ -79,7 +77,7 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
     HOST.watchBoot,
     withinCluster(async ({ vmId, hasAgent, bootSeconds }, signal) => {
       const limit = hasAgent ? AGENT_SECONDS : bootSeconds
-      const { status, message } = await watchBoot(context, vmId, { hasAgent, limit }, { ...UNOBSERVED, signal })
+      const { status, message } = await watchBoot(context, vmId, { hasAgent, limit }, signal)
       if (status === 'passed') return { status: 'succeeded' as const, message }
       if (status === 'failed') return { status, message }
       if (hasHalted(observer.get(vmId))) throw new ApiError('illegal_state', 'The VM stopped while it was booting.')

@@ -1,15 +1,18 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
-import { repeatEvery } from '../../core/lib/repeat.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { withResult } from '../../core/tasks/with-result.ts'
 import { type Contents, parseContents } from '../backup/contents.ts'
-import { hasHalted, planBootTest, watchBoot, withExclusions } from '../backup/restore/boot-test.ts'
-import { createInTask, defineNewVm, type NewVm, planNewVm } from '../backup/restore/new-vm.ts'
-import { createOverlay } from '../backup/restore/volumes.ts'
+import { planBootTest } from '../backup/restore/boot-test.ts'
+import { createInTask, defineNewVm, type NewVm, planNewVm, withNewNics } from '../backup/restore/new-vm.ts'
+import { onOverlays } from '../backup/restore/volumes.ts'
 import { VmRestore } from '../backup/restore.schema.ts'
+import { withoutAddresses } from '../devices/device-config.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import type { Caller } from '../restrictions/restrictions.ts'
+import type { TestNetworks } from '../test-vms/networks.ts'
+import { startTestVm } from '../test-vms/test-vm.ts'
+import { AGENT_SECONDS } from '../test-vms/watch.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { replaceDisks, replacedVmOf } from './replace.ts'
 import type { StandbyContext } from './standby.context.ts'
@@ -21,14 +24,14 @@ import { finishUpdate } from './update.ts'
 
 /** The two ways to start a standby: on overlays for a test, and on its own disks for good. */
 
-export const AGENT_SECONDS = 600
-const PROGRESS_MS = 1_000
-
 /** What a recovery plan adds to a test. */
 export interface PlanTest {
   end: AbortSignal
-  /** Defines the temporary VM, with network adapters. */
-  define(plan: NewVm, contents: Contents): Promise<void>
+  /** Tests with the same key share their temporary bridges. */
+  key: string
+  bridges: TestNetworks
+  /** By the name of the source's network. Unless it is one for tests, a temporary bridge stands in for it. */
+  networkFor(name: string): { networkId: string; isForTests: boolean } | undefined
   onStarted(test: { vmId: string; stateTime: string }): void
 }
 
@@ -42,66 +45,47 @@ const withVolumes = (plan: NewVm, volumeIdOf: (diskId: string) => string): NewVm
   disks: plan.disks.map(each => ({ ...each, disk: { ...each.disk, volumeId: volumeIdOf(each.disk.id) } })),
 })
 
-async function linkDisks(context: StandbyContext, vm: StoredVm, held: Held, task: TaskContext): Promise<Held> {
-  const disks: Held['disks'] = []
-  for (const [at, disk] of held.disks.entries())
-    disks.push({ ...disk, volumeId: await createOverlay(context, vm, disk.volumeId, at + 1, task) })
-  return { ...held, disks }
-}
-
-/** Records whether the guest boots, and then leaves it to the user. */
-async function observe(
-  context: StandbyContext,
-  standby: StoredStandby,
-  { vmId, seconds, end }: StandbyTest & { vmId: string },
-  { hasAgent, excludedDisks }: Contents,
-  task: TaskContext,
-): Promise<void> {
-  const began = performance.now()
-  const elapsed = () => Math.round((performance.now() - began) / 1000)
-  const progress = () => task.progress(Math.min(elapsed(), seconds), seconds)
-  const signal = AbortSignal.any([task.signal, end])
-  const limit = hasAgent ? Math.min(seconds, AGENT_SECONDS) : seconds
-  const outcome = await watchBoot(context, vmId, { hasAgent, limit }, { ...task, signal, progress }).then(
-    result => (result.status === 'unconfirmed' ? { ...result, message: `The VM ran for ${limit} s.` } : result),
-    error => {
-      if (!end.aborted) throw error
-      return { status: 'unconfirmed' as const, message: `The VM ran for ${elapsed()} s.` }
-    },
-  )
-  const { status } = outcome
-  const message = withExclusions(outcome.message, excludedDisks)
-  task.log(message)
-  await context.standbys.change(standby, { lastTest: { status, message, at: new Date().toISOString() } })
-  if (end.aborted) return
-  using _progress = repeatEvery(PROGRESS_MS, progress)
-  await context.observer
-    .until(vmId, hasHalted, 1000 * (seconds - elapsed()), signal)
-    .catch(() => task.signal.throwIfAborted())
+/** The guest finds its adapters with their MAC and PCI addresses. */
+function withAdapters(plan: NewVm, contents: Contents, { key, bridges, networkFor }: PlanTest) {
+  const { config, layout } = withNewNics(contents.config, contents.layout)
+  const adapters = config.nics.flatMap(nic => {
+    const found = networkFor(contents.networks[nic.networkId] ?? nic.networkId)
+    return found ? { ...found, nic: { ...withoutAddresses(nic), networkId: found.networkId } } : []
+  })
+  const nics = adapters.flatMap(({ nic, isForTests }) => (isForTests ? nic : []))
+  const record = { ...plan.record, config: { ...plan.record.config, nics } }
+  return { plan: { ...plan, record, layout }, network: { nics: adapters.map(({ nic }) => nic), key, bridges } }
 }
 
 export async function startTest(context: StandbyContext, standby: StoredStandby, test: StandbyTest, by: Requestor) {
-  const { standbys, driver, tools } = context
+  const { standbys } = context
+  const { kind, seconds, end, ofPlan } = test
   const held = await standbys.requireHeld(standby)
   const contents = parseContents(held.contents)
   const plan = await planBootTest(context, { ...contents, name: standby.name })
-  const spec = { kind: test.kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] }
-  return await createInTask(context, plan, spec, async (vm, task) => {
-    await finishUpdate(context, standby, task)
-    const current = await standbys.requireHeld(standby)
-    const diskIdsOf = ({ disks }: Held) => disks.map(({ id }) => id).join()
-    // A replica is updated all the time, which only matters if its disks are others.
-    if (standby.config.replication ? diskIdsOf(current) !== diskIdsOf(held) : current.backupTime !== held.backupTime)
-      throw new ApiError('locked', `"${standby.name}" has just been updated. Try again.`)
-    const linked = await linkDisks(context, vm, current, task)
-    const onOverlays = withVolumes(plan, id => volumeOf(linked, id))
-    if (test.ofPlan) await test.ofPlan.define(onOverlays, contents)
-    else await tools.prepareCpu(await defineNewVm(context, onOverlays))
-    const isolation = test.ofPlan ? 'in test networks' : 'without network adapters'
-    task.log(`Starting ${vm.name} from the state of ${current.backupTime}, ${isolation}`)
-    await driver.act(vm.id, 'start')
-    test.ofPlan?.onStarted({ vmId: vm.id, stateTime: current.backupTime })
-    await observe(context, standby, { ...test, vmId: vm.id }, contents, task)
+  let current = held
+  return await startTestVm(context, {
+    ...(ofPlan ? withAdapters(plan, contents, ofPlan) : { plan }),
+    task: { kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] },
+    hasAgent: contents.hasAgent,
+    excludedDisks: contents.excludedDisks,
+    bootSeconds: contents.hasAgent ? AGENT_SECONDS : seconds,
+    keep: { seconds, end },
+    takesScreenshots: false,
+    async withDisks(vm, task, boot) {
+      await finishUpdate(context, standby, task)
+      current = await standbys.requireHeld(standby)
+      const diskIdsOf = ({ disks }: Held) => disks.map(({ id }) => id).join()
+      // A replica is updated all the time, which only matters if its disks are others.
+      if (standby.config.replication ? diskIdsOf(current) !== diskIdsOf(held) : current.backupTime !== held.backupTime)
+        throw new ApiError('locked', `"${standby.name}" has just been updated. Try again.`)
+      task.log(`Testing the state of ${current.backupTime}`)
+      const disks = plan.disks.map(({ disk }) => ({ ...disk, volumeId: volumeOf(current, disk.id) }))
+      return await boot(await onOverlays(context, vm, disks, task))
+    },
+    onStarted: vmId => ofPlan?.onStarted({ vmId, stateTime: current.backupTime }),
+    onResult: ({ status, message }) =>
+      standbys.change(standby, { lastTest: { status, message, at: new Date().toISOString() } }),
   })
 }
 

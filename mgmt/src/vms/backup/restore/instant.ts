@@ -16,7 +16,7 @@ import type { BackupRef } from '../backup.port.ts'
 import type { Contents } from '../contents.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { problemsOfExport, startExport, stopExport } from './exports.ts'
-import { createInTask, defineNewVm, type NewVm, planNewVm } from './new-vm.ts'
+import { createInTask, defineNewVm, planNewVm } from './new-vm.ts'
 import { passes } from './settings.ts'
 import { createVolumes, forEachDisk } from './volumes.ts'
 
@@ -32,18 +32,6 @@ const linkRecord = defineRecord({
   scope: { follows: 'vms' },
 })
 export const linksOf = ({ core }: BackupContext) => openRecords(core.store, linkRecord)
-
-export async function createLinkedVm(
-  context: BackupContext,
-  plan: NewVm,
-  socket: string,
-  task: TaskContext,
-): Promise<StoredVm> {
-  await createVolumes(context, context.require(plan.record.id), plan.disks, undefined, task)
-  const vm = await defineNewVm(context, plan)
-  await context.driver.backups.link(await disksOf(context, vm), socket)
-  return vm
-}
 
 /** Copies their exports into the disks of a VM. A repeated call continues. */
 export async function pullDisks(context: BackupContext, vm: StoredVm, task: TaskContext): Promise<void> {
@@ -119,7 +107,8 @@ export async function restoreInstantly(
     thenEndExport(context, id, task, async () => {
       await stopExport(context, id)
       const socket = await startExport(context, id, backup, task)
-      await createLinkedVm(context, plan, socket, task)
+      await createVolumes(context, context.require(id), plan.disks, undefined, task)
+      await context.driver.backups.link(await disksOf(context, await defineNewVm(context, plan)), socket)
       await linksOf(context).put(id, { targetId: backup.targetId, backupId: backup.backupId })
       context.core.tasks.setHold(id, RESTORING, true)
       // Before the guest writes: an interrupted creation is undone.

@@ -14,7 +14,6 @@ import { buildVm } from '../../lifecycle/vm.create.ts'
 import { amountsOfVm } from '../../lifecycle/vm.quota.ts'
 import { runSteps } from '../../lifecycle/vm.steps.ts'
 import { type Caller, settingsToCopy } from '../../restrictions/restrictions.ts'
-import type { VmSpec } from '../../vm.driver.ts'
 import type { VmConfig } from '../../vm.schema.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
@@ -103,15 +102,11 @@ export async function createInTask(
   })
 }
 
-/** Defines the VM, whose volumes exist. `spec` replaces the definition that follows from its record. */
-export async function defineNewVm(
-  { records, driver, tools }: BackupContext,
-  plan: NewVm,
-  spec?: VmSpec,
-): Promise<StoredVm> {
+/** Defines the VM, whose volumes exist. */
+export async function defineNewVm({ records, driver, tools }: BackupContext, plan: NewVm): Promise<StoredVm> {
   const disks = plan.disks.map(({ disk }) => disk)
   const vm = await records.update(plan.record.id, ({ config }) => ({ config: { ...config, disks } }))
-  await driver.define({ ...(spec ?? (await tools.specOf(vm))), layout: plan.layout }, { isNew: true })
+  await driver.define({ ...(await tools.specOf(vm)), layout: plan.layout }, { isNew: true })
   await unpackFirmware({ driver, layers: tools.storage.layers }, vm.id, plan.firmware)
   return vm
 }

@@ -92,20 +92,23 @@ export async function createVolumes(
   })
 }
 
-/** An overlay of a volume that belongs to a temporary VM, and is deleted with it. Returns its id. */
-export async function createOverlay(
+/** Puts disks on overlays of their volumes, which belong to a temporary VM and are deleted with it. */
+export async function onOverlays(
   { tools }: BackupContext,
   vm: StoredVm,
-  volumeId: string,
-  number: number,
+  disks: readonly VmDisk[],
   task: TaskContext,
-): Promise<string> {
+): Promise<VmDisk[]> {
   const owner = { kind: 'vms', id: vm.id, name: vm.name }
-  const { path, format } = await tools.storage.volumeForVm(volumeId)
-  const { id } = await withFreeName(volumeName(vm.name, number), vm.id, name =>
-    tools.storage.layers.clone({ volumeId, file: { path, format } }, { name, owner, linked: true }, task),
-  )
-  return id
+  const linked: VmDisk[] = []
+  for (const { volumeId, ...disk } of disks) {
+    const { path, format } = await tools.storage.volumeForVm(volumeId)
+    const { id } = await withFreeName(volumeName(vm.name, linked.length + 1), vm.id, name =>
+      tools.storage.layers.clone({ volumeId, file: { path, format } }, { name, owner, linked: true }, task),
+    )
+    linked.push({ ...disk, volumeId: id })
+  }
+  return linked
 }
 
 function describeHoles(number: number, holes: readonly ByteRange[]): string {

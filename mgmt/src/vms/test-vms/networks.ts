@@ -2,7 +2,7 @@ import { idFromName } from '../../core/lib/id.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import { INTEGRATION_BRIDGE } from '../../network/overlay/overlay.rules.ts'
-import type { IncomingDriver } from './incoming.driver.ts'
+import type { IncomingDriver } from '../incoming/incoming.driver.ts'
 
 export type TestNetworks = ReturnType<typeof createTestNetworks>
 
