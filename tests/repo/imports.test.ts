@@ -73,6 +73,20 @@ describe('programs are started in one place', () => {
   })
 })
 
+describe('VMs are started in one place', () => {
+  const usersOf = (call: RegExp) => files.filter(path => !path.endsWith('.contract.ts') && call.test(textOf(path)))
+
+  it('only power/start.ts asks a driver to start one', () => {
+    expect(
+      usersOf(/\.act\([^,]+, 'start'|\.startLinked\(|driver\.restore\(/).filter(path => !isIn('vms/sim')(path)),
+    ).toEqual([`${SRC}vms/power/start.ts`])
+  })
+
+  it('only libvirt/start.ts builds the definition of a run, and boots it', () => {
+    expect(usersOf(/\bforOneRun\(|virsh\.start(Once)?\(/)).toEqual([`${SRC}vms/libvirt/start.ts`])
+  })
+})
+
 describe('layers', () => {
   it('every import refers to a file', () => {
     const known = new Set(repoFiles())

@@ -16,7 +16,7 @@ export const MIB = 1024 ** 2
 const DISK_BYTES = 4 * MIB
 
 /** Running VMs with one small disk on VMFS, all on one ESXi host. */
-function smallEstate(count: number) {
+export function smallEstate(count: number) {
   const demo = demoInventory()
   const model = demo.vms.find(({ name }) => name === 'shop-web-01') ?? expect.fail('the demo has changed')
   const vmOf = (index: number): InventoryVm => ({

@@ -275,9 +275,10 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       try {
         if (usage.volumeIsOpen(id)) await usage.growOpenVolume(id, await driver.allocate(existing, sizeBytes))
         else
-          await core.tasks.edit(refOf('volumes', existing), 'it is being expanded', () =>
-            driver.growVolume(existing, sizeBytes),
-          )
+          await core.tasks.edit(refOf('volumes', existing), 'it is being expanded', () => {
+            for (const vm of usage.usersOfVolume(id)) core.tasks.assertFree(vm, ['growDisk'])
+            return driver.growVolume(existing, sizeBytes)
+          })
       } catch (error) {
         await storeSize(0)
         throw error

@@ -107,26 +107,32 @@ describe('in place', () => {
   })
 })
 
-it('keeps a VM whose instant start is cancelled, and continues when it is started', async () => {
-  await using t = await testVmBackups()
-  const backup = await t.backUp(await t.make())
-  const pulling = Promise.withResolvers<void>()
-  vi.spyOn(t.driver.backups, 'pull').mockImplementationOnce(async (_id, _disk, { signal }) => {
-    pulling.resolve()
-    await once(signal, 'abort')
-    signal.throwIfAborted()
-  })
-  const { task, vmId } = await t.startRestore(backup, { name: 'now', instant: true })
-  await pulling.promise
-  expect(t.service.get(vmId).vm.state.power).toBe('running')
-  await t.core.tasks.wait(t.core.tasks.cancel(task.id).id)
-  expect(t.service.get(vmId).vm.state).toMatchObject({ power: 'off', problem: expect.stringMatching(/incomplete/) })
-  expect(await t.service.backups.neededBackups()).toMatchObject([{ vmId, backupId: backup.backupId }])
-  await expect(t.backUp(vmId)).rejects.toThrow('incomplete')
-  await t.ended(t.service.power(vmId, 'start', BY))
-  expect(t.service.get(vmId).vm.state).toMatchObject({ power: 'running', problem: null })
-  expect([await t.service.backups.neededBackups(), await t.engine.exports()]).toEqual([[], []])
-})
+it.each(['a user', 'the service'])(
+  'keeps a VM whose instant start is cancelled, and continues when %s starts it',
+  async by => {
+    await using t = await testVmBackups()
+    const backup = await t.backUp(await t.make())
+    const pulling = Promise.withResolvers<void>()
+    vi.spyOn(t.driver.backups, 'pull').mockImplementationOnce(async (_id, _disk, { signal }) => {
+      pulling.resolve()
+      await once(signal, 'abort')
+      signal.throwIfAborted()
+    })
+    const { task, vmId } = await t.startRestore(backup, { name: 'now', instant: true })
+    await pulling.promise
+    expect(t.service.get(vmId).vm.state.power).toBe('running')
+    await t.core.tasks.wait(t.core.tasks.cancel(task.id).id)
+    expect(t.service.get(vmId).vm.state).toMatchObject({ power: 'off', problem: expect.stringMatching(/incomplete/) })
+    expect(await t.service.backups.neededBackups()).toMatchObject([{ vmId, backupId: backup.backupId }])
+    await expect(t.backUp(vmId)).rejects.toThrow('incomplete')
+    if (by === 'a user') await t.ended(t.service.power(vmId, 'start', BY))
+    else await t.service.startAgain([vmId], new AbortController().signal)
+    await expect
+      .poll(() => t.service.get(vmId).vm.state)
+      .toMatchObject({ power: 'running', problem: null, taskId: null })
+    expect([await t.service.backups.neededBackups(), await t.engine.exports()]).toEqual([[], []])
+  },
+)
 
 it.each([
   ['passed', true, true],
