@@ -12,7 +12,9 @@ export function createTestStarts(context: BackupContext, bridges: TestNetworks):
     const id = newId()
     const { nics, ...settings } = await configFor(context, copy.plan)
     const name = `${copy.plan.name.slice(0, 51)}-test-${id.slice(-6)}`
-    const record = { id, name, hostId: context.core.hostId, config: { ...settings, nics: [], tags: [] } }
+    const { resourcePoolId } = copy
+    const config = { ...settings, ...(resourcePoolId && { resourcePoolId }), nics: [], tags: [] }
+    const record = { id, name, hostId: context.core.hostId, config }
     const { result } = await startTestVm(context, {
       plan: { record, disks: [], layout: undefined, firmware: {}, notes: [] },
       task: { kind: 'vm.boot-test', title: `Test the copy of ${copy.plan.name}`, by: { name: requestor } },
