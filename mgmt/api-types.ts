@@ -1069,7 +1069,7 @@ export type CephCluster = {
   completePercent: number
   disks: CephClusterDisk[]
   hosts: CephClusterHost[]
-  /** share of the data that exists only on offline disks */
+  /** share of the data without a confirmed current copy on an online disk; 100 when Ceph cannot tell */
   onlyMissingPercent: number
   /** the monitors, which store the cluster map: without their quorum, all VMs in the pool stall */
   monitors: {
@@ -1109,6 +1109,8 @@ export type CephCopies = {
 export type CephDiskRemoval = {
   /** its OSD number */
   disk: number
+  /** proceed even if some data has no confirmed current copy on an online disk; that data is lost */
+  acceptLoss?: boolean | undefined
 }
 
 export type CephHostRemoval = {
@@ -1116,7 +1118,7 @@ export type CephHostRemoval = {
   host: string
   /** name of the host, as confirmation; its name in Ceph if it is no longer a member */
   confirmName: string
-  /** proceed even if data exists only on offline disks; that data is lost */
+  /** proceed even if some data has no confirmed current copy on an online disk; that data is lost */
   acceptLoss?: boolean | undefined
 }
 
@@ -1126,6 +1128,13 @@ export type CephProblem = {
   problem: string
   advice: string
   severity: 'warning' | 'critical'
+  /** whether the action `repair` addresses it */
+  repairable?: boolean | undefined
+}
+
+export type CephRepair = {
+  /** proceed even if some data has no confirmed current copy on an online disk; that data is lost */
+  acceptLoss?: boolean | undefined
 }
 
 export type CephSource = {
@@ -11857,6 +11866,16 @@ export interface Operations {
           id: string
         }
         body: CephHostRemoval
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/pools/{id}/actions/repair': {
+      request: {
+        params: {
+          id: string
+        }
+        body: CephRepair
         idempotencyKey?: string
       }
       response: TaskAccepted

@@ -25,11 +25,6 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     await until(`${name} is missed`, async () => (await site.memberOf(host)).status !== 'online', SLOWLY)
     await site.run(hosts.first, `/cluster/members/${id}/actions/declare-gone`, { confirmName: name })
   }
-  const addDisks = async (host: Container) => {
-    await site.untilStatus(host, 'online')
-    const path = `/hosts/${(await site.memberOf(host)).id}/pools/${site.poolId}/actions/add-disks`
-    await site.run(hosts.first, path, { disks: CEPH_DISKS })
-  }
 
   it('take a new witness', LONG, async () => {
     await hosts.logIn()
@@ -50,7 +45,7 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     await until('the cluster has no quorum', async () => (await hosts.cluster()).readOnlyReason, SLOWLY)
     await site.run(hosts.first, '/cluster/actions/continue-alone', { confirmName: (await hosts.cluster()).name })
     await until('Ceph has none', async () => (await site.state()).monitors.responding === 0, SLOWLY)
-    await site.run(hosts.first, `/pools/${site.poolId}/actions/remove-lost-host`, { host: nameOfHost(id), confirmName })
+    await site.act(hosts.first, 'remove-lost-host', { host: nameOfHost(id), confirmName, acceptLoss: true })
     await site.write(hosts.first)
     await site.expectNothingLost(hosts.first)
   })
@@ -62,7 +57,7 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     }
     await hosts.bootAndJoin(BRAVO)
     await hosts.bootAndJoin(CHARLIE, 'witness')
-    await addDisks(hosts.machineOf(BRAVO))
+    await site.addDisks(hosts.machineOf(BRAVO), CEPH_DISKS)
     expect(await site.whole(3)).toMatchObject({ tolerates: 'host' })
     await site.expectNothingLost(hosts.machineOf(BRAVO))
   })
@@ -77,7 +72,7 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     for (const [zone, side] of Object.entries({ east: east(), west: west() }))
       for (const host of side)
         await hosts.api.call('PATCH', `/api/v1/cluster/members/${(await site.memberOf(host)).id}`, { body: { zone } })
-    for (const host of west()) await addDisks(host)
+    for (const host of west()) await site.addDisks(host, CEPH_DISKS)
     expect(await site.whole(5)).toMatchObject({ tolerates: 'zone' })
   })
 

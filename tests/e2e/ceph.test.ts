@@ -79,6 +79,21 @@ it('a host that is lost is removed from the pool, and another one with all of it
   await panel.getByRole('button', { name: 'Remove bravo…' }).waitFor({ state: 'detached' })
 })
 
+it('damaged copies are repaired', async () => {
+  const { page } = at.visitor
+  const { items: pools } = await at.api.get<{ items: Pool[] }>('/api/v1/pools')
+  const wide = pools.find(({ name }) => name === 'wide')
+  await at.api.change('PATCH', `/api/v1/pools/${wide?.id}`, { name: 'error-scrub' })
+  await page.goto('/pools')
+  await actOnRow(page, 'error-scrub', 'Health and disks…')
+  const panel = page.getByRole('dialog', { name: 'Ceph: error-scrub' })
+  await panel.getByText(/^This concerns disk 0 /).waitFor()
+  await at.visitor.screenshot('e2e damaged copies in a Ceph pool')
+  await panel.getByRole('button', { name: 'Repair…' }).click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Repair' }).click()
+  await panel.getByText('Healthy: all data is fully replicated').waitFor()
+})
+
 it('a pool of an existing cluster needs its key', async () => {
   const { page } = at.visitor
   await page.goto('/pools')

@@ -1,4 +1,5 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
+import type { Obstacle } from '../core/api/obstacle.schema.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { DiskLimits } from '../vms/hardware/hardware.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
@@ -149,7 +150,7 @@ export interface StoragePort extends VolumePort, ImagePort, PoolPort, PoolAccess
 /** Storage that is replicated across the disks of several hosts. */
 export interface CopiesPort {
   /** Messages: what blocks rebooting a host with such disks, and how a reboot affects VMs. */
-  copies(): Promise<{ obstacles: string[]; warnings: string[] }>
+  copies(): Promise<{ obstacles: Obstacle[]; warnings: string[] }>
   /** Suppresses rebuilding the copies on this host's disks during a planned downtime. */
   setPlannedDowntime(isAbsent: boolean): Promise<void>
 }

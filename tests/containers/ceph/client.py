@@ -2,12 +2,15 @@
 
 usage: client.py POOL_ID write LOG      writes until it is ended, and logs each acknowledged write
        client.py POOL_ID verify LOG...  prints how many of those writes it has checked, and how many are missing
+       client.py POOL_ID fill TEXT      writes the text to each of 40 objects
+       client.py POOL_ID texts          prints the different texts that those objects have
        client.py POOL_ID latency COUNT  prints the milliseconds of durable 4 KiB writes, in the pool and in the local one
 """
 import functools, itertools, json, mmap, os, sys, threading, time
 import rados
 
 QUEUES, OBJECTS, RECORD, BLOCK = 4, 12, 16, 4096
+FILLED = [f'filled-{number}' for number in range(40)]
 pool_id, verb, *arguments = sys.argv[1:]
 cluster = rados.Rados(conffile=f'/var/lib/ceph/clients/{pool_id}.conf', name='client.limiquantix')
 cluster.connect()
@@ -38,6 +41,15 @@ def verify(*logs):
     print(json.dumps({'checked': len(records), 'missing': missing}))
 
 
+def fill(text):
+    for name in FILLED:
+        pool.write_full(name, text.encode())
+
+
+def texts():
+    print(*sorted({pool.read(name).decode() for name in FILLED}))
+
+
 def latency(count):
     def timed(work, *values):
         since = time.perf_counter()
@@ -54,4 +66,4 @@ def latency(count):
     print(json.dumps(times))
 
 
-{'write': write, 'verify': verify, 'latency': latency}[verb](*arguments)
+{'write': write, 'verify': verify, 'fill': fill, 'texts': texts, 'latency': latency}[verb](*arguments)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import type { Cluster } from '../../../mgmt/src/cluster/cluster.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
-import type { CephCluster } from '../../../mgmt/src/storage/types/ceph/cluster.schema.ts'
+import type { CephCluster, CephProblem } from '../../../mgmt/src/storage/types/ceph/cluster.schema.ts'
 import { ApiClient } from '../../lib/api.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
@@ -86,6 +86,16 @@ export class CephSite {
     return accepted.resourceId
   }
 
+  async act(from: Container, action: string, body: object): Promise<void> {
+    await this.run(from, `/pools/${this.poolId}/actions/${action}`, body)
+  }
+
+  async addDisks(host: Container, disks: readonly string[]): Promise<void> {
+    await this.untilStatus(host, 'online')
+    const { id } = await this.memberOf(host)
+    await this.run(this.hosts.first, `/hosts/${id}/pools/${this.poolId}/actions/add-disks`, { disks })
+  }
+
   /** With four copies, on these disks of the first host and of the others. */
   async createPool(others: readonly Container[], disks: readonly string[]): Promise<void> {
     const otherHosts = []
@@ -96,6 +106,12 @@ export class CephSite {
 
   async state(from = this.hosts.first): Promise<CephCluster> {
     return await (await this.apiOf(from)).get<CephCluster>(`/api/v1/pools/${this.poolId}/cluster`)
+  }
+
+  /** Until the pool reports this problem. */
+  async problem(code: string, from = this.hosts.first): Promise<CephProblem> {
+    const find = async () => (await this.state(from)).problems.find(problem => problem.code === code)
+    return await until(`the pool reports ${code}`, find, SLOWLY)
   }
 
   /** Until all copies exist, and this number of monitors. */
@@ -119,8 +135,32 @@ export class CephSite {
     await until(`the pool is ${wanted} on ${host.name}`, check, { ...SLOWLY, everyMs: 1_000 })
   }
 
+  private async outputOf(host: Container, command: string): Promise<string> {
+    const { code, output } = await host.sh(`${command} 2>/dev/null`, SLOWLY.deadlineMs)
+    expect(code, command).toBe(0)
+    return output.trim()
+  }
+
+  async tell(host: Container, command: string): Promise<string> {
+    return await this.outputOf(host, `ceph -c /var/lib/ceph/ceph.conf ${command}`)
+  }
+
   async ceph<T>(host: Container, command: string): Promise<T> {
-    return JSON.parse((await host.sh(`ceph -c /var/lib/ceph/ceph.conf -f json ${command} 2>/dev/null`)).output)
+    return JSON.parse(await this.tell(host, `-f json ${command}`))
+  }
+
+  /** Writes a text to 40 objects. A client cannot connect while the monitors elect their leader. */
+  async fill(host: Container, text: string): Promise<void> {
+    await until(
+      `${host.name} writes`,
+      () => this.outputOf(host, `${this.client} fill ${text}`).then(() => true),
+      SLOWLY,
+    )
+  }
+
+  /** The different texts in those objects. */
+  async texts(host: Container): Promise<string> {
+    return await until(`${host.name} reads`, () => this.outputOf(host, `${this.client} texts`), SLOWLY)
   }
 
   get client(): string {

@@ -109,7 +109,7 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
           (answers[index]?.obstacles ?? []).map(text => blocker('host_not_ready', text, [refOf(host)])),
         ),
         ...ofUpdate.map(text => blocker('unsuitable_update', text)),
-        ...obstacles.map(text => blocker('storage', text)),
+        ...obstacles,
       ]
       return {
         version: staged?.version ?? null,

@@ -41,7 +41,7 @@ export function ownHost({ core, health }: FeatureContext, ports: Ports): OwnHost
       const text = await problem()
       if (text !== undefined) return { text, isSlow: false }
       const [incomplete] = (await ports.storage.copies()).obstacles
-      return incomplete === undefined ? undefined : { text: incomplete, isSlow: true }
+      return incomplete === undefined ? undefined : { text: incomplete.message, isSlow: true }
     },
     hasStarted: async () => (await health()).checks.services === null,
     async install(version, sourceId, requestor) {

@@ -9,6 +9,7 @@ import type { Routes } from './http.ts'
  */
 export const FEATURES: Readonly<Record<string, number>> = {
   'ceph-increase-copies': 1,
+  'ceph-repair': 1,
   'disk-release': 1,
   'exact-name-filter': 1,
   'feature-levels': 1,

@@ -4,7 +4,7 @@ import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { neverStoreSecret } from '../encryption/encryption.routes.ts'
 import { PoolDisks } from '../storage.schema.ts'
-import { CephCluster, CephCopies, CephDiskRemoval, CephHostRemoval } from '../types/ceph/cluster.schema.ts'
+import { CephCluster, CephCopies, CephDiskRemoval, CephHostRemoval, CephRepair } from '../types/ceph/cluster.schema.ts'
 import type { PoolChanges } from './pool.changes.ts'
 import type { PoolClusters } from './pool.cluster.ts'
 
@@ -67,7 +67,7 @@ export const poolClusterRoutes =
       async (request, reply) => {
         const { poolId } = request.params
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await clusters.removeDisk(poolId, request.body.disk, requestor), poolId)
+        return accepted(reply, await clusters.removeDisk(poolId, request.body, requestor), poolId)
       },
     )
 
@@ -111,6 +111,26 @@ export const poolClusterRoutes =
     )
 
     api.post(
+      '/pools/:id/actions/repair',
+      {
+        schema: {
+          operationId: 'repairPool',
+          tags,
+          summary: 'Repair the damaged copies and monitors of a Ceph pool',
+          params: IdParams,
+          body: CephRepair,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.repair' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.repair(id, request.body, requestor), id)
+      },
+    )
+
+    api.post(
       '/pools/:id/actions/remove-lost-host',
       {
         schema: {
@@ -146,7 +166,7 @@ export const poolClusterRoutes =
       async (request, reply) => {
         const { id } = request.params
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await clusters.removeDisk(id, request.body.disk, requestor), id)
+        return accepted(reply, await clusters.removeDisk(id, request.body, requestor), id)
       },
     )
   }

@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
+import { blocker } from '../../core/api/obstacle.schema.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { CopiesPort, NeededPort } from '../storage.port.ts'
 import type { StoredPool } from '../storage.store.ts'
 import { outageWarning, refuseCopies, whyIncomplete } from '../types/ceph/ceph.copies.rules.ts'
-import type { CephCluster, CephHostRemoval } from '../types/ceph/cluster.schema.ts'
+import type { CephCluster, CephDiskRemoval, CephHostRemoval, CephRepair } from '../types/ceph/cluster.schema.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { sourceOf } from '../types/source.rules.ts'
 import type { PoolSource } from '../types/source.schema.ts'
@@ -18,8 +19,10 @@ export interface PoolClusters extends CopiesPort {
    * Throws `invalid_request` unless this is an increase, and `illegal_state` for too few disks or an unhealthy pool.
    */
   raiseCopies(poolId: string, copies: number, requestor: Requestor): Promise<Task>
+  /** Repairs damaged copies and monitors. Its task discards lost data only if the request accepts that. */
+  repair(poolId: string, request: CephRepair, requestor: Requestor): Promise<Task>
   /** Drains a disk, then removes it. When cancelled, the disk returns to service. */
-  removeDisk(poolId: string, disk: number, requestor: Requestor): Promise<Task>
+  removeDisk(poolId: string, request: CephDiskRemoval, requestor: Requestor): Promise<Task>
   /** The same for all disks of a host, which serves this request. */
   removeHost(poolId: string, hostId: string, requestor: Requestor): Promise<Task>
   /**
@@ -112,9 +115,12 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
         if (core.roles.isWitness(core.hostId) && !(await type.whyNeeded?.(pool, source))) return {}
         const problem = `The status of the pool "${pool.name}" is unknown: it is not responding.`
         const state = await type.cluster?.(pool, source).catch(() => null)
-        if (state === undefined) return { obstacle: undefined, warning: undefined }
-        if (state === null) return { obstacle: problem, warning: undefined }
-        return { obstacle: whyIncomplete(pool.name, state), warning: outageWarning(pool.name, state) }
+        if (state === undefined) return {}
+        const reason = state === null ? problem : whyIncomplete(pool.name, state)
+        return {
+          obstacle: reason === undefined ? undefined : blocker('storage', reason, [refOf('pools', pool)]),
+          warning: state && outageWarning(pool.name, state),
+        }
       })
       const all = await Promise.all(found)
       return {
@@ -137,10 +143,17 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       return await change(pool, `Keep ${copies} copies in ${name}`, requestor, raise, how)
     },
 
-    async removeDisk(id, disk, requestor) {
+    async repair(id, request, requestor) {
+      const pool = await open(id)
+      const repair = ({ type, record, source }: OpenCluster, task: PoolTask) =>
+        type.repair?.(record, request, task).then(() => source)
+      return await change(pool, `Repair ${pool.name}`, requestor, repair, { kind: 'pool.repair', cancellable: true })
+    },
+
+    async removeDisk(id, request, requestor) {
       const pool = await open(id)
       return await change(pool, `Remove a disk from ${pool.name}`, requestor, ({ type, record, source }, task) =>
-        type.removeDisk?.(record, source, disk, task),
+        type.removeDisk?.(record, source, request, task),
       )
     },
 

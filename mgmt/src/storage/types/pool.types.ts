@@ -10,7 +10,7 @@ import type { PoolFence, RegistrationPort } from '../fencing/fence.port.ts'
 import type { PoolPeers } from '../pools/pool.peers.ts'
 import type { OpenPool, PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
 import type { StoredPool } from '../storage.store.ts'
-import type { CephCluster, CephHostRemoval } from './ceph/cluster.schema.ts'
+import type { CephCluster, CephDiskRemoval, CephHostRemoval, CephRepair } from './ceph/cluster.schema.ts'
 import { cephType } from './ceph/pool.type.ceph.ts'
 import { createDiskType } from './disk/pool.type.disk.ts'
 import type { OtherVolumes } from './lvm-thin/lvm-thin.others.ts'
@@ -91,8 +91,10 @@ export interface PoolType<Source> {
   watch?(poolId: string): Promise<boolean>
   /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */
   raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
+  /** Repairs damaged copies and monitors, and ends the wait for lost data. */
+  repair?(pool: PoolRef, request: CephRepair, task: PoolTask): Promise<void>
   /** Removes a disk by its number, when all data is safe without it. Returns the new source of the pool. */
-  removeDisk?(pool: PoolRef, source: Source, disk: number, task: PoolTask): Promise<Source>
+  removeDisk?(pool: PoolRef, source: Source, request: CephDiskRemoval, task: PoolTask): Promise<Source>
   /** The same for all disks of this host, which then leaves the Ceph cluster. */
   removeHost?(pool: PoolRef, source: Source, hostId: string, task: PoolTask): Promise<Source>
   /** Throws when a host of the cluster was not confirmed as lost, or responds. */

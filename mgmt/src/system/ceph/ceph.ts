@@ -26,7 +26,9 @@ try:
     with rados.Rados(conffile=sys.argv[1], name='client.' + sys.argv[2], conf=limits) as cluster:
         for line in sys.stdin:
             words, data = json.loads(line)
-            number, reply, message = cluster.mon_command(json.dumps(words), bytes.fromhex(data))
+            request = json.dumps(words), bytes.fromhex(data)
+            is_for_osd = words['prefix'] == 'pg'
+            number, reply, message = cluster.pg_command(words['pgid'], *request) if is_for_osd else cluster.mon_command(*request)
             if number != 0:
                 print(words['prefix'] + ': ' + message, file=sys.stderr)
                 sys.exit(abs(number))
@@ -202,23 +204,6 @@ export function osdsIn(reply: unknown): OsdUse[] {
       host: parentOf('host', id)?.name,
       zone: parentOf('zone', parentOf('host', id)?.id)?.name,
     }))
-}
-
-const Groups = z.object({
-  /** Unset until the manager has heard of all disks. */
-  pg_ready: z.boolean().default(false),
-  pg_stats: z.array(z.object({ pgid: z.string(), state: z.string() })).default([]),
-})
-
-/**
- * The state of each placement group, which is a part of the data; undefined while the manager does not know all of them.
- */
-export async function placementGroups(
-  at: Administration,
-  signal: AbortSignal,
-): Promise<{ id: string; state: string }[] | undefined> {
-  const found = Groups.parse(await command(at, { prefix: 'pg dump', dumpcontents: ['pgs_brief'] }, { signal }))
-  return found.pg_ready ? found.pg_stats.map(({ pgid: id, state }) => ({ id, state })) : undefined
 }
 
 const Safe = z.object({ safe_to_destroy: z.array(z.number()) })

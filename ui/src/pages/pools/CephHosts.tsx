@@ -5,7 +5,7 @@ import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
-import { hostsWarning } from './ceph-warnings.ts'
+import { hostsWarning, lossWarning } from './ceph-warnings.ts'
 import { poolApi } from './pool-api.ts'
 import { useCephWitness } from './useCephWitness.ts'
 
@@ -21,10 +21,10 @@ function consequenceOf(host: CephHost, { monitors, disks, onlyMissingPercent }: 
   if (!isLost(host))
     return 'The data on its disks is copied to the other hosts first, which can take hours. Then the disks are erased.'
   if (monitors.responding === 0)
-    return 'The pool continues with the monitor and the data that remain. If the missing hosts kept running without this one, all that VMs wrote in that time is lost. Power them off, and reinstall them before you connect them again.'
+    return 'The pool continues with the monitor and the data that remain. If the missing hosts kept running without this one, all that VMs wrote in that time is lost, and so is any data without a copy on the remaining disks. Power them off, and reinstall them before you connect them again.'
   if (disks.every(({ hostId }) => hostId !== host.hostId)) return 'It has no data. Its monitor is removed.'
   return onlyMissingPercent > 0
-    ? `Data will be lost: ${onlyMissingPercent} % of the pool is current only on disks that are not responding. Almost every volume has data there, which will be outdated or read as zeros. ${RETURNS}`
+    ? `${lossWarning(onlyMissingPercent)} ${RETURNS}`
     : `The host is not responding. Remove it only if it is permanently lost: its data is rebuilt on the other disks. ${RETURNS}`
 }
 

@@ -9,18 +9,20 @@ import type { Tone } from '../../ui/Badge.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { Card } from '../../ui/Card.tsx'
 import { Meter } from '../../ui/Meter.tsx'
-import { Notice } from '../../ui/Notice.tsx'
 import { SidePanel } from '../../ui/SidePanel.tsx'
 import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { formatBytes } from '../../util/units.ts'
 import { CephCopies } from './CephCopies.tsx'
 import { CephHosts } from './CephHosts.tsx'
+import { CephProblems } from './CephProblems.tsx'
 import { TOLERANCE } from './ceph-choices.ts'
+import { lossWarning } from './ceph-warnings.ts'
 import { poolApi } from './pool-api.ts'
 import { whyBusy } from './pool-view.ts'
 
 type CephDisk = CephCluster['disks'][number]
+type Removal = { disk: CephDisk; acceptLoss: boolean }
 
 const STATUS: Record<CephDisk['status'], { tone: Tone; label: string }> = {
   working: { tone: 'ok', label: 'Online' },
@@ -28,24 +30,30 @@ const STATUS: Record<CephDisk['status'], { tone: Tone; label: string }> = {
   leaving: { tone: 'info', label: 'Draining' },
 }
 
+const DRAINED = 'Its data is copied to the other disks first, which can take hours. Then it is erased.'
+const FAILED = 'All of its data is also on other disks. It is erased if it still responds. Afterwards, add a new disk.'
+
 /** Health and disks of a Ceph pool, and removing a disk. */
 export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }) {
   const query = useQuery(queries.poolCluster(pool.id))
   const hosts = useQuery(queries.hosts()).data ?? []
   const denied = useDenied('storage:write') ?? whyBusy(pool)
   const remove = useAction({
-    title: (disk: CephDisk) => `Remove disk ${disk.number}`,
-    run: (disk: CephDisk) => poolApi.removeDisk(pool.id, disk),
-    done: (_task, disk: CephDisk) => `Removing disk ${disk.number}`,
+    title: ({ disk }: Removal) => `Remove disk ${disk.number}`,
+    run: ({ disk, acceptLoss }: Removal) => poolApi.removeDisk(pool.id, disk, acceptLoss),
+    done: (_task, { disk }: Removal) => `Removing disk ${disk.number}`,
     refresh: [['pools'], ['tasks']],
   })
-  const askToRemove = async (disk: CephDisk) => {
+  const askToRemove = async (disk: CephDisk, { onlyMissingPercent }: CephCluster) => {
+    const hasFailed = disk.status === 'missing'
+    const acceptLoss = hasFailed && onlyMissingPercent > 0
     const yes = await confirm({
       title: `Remove disk ${disk.number}?`,
-      message: 'Its data is copied to the other disks first, which can take hours. Then it is erased.',
+      message: acceptLoss ? lossWarning(onlyMissingPercent) : hasFailed ? FAILED : DRAINED,
       action: 'Remove',
+      ...(acceptLoss && { typeName: pool.name }),
     })
-    if (yes) remove.mutate(disk)
+    if (yes) remove.mutate({ disk, acceptLoss })
   }
   const nameOf = (id: string | null) => hosts.find(host => host.id === id)?.name ?? '–'
   const whyNotDisk = (disk: CephDisk, cluster: CephCluster) => {
@@ -56,15 +64,10 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
     <SidePanel open onClose={onClose} title={`Ceph: ${pool.name}`} size="lg">
       <QueryState query={query} what="the state of Ceph">
         {(cluster: CephCluster) => {
-          const { problems, copies, completePercent, disks, monitors, tolerates } = cluster
+          const { copies, completePercent, disks, monitors, tolerates } = cluster
           return (
             <div className="flex flex-col gap-4">
-              {problems.length === 0 && <StateBadge tone="ok" label="Healthy: all data is fully replicated" />}
-              {problems.map(({ code, problem, advice, severity }) => (
-                <Notice key={code} tone={severity === 'critical' ? 'bad' : 'warn'} title={problem}>
-                  {advice}
-                </Notice>
-              ))}
+              <CephProblems pool={pool} cluster={cluster} denied={denied} />
               <p className="text-ink-2">
                 {copies === 1 ? 'One copy' : `${copies} copies`} of all data. {monitors.responding} of {monitors.total}{' '}
                 {monitors.total === 1 ? 'monitor' : 'monitors'} in quorum.
@@ -95,7 +98,7 @@ export function CephPanel({ pool, onClose }: { pool: Pool; onClose: () => void }
                         key="r"
                         aria-label={`Remove disk ${disk.number}…`}
                         disabledReason={denied ?? whyNotDisk(disk, cluster)}
-                        onClick={() => void askToRemove(disk)}
+                        onClick={() => void askToRemove(disk, cluster)}
                       >
                         Remove…
                       </Button>,

@@ -13,3 +13,6 @@ export function hostsWarning(hosts: number, copies: number, hasWitness: boolean)
 }
 
 export const THREE_ON_TWO = 'With three copies on two hosts or in two zones, VMs stall while either is down. Use four.'
+
+export const lossWarning = (percent: number): string =>
+  `Data will be lost: ${percent} % of the pool has no confirmed current copy on a disk that responds. Almost every volume has data there, which will be outdated or read as zeros.`

@@ -22,13 +22,23 @@ export const poolApi = {
     api('POST', '/pools/{id}/actions/change-passphrase', { params: { id }, body: { passphrase, newPassphrase } }),
   setAutomaticUnlock: (id: string, passphrase: string, enabled: boolean) =>
     api('POST', '/pools/{id}/actions/set-automatic-unlock', { params: { id }, body: { passphrase, enabled } }),
-  removeDisk: (id: string, { number, hostId }: Pick<CephCluster['disks'][number], 'number' | 'hostId'>) =>
+  removeDisk: (
+    id: string,
+    { number, hostId }: Pick<CephCluster['disks'][number], 'number' | 'hostId'>,
+    acceptLoss: boolean,
+  ) =>
     hostId === null
-      ? api('POST', '/pools/{id}/actions/remove-disk', { params: { id }, body: { disk: number } })
+      ? api('POST', '/pools/{id}/actions/remove-disk', {
+          params: { id },
+          body: { disk: number, ...(acceptLoss && { acceptLoss }) },
+        })
       : api('POST', '/hosts/{id}/pools/{poolId}/actions/remove-disk', {
           params: { id: hostId, poolId: id },
-          body: { disk: number },
+          // A host with an earlier version does not know the field.
+          body: { disk: number, ...(acceptLoss && { acceptLoss }) },
         }),
+  repair: (id: string, acceptLoss: boolean) =>
+    api('POST', '/pools/{id}/actions/repair', { params: { id }, body: { acceptLoss } }),
   increaseCopies: (id: string, copies: number) =>
     api('POST', '/pools/{id}/actions/increase-copies', { params: { id }, body: { copies } }),
   /** Volumes created with other tools, by their LVM names. */

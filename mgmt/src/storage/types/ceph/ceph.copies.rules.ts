@@ -10,7 +10,7 @@ const SERIOUS = new Set([
 /** Why a host with disks of the pool must not go down now; undefined when all data has all of its copies. */
 export function whyIncomplete(name: string, { disks, completePercent, problems }: CephCluster): string | undefined {
   const serious = problems.find(({ code }) => SERIOUS.has(code))
-  if (serious !== undefined) return `The pool "${name}" has a problem: ${serious.problem}`
+  if (serious !== undefined) return `The pool "${name}" has a problem: ${serious.problem} ${serious.advice}`
   const isComplete = completePercent === 100 && disks.every(({ status }) => status === 'working')
   return isComplete ? undefined : `The pool "${name}" is degraded: some data does not have all of its copies yet.`
 }

@@ -92,11 +92,13 @@ const Dump = z.object({ osds: z.array(z.object({ osd: z.number(), uuid: z.string
 /** All OSDs of the cluster. */
 export const knownDisks = async () => Dump.parse(await ceph.command(administration, { prefix: 'osd dump' })).osds
 
-/** The tags by which a pool finds its disk. */
-export const tagsOf = (pool: Pick<PoolRef, 'id'>, { osd }: CephDisk): string[] => [
-  ...(osd === undefined ? [] : [`${OSD}${osd}`]),
-  tagOf(pool),
-]
+/** Takes a disk from its pool, but keeps its content: it may be the only copy of data whose loss was accepted. */
+export async function releaseDisk(pool: Pick<PoolRef, 'id'>, { group, osd }: CephDisk): Promise<void> {
+  await lvm.deactivateGroup(group.name)
+  await lvm.ignoreDisks(group.disks.map(({ path }) => path))
+  // Done last: the disk belongs to the pool until then, so an interrupted call is repeated.
+  await lvm.removeTag(group.name, `${OSD}${osd}`, tagOf(pool))
+}
 
 /** Removes an unused OSD from the cluster. */
 export async function purgeOsd(id: number): Promise<void> {

@@ -1,17 +1,19 @@
-import type { CephProblem } from './cluster.schema.ts'
+import type { CephCluster, CephProblem } from './cluster.schema.ts'
 
 /** Problems reported by Ceph, in the terms of this product. Pure. */
 
 type Words = readonly [problem: string, advice: string]
 
-const COPIES = 'No action is needed: after ten minutes, Ceph rebuilds the copies on other disks.'
+const COPIES =
+  'Ceph rebuilds them when the missing disks return, or after ten minutes on other disks. If it has none to spare, replace the failed disks.'
+const REPAIR = 'Choose "Repair" under "Health and disks".'
 
 /** By the names of Ceph's health checks. */
 const WORDS: Readonly<Record<string, Words>> = {
   OSD_DOWN: ['A disk is not responding.', 'Check the disk and its host. If it has failed, remove it from the pool.'],
   OSD_HOST_DOWN: [
     'A host with disks in the pool is not responding.',
-    'Check the host and its network. If it is permanently lost, remove it from the pool under "Hosts" below.',
+    'Check the host and its network. If it is permanently lost, remove it from the pool under "Health and disks".',
   ],
   OSD_FLAGS: [
     'The disks of a host are temporarily offline.',
@@ -22,13 +24,11 @@ const WORDS: Readonly<Record<string, Words>> = {
     'Some data is unavailable: VMs that access it stall.',
     'Reconnect the missing disks, or start their hosts. If they are lost, remove them and add new ones.',
   ],
-  PG_DAMAGED: [
-    'The copies of some data are inconsistent.',
-    'A disk may be failing: check the disk health of each host.',
-  ],
-  OSD_SCRUB_ERRORS: [
-    'A disk returned corrupt data.',
-    'Check the disk health of each host, and replace the faulty disk.',
+  PG_DAMAGED: ['The copies of some data are inconsistent.', REPAIR],
+  OSD_SCRUB_ERRORS: ['A disk returned corrupt data.', `${REPAIR} If it happens again, replace the disk.`],
+  OSD_TOO_MANY_REPAIRS: [
+    'A disk returned corrupt data, which was repaired from other copies.',
+    'Check its health, and replace it if it reports errors. The warning ends when its host reboots.',
   ],
   OBJECT_UNFOUND: [
     'The newest copy of some data is missing.',
@@ -42,7 +42,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   PG_BACKFILL_FULL: ['There is not enough space for all copies.', 'Add disks, or delete volumes.'],
   MON_DOWN: [
     'A Ceph monitor is not responding.',
-    'Check its host. If the monitors lose quorum, all VMs in the pool stall.',
+    'Start its host. If that is running, choose "Repair" under "Health and disks". If the monitors lose quorum, all VMs in the pool stall.',
   ],
   MON_CLOCK_SKEW: ['The host clocks are out of sync.', 'Configure the same NTP servers on all hosts.'],
   MON_DISK_LOW: ['A host is low on system disk space.', 'Delete old logs and support bundles on that host.'],
@@ -75,7 +75,7 @@ export const NO_WITNESS: CephProblem = {
 export const NO_QUORUM: CephProblem = {
   code: 'NO_MONITOR_QUORUM',
   problem: 'The monitors have no quorum: all VMs in the pool stall.',
-  advice: 'Start one of the missing hosts. If they are permanently lost, remove them under "Hosts" below.',
+  advice: 'Start one of the missing hosts. If they are permanently lost, remove them under "Health and disks".',
   severity: 'critical',
 }
 
@@ -105,4 +105,50 @@ export function problemsIn(checks: Readonly<Record<string, Check>>): CephProblem
     return [{ code, problem, advice, severity: CRITICAL.has(code) ? 'critical' : 'warning' }]
   })
   return all.sort((a, b) => a.severity.localeCompare(b.severity))
+}
+
+export const UNAVAILABLE = ['PG_AVAILABILITY', 'OBJECT_UNFOUND']
+const DAMAGED = ['PG_DAMAGED', 'OSD_SCRUB_ERRORS']
+const LIST = new Intl.ListFormat('en-GB')
+
+/**
+ * Fits the advice to the pool: it names the disks and hosts concerned, and begins with the step that loses no data.
+ * `osdsOf` has the OSDs that Ceph blames for each problem.
+ */
+export function withAdvice(
+  cluster: CephCluster,
+  osdsOf: Readonly<Record<string, readonly number[]>>,
+  hostName: (id: string) => string,
+): CephCluster {
+  const { disks, hosts, monitors, onlyMissingPercent } = cluster
+  const away = hosts.filter(({ status }) => status === 'missing')
+  const awayNames = away.map(({ hostId, name }) => (hostId === null ? name : hostName(hostId)))
+  const label = ({ number, device, hostId }: CephCluster['disks'][number]) =>
+    [`disk ${number}`, device && `(${device})`, hostId && `of ${hostName(hostId)}`].filter(Boolean).join(' ')
+  const offline = disks.filter(({ status }) => status === 'missing')
+  const failed = offline.filter(disk => away.every(({ hostId }) => hostId !== disk.hostId))
+
+  const forUnavailable = (): Pick<CephProblem, 'advice' | 'repairable'> => {
+    const share = `up to ${onlyMissingPercent} % of the data`
+    if (offline.length === 0) return { advice: `If this persists, ${share} is lost. ${REPAIR}`, repairable: true }
+    const silent = LIST.format([...awayNames, ...failed.map(label)])
+    return {
+      advice: `Bring ${silent} back online: the pool then continues without loss. Removal under "Health and disks" is the last resort, and loses ${share}.`,
+    }
+  }
+  const advise = (problem: CephProblem): CephProblem => {
+    const { code, advice } = problem
+    // Ceph also reports unfound objects as damage.
+    if (onlyMissingPercent > 0 && [...UNAVAILABLE, 'PG_DAMAGED'].includes(code))
+      return { ...problem, ...forUnavailable() }
+    const isAboutHosts = ['OSD_HOST_DOWN', 'MON_DOWN', NO_QUORUM.code].includes(code)
+    const named = isAboutHosts ? awayNames : disks.filter(({ number }) => osdsOf[code]?.includes(number)).map(label)
+    const isDownOnRunningHost = monitors.total - monitors.responding > away.filter(host => host.hasMonitor).length
+    return {
+      ...problem,
+      advice: named.length === 0 ? advice : `This concerns ${LIST.format(named)}. ${advice}`,
+      ...((DAMAGED.includes(code) || (code === 'MON_DOWN' && isDownOnRunningHost)) && { repairable: true }),
+    }
+  }
+  return { ...cluster, problems: cluster.problems.map(advise) }
 }

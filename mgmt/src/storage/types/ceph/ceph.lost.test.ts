@@ -1,11 +1,12 @@
 import { beforeEach, expect, it, vi } from 'vitest'
-import { isOnlyMissing, isUndecided } from './ceph.lost.rules.ts'
+import { lossWith } from './ceph.lost.rules.ts'
 import { continueAlone, removeLostHost } from './ceph.lost.ts'
 
 /** Three hosts with a disk each, of which c does not respond. Time passes only while something waits. */
 const cluster = vi.hoisted(() => ({
   commands: [] as string[],
   groups: [] as string[][],
+  unfound: 0,
   now: 0,
   isUp: false,
   isSilent: false,
@@ -28,6 +29,18 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   },
 }))
 vi.mock('../../../system/ceph/crush.ts', () => ({ readPools: async () => [], addRule: async () => {} }))
+vi.mock('../../../system/ceph/groups.ts', () => ({
+  async readGroups() {
+    const states = (cluster.groups.length > 1 ? cluster.groups.shift() : cluster.groups[0]) ?? []
+    const isNew = (id: number) => cluster.commands.includes(`osd force-create-pg 1.${id}`)
+    const groups = states.map((state, id) => ({ id: `1.${id}`, state: isNew(id) ? 'active' : state, osds: [0] }))
+    return { groups, objects: { total: 100, missing: cluster.unfound, unfound: cluster.unfound } }
+  },
+  async revertUnfound(_at: unknown, ids: string[]) {
+    cluster.commands.push(`revert ${ids}`)
+    cluster.unfound = 0
+  },
+}))
 vi.mock('../../../system/ceph/ceph.ts', () => {
   const run = ({ prefix, id, pgid, name }: Record<string, unknown>) =>
     cluster.commands.push([prefix, id ?? pgid ?? name].filter(each => each !== undefined).join(' '))
@@ -40,14 +53,10 @@ vi.mock('../../../system/ceph/ceph.ts', () => {
     isSilent: () => cluster.isSilent,
     async osdsByMonitors() {
       if (cluster.isSilent) throw new Error('timed out')
-      return ['a', 'b', 'c'].map((host, id) => ({ id, host, isUp: host !== 'c' || cluster.isUp, isIn: true }))
+      const hosts = cluster.commands.includes('osd purge-actual 2') ? ['a', 'b'] : ['a', 'b', 'c']
+      return hosts.map((host, id) => ({ id, host, isUp: host !== 'c' || cluster.isUp, isIn: true }))
     },
     statusAndMonitors: async () => ({ monitors: ['a', 'b', 'c'], quorum_names: cluster.quorum }),
-    placementGroups: async () =>
-      (cluster.groups.length > 1 ? cluster.groups.shift() : cluster.groups[0])?.map((state, id) => ({
-        id: `1.${id}`,
-        state,
-      })),
   }
 })
 
@@ -61,6 +70,7 @@ beforeEach(() => {
   Object.assign(cluster, {
     commands: [],
     groups: [['active+undersized']],
+    unfound: 0,
     now: 0,
     isUp: false,
     isSilent: false,
@@ -71,10 +81,23 @@ beforeEach(() => {
   return () => vi.restoreAllMocks()
 })
 
-it('knows data that only missing disks have', () => {
-  const states = ['active+undersized+degraded', 'undersized+peered', 'stale+active+clean', 'down', 'unknown']
-  expect(states.map(isOnlyMissing)).toEqual([false, false, true, true, true])
-  expect(['peering', 'active+clean'].map(isUndecided)).toEqual([true, false])
+it('counts all data as lost that Ceph does not confirm', () => {
+  const percent = (state: string, osds = [0], missing = 0) =>
+    lossWith([0, 1], { groups: [{ state, osds }], objects: { total: 1e6, missing, unfound: 0 } }).percent
+  for (const state of ['active+undersized+degraded', 'undersized+peered']) expect(percent(state)).toBe(0)
+  for (const state of ['stale+active+clean', 'down', 'unknown', 'peering', 'of_a_later_ceph'])
+    expect(percent(state)).toBe(100)
+  expect(percent('active+clean', [0, 2])).toBe(100)
+  expect(percent('active+degraded', [0], 1)).toBe(1)
+  expect(lossWith([0, 1], undefined).percent).toBe(100)
+})
+
+it('unfound objects are a loss, and are reverted once that is accepted', async () => {
+  Object.assign(cluster, { groups: [['active+clean', 'active+recovery_unfound+degraded']], unfound: 40 })
+  await expect(remove()).rejects.toThrow('40 % of the data')
+  expect(cluster.commands).toEqual(['mgr fail'])
+  await remove(true)
+  expect(cluster.commands.slice(-2)).toEqual(['revert 1.1', 'mon remove c'])
 })
 
 it('a lost host is removed when all data is on the others, its monitor last', async () => {
@@ -111,9 +134,10 @@ it('a host whose disks respond stays', async () => {
 
 it('the monitor of this host continues alone when the hosts of the others are lost too', async () => {
   Object.assign(cluster, { isSilent: true, responds: 'b' })
-  await expect(remove()).rejects.toThrow('missing monitors is online')
+  await expect(remove()).rejects.toThrow('or accept the loss')
+  await expect(remove(true)).rejects.toThrow('missing monitors is online')
   expect(cluster.commands).toEqual([])
   cluster.responds = ''
-  await remove()
+  await remove(true)
   expect(cluster.commands.slice(0, 2)).toEqual(['only a', 'mgr fail'])
 })

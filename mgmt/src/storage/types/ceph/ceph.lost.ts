@@ -1,21 +1,15 @@
 import { ApiError, notFound } from '../../../core/api/errors.ts'
-import { pollUntil } from '../../../core/lib/retry.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolPeers } from '../../pools/pool.peers.ts'
 import type { PoolTask } from '../pool.types.ts'
-import { isOnlyMissing, isUndecided } from './ceph.lost.rules.ts'
+import { discardLost, writeOff } from './ceph.loss.ts'
 import type { Members } from './ceph.members.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephHostRemoval } from './cluster.schema.ts'
 import { spreadCopies } from './placement.ts'
 
 /** Removes the disks, the monitor and the manager of a host that does not respond, from any other host. */
-
-const POLL_MS = 3_000
-/** After a manager fails, its successor needs a moment to collect the state of all OSDs. */
-const KNOWN_MS = 3 * 60_000
-const UNCHANGED_MS = 20_000
 
 export interface LostHost {
   /** Its name in Ceph, and its display name. */
@@ -43,28 +37,6 @@ export async function requireLost(
   if (id !== undefined && (await responds(id)))
     throw new ApiError('illegal_state', `${label} is online. Remove its disks normally, so that no copy is lost.`)
   return label
-}
-
-/** Placement groups whose data is only on missing disks. Others can look the same until they have finished peering. */
-async function lostGroups(at: ceph.Administration, signal: AbortSignal): Promise<string[]> {
-  const deadline = Date.now() + KNOWN_MS
-  let seen = { lost: '', since: 0 }
-  const check = async () => {
-    const groups = await ceph.placementGroups(at, signal).catch(error => {
-      if (ceph.isSilent(error)) return undefined
-      throw error
-    })
-    const isOver = Date.now() > deadline
-    if (groups !== undefined && (isOver || !groups.some(({ state }) => isUndecided(state)))) {
-      const lost = groups.flatMap(({ id, state }) => (isOnlyMissing(state) ? id : [])).sort()
-      if (seen.lost !== lost.join()) seen = { lost: lost.join(), since: Date.now() }
-      if (lost.length === 0 || isOver || Date.now() - seen.since > UNCHANGED_MS) return lost
-    }
-    return undefined
-  }
-  const lost = await pollUntil(check, { everyMs: POLL_MS, forMs: KNOWN_MS + POLL_MS, signal })
-  if (lost !== undefined) return lost
-  throw new ApiError('unavailable', 'No Ceph manager of the pool is responding. Check the hosts that have its disks.')
 }
 
 /**
@@ -96,16 +68,18 @@ export async function continueAlone(hostId: string, { hostIds, responds }: Membe
  * Every step is idempotent, and the monitor is removed last: after an interruption the host is still listed, and can be
  * removed again. If it returns, its daemons cannot rejoin, because their keys are deleted.
  */
-export async function removeLostHost(
-  at: ceph.Administration,
-  lost: LostHost,
-  { signal, log }: PoolTask,
-): Promise<void> {
+export async function removeLostHost(at: ceph.Administration, lost: LostHost, task: PoolTask): Promise<void> {
+  const { log } = task
   const { name, label, copies, acceptLoss } = lost
   const query = () => Promise.all([ceph.osdsByMonitors(at), ceph.statusAndMonitors(at)])
   let wasForced = false
   const [osds, { monitors, quorum_names: responding }] = await query().catch(async error => {
     if (!ceph.isSilent(error)) throw error
+    if (!acceptLoss)
+      throw new ApiError(
+        'illegal_state',
+        'The monitors have no quorum, so Ceph cannot confirm that the remaining disks are current. Start one of the missing hosts, or accept the loss of anything that was written without this host.',
+      )
     log('Monitor quorum is lost: continuing with the monitor of this host')
     await lost.continueAlone()
     wasForced = true
@@ -121,45 +95,24 @@ export async function removeLostHost(
   if (own.some(({ isUp }) => isUp) || responding.includes(name))
     throw new ApiError(
       'illegal_state',
-      `The disks or the monitor of ${label} are still online. To remove the host from the pool permanently, shut it down first.`,
+      `The disks or the monitor of ${label} are still online. To remove the host from the pool permanently, shut it down first. Ceph notices that within two minutes.`,
     )
 
   // If its manager was the active one, the standbys would wait for it.
   await ceph.command(at, { prefix: 'mgr fail', who: name })
-  log('Checking that all data is on other disks')
-  const groups = own.length === 0 ? [] : await lostGroups(at, signal)
-  if (groups.length > 0 && !acceptLoss)
-    throw new ApiError(
-      'illegal_state',
-      `Some data exists only on offline disks. Start ${label} again, or accept the loss of that data.`,
-    )
-  signal.throwIfAborted()
+  const ids = own.map(({ id }) => id)
+  const losesData = ids.length > 0 && (await writeOff(at, { ids, acceptLoss, remedy: `Start ${label} again` }, task))
 
-  if (own.length > 0) log(`Removing ${own.length === 1 ? 'its disk' : `its ${own.length} disks`}`)
-  for (const { id } of own) {
-    const yes = { id, yes_i_really_mean_it: true }
-    // Without this, the others would wait for newer data on it.
-    if (groups.length > 0) await ceph.command(at, { prefix: 'osd lost', ...yes })
-    await ceph.command(at, { prefix: 'osd purge-actual', ...yes })
-  }
+  if (ids.length > 0) log(`Removing ${ids.length === 1 ? 'its disk' : `its ${ids.length} disks`}`)
+  for (const id of ids) await ceph.command(at, { prefix: 'osd purge-actual', id, yes_i_really_mean_it: true })
   await ceph.commands(at, [
     { prefix: 'osd crush rm', name },
     { prefix: 'auth rm', entity: `mgr.${name}` },
   ])
   const others = osds.filter(({ host }) => host !== name)
   await spreadCopies(copies, others, at)
-  // Another missing disk may still return with the data.
-  if (groups.length > 0 && others.every(({ isUp }) => isUp)) await createEmpty(at, { signal, log })
+  if (losesData) await discardLost(at, task)
   if (!isMonitor) return
   log('Removing its monitor')
   await ceph.command(at, { prefix: 'mon remove', name })
-}
-
-/** I/O to lost data would block forever: now it reads zeros. */
-async function createEmpty(at: ceph.Administration, { signal, log }: Pick<PoolTask, 'signal' | 'log'>): Promise<void> {
-  const groups = await lostGroups(at, signal)
-  if (groups.length === 0) return
-  log('Replacing the lost data with zeros')
-  const create = groups.map(pgid => ({ prefix: 'osd force-create-pg', pgid, yes_i_really_mean_it: true }))
-  await ceph.commands(at, create, { signal })
 }

@@ -2,7 +2,8 @@ import { ApiError, notFound } from '../../../core/api/errors.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
-import { localDisks, purgeOsd, removeDisk } from './ceph.disks.ts'
+import { eraseDisk, localDisks, purgeOsd, releaseDisk, removeDisk } from './ceph.disks.ts'
+import { discardLost, writeOff } from './ceph.loss.ts'
 import { poll } from './ceph.poll.ts'
 import { fits, hostsOf, lacksPairs, NEEDS_PAIRS } from './placement.rules.ts'
 import { spreadCopies } from './placement.ts'
@@ -40,14 +41,40 @@ export async function localOsdIds(pool: Pick<PoolRef, 'id'>): Promise<number[]> 
   return [...new Set([...(await localDisks(pool)).flatMap(({ osd }) => osd ?? []), ...ofDaemons])].sort((a, b) => a - b)
 }
 
-/** Drains disks, then erases them. When cancelled, they return to service. */
-export async function drainDisks(pool: PoolRef, ids: readonly number[], copies: number, task: PoolTask): Promise<void> {
+interface Removal {
+  ids: readonly number[]
+  copies: number
+  acceptLoss?: boolean | undefined
+}
+
+/** A failed disk cannot be drained, and the pool already works without it, so it needs no replacement first. */
+async function removeFailed(pool: PoolRef, removal: Removal, osds: readonly ceph.OsdUse[], task: PoolTask) {
+  const { ids, copies, acceptLoss = false } = removal
+  const left = osds.filter(({ id }) => !ids.includes(id))
+  if (left.length === 0)
+    throw new ApiError('illegal_state', 'The pool has no other disk. Add a disk first, or remove the pool.')
+  const losesData = await writeOff(administration, { ids, acceptLoss, remedy: 'Reconnect the missing disks' }, task)
+  task.log(ids.length === 1 ? 'Removing the failed disk' : `Removing ${ids.length} failed disks`)
+  for (const id of ids) await purgeOsd(id)
+  for (const disk of (await localDisks(pool)).filter(({ osd }) => osd !== undefined && ids.includes(osd)))
+    await (losesData ? releaseDisk(pool, disk) : eraseDisk(disk)).catch(error =>
+      task.log(`The disk cannot be written, so its data remains on it: ${error.message}`),
+    )
+  if (hostsOf(left).length < hostsOf(osds).length) await spreadCopies(copies, left)
+  if (losesData) await discardLost(administration, task)
+}
+
+/** Drains disks unless they have failed, then erases them. When cancelled, they return to service. */
+export async function removeDisks(pool: PoolRef, removal: Removal, task: PoolTask): Promise<void> {
+  const { ids, copies } = removal
   // The OSD daemon of a disconnected or unresponsive disk still exists on this host.
   const here = await localOsdIds(pool)
   const missing = ids.find(id => !here.includes(id))
   if (missing !== undefined) throw notFound('disk', String(missing))
   const osds = await ceph.osds(administration)
-  const current = osds.filter(({ id }) => ids.includes(id)).map(({ id }) => String(id))
+  const own = osds.filter(({ id }) => ids.includes(id))
+  if (own.length > 0 && own.every(({ isUp }) => !isUp)) return await removeFailed(pool, removal, osds, task)
+  const current = own.map(({ id }) => String(id))
   if (current.length > 0) {
     refuseRemoval(osds, ids, copies)
     const left = osds.filter(({ id }) => !ids.includes(id))
@@ -58,13 +85,11 @@ export async function drainDisks(pool: PoolRef, ids: readonly number[], copies: 
     const weigh = (bytesOf: (osd: ceph.OsdUse) => number) =>
       ceph.commands(
         administration,
-        osds
-          .filter(({ id }) => ids.includes(id))
-          .map(osd => ({
-            prefix: 'osd crush reweight',
-            name: `osd.${osd.id}`,
-            weight: (bytesOf(osd) + 1) / 1024 ** 4,
-          })),
+        own.map(osd => ({
+          prefix: 'osd crush reweight',
+          name: `osd.${osd.id}`,
+          weight: (bytesOf(osd) + 1) / 1024 ** 4,
+        })),
       )
     task.log(`Copying ${ids.length === 1 ? 'its' : 'their'} data to the other disks`)
     await ceph.command(administration, { prefix: 'osd out', ids: current })

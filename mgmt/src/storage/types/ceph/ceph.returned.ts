@@ -1,14 +1,12 @@
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
-import * as lvm from '../../../system/disks/lvm.ts'
 import type { PoolRef } from '../pool.types.ts'
-import { knownDisks, localDisks, tagsOf } from './ceph.disks.ts'
+import { knownDisks, localDisks, releaseDisk } from './ceph.disks.ts'
 import { nameOfHost } from './ceph.rules.ts'
 
 /**
  * Cleans up after a cluster removed this host while it was offline: its daemons are rejected by the others, and would
- * restart endlessly. The content of the disks is kept until the user erases them: it may be the only copy of data whose
- * loss was accepted.
+ * restart endlessly.
  */
 export async function cleanUpAfterRemoval(hostId: string, pool: Pick<PoolRef, 'id'>): Promise<void> {
   const at = { configFile: daemons.CONFIG }
@@ -17,11 +15,10 @@ export async function cleanUpAfterRemoval(hostId: string, pool: Pick<PoolRef, 'i
   const [known, { monitors }] = [await knownDisks(), await ceph.monitorMap(at)]
   const removed = here.filter(({ osd, uuid }) => osd !== undefined && !known.some(disk => disk.uuid === uuid))
   for (const disk of removed) {
-    await daemons.removeDaemon(`osd.${disk.osd}`)
-    await lvm.deactivateGroup(disk.group.name)
-    await lvm.ignoreDisks(disk.group.disks.map(({ path }) => path))
-    // Done last: the host belongs to the pool until then, so an interrupted call is repeated.
-    await lvm.removeTag(disk.group.name, ...tagsOf(pool, disk))
+    // Ceph gives the number of a removed disk to its replacement.
+    const isReplaced = here.some(other => other.osd === disk.osd && !removed.includes(other))
+    if (!isReplaced) await daemons.removeDaemon(`osd.${disk.osd}`)
+    await releaseDisk(pool, disk)
   }
   const name = nameOfHost(hostId)
   if (removed.length < here.length || monitors.includes(name)) return

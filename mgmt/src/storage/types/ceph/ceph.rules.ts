@@ -155,6 +155,17 @@ export const hostSettings = (host: HostSettings): string => {
   })
 }
 
+/** The settings that the monitors store for all daemons, so that they also reach existing pools (ADR 184). */
+export const CLUSTER_SETTINGS = {
+  // OSDs that no other OSD is left to report count as up for 15 minutes by default, and the last 30 % for ever.
+  osd_beacon_report_interval: '15',
+  mon_osd_report_timeout: '60',
+  mon_osd_min_up_ratio: '0',
+  // Checksums tell which copy is damaged. The first repair already raises a warning that names its disk.
+  osd_scrub_auto_repair: 'true',
+  mon_osd_warn_num_repaired: '0',
+}
+
 /** The settings for clients of a pool. */
 export const clientSettings = ({ monitors }: Pick<CephAccess, 'monitors'>, keyring: string): string =>
   settings({

@@ -1,5 +1,5 @@
 import type { SimMember, SimPoolHost } from '../types.sim.ts'
-import { problemsIn } from './ceph.health.ts'
+import { problemsIn, withAdvice } from './ceph.health.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephCluster } from './cluster.schema.ts'
 import { toleranceOf, wantedMonitors } from './monitors.rules.ts'
@@ -16,6 +16,7 @@ export function simClusterState(
   copies: number,
   hosts: readonly SimPoolHost[],
   members: readonly SimMember[],
+  isDamaged: boolean,
 ): CephCluster {
   const placed = disks.map(({ hostId: host }) => ({
     host,
@@ -28,9 +29,12 @@ export function simClusterState(
   const working = new Set(ids.filter(hostId => hosts.find(({ id }) => id === hostId)?.responds !== false))
   const missing = disks.filter(({ hostId }) => !working.has(hostId)).length
   const check = { summary: { message: '' } }
-  const problems = missing === 0 ? [] : problemsIn({ OSD_HOST_DOWN: check, PG_DEGRADED: check })
-  return {
-    health: missing === 0 ? 'good' : 'warning',
+  const problems = problemsIn({
+    ...(missing > 0 && { OSD_HOST_DOWN: check, PG_DEGRADED: check }),
+    ...(isDamaged && { PG_DAMAGED: check }),
+  })
+  const state: CephCluster = {
+    health: problems[0]?.severity ?? 'good',
     problems,
     copies: Math.min(copies, disks.length),
     tolerates: toleranceOf(copies, placed, monitors),
@@ -52,4 +56,9 @@ export function simClusterState(
     onlyMissingPercent: copies === 1 ? Math.ceil((missing / disks.length) * 100) : 0,
     monitors: { total: monitors.length, responding: monitors.filter(id => working.has(id)).length },
   }
+  return withAdvice(
+    state,
+    { PG_DAMAGED: [0] },
+    hostId => hosts.find(({ id }) => id === hostId)?.name ?? nameOfHost(hostId),
+  )
 }

@@ -1,8 +1,10 @@
+import { osdsByCheck } from '../../../system/ceph/blame.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import { readPools } from '../../../system/ceph/crush.ts'
+import { readGroups } from '../../../system/ceph/groups.ts'
 import { monitorsWithoutQuorum } from '../../../system/ceph/quorum.ts'
-import { NO_QUORUM, NO_WITNESS, problemsIn, UNSPREAD } from './ceph.health.ts'
-import { isOnlyMissing } from './ceph.lost.rules.ts'
+import { NO_QUORUM, NO_WITNESS, problemsIn, UNAVAILABLE, UNSPREAD, withAdvice } from './ceph.health.ts'
+import { hasPeered, lossWith } from './ceph.lost.rules.ts'
 import { memberNamed, type Topology } from './ceph.members.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephCluster, CephClusterHost } from './cluster.schema.ts'
@@ -15,10 +17,12 @@ const HEALTH = { HEALTH_OK: 'good', HEALTH_WARN: 'warning', HEALTH_ERR: 'critica
 /** A user who checks the state after a host failure must not have to wait for the manager to fail over. */
 const MANAGER_MS = 15_000
 
+type NamedMembers = Topology & { hostName(id: string): string }
+
 /** The little that the monitor of this host knows when it has lost the others: enough to remove their hosts. */
 export async function stateWithoutQuorum(
   ownId: string,
-  members: Topology,
+  members: NamedMembers,
   copies: number,
 ): Promise<CephCluster | undefined> {
   const monitors = await monitorsWithoutQuorum(nameOfHost(ownId)).catch(() => undefined)
@@ -31,30 +35,36 @@ export async function stateWithoutQuorum(
   const hosts = await Promise.all(asked)
   // A monitor that is starting or joining looks for the others too.
   if (2 * hosts.filter(({ status }) => status === 'working').length > hosts.length) return undefined
-  return {
+  const state: CephCluster = {
     health: 'critical',
     problems: [NO_QUORUM],
     copies,
     completePercent: 0,
     disks: [],
     hosts,
-    onlyMissingPercent: 0,
+    onlyMissingPercent: 100,
     monitors: { total: monitors.length, responding: 0 },
   }
+  return withAdvice(state, {}, members.hostName)
 }
+
+const mayLackData = ({ osdmap, health }: ceph.Status) =>
+  osdmap.num_up_osds < osdmap.num_osds || UNAVAILABLE.some(code => code in health.checks)
 
 /** The state of a cluster, as its monitors and managers report it. */
 export async function clusterState(
   administration: ceph.Administration,
-  members: Topology,
+  members: NamedMembers,
   copies: number,
 ): Promise<CephCluster> {
   const status = await ceph.statusAndMonitors(administration)
-  const osds = await ceph
-    .osdsWithDevices(administration, MANAGER_MS)
-    .catch(async () => await ceph.osdsByMonitors(administration))
-  const hostOf = (name: string | undefined) => memberNamed(members, name) ?? null
   const reported = problemsIn(status.health.checks)
+  const [osds, report, blamed] = await Promise.all([
+    ceph.osdsWithDevices(administration, MANAGER_MS).catch(async () => await ceph.osdsByMonitors(administration)),
+    mayLackData(status) ? readGroups(administration, MANAGER_MS).catch(() => undefined) : undefined,
+    reported.length === 0 ? {} : osdsByCheck(administration),
+  ])
+  const hostOf = (name: string | undefined) => memberNamed(members, name) ?? null
   const [pools, witnesses] = [await readPools(administration), members.witnesses()]
   const lacksWitness = witnesses.length > 0 && !witnesses.some(name => status.monitors.includes(name))
   const problems = [
@@ -75,13 +85,16 @@ export async function clusterState(
     return { name, hostId, status: isUp ? 'working' : 'missing', hasMonitor: status.monitors.includes(name) }
   })
   const { pgs_by_state: groups, num_pgs } = status.pgmap
-  const onlyMissing = groups.reduce((sum, { state_name, count }) => sum + (isOnlyMissing(state_name) ? count : 0), 0)
-  return {
+  const peered = groups.reduce((sum, { state_name, count }) => sum + (hasPeered(state_name) ? count : 0), 0)
+  // Ceph counts no missing copies in the groups that it knows nothing about.
+  const complete = Math.min(ceph.completeness(status.pgmap), peered / Math.max(1, num_pgs))
+  const online = osds.flatMap(({ id, isUp }) => (isUp ? id : []))
+  const state: CephCluster = {
     health: health === 'good' && problems.length > 0 ? 'warning' : health,
     problems,
     copies,
     tolerates: toleranceOf(copies, osds, status.monitors, rule),
-    completePercent: Math.floor(ceph.completeness(status.pgmap) * 1000) / 10,
+    completePercent: Math.floor(complete * 1000) / 10,
     disks: osds.map(({ id, host, isUp, isIn, sizeBytes, usedBytes, device }) => ({
       number: id,
       hostId: hostOf(host),
@@ -91,7 +104,8 @@ export async function clusterState(
       status: isUp ? (isIn ? 'working' : 'leaving') : 'missing',
     })),
     hosts: await Promise.all(hosts),
-    onlyMissingPercent: Math.ceil((onlyMissing / Math.max(1, num_pgs)) * 100),
+    onlyMissingPercent: mayLackData(status) ? lossWith(online, report).percent : 0,
     monitors: { total: status.monmap.num_mons, responding: status.quorum_names.length },
   }
+  return withAdvice(state, blamed, members.hostName)
 }

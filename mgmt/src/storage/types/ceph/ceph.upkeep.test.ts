@@ -40,6 +40,7 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   },
   removeAll: async () => void host.done.push('left'),
 }))
+vi.mock('./ceph.settings.ts', () => ({ applyClusterSettings: async () => {} }))
 vi.mock('./placement.ts', () => ({
   spreadCopies: async (copies: number, disks: unknown[]) =>
     void host.done.push(`${copies} copies on ${disks.length} hosts`),

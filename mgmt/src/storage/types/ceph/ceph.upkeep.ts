@@ -14,6 +14,7 @@ import {
 import type { Topology } from './ceph.members.ts'
 import { cleanUpAfterRemoval } from './ceph.returned.ts'
 import { nameOfHost } from './ceph.rules.ts'
+import { applyClusterSettings } from './ceph.settings.ts'
 import type { CephStore, OwnAccess } from './ceph.store.ts'
 import { repairPlacement } from './placement.ts'
 import { releaseAll } from './split.ts'
@@ -80,7 +81,10 @@ export function cephUpkeep({ hostId, addresses, topology, publish }: UpkeepOptio
   }
 
   let repairedAt = 0
-  const repair = async () => {
+  let configuredPool: string | undefined
+  const repair = async (poolId: string) => {
+    if (configuredPool !== poolId) await applyClusterSettings()
+    configuredPool = poolId
     if (Date.now() - repairedAt < REPAIR_MS) return
     repairedAt = Date.now()
     await repairPlacement(topology)
@@ -99,6 +103,6 @@ export function cephUpkeep({ hostId, addresses, topology, publish }: UpkeepOptio
     if (copies !== undefined) return await continueJoin(poolId, access, copies)
     const hasMoved = await followAddress(access)
     await checkMonitors(poolId, access, hasMoved)
-    if ((await daemons.daemonsHere()).some(each => each.startsWith('mon.'))) await repair()
+    if ((await daemons.daemonsHere()).some(each => each.startsWith('mon.'))) await repair(poolId)
   }
 }

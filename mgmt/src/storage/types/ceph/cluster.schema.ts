@@ -6,6 +6,7 @@ export const CephProblem = z.strictObject({
   problem: z.string(),
   advice: z.string(),
   severity: z.enum(['warning', 'critical']),
+  repairable: z.boolean().optional().meta({ description: 'whether the action `repair` addresses it' }),
 })
 export type CephProblem = z.infer<typeof CephProblem>
 
@@ -45,16 +46,28 @@ export const CephCluster = z.strictObject({
   completePercent: z.number().meta({ description: 'share of the data that is fully replicated and correctly placed' }),
   disks: z.array(CephClusterDisk),
   hosts: z.array(CephClusterHost),
-  onlyMissingPercent: z.number().meta({ description: 'share of the data that exists only on offline disks' }),
+  onlyMissingPercent: z.number().meta({
+    description: 'share of the data without a confirmed current copy on an online disk; 100 when Ceph cannot tell',
+  }),
   monitors: z.strictObject({ total: z.number().int(), responding: z.number().int() }).meta({
     description: 'the monitors, which store the cluster map: without their quorum, all VMs in the pool stall',
   }),
 })
 export type CephCluster = z.infer<typeof CephCluster>
 
+const acceptLoss = z
+  .boolean()
+  .optional()
+  .meta({ description: 'proceed even if some data has no confirmed current copy on an online disk; that data is lost' })
+
 export const CephDiskRemoval = z.strictObject({
   disk: z.number().int().min(0).meta({ description: 'its OSD number' }),
+  acceptLoss,
 })
+export type CephDiskRemoval = z.infer<typeof CephDiskRemoval>
+
+export const CephRepair = z.strictObject({ acceptLoss })
+export type CephRepair = z.infer<typeof CephRepair>
 
 export const CephCopies = z.strictObject({
   copies: z.number().int().min(2).max(4).meta({ description: 'must exceed the current number of copies' }),
@@ -66,9 +79,6 @@ export const CephHostRemoval = z.strictObject({
     .string()
     .max(255)
     .meta({ description: 'name of the host, as confirmation; its name in Ceph if it is no longer a member' }),
-  acceptLoss: z
-    .boolean()
-    .optional()
-    .meta({ description: 'proceed even if data exists only on offline disks; that data is lost' }),
+  acceptLoss,
 })
 export type CephHostRemoval = z.infer<typeof CephHostRemoval>

@@ -54,13 +54,14 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
     host.done.push(`asked with ${[...host.clients].includes(configFile) ? 'a key' : configFile}`)
     const health = { status: 'HEALTH_OK', checks: {} }
     const pgmap = { pgs_by_state: [], num_pgs: 0 }
-    return { health, pgmap, monmap: { num_mons: 1 }, quorum_names: ['a'], monitors: ['a'] }
+    return { health, pgmap, osdmap: {}, monmap: { num_mons: 1 }, quorum_names: ['a'], monitors: ['a'] }
   },
   monitorMap: async () => ({ monitors: host.monitors, addresses: ['192.0.2.1'] }),
 
   osds: () => Promise.reject(new Error('no manager')),
   osdsWithDevices: () => Promise.reject(new Error('no manager')),
   osdsByMonitors: async () => host.osds,
+  commands: async () => [],
   completeness: () => 1,
   command: async () => ({ osds: [] }),
 }))

@@ -25,13 +25,15 @@ import { explainAccess, imagesIn } from './ceph.images.ts'
 import { continueAlone, removeLostHost, requireLost } from './ceph.lost.ts'
 import { cephTopology } from './ceph.members.ts'
 import { checkOtherHosts, otherHostsOf } from './ceph.others.ts'
-import { drainDisks, localOsdIds } from './ceph.removal.ts'
+import { localOsdIds, removeDisks } from './ceph.removal.ts'
+import { repairPool } from './ceph.repair.ts'
 import * as rules from './ceph.rules.ts'
 import { spaceCache } from './ceph.space.ts'
 import { clusterState, stateWithoutQuorum } from './ceph.state.ts'
 import { type CephAccess, cephStore } from './ceph.store.ts'
 import { cephUpkeep, preferredAddress } from './ceph.upkeep.ts'
 import { cephWitness } from './ceph.witness.ts'
+import type { CephDiskRemoval } from './cluster.schema.ts'
 import { lacksPairs, NEEDS_PAIRS, spaceOf } from './placement.rules.ts'
 import { raiseCopies, refuseNewHost } from './placement.ts'
 import type { CephSource } from './source.schema.ts'
@@ -63,7 +65,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
   const clients = cephClients(keys)
   const seen = spaceCache()
   const asAdministrator = cephAdministrator(keys, extensions)
-  const members = cephTopology(options)
+  const members = { ...cephTopology(options), hostName: (id: string) => peers.hostName(id) }
   const splits = splitWatch({ ...options, members, keys, asAdministrator })
   const planned = (source: CephSource) => members.withZones(rules.plannedDisks(hostId, source))
 
@@ -107,11 +109,12 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
   const inTurn = inTurns()
   let isTidying = false
   const keepMonitors = (poolId: string, monitors: string[]) => keys.publish(poolId, { monitors })
-  /** Drains the given disks of this host, or all of them. A host without disks needs no daemons. */
-  const drain = (pool: PoolRef, source: CephSource, task: PoolTask, ids?: readonly number[]) =>
+  /** Removes one disk of this host, or all of them. A host without disks needs no daemons. */
+  const drain = (pool: PoolRef, source: CephSource, task: PoolTask, only?: CephDiskRemoval) =>
     inTurn(async () => {
-      await drainDisks(pool, ids ?? (await localOsdIds(pool)), rules.copiesOf(source), task)
-      if ((await localDisks(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
+      const ids = only === undefined ? await localOsdIds(pool) : [only.disk]
+      await removeDisks(pool, { ids, copies: rules.copiesOf(source), acceptLoss: only?.acceptLoss }, task)
+      if ((await localOsdIds(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
     })
   const keepUp = cephUpkeep({ hostId, addresses, topology: members, publish: keys.publish })
   const witness = cephWitness({ ...options, keys, topology: members, ownAddress })
@@ -325,10 +328,13 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       return { ...source, copies }
     },
 
-    async removeDisk(pool, source, disk, task) {
+    repair: (pool, request, task) => asAdministrator(pool, at => repairPool(at, members, request, task)),
+
+    async removeDisk(pool, source, request, task) {
+      const { disk } = request
       // Disks of other hosts may have the same names.
       const id = pool.hostId === hostId ? await idOfDisk(await hostDisks(), pool, disk, source.disks ?? []) : undefined
-      await drain(pool, source, task, [disk])
+      await drain(pool, source, task, request)
       return { ...source, disks: source.disks?.filter(each => each !== id) }
     },
 

@@ -15,7 +15,10 @@ import type { CephSource } from './source.schema.ts'
 
 const TIB = 1024 ** 4
 
-/** Ceph on simulated disks, and existing clusters: those with `error` in an address do not respond. */
+/**
+ * Ceph on simulated disks, and existing clusters: those with `error` in an address do not respond. A pool
+ * with `error-scrub` in its name has a damaged copy until it is repaired.
+ */
 export function createSimCephType(
   disks: SimulatedDisks,
   options: Pick<SimTypeOptions<CephSource>, 'root' | 'stepMs' | 'nameOf'>,
@@ -31,6 +34,7 @@ export function createSimCephType(
   ]
   /** The hosts of the disks of each pool; by default, the one that created the pool. */
   const places = new Map<string, Map<string, string>>()
+  const repaired = new Set<string>()
   const hostOf = (pool: PoolRef, disk: string) => places.get(pool.id)?.get(disk) ?? pool.hostId ?? ''
   const sizeOf = (id: string) => diskWithId(disks.now(), id)?.sizeBytes ?? 0
   const type = createSimType<CephSource>({
@@ -100,13 +104,15 @@ export function createSimCephType(
         copies,
         await hosts(),
         await members(),
+        pool.name.includes('error-scrub') && !repaired.has(pool.id),
       ),
     async whyNeeded(pool, { disks: ids = [] }) {
       const here = await hosts()
       return ids.some(disk => here.some(({ id }) => id === hostOf(pool, disk))) ? whyNeeded(pool.name, true) : undefined
     },
     raiseCopies: async (_pool, source, copies) => ({ ...source, copies }),
-    async removeDisk(_pool, source, disk, task) {
+    repair: async pool => void repaired.add(pool.id),
+    async removeDisk(_pool, source, { disk }, task) {
       const id = source.disks?.[disk]
       if (id === undefined) throw notFound('disk', String(disk))
       return await empty(source, [id], task)

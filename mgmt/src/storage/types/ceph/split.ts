@@ -12,6 +12,8 @@ import { type Side, verdictOf } from './split.rules.ts'
 const QUERY_MS = 8_000
 /** Ceph is queried at each check for this long after a side was lost, and otherwise at this interval. */
 const SETTLES_MS = 60_000
+/** A host that is cut off takes over when the other side fails. */
+const CUT_OFF_MS = 10_000
 
 interface Options extends Pick<PoolTypeOptions, 'hostId' | 'log'> {
   members: Members
@@ -65,7 +67,7 @@ export function splitWatch({ hostId, log, members, keys, asAdministrator }: Opti
         before?.reached === reached ? before : { reached, changedAt: now, askedAt: -SETTLES_MS, isCutOff: false }
       seen.set(id, state)
       const isSettling = sides.some(({ isReached }) => !isReached) && now - state.changedAt < SETTLES_MS
-      if (!isSettling && now - state.askedAt < SETTLES_MS) return true
+      if (!isSettling && now - state.askedAt < (state.isCutOff ? CUT_OFF_MS : SETTLES_MS)) return true
       try {
         state.isCutOff = await asAdministrator({ id }, at => decide(at, sides))
         state.askedAt = now
@@ -79,7 +81,7 @@ export function splitWatch({ hostId, log, members, keys, asAdministrator }: Opti
     /** The monitors still respond to such a host through the witness, but its reads and writes block. */
     refuseCutOff(id: string): void {
       if (!seen.get(id)?.isCutOff) return
-      const problem = 'The pool continues on hosts that this one cannot reach. Check the network between the hosts.'
+      const problem = 'The current data is on hosts that this one cannot reach. Check their power and the network.'
       throw new ApiError('unavailable', problem)
     },
   }
