@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, globSync, readdirSync } from 'node:fs'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { ROOT } from './paths.ts'
 
@@ -60,6 +60,23 @@ describe('a factory reset', () => {
     expect(present()).toEqual({ settings: false, mark: false })
     expect(readdirSync(join(root, 'var/lib/limiquantix'))).toEqual([])
     expect(await pool()).toBe(expected)
+  })
+
+  it.each([
+    ['keep', ['former/0123456789abcdef0123456789abcdef.xml', 'qemu/nvram/1_VARS.fd', 'swtpm/1/tpm2/state']],
+    ['erase', []],
+  ])('treats the firmware state like the disks, also after a power failure: %s', async (disks, kept) => {
+    const own = ['libvirt/qemu/nvram/1_VARS.fd', 'libvirt/swtpm/1/tpm2/state', 'libvirt/qemu/save/web.save']
+    for (const path of [...own, 'limiquantix-etc/libvirt/qemu/web.xml'].map(each => join(root, 'var/lib', each))) {
+      await mkdir(dirname(path), { recursive: true })
+      await writeFile(path, '')
+    }
+    await writeFile(join(root, MARK), `${disks}\n`)
+    await writeFile(join(root, 'cut'), '')
+    expect(boot()).toBe(false)
+    await rm(join(root, 'cut'))
+    expect(boot()).toBe(true)
+    expect(globSync('**/{*.*,state}', { cwd: join(root, 'var/lib/libvirt') }).sort()).toEqual(kept)
   })
 
   it('that cannot erase the disks changes nothing, and is not repeated at a later boot', async () => {

@@ -137,7 +137,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
  * As libvirt creates it for a VM that starts for the first time. libvirt then changes the owner of the files to the
  * user of the TPM.
  */
-async function makeTpmDirectory(path: string): Promise<void> {
+export async function makeTpmDirectory(path: string): Promise<void> {
   await makeDirectory(dirname(path), 0o711)
   await makeDirectory(path, 0o700)
 }

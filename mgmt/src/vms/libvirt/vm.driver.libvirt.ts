@@ -26,6 +26,7 @@ import type { AgentCommand, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver
 import type { VmAction } from '../vm.schema.ts'
 import { libvirtMoves } from './disk-migration.ts'
 import { domainReader, isActive } from './domain-reader.ts'
+import { inheritFirmware } from './former-firmware.ts'
 import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
@@ -154,6 +155,7 @@ class LibvirtDriver implements VmDriver {
       if (name !== before) this.#ids.delete(name)
       throw asApiError(error)
     }
+    await inheritFirmware(spec)
     if (spec.removeSeed) await removeSeedOf(spec.id)
     return existing === undefined
   }

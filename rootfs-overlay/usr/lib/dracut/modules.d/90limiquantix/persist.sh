@@ -26,7 +26,7 @@ erase_pool() {
 if [ -f "$mark" ] && [ "$(cat "$mark")" = erase ]; then
   if erase_pool; then
     # From here on the rest is done, also when the disks are out of reach at the next boot.
-    echo keep >"$mark"
+    echo erased >"$mark"
   else
     # The host starts as it was, and stays so: nobody expects a reset of a later boot.
     echo "limiquantix: no factory reset, the disks cannot be erased" >"$log"
@@ -37,7 +37,19 @@ fi
 if [ -f "$mark" ]; then
   echo "limiquantix: factory reset" >"$log"
   find "$root/var" -xdev -mindepth 1 -maxdepth 1 ! -name lib -exec rm -rf {} +
-  find "$root/var/lib" -xdev -mindepth 1 -maxdepth 1 ! -name limiquantix -exec rm -rf {} +
+  libvirt=$root/var/lib/libvirt
+  if [ "$(cat "$mark")" = keep ]; then
+    # A guest may need its TPM state and its UEFI variables to read its disks. Its definition says which disks those are.
+    mkdir -p "$libvirt/former" "$libvirt/qemu"
+    for definition in "$store"/libvirt/qemu/*.xml; do
+      [ ! -f "$definition" ] || mv "$definition" "$libvirt/former/$(systemd-id128 new).xml"
+    done
+    find "$libvirt" -mindepth 1 -maxdepth 1 ! -name former ! -name swtpm ! -name qemu -exec rm -rf {} +
+    find "$libvirt/qemu" -mindepth 1 -maxdepth 1 ! -name nvram -exec rm -rf {} +
+  else
+    rm -rf "$libvirt"
+  fi
+  find "$root/var/lib" -xdev -mindepth 1 -maxdepth 1 ! -name limiquantix ! -name libvirt -exec rm -rf {} +
   find "$root/var/lib/limiquantix" -xdev -mindepth 1 ! -path "$mark" -delete
   sync
   rm "$mark"
