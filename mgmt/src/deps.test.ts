@@ -8,6 +8,6 @@ beforeAll(async () => {
 afterAll(() => server.close())
 
 it('a host is healthy when all of its parts respond, including its networks', async () => {
-  const checks = { store: null, services: null, hypervisor: null, networks: null, pool: null }
+  const checks = { store: null, 'state partition': null, services: null, hypervisor: null, networks: null, pool: null }
   expect(await server.deps.health.report()).toMatchObject({ status: 'ok', checks })
 })

@@ -34,6 +34,9 @@ import { openMetricsArchive } from './core/metrics/archive.ts'
 import { parsers } from './core/parsers/index.ts'
 import { openHostKeyring } from './core/secrets/host-keyring.ts'
 import { asOwnGroup, type HolderNamed } from './core/shares/share.rules.ts'
+import { openRetentionClock } from './core/state/clock.ts'
+import { repairStateFiles } from './core/state/files.ts'
+import { checkSpace } from './core/state/space.ts'
 import type { SqlDatabase } from './core/store/database.ts'
 import { type ExchangeableStore, exchangeableStore } from './core/store/exchangeable.ts'
 import { openHostDatabase } from './core/store/host-database.ts'
@@ -51,6 +54,7 @@ import type { RequestDetails } from './timeline/index.ts'
 
 /** Milliseconds that running tasks get to end when the service stops. */
 const TASK_GRACE_MS = 10_000
+const SAVE_CLOCK_MS = 3_600_000
 
 /** All parts of the service, connected, with real or simulated drivers. */
 export interface Deps {
@@ -85,16 +89,19 @@ export interface Deps {
 /** Opens the databases and builds everything; nothing runs yet. */
 export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   await mkdir(config.stateDir, { recursive: true, mode: 0o700 })
+  repairStateFiles(config.stateDir, log)
   const hostKeyring = await openHostKeyring(join(config.stateDir, 'secrets.key'))
   const hostStore = encryptedHostStore(openSqliteStore(join(config.stateDir, 'state.db')), hostKeyring)
   const store = exchangeableStore(hostStore)
   const hostDb = openHostDatabase(join(config.stateDir, 'host.db'))
-  const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log)
+  const clock = await openRetentionClock(join(config.stateDir, 'clock.json'), hostDb)
+  const trustedNow = () => clock.trusted(Date.now())
+  const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log, trustedNow)
   const events = createEventHub()
   /** Users and projects are opened last. */
   let holders: HolderNamed = asOwnGroup
   const holderNamed: HolderNamed = name => holders(name)
-  const tasks = createTaskRunner(hostDb, events, log, { holderNamed })
+  const tasks = createTaskRunner(hostDb, events, log, { holderNamed, trustedNow })
   const workers = createWorkers(events, log)
   const sim = config.mode === 'sim' ? createSimulation(config, version, store) : undefined
   const hostDriver = sim?.hosts ?? createLinuxHostDriver({ ...config, version })
@@ -128,6 +135,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     parsers,
     log,
     metrics,
+    clock,
     hostId: self.id,
     owns,
   }
@@ -199,6 +207,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   const services = startServices(background, core)
   const checks = {
     store: async () => await checkStore(store),
+    'state partition': () => checkSpace(config.stateDir),
     services: async () => services.check(),
     ...Object.fromEntries(all.flatMap(({ checks = {} }) => Object.entries(checks))),
   }
@@ -234,6 +243,9 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     setupCode: setup.code,
     hostName,
     async start() {
+      workers
+        .group()
+        .add('retention-clock', { title: 'Saving the time', everyMs: SAVE_CLOCK_MS, atOnce: true, run: clock.save })
       await sim?.seedStorage(core)
       await services.start()
       await seed.finish(name => features.hosts.service.setHostName(name))
@@ -242,7 +254,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
       await tasks.close(TASK_GRACE_MS)
       await services.close()
       closing.abort()
-      await stopInOrder({ workers: workers.close }, log)
+      await stopInOrder({ workers: workers.close, clock: clock.save }, log)
       await store.close()
       await hostStore.close()
       metrics.close()

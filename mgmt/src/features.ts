@@ -63,7 +63,7 @@ export type Features = Awaited<ReturnType<typeof createFeatures>>
 
 /** Creates all features and connects them, without starting them. */
 export async function createFeatures(context: FeatureContext, hostDriver: HostDriver) {
-  const monitoring: Ports['monitoring'] = monitoringPort(() => features, context.core, context.samlStatus)
+  const monitoring: Ports['monitoring'] = monitoringPort(() => features, context)
   const ports: Ports = lazy<Ports>({
     hosts: () => hosts.service,
     neighbours: () => features.cluster.service,

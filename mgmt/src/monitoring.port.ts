@@ -10,6 +10,8 @@ import type { PoolFencing } from './cluster/failover/storage/storage-fencing.sch
 import type { FailoverCapacity } from './cluster/placement/failover-capacity.schema.ts'
 import type { Metrics } from './core/api/common.schema.ts'
 import type { VM_SERIES } from './core/metrics/series.rules.ts'
+import type { DamagedFile } from './core/state/files.rules.ts'
+import type { Shortage } from './core/state/space.rules.ts'
 import type { Task } from './core/tasks/task.schema.ts'
 import type { ComponentHealth } from './host/hardware/component-health.schema.ts'
 import type { InventoryDisk } from './host/hardware/inventory.schema.ts'
@@ -81,6 +83,8 @@ export interface MonitoringPort {
   /** Undefined before the first check. Rejects when the last one has failed. */
   hostNetworks(hostId: string): Promise<HostNetworkState | undefined>
   pools(): Promise<Pool[]>
+  /** The ids of the volumes in a pool. */
+  volumesIn(poolId: string): Promise<Set<string>>
   poolTrend(poolId: string): Trend
   /** The cluster of disks behind a pool. */
   disksOfPool(poolId: string): Promise<CephCluster>
@@ -101,6 +105,11 @@ export interface MonitoringPort {
   /** The management controllers of all hosts; none while high availability is disabled. */
   bmcs(): Promise<Bmc[]>
   storageFencing(): Promise<PoolFencing[]>
+  damagedFiles(): DamagedFile[]
+  /** Of the state partition, and of the file system in memory. */
+  shortages(): Promise<{ state: Shortage | undefined; run?: Shortage | undefined }>
+  /** In milliseconds, for a day after the date of this host has jumped. */
+  clockJump(): number | undefined
   certificate(): Certificate
   saml(): Promise<SamlStatus>
   cluster(): Promise<Cluster>

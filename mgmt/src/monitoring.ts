@@ -1,9 +1,11 @@
 import { alertRuleKind } from './alerts/custom/alert-rule.kind.ts'
 import { readKind } from './core/kinds/kind-reader.ts'
-import type { Store } from './core/store/store.ts'
-import type { TaskRunner } from './core/tasks/index.ts'
+import { damagedFiles } from './core/state/files.ts'
+import { shortageOf } from './core/state/space.ts'
+import type { FeatureContext } from './feature.ts'
 import type { Features } from './features.ts'
 import type { MonitoringPort } from './monitoring.port.ts'
+import { volumeKind } from './storage/storage.kind.ts'
 import { vmKind } from './vms/vm.kind.ts'
 
 const FAILED = 100
@@ -12,10 +14,19 @@ const RECENT = 200
 /** What alerts and monitoring systems read of the features, in one place. */
 export const monitoringPort = (
   features: () => Features,
-  { tasks, store }: { tasks: TaskRunner; store: Store },
-  saml: MonitoringPort['saml'],
+  { core: { tasks, store, clock }, config, samlStatus }: FeatureContext,
 ): MonitoringPort => ({
-  saml,
+  saml: samlStatus,
+  damagedFiles: () => damagedFiles(config.stateDir),
+  shortages: async () =>
+    config.mode === 'sim'
+      ? { state: await shortageOf(config.stateDir) }
+      : { state: await shortageOf('/var'), run: await shortageOf('/run') },
+  clockJump: clock.recentJump,
+  async volumesIn(poolId) {
+    const all = await readKind(store, volumeKind).list()
+    return new Set(all.flatMap(({ id, config }) => (config.poolId === poolId ? id : [])))
+  },
   hosts: () => features().hosts.service.list(),
   hostCounters: hostId => features().hosts.service.counters(hostId),
   load: (hostId, seconds, end) => features().hosts.service.metrics(hostId, seconds, end),

@@ -7,10 +7,12 @@ import type { Logger } from 'pino'
 import { buildApp } from './app.ts'
 import type { Config } from './config.ts'
 import { createRedirectServer } from './core/http/redirect.ts'
+import { readKind } from './core/kinds/kind-reader.ts'
 import { checkStore } from './core/kinds/raw-records.ts'
 import { createLog } from './core/lib/log.ts'
 import { pollUntil } from './core/lib/retry.ts'
 import { stopInOrder } from './core/lib/stop-in-order.ts'
+import { version } from './core/lib/version.ts'
 import { createDeps, type Deps } from './deps.ts'
 import { createSupervisor } from './host/health/index.ts'
 import {
@@ -18,8 +20,10 @@ import {
   consoleText,
   createConsoleService,
   listenForConsole,
+  showStartFailure,
   startConsoleWriter,
 } from './host/menu/index.ts'
+import { poolKind } from './storage/storage.kind.ts'
 import { runUnit, stopWaitingForJobs } from './system/systemd/systemctl.ts'
 import { notify, readSupervision } from './system/systemd/systemd-notify.ts'
 
@@ -65,6 +69,8 @@ function consoleService(deps: Deps, facts: () => ConsoleFacts) {
       text: () => consoleText(facts()),
       health: async () => (await deps.health.summary()).status,
       runningVms: async () => features.vms.service.list().filter(({ state }) => state.power === 'running').length,
+      poolNames: async () =>
+        Object.fromEntries((await readKind(core.store, poolKind).list()).map(({ id, name }) => [id, name])),
       resetPassword: password => auth.resetPassword(password),
       async revokeTokens() {
         for (const { id } of tokens.list()) await tokens.delete(id)
@@ -123,8 +129,21 @@ const untilNetwork = async (log: Logger): Promise<void> =>
     log.warn({ err: error }, 'starting without the network'),
   )
 
-/** Runs the service until it gets a signal to stop. */
-export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?: string | undefined }): Promise<void> {
+interface ServeOptions {
+  setupCodeFile?: string | undefined
+}
+
+/** Runs the service until it gets a signal to stop. If it cannot start, the console says why. */
+export async function serve(config: Config, options: ServeOptions): Promise<void> {
+  const untilStopped = await start(config, options).catch(async error => {
+    // The caller logs the first error, which is the one that matters.
+    await showStartFailure(config, version, error).catch(() => {})
+    throw error
+  })
+  await untilStopped()
+}
+
+async function start(config: Config, { setupCodeFile }: ServeOptions): Promise<() => Promise<void>> {
   const log = createLog(config.logLevel)
   // A stray rejection is a bug, but ending the process for it could keep a host from ever starting.
   process.on('unhandledRejection', err => log.error({ err }, 'a failure was not handled'))
@@ -175,14 +194,16 @@ export async function serve(config: Config, { setupCodeFile }: { setupCodeFile?:
     if (!proving.signal.aborted) log.warn({ err: error }, 'health was not announced')
   })
 
-  const signal = await ended
-  log.info({ signal }, 'stopping')
-  stopWaitingForJobs()
-  proving.abort()
-  state = 'stopping'
-  setTimeout(() => process.exit(1), STOP_TIMEOUT_MS).unref()
-  await Promise.all([supervisor.stopping(), consoleWriter.refresh()])
-  redirect?.close()
-  await stopInOrder({ console: closeConsole, https: () => app.close(), banner: () => consoleWriter.close() }, log)
-  await deps.close()
+  return async () => {
+    const signal = await ended
+    log.info({ signal }, 'stopping')
+    stopWaitingForJobs()
+    proving.abort()
+    state = 'stopping'
+    setTimeout(() => process.exit(1), STOP_TIMEOUT_MS).unref()
+    await Promise.all([supervisor.stopping(), consoleWriter.refresh()])
+    redirect?.close()
+    await stopInOrder({ console: closeConsole, https: () => app.close(), banner: () => consoleWriter.close() }, log)
+    await deps.close()
+  }
 }

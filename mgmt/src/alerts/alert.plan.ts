@@ -20,6 +20,8 @@ export interface Situation {
   since: ReadonlyMap<string, number>
   /** Unix milliseconds. */
   now: number
+  /** The time by which old alerts are deleted, if `now` may be wrong. */
+  trustedNow?: number
   /** Tests shorten all times. */
   scale: number
 }
@@ -58,7 +60,7 @@ const continued = (known: StoredAlert, { problem, hostId }: Seen, now: number): 
 })
 
 /** How the stored alerts have to change. Pure. */
-export function planAlerts({ stored, seen, isObserved, since, now, scale }: Situation): {
+export function planAlerts({ stored, seen, isObserved, since, now, trustedNow = now, scale }: Situation): {
   puts: StoredAlert[]
   removals: string[]
   since: Map<string, number>
@@ -89,7 +91,7 @@ export function planAlerts({ stored, seen, isObserved, since, now, scale }: Situ
       continue
     }
     const before = known?.endedAt ? [{ raisedAt: known.raisedAt, endedAt: known.endedAt }] : []
-    const earlier = [...(known?.earlier ?? []), ...before].filter(({ endedAt }) => now - ms(endedAt) < KEEP_MS)
+    const earlier = [...(known?.earlier ?? []), ...before].filter(({ endedAt }) => trustedNow - ms(endedAt) < KEEP_MS)
     puts.push({
       format: 1,
       id,
@@ -108,6 +110,8 @@ export function planAlerts({ stored, seen, isObserved, since, now, scale }: Situ
     if (present.has(alert.id) || !isObserved(alert)) continue
     if (alert.endedAt === null) puts.push({ ...alert, endedAt: iso(now), changedAt: iso(now) })
   }
-  const removals = stored.filter(({ endedAt }) => endedAt !== null && now - ms(endedAt) > KEEP_MS).map(({ id }) => id)
+  const removals = stored
+    .filter(({ endedAt }) => endedAt !== null && trustedNow - ms(endedAt) > KEEP_MS)
+    .map(({ id }) => id)
   return { puts, removals, since: waiting }
 }

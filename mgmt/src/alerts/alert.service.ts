@@ -27,7 +27,7 @@ const view = ({ format: _, hostId: __, ...alert }: StoredAlert): Alert => alert
 
 /** Maintains the list of active and resolved alerts. */
 export function createAlertService(
-  core: Pick<Core, 'workers' | 'log'>,
+  core: Pick<Core, 'workers' | 'log' | 'clock'>,
   parts: {
     store: AlertStore
     observer: ReturnType<typeof createObserver>
@@ -52,7 +52,9 @@ export function createAlertService(
     await store.catchUp()
     const { seen, isObserved, isReporter } = await observer.observe()
     if (signal.aborted) return
-    const plan = planAlerts({ stored: store.all(), seen, isObserved, since, now: Date.now(), scale })
+    const now = Date.now()
+    const trustedNow = core.clock.trusted(now)
+    const plan = planAlerts({ stored: store.all(), seen, isObserved, since, now, trustedNow, scale })
     since = plan.since
     for (const alert of plan.puts) {
       const before = store.get(alert.id)

@@ -276,24 +276,6 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
   ]
 }
 
-/** Whether this host can reach the pool, which only it can tell. */
-export function reachProblems(host: Named, { id, name, config, state }: Pool): Problem[] {
-  const isIdle = state.phase === 'creating' || state.phase === 'deleting' || state.connecting === true
-  if (state.status !== 'offline' || isIdle) return []
-  const title = config.shared ? `${host.name} cannot reach the pool ${name}` : `Pool ${name} is not available`
-  return [
-    {
-      resource: refOf('pools', { id, name }),
-      page: pageOf.pools,
-      subject: `${id} ${host.id}`,
-      kind: 'pool-unreachable',
-      severity: 'critical',
-      title,
-      message: state.problem ?? 'Virtual machines with disks in it are stalled.',
-    },
-  ]
-}
-
 export function growthProblems(host: Named, { id, name, state }: Pool): Problem[] {
   if (state.growthProblem === undefined) return []
   return [
@@ -325,6 +307,8 @@ export function copiesProblems({ id, name }: Named, { problems }: CephCluster): 
       severity: worst.severity,
       title: `Ceph pool ${name}: ${worst.problem.replace(/\.$/, '')}`,
       message: `${worst.advice} ${more}`.trim(),
+      // VMs may be stalled, which a host that reboots does not explain.
+      ...(worst.severity === 'critical' && { raiseAfter: 60 }),
     },
   ]
 }

@@ -4,6 +4,7 @@ import { ApiError } from '../core/api/errors.ts'
 import type { HealthReport } from '../host/health/health.schema.ts'
 import type { Host } from '../host/overview/host.schema.ts'
 import type { MonitoringPort } from '../monitoring.port.ts'
+import type { Pool } from '../storage/storage.schema.ts'
 import type { AlertKind } from './alert.schema.ts'
 import { commitProblems, pathProblems } from './cluster-health.rules.ts'
 import { componentProblems } from './components.rules.ts'
@@ -17,7 +18,9 @@ import {
   riskProblem,
   storageFencingProblems,
 } from './high-availability.rules.ts'
+import { clockJumpProblems, damageProblem, shortageProblems } from './host-state.rules.ts'
 import { keyProblems } from './keys.rules.ts'
+import { isLost, lostPoolProblem } from './lost-pool.rules.ts'
 import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
 import { resourcePoolProblems } from './resource-pools.rules.ts'
@@ -45,8 +48,8 @@ const LOAD_SECONDS = 600
 /** A failover that takes longer has not found a host for every VM. */
 const TAKE_OVER_MS = 120_000
 
-/** A failing check of the pool is reported as a problem of that pool. */
-const REPORTED_ELSEWHERE = new Set(['pool'])
+/** These health checks have alerts of their own. */
+const REPORTED_ELSEWHERE = new Set(['pool', 'state partition'])
 
 export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, Source> {
   const { id } = host
@@ -98,7 +101,25 @@ export function ownSources(
     Object.entries(checks).flatMap(([check, reason]) =>
       reason === null || REPORTED_ELSEWHERE.has(check) ? [] : [problems.failedCheck(host, check, reason)],
     )
+  const lostPool = async (pool: Pool) => {
+    const volumes = await port.volumesIn(pool.id)
+    const vms = port
+      .vmsIn('running', 'paused')
+      .map(({ name, config }) => ({ name, usesPool: config.disks.some(({ volumeId }) => volumes.has(volumeId)) }))
+    return lostPoolProblem(host, pool, { members: cluster.members, vms })
+  }
   return {
+    'state files': {
+      kinds: ['service'],
+      every: 5 * MINUTE,
+      check: () => port.damagedFiles().map(file => damageProblem(host, file)),
+    },
+    'system disk space': {
+      kinds: ['service'],
+      every: MINUTE / 2,
+      check: async () => shortageProblems(host, await port.shortages()),
+    },
+    'clock jumps': { kinds: ['service'], every: 0, check: () => clockJumpProblems(host, port.clockJump()) },
     cluster: {
       kinds: ['cut-off'],
       every: 0,
@@ -181,12 +202,14 @@ export function ownSources(
     pools: {
       kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service'],
       every: MINUTE / 4,
-      check: async () =>
-        (await port.pools()).flatMap(pool => [
-          ...problems.reachProblems(host, pool),
-          ...problems.growthProblems(host, pool),
-          ...(pool.config.shared ? [] : problems.spaceProblems(pool)),
-        ]),
+      async check() {
+        const pools = await port.pools()
+        return [
+          ...(await Promise.all(pools.filter(isLost).map(lostPool))),
+          ...pools.flatMap(pool => problems.growthProblems(host, pool)),
+          ...pools.filter(({ config }) => !config.shared).flatMap(problems.spaceProblems),
+        ]
+      },
     },
     tasks: {
       kinds: ['task', 'vms-restarted'],
@@ -205,12 +228,14 @@ export function ownSources(
 
 /** Cluster-wide problems, which only one host reports. */
 export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: StoppedHosts): Record<string, Source> {
-  const copiesOf = async (pool: Parameters<typeof problems.spaceProblems>[0]) => {
+  const copiesOf = async (pool: Pool) => {
     try {
       return problems.copiesProblems(pool, await port.disksOfPool(pool.id))
     } catch (error) {
       // An existing Ceph cluster has its own monitoring.
       if (error instanceof ApiError && error.code === 'illegal_state') return []
+      // Each host reports a pool that does not respond at all.
+      if (pool.state.status === 'offline') return []
       throw error
     }
   }
@@ -277,9 +302,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       kinds: ['pool-copies'],
       every: MINUTE,
       async check() {
-        const pools = (await port.pools()).filter(
-          ({ config, state }) => config.type === 'ceph' && state.status === 'online',
-        )
+        const pools = (await port.pools()).filter(({ config }) => config.type === 'ceph')
         return (await Promise.all(pools.map(copiesOf))).flat()
       },
     },

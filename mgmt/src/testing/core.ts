@@ -44,6 +44,7 @@ export function testCore(shared?: Store, directory?: string): TestCore {
     parsers,
     log,
     metrics,
+    clock: { trusted: time => time, recentJump: () => undefined },
     hostId,
     owns: record => record.hostId === hostId,
     async close() {

@@ -51,6 +51,7 @@ const PHRASES: Readonly<Record<string, string>> = {
   'cluster.rolling-restart.stop': 'stop the rolling restart',
   'cluster.set-role': 'change the role or zone of {}',
   'console.continue-alone': 'force quorum',
+  'console.free-up-space': 'free up disk space on {}',
   'console.reset-password': 'reset the password of admin',
   'console.shell': 'open a shell on {}',
   'console.support-bundle': 'create a support bundle of {}',

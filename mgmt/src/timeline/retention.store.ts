@@ -31,7 +31,11 @@ export function retentionStore(
   const removeCopies = db.prepare<{ hostId: string; keep: number }>(
     `DELETE FROM link WHERE id IN (SELECT id FROM link WHERE ${COPIES} ORDER BY id DESC LIMIT -1 OFFSET @keep)`,
   )
-  const removeRecords = db.prepare<[string]>('DELETE FROM audit WHERE at < ? AND chained')
+  // An old date after a recent one was written while the clock was behind.
+  const removeRecords = db.prepare<{ cutoff: string }>(
+    `DELETE FROM audit WHERE at < @cutoff AND chained
+       AND id <= coalesce((SELECT min(id) FROM audit WHERE at >= @cutoff), id)`,
+  )
   const countsIn = db.prepare<[string], Count>(
     'SELECT who AS name, count(*) AS count FROM link WHERE chain = ? AND who IS NOT NULL GROUP BY who',
   )
@@ -58,7 +62,7 @@ export function retentionStore(
     prune: db.transaction((cutoff: string, noteOf: (removed: ChainHead, count: number) => Recorded) => {
       for (const chain of chains.all()) shorten(chain, cutoff, noteOf)
       removeCopies.run({ hostId, keep: copied.total })
-      removeRecords.run(cutoff)
+      removeRecords.run({ cutoff })
     }),
 
     /** Who has had their share of one of this host's chains. */

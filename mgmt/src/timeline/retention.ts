@@ -17,7 +17,7 @@ const retentionRecord = defineRecord({ key: 'settings/audit-retention', schema: 
 
 /** How long all hosts keep records. */
 export function createRetention(
-  core: Pick<Core, 'store' | 'level' | 'events'>,
+  core: Pick<Core, 'store' | 'level' | 'events' | 'clock'>,
   store: RetentionStore,
   host: () => ResourceRef,
 ) {
@@ -33,7 +33,7 @@ export function createRetention(
     // Earlier versions keep records of any age, and a rollback has to find them all.
     if (core.level.current() < 2) return new Date(0).toISOString()
     const { days } = (await get()).settings
-    return new Date((Math.floor(Date.now() / DAY_MS) - days) * DAY_MS).toISOString()
+    return new Date((Math.floor(core.clock.trusted(Date.now()) / DAY_MS) - days) * DAY_MS).toISOString()
   }
   const noteOf = (removed: ChainHead, count: number): Recorded => ({
     id: newId(),

@@ -28,8 +28,17 @@ export interface Core extends Ownership {
   readonly log: Logger
   /** The load of hosts and VMs over the last year. */
   readonly metrics: MetricsArchive
+  readonly clock: RetentionClock
   /** The host that this service runs on. */
   readonly hostId: string
+}
+
+/** Whatever deletes by age asks this clock, so that a wrong date deletes nothing. */
+export interface RetentionClock {
+  /** `time` in Unix milliseconds, or an earlier one if the service has not run long enough for it to have come. */
+  trusted(time: number): number
+  /** By how many milliseconds the date has jumped, if it did so in the last day. */
+  recentJump(): number | undefined
 }
 
 /**

@@ -3,6 +3,7 @@ import { hasZodFastifySchemaValidationErrors } from '@fastify/type-provider-zod'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { ErrorBody } from '../api/error-body.ts'
 import { ApiError, type ErrorCode } from '../api/errors.ts'
+import { diskFullError } from '../state/space.rules.ts'
 
 /** Codes for client errors from fastify and its plugins, by status. */
 const BY_STATUS: Record<number, [ErrorCode, string]> = {
@@ -44,7 +45,7 @@ export function clientError(error: unknown): ApiError | undefined {
     return new ApiError('invalid_request', 'The body is not valid JSON.', { cause: error })
   }
   const status = known.statusCode
-  if (status === undefined || status < 400 || status >= 500) return undefined
+  if (status === undefined || status < 400 || status >= 500) return diskFullError(error)
   const [code, message] = BY_STATUS[status] ?? ['invalid_request', STATUS_CODES[status] ?? 'The request is not valid.']
   return new ApiError(code, message, { cause: error })
 }

@@ -1,6 +1,6 @@
-import { rmSync } from 'node:fs'
 import type { Logger } from 'pino'
 import type { Metrics } from '../api/common.schema.ts'
+import { isDamage, setAside } from '../store/damage.ts'
 import { type Migration, openDatabase, type SqlDatabase } from '../store/database.ts'
 import { fromBytes, Slots, toBytes } from './slots.ts'
 
@@ -57,7 +57,7 @@ const completed = (averages: Float32Array, others: Float32Array): Float32Array =
  * because the system disk may be a flash drive; a power failure loses the newest values. The file can be deleted at any
  * time, and a damaged one is replaced.
  */
-export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
+export function openMetricsArchive(path: string, log: Logger, trustedNow = () => Date.now()): MetricsArchive {
   const db = openOrReplace(path, log)
   // The last hours may be lost, the rest stays intact.
   db.pragma('synchronous = NORMAL')
@@ -111,7 +111,7 @@ export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
     // Each subject once a day, at different times.
     const turn = (start / HOUR) % 24
     // The clock may have been years ahead until it was set.
-    const now = Math.min(start, Date.now() / 1000)
+    const now = Math.min(start, trustedNow() / 1000)
     for (const { subject } of subjects.all()) {
       if (subject !== null && Number.parseInt(subject.slice(-4), 16) % 24 === turn) age(subject, now)
     }
@@ -131,7 +131,7 @@ export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
     // Charts ask every few seconds.
     if (String(error) !== failure) log.warn({ err: error }, 'metrics could not be read or written')
     failure = String(error)
-    if (isDamage(error)) removeFiles(path)
+    if (isDamage(error)) setAside(path)
   }
   const rowsOf = (subject: string, from: number, to: number): StoredLoad[] => {
     try {
@@ -220,8 +220,6 @@ export function openMetricsArchive(path: string, log: Logger): MetricsArchive {
   }
 }
 
-const isDamage = (error: unknown): boolean => /SQLITE_(CORRUPT|NOTADB)/.test(String((error as { code?: unknown }).code))
-
 function openOrReplace(path: string, log: Logger): SqlDatabase {
   try {
     return openDatabase(path, METRICS_MIGRATIONS)
@@ -230,7 +228,7 @@ function openOrReplace(path: string, log: Logger): SqlDatabase {
     log.warn({ err: error }, 'the metrics file is damaged; starting a new one')
   }
   try {
-    removeFiles(path)
+    setAside(path)
     return openDatabase(path, METRICS_MIGRATIONS)
   } catch (error) {
     return openInMemory(error, log)
@@ -241,8 +239,4 @@ function openOrReplace(path: string, log: Logger): SqlDatabase {
 function openInMemory(error: unknown, log: Logger): SqlDatabase {
   log.error({ err: error }, 'the metrics file cannot be opened: metrics are kept in memory only')
   return openDatabase(':memory:', METRICS_MIGRATIONS)
-}
-
-function removeFiles(path: string): void {
-  for (const end of ['', '-wal', '-shm']) rmSync(`${path}${end}`, { force: true })
 }

@@ -47,7 +47,7 @@ export function createTaskRunner(
   db: SqlDatabase,
   events: EventHub,
   log: Logger,
-  { pruneEvery = PRUNE_EVERY, keepTasks = KEEP_TASKS, holderNamed = asOwnGroup } = {},
+  { pruneEvery = PRUNE_EVERY, keepTasks = KEEP_TASKS, holderNamed = asOwnGroup, trustedNow = Date.now } = {},
 ): TaskRunner {
   const store = taskStore(db)
   const running = new Map<string, Running>()
@@ -71,7 +71,8 @@ export function createTaskRunner(
     }
   }
   const persist = (task: Task) => logOnFailure('a task was not persisted', () => store.update(task))
-  const prune = () => logOnFailure('old tasks could not be deleted', () => store.prune(keepTasks, holderNamed))
+  const prune = () =>
+    logOnFailure('old tasks could not be deleted', () => store.prune(keepTasks, holderNamed, trustedNow()))
 
   for (const task of store.unfinished()) persist(interrupted(task))
   prune()

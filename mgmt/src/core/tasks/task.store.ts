@@ -93,8 +93,8 @@ export function taskStore(db: SqlDatabase) {
     },
     unfinished: () => unfinished.all().map(parse),
     /** Beyond `keepTasks`, those who have most tasks lose their oldest. */
-    prune: db.transaction((keepTasks: number, holderNamed: HolderNamed) => {
-      forgetOld.run(Date.now() - KEEP_DAYS * 86_400_000)
+    prune: db.transaction((keepTasks: number, holderNamed: HolderNamed, now: number) => {
+      forgetOld.run(now - KEEP_DAYS * 86_400_000)
       if ((countEnded.get() ?? 0) <= keepTasks) return
       for (const [name, count] of surplusOf(byRequestor.all(), holderNamed, keepTasks)) forgetOldestOf.run(name, count)
     }),

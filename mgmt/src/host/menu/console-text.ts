@@ -1,4 +1,5 @@
 import type { HostMirror } from '../mirror/mirror.schema.ts'
+import { paragraph } from './console.render.ts'
 
 /** Everything that the console of a host shows. */
 export interface ConsoleFacts {
@@ -86,3 +87,9 @@ export function consoleText(facts: ConsoleFacts): string {
   }
   return `${lines.join('\n')}\n`
 }
+
+export const CANNOT_START = 'State: the management service cannot start'
+
+/** The console text after a start has failed. */
+export const failureText = (version: string, advice: string): string =>
+  ['', `LimiQuantix ${version}`, RULE, CANNOT_START, `${paragraph(advice)}${RULE}`, ''].join('\n')

@@ -18,9 +18,12 @@ import { askService, ServiceDown } from './console.client.ts'
 import { type MenuPorts, menu } from './console.menu.ts'
 import type { MachineFacts } from './console.render.ts'
 import { ConsoleChange, ConsoleKeyboard, ConsoleStatus, ConsoleTask, Nothing } from './console.schema.ts'
+import { statePorts } from './repair.command.ts'
+import { readStartFailure } from './start-failure.ts'
 import { usbPorts } from './usb.command.ts'
 
-const SOCKET = '/run/limiquantix/console.sock'
+const RUN_DIR = '/run/limiquantix'
+const SOCKET = `${RUN_DIR}/console.sock`
 /** File that makes the initrd reset the host on the next boot. */
 const RESET_MARK = '/var/lib/limiquantix/factory-reset'
 const SERVICE = 'limiquantixd.service'
@@ -43,7 +46,8 @@ async function machine(): Promise<MachineFacts> {
     disk('local', '/srv/local'),
   ])
   const { memoryUsedBytes, loadAverage } = counters
-  return { version, failedUnits: failed, load: loadAverage, memoryUsedBytes, memoryBytes, disks }
+  const startFailure = await readStartFailure(RUN_DIR)
+  return { version, startFailure, failedUnits: failed, load: loadAverage, memoryUsedBytes, memoryBytes, disks }
 }
 
 const lineOf = ({ realtime, fields }: JournalEntry) => {
@@ -122,6 +126,7 @@ function portsOn(tty: string, atScreen: boolean): MenuPorts {
       for await (const entry of journalFollow({}, undefined, signal)) write(lineOf(entry))
     },
     hostName: hostname,
+    state: statePorts,
     markFactoryReset: disks => replaceFile(RESET_MARK, `${disks}\n`, 0o600),
     unmarkFactoryReset: () => remove(RESET_MARK),
   }

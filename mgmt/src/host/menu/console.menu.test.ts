@@ -9,6 +9,13 @@ import type { ConsoleStatus } from './console.schema.ts'
 
 const GIB = 1024 ** 3
 const status: ConsoleStatus = { hostName: 'alpha', text: '\nLimiQuantix 1 on alpha\n', health: 'ok', runningVms: 2 }
+const state: MenuPorts['state'] = {
+  dependents: async () => ({ unlockedPoolIds: [] }),
+  shortage: async () => undefined,
+  freeUp: async () => {},
+  blockingFiles: () => [],
+  discard: async () => {},
+}
 const machine: MachineFacts = {
   version: '1',
   failedUnits: ['a.service'],
@@ -105,6 +112,7 @@ async function dialogue(typed: readonly string[], changed: Partial<MenuPorts> = 
     hostName: () => 'alpha',
     markFactoryReset: async disks => void done.push(`reset ${disks}`),
     unmarkFactoryReset: does('no reset'),
+    state,
     ...changed,
   }
   const left = await menu({ write, line: next, secret: next }, ports, error => error instanceof Gone).catch(error => {
@@ -237,6 +245,20 @@ describe('the menu', () => {
       expect([done, left]).toEqual([[], 'gone'])
       expect(screen).toContain('Failed: the disk is full')
     }
+  })
+
+  it('names the pool that a factory reset destroys, and has that confirmed', async () => {
+    const ports = {
+      status: async () => ({ ...status, poolNames: { p: 'safe', q: 'vault' } }),
+      state: {
+        ...state,
+        dependents: async () => ({ ceph: { poolId: 'p', hasOnlyMonitor: true }, unlockedPoolIds: ['q'] }),
+      },
+    }
+    const { done, screen } = await dialogue([RESET, '1', 'alpha'], ports)
+    expect(screen).toMatch(/encrypted pool "vault".*only monitor of the Ceph pool "safe"/s)
+    expect(done).toEqual([])
+    expect((await dialogue([RESET, '1', 'lose data', 'alpha'], ports)).done).toContain('reset keep')
   })
 
   it('removes the request for a factory reset when the host does not restart', async () => {

@@ -7,18 +7,15 @@ import type { Change } from '../changes/change.schema.ts'
 import { layoutName } from '../keyboard/keyboard.rules.ts'
 import { ManagementConfig } from '../management/management.schema.ts'
 import { type MachineFacts, printable, statusLines } from './console.render.ts'
-import type { ConsoleAction, ConsoleStatus } from './console.schema.ts'
+import type { ConsoleAction } from './console.schema.ts'
+import { factoryReset, freeUpSpace, type RepairPorts, START_WITHOUT, startWithoutFiles } from './repair.menu.ts'
 import { runSelfTest, type SelfTestMenuPorts } from './self-test.menu.ts'
 import { saveBundle, updateFromUsb } from './usb.menu.ts'
 import type { UsbPorts } from './usb.ports.ts'
 
 /** What the menu needs: the service over its socket, and the machine itself, because the service may be down. */
-export interface MenuPorts {
-  /** Undefined when the service does not respond. */
-  status(): Promise<ConsoleStatus | undefined>
+export interface MenuPorts extends RepairPorts {
   machine(): Promise<MachineFacts>
-  /** Records the action in the audit log if the service runs, and in the journal in any case. */
-  note(action: ConsoleAction): Promise<void>
   resetPassword(password: string, revokeTokens: boolean): Promise<void>
   network: {
     get(): Promise<ManagementConfig>
@@ -40,15 +37,9 @@ export interface MenuPorts {
   selfTest: SelfTestMenuPorts
   restartService(): Promise<void>
   powerOff(): Promise<void>
-  reboot(): Promise<void>
   lastLines(): Promise<string[]>
   /** Calls `write` with new lines until aborted. */
   follow(write: (line: string) => void, signal: AbortSignal): Promise<void>
-  hostName(): string
-  /** Requests a factory reset on the next boot. */
-  markFactoryReset(disks: 'keep' | 'erase'): Promise<void>
-  /** Cancels the request; does nothing without one. */
-  unmarkFactoryReset(): Promise<void>
 }
 
 /** How the menu was left: to the idle console, or to a shell. */
@@ -171,35 +162,11 @@ const selfTest: Step = async (terminal, ports) => {
 const update: Step = async (terminal, ports) =>
   (await updateFromUsb(terminal, ports.drives)) ? await power('reboot')(terminal, ports) : undefined
 
-const factoryReset: Step = async (terminal, ports) => {
-  const disks = await choose(terminal, 'Factory reset: settings, password, networks and VM definitions are lost', [
-    { words: "Keep the virtual machines' disks", value: 'keep' as const },
-    { words: 'Erase them too', value: 'erase' as const },
-    { words: 'Go back', value: undefined },
-  ])
-  if (disks === undefined) return
-  const name = ports.hostName()
-  const typed = await terminal.line(`Type the host name, ${printable(name)}, to reset and restart now: `)
-  if (typed.trim() !== name) {
-    terminal.write('Nothing was changed.\n')
-    return
-  }
-  await ports.note('factory-reset')
-  try {
-    await ports.markFactoryReset(disks)
-    await ports.reboot()
-  } catch (error) {
-    // Otherwise a later reboot for another reason would reset the host.
-    await ports.unmarkFactoryReset()
-    throw error
-  }
-  return 'idle'
-}
-
 const rootShell: Step = async (terminal, ports) => {
   terminal.write('\nA root shell can damage this host and everything on it. Opening it is recorded.\n')
   if ((await terminal.line('Type "shell" to continue: ')).trim() !== 'shell') return
-  await ports.note('shell')
+  // What fills the state partition may be something that only a shell can delete.
+  await ((await ports.state.shortage()) ? noteIfPossible(terminal, ports, 'shell') : ports.note('shell'))
   return 'shell'
 }
 
@@ -220,6 +187,8 @@ const STEPS: { words: string; value: Step }[] = [
   { words: 'Self-test', value: selfTest },
   { words: 'Exit', value: async () => 'idle' },
   { words: 'Force quorum without the other hosts', value: continueAlone },
+  { words: 'Free up disk space', value: freeUpSpace },
+  { words: START_WITHOUT, value: startWithoutFiles },
 ]
 
 /** The menu items in order, numbered from 1. */
@@ -232,10 +201,12 @@ export async function menu(
   hasEnded: (error: unknown) => boolean,
 ): Promise<MenuExit> {
   for (;;) {
-    const [status, machine] = await Promise.all([ports.status(), ports.machine()])
+    const [status, machine, shortage] = await Promise.all([ports.status(), ports.machine(), ports.state.shortage()])
     terminal.write(`\n${statusLines(status, machine).join('\n')}\n`)
     const isOffered = ({ value }: (typeof STEPS)[number]) => {
       if (value === changeKeyboard) return ports.keyboard !== undefined
+      if (value === freeUpSpace) return shortage !== undefined
+      if (value === startWithoutFiles) return machine.startFailure !== undefined
       return value !== continueAlone || status?.stuckCluster !== undefined
     }
     const steps = STEPS.filter(isOffered)

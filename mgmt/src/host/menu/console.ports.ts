@@ -26,6 +26,7 @@ export interface ConsolePorts {
   text(): string
   health(): Promise<string>
   runningVms(): Promise<number>
+  poolNames(): Promise<Record<string, string>>
   /** Sets the administrator's password and ends all sessions. Completes the setup if necessary. */
   resetPassword(password: string): Promise<void>
   revokeTokens(): Promise<void>

@@ -3,6 +3,8 @@ import type { ConsoleStatus } from './console.schema.ts'
 /** Facts that are available without the service. */
 export interface MachineFacts {
   version: string
+  /** The text of the idle console while the service cannot start. */
+  startFailure?: string | undefined
   failedUnits: readonly string[]
   load: readonly number[]
   memoryUsedBytes: number
@@ -18,6 +20,9 @@ export function printable(text: string): string {
   return text.replace(/\p{Cc}|\p{Cf}|[\u2028\u2029]/gu, character => (character === '\t' ? ' ' : '?'))
 }
 
+/** A text in lines of at most 78 columns, after an empty one. */
+export const paragraph = (text: string): string => `\n${printable(text).replace(/(.{1,78})(?: +|$)/g, '$1\n')}`
+
 /**
  * The status screen, one string per line, at most 80 columns; only the fingerprint is longer, because it must stay in
  * one piece.
@@ -25,12 +30,12 @@ export function printable(text: string): string {
 export function statusLines(status: ConsoleStatus | undefined, machine: MachineFacts): string[] {
   const told =
     status === undefined
-      ? [
+      ? (machine.startFailure?.trim().split('\n') ?? [
           `LimiQuantix ${machine.version}`,
           '-'.repeat(78),
           'State: THE MANAGEMENT SERVICE DOES NOT RESPOND.',
           'Virtual machines keep running. Use the menu to restart it or read the logs.',
-        ]
+        ])
       : [
           ...status.text.trim().split('\n'),
           `Health: ${status.health}`,

@@ -10,7 +10,15 @@ import { HostUpdate, InspectedUpdate } from '../updates/update.schema.ts'
 /** Protocol between the console menu and the service over a local socket. Not part of the public API. */
 
 /** Actions that work without the service. They are reported to it for the audit log. */
-export const CONSOLE_ACTIONS = ['shell', 'power-off', 'reboot', 'restart-service', 'factory-reset'] as const
+export const CONSOLE_ACTIONS = [
+  'shell',
+  'power-off',
+  'reboot',
+  'restart-service',
+  'factory-reset',
+  'free-up-space',
+  'discard-damaged-files',
+] as const
 export type ConsoleAction = (typeof CONSOLE_ACTIONS)[number]
 
 export const ConsoleStatus = z.strictObject({
@@ -19,6 +27,8 @@ export const ConsoleStatus = z.strictObject({
   text: z.string(),
   health: z.string(),
   runningVms: z.number().int(),
+  /** By their ids. */
+  poolNames: z.record(z.string(), z.string()).optional(),
   /** Name of the cluster when it has lost quorum. */
   stuckCluster: z.string().optional(),
 })

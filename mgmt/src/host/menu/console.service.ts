@@ -33,7 +33,13 @@ export function createConsoleService(ports: ConsolePorts, audit: AuditPort) {
     async status(): Promise<ConsoleStatus> {
       const parts = [ports.health(), ports.runningVms(), ports.cluster.stuck()] as const
       const [health, runningVms, stuckCluster] = await Promise.all(parts)
-      const status = { hostName: ports.hostName(), text: ports.text(), health, runningVms }
+      const status = {
+        hostName: ports.hostName(),
+        text: ports.text(),
+        health,
+        runningVms,
+        poolNames: await ports.poolNames(),
+      }
       return stuckCluster === undefined ? status : { ...status, stuckCluster }
     },
 

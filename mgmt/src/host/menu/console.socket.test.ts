@@ -47,6 +47,7 @@ beforeEach(async () => {
     text: unused,
     health: unused,
     runningVms: unused,
+    poolNames: unused,
     resetPassword: unused,
     revokeTokens: unused,
     management: { get: unused, change: unused },

@@ -32,7 +32,7 @@ export interface SupportService extends Service {
 }
 
 export function createSupportService(
-  core: Pick<Core, 'tasks' | 'workers' | 'events' | 'log'>,
+  core: Pick<Core, 'clock' | 'tasks' | 'workers' | 'events' | 'log'>,
   driver: SupportDriver,
   hosts: HostPort,
   supportData: () => SupportData,
@@ -56,7 +56,7 @@ export function createSupportService(
     return { content, sizeBytes, name: `limiquantix-support-${hosts.hostName(hostId)}-${stamp}.tar.gz` }
   }
   const removeOld = async () => {
-    const old = (await driver.list()).filter(bundle => now() - bundle.createdAt >= keepMs)
+    const old = (await driver.list()).filter(bundle => core.clock.trusted(now()) - bundle.createdAt >= keepMs)
     for (const bundle of old) await driver.remove(bundle.hostId, bundle.id)
   }
 

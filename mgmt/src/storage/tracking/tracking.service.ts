@@ -31,7 +31,10 @@ export function createTrackingService({ core, pools, records, now }: StorageCont
     const [isFull, last] = [isTooFull(space), swept.get(poolId)]
     if (last?.wasFull === isFull && Math.abs(now() - last.at) < SWEEP_MS) return
     const own = new Set((await records.volumes.list()).filter(core.owns).map(({ id }) => id))
-    await removeWhere(poolId, each => own.has(each.volumeId) && (isFull || hasExpired(each.checkpoint, now())))
+    await removeWhere(
+      poolId,
+      each => own.has(each.volumeId) && (isFull || hasExpired(each.checkpoint, core.clock.trusted(now()))),
+    )
     swept.set(poolId, { at: now(), wasFull: isFull })
   }
 

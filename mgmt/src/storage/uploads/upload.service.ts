@@ -173,7 +173,7 @@ export function createUploadService(context: StorageContext, images: ImageServic
     async expire(poolId) {
       const ours = (await uploads.list()).filter(each => each.config.poolId === poolId && each.hostId === core.hostId)
       for (const record of ours) {
-        const idle = context.now() - Date.parse(record.updatedAt)
+        const idle = core.clock.trusted(context.now()) - Date.parse(record.updatedAt)
         if (idle < UPLOAD_EXPIRY_MS || senders.has(record.id) || core.tasks.holder(record.id) !== undefined) continue
         core.log.info({ upload: record.id, name: record.name }, 'removing an upload that was idle for seven days')
         await forget(record)
