@@ -4,6 +4,7 @@ import { pollUntil } from '../../core/lib/retry.ts'
 import { modifiedAt, removeTree } from '../../system/files/files.ts'
 import { keepingOwners } from '../../system/libvirt/disk-owners.ts'
 import { startedAt } from '../../system/libvirt/libvirt-files.ts'
+import { storeBitmaps } from '../../system/libvirt/store-bitmaps.ts'
 import { makeForQemu } from '../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { disconnectClipboard, reconnectClipboard } from '../../system/libvirt/virsh-clipboard.ts'
@@ -133,6 +134,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         if (since !== null) await setLiveMetadata(virsh, id, startTimeMetadata(since))
         const clipboard = clipboardAliasOf(xml)
         if (clipboard !== undefined) await disconnectClipboard(virsh, id, clipboard)
+        if (domain.hardware.disks.length > to.copies.size) await storeBitmaps(virsh, id)
         task.signal.throwIfAborted()
         await transfer(id, to, task, {
           differences,
