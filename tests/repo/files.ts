@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { inRepo } from '../lib/paths.ts'
 
 /** Text with a format of its own, or written by a program. */
-const GENERATED = /^(package-lock\.json|mgmt\/openapi\.json|ui\/src\/api\/types\.ts)$/
+const GENERATED = /^(package-lock\.json|mgmt\/openapi\.json|mgmt\/api-types\.ts)$/
 const BINARY = /\.(png|jpg|ico|woff2?|iso|qcow2|raw)$/
 
 /** Every file that belongs to the repository: committed or new, and not ignored. */

@@ -104,3 +104,8 @@ export function freeNatConfig(used: readonly UsedSubnet[]): NatConfig {
   }
   throw new ApiError('illegal_state', 'No free subnet for the NAT network was found.')
 }
+
+export const setupFailure = (name: string, cause: unknown): ApiError =>
+  cause instanceof ApiError
+    ? cause
+    : new ApiError('unavailable', `"${name}" could not be set up on the host. See the logs of the host.`, { cause })

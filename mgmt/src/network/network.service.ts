@@ -19,7 +19,7 @@ import { natOf, subnet6Of, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { overlayNetworkKind } from './network.kind.ts'
 import type { NetworkPort } from './network.port.ts'
-import { bridgeOf, checkChange, checkConfig, freeNatConfig, uplinkTrouble } from './network.rules.ts'
+import { bridgeOf, checkChange, checkConfig, freeNatConfig, setupFailure, uplinkTrouble } from './network.rules.ts'
 import type { Lease, Network, NetworkConfig, NetworkCreate, NetworkUpdate } from './network.schema.ts'
 import { networkRecords, type StoredNetwork } from './network.store.ts'
 import { createNetworkWatch } from './network.watch.ts'
@@ -50,11 +50,6 @@ const CHECK_EVERY_MS = 30_000
 const LEASES_PAUSE_MS = 250
 
 const LIMIT = { max: 5_000, noun: 'network', advice: 'Delete unused ones.' }
-
-const failed = (name: string, cause: unknown) =>
-  cause instanceof ApiError
-    ? cause
-    : new ApiError('unavailable', `"${name}" could not be set up on the host. See the logs of the host.`, { cause })
 
 /** `ports` are read late, so that they may be created after this. */
 export function createNetworkService(
@@ -158,7 +153,7 @@ export function createNetworkService(
       return ready
     } catch (error) {
       await undo(specOf(record)).catch(cause => core.log.error({ err: cause, network: record.id }, 'cannot be undone'))
-      throw failed(name, error)
+      throw setupFailure(name, error)
     }
   }
 
@@ -343,7 +338,7 @@ export function createNetworkService(
           await converge().catch(cause =>
             core.log.warn({ err: cause, network: id }, 'a network cannot be restored yet'),
           )
-          throw failed(after.name, error)
+          throw setupFailure(after.name, error)
         }
         changed(id, 'updated')
         return after

@@ -40,7 +40,7 @@ it('reads all pages of a list', async () => {
 
 /** Never called: the type check fails if the compiler accepts one of these requests. */
 export async function wrongRequests(params: { id: string }) {
-  expectTypeOf(await api('POST', '/vms/{id}/actions/start', { params })).toEqualTypeOf<TaskAccepted>()
+  expectTypeOf(await api('POST', '/vms/{id}/actions/stop', { params })).toEqualTypeOf<TaskAccepted>()
   // @ts-expect-error: no such path
   await api('GET', '/machines')
   // @ts-expect-error: no such method on this path

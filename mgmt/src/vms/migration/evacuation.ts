@@ -118,7 +118,7 @@ export function createEvacuation(
 
   const evacuate = async (listed: StoredVm, batch: Batch, onQueued: () => void) => {
     const { signal, log } = batch.task
-    for (let attempt = 1; !signal.aborted; attempt++) {
+    for (let attempt = 1; ; attempt++) {
       try {
         await untilIdle(listed, batch, onQueued)
         // The VM may have been changed, stopped or deleted in the meantime.
@@ -129,8 +129,9 @@ export function createEvacuation(
         if (mayRetry && attempt < ATTEMPTS) continue
         return log(failure === undefined ? batch.migrated(vm, hostName) : `"${vm.name}" was not migrated: ${failure}`)
       } catch (error) {
+        if (signal.aborted) return
         // Another operation has got the VM first.
-        if (signal.aborted || (await whyBusy(listed.id, batch.hostId)) !== undefined) continue
+        if ((await whyBusy(listed.id, batch.hostId)) !== undefined) continue
         const message = error instanceof Error ? error.message : String(error)
         return log(message.startsWith(`"${listed.name}"`) ? message : `"${listed.name}" was not migrated: ${message}`)
       }
