@@ -27,6 +27,11 @@ export const EDIT_FORMS: Record<string, EditForm> = {
     mine: ['Maximum', '8', { maxMemoryMiB: 8192 }],
     theirs: ['PATCH', '/vms/web', { memoryMiB: 2048 }],
   },
+  'cloud-init': {
+    open: ['/vms/web?tab=guest', /^(Edit|Change)/],
+    mine: ['Password', 'a guest password', { cloudInit: { hasPassword: true, packages: ['git'] } }],
+    theirs: ['PATCH', '/vms/web', { cloudInit: { packages: ['git'] } }],
+  },
   'a snapshot schedule': {
     open: ['/vms/web?tab=snapshots', 'Edit schedule'],
     mine: ['Snapshots to keep', '30', { keep: 30 }],
