@@ -93,7 +93,11 @@ await copyFile(addon, join(out, 'better_sqlite3.node'))
 const main = await bundle('scripts/executable.main.ts', 'main.cjs', { head: '', foot: '' })
 const guard = await bundle('src/cluster/failover/guard/guard.main.ts', 'guard.cjs', WRAPPER)
 const backupWorker = await bundle('src/backups/engine/worker/worker.main.ts', 'backup-worker.cjs', WRAPPER)
-const replicationWorker = await bundle('src/vms/replication/engine/worker.main.ts', 'replication-worker.cjs', WRAPPER)
+const replicationWorker = await bundle(
+  'src/disaster-recovery/replication/engine/worker.main.ts',
+  'replication-worker.cjs',
+  WRAPPER,
+)
 const parsers = await bundle('src/parsers.main.ts', 'parsers.cjs', WRAPPER)
 const lqx = join(out, 'lqx.cjs')
 await writeFile(lqx, WRAPPER.head + (await bundleLqx(root)) + WRAPPER.foot)

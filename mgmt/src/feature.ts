@@ -21,6 +21,8 @@ import type { SqlDatabase } from './core/store/database.ts'
 import type { ExchangeableStore } from './core/store/exchangeable.ts'
 import type { TaskRunner } from './core/tasks/index.ts'
 import type { ProxyPort } from './core/web/proxy.port.ts'
+import type { RecoveryPort } from './disaster-recovery/recovery-plans/recovery.port.ts'
+import type { ReplicaPort, ReplicationPort } from './disaster-recovery/replication/replication.port.ts'
 import type { CertificatePort, IdentityPort } from './host/certificate/certificate.port.ts'
 import type { ChangeExecutor, ChangePort, ChangeStatusPort } from './host/changes/change.port.ts'
 import type { DiskPort } from './host/disks/disk.port.ts'
@@ -52,8 +54,7 @@ import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, LostStoragePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
-import type { RecoveryPort } from './vms/recovery-plans/recovery.port.ts'
-import type { ReplicaPort, ReplicationPort } from './vms/replication/replication.port.ts'
+import type { RecoverableVmPort } from './vms/recoverable/recoverable.port.ts'
 import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vms/vm.port.ts'
 import type { MappingTargets } from './vmware/mapping/targets.port.ts'
 
@@ -109,6 +110,7 @@ export interface Ports {
   readonly usage: UsagePort
   readonly imports: ImportPort
   readonly incomingVms: IncomingVmPort
+  readonly recoverableVms: RecoverableVmPort
   readonly guests: GuestPort & MeteringPort
   readonly vmBackups: VmBackupPort
   readonly replication: ReplicationPort

@@ -7,6 +7,7 @@ import { clusterFeature } from './cluster/index.ts'
 import { rollingRestartFeature } from './cluster/rolling/index.ts'
 import { lazy } from './core/lib/lazy.ts'
 import { systemRestorer } from './core/restore/system-restorer.ts'
+import { disasterRecoveryFeatures } from './disaster-recovery/index.ts'
 import type { Feature, FeatureContext, Ports } from './feature.ts'
 import { certificateFeature } from './host/certificate/index.ts'
 import type { ChangeExecutor } from './host/changes/change.port.ts'
@@ -52,10 +53,7 @@ import { timelineFeature } from './timeline/index.ts'
 import { updateFeedFeature } from './update-feed/index.ts'
 import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
-import { recoveryPlansFeature } from './vms/recovery-plans/index.ts'
-import { replicationFeature } from './vms/replication/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
-import { standbysFeature } from './vms/standby/index.ts'
 import { vmwareFeature } from './vmware/index.ts'
 
 type Executors = Record<ChangeKind, ChangeExecutor>
@@ -77,6 +75,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     usage: () => features.vms.service,
     imports: () => features.vms.service,
     incomingVms: () => vms.incoming,
+    recoverableVms: () => vms.recoverable,
     guests: () => features.vms.service,
     failover: () => features.vms.service.failover,
     protection: () => failover.service,
@@ -142,11 +141,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
   const failover = failoverFeature(context, ports)
   const vms = vmsFeature(context, ports)
   const hardware = hardwareFeature(context, ports)
-  const standbys = standbysFeature(vms.service.backups.context, ports)
-  const replication = replicationFeature(context, vms.service.backups.context, ports, {
-    removeStandby: standbys.service.remove,
-    requireSuperseded: (vmId, siteId) => ports.recovery.requireSuperseded(vmId, siteId),
-  })
+  const { standbyStates, ...disasterRecovery } = disasterRecoveryFeatures(context, ports)
   /** In the order in which they start. */
   const features = {
     // The others may write to its store when they start.
@@ -181,16 +176,12 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     securityGroups: securityGroupsFeature(context, ports, networks.service),
     // VMs that start with the host may have devices that this makes.
     hardware,
+    // No VM may take the volumes of a standby.
+    standbyStates,
     vms,
     resourcePools: resourcePoolsFeature(context, ports),
     backups: backupsFeature(context, ports),
-    standbys,
-    replication,
-    recoveryPlans: recoveryPlansFeature(context, ports, {
-      vms: vms.service,
-      standbys: standbys.service,
-      replication: replication.service,
-    }),
+    ...disasterRecovery,
     vmware: vmwareFeature(context, ports),
     logs: logsFeature(context, ports),
     support: supportFeature(context, ports),

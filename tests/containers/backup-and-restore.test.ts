@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from 'vitest'
-import type { StandbyVm } from '../../mgmt/src/vms/standby/standby.schema.ts'
+import type { StandbyVm } from '../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { until } from '../lib/wait.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Replication } from '../../mgmt/src/vms/replication/replication.schema.ts'
+import type { Replication } from '../../mgmt/src/disaster-recovery/replication/replication.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../lib/wait.ts'
 import { StageContext } from '../system/context.ts'

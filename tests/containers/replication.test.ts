@@ -1,8 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import type {
+  Replication,
+  ReplicationTargets,
+} from '../../mgmt/src/disaster-recovery/replication/replication.schema.ts'
+import { REASONS } from '../../mgmt/src/disaster-recovery/replication/source/cycle.rules.ts'
+import type { StandbyVm } from '../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
-import type { Replication, ReplicationTargets } from '../../mgmt/src/vms/replication/replication.schema.ts'
-import { REASONS } from '../../mgmt/src/vms/replication/source/cycle.rules.ts'
-import type { StandbyVm } from '../../mgmt/src/vms/standby/standby.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
 import { until } from '../lib/wait.ts'
 import { administratorAt } from '../system/administrator.ts'

@@ -1,10 +1,9 @@
 import { Duplex } from 'node:stream'
 import { crc32 } from 'node:zlib'
 import { ApiError } from '../../mgmt/src/core/api/errors.ts'
-import type { Random } from '../../mgmt/src/testing/simulation/random.ts'
-import { openChannel } from '../../mgmt/src/vms/replication/engine/channel.ts'
-import type { DiskAccess } from '../../mgmt/src/vms/replication/engine/disks.ts'
-import { diskInMemory } from '../../mgmt/src/vms/replication/engine/engine.driver.sim.ts'
+import { openChannel } from '../../mgmt/src/disaster-recovery/replication/engine/channel.ts'
+import type { DiskAccess } from '../../mgmt/src/disaster-recovery/replication/engine/disks.ts'
+import { diskInMemory } from '../../mgmt/src/disaster-recovery/replication/engine/engine.driver.sim.ts'
 import {
   damaged,
   dataFrame,
@@ -14,10 +13,11 @@ import {
   frameEncoder,
   frameOf,
   jsonFrame,
-} from '../../mgmt/src/vms/replication/engine/frames.ts'
-import { openingFrames, parseLog } from '../../mgmt/src/vms/replication/engine/log-file.ts'
-import { receive } from '../../mgmt/src/vms/replication/engine/receive.ts'
-import { send } from '../../mgmt/src/vms/replication/engine/send.ts'
+} from '../../mgmt/src/disaster-recovery/replication/engine/frames.ts'
+import { openingFrames, parseLog } from '../../mgmt/src/disaster-recovery/replication/engine/log-file.ts'
+import { receive } from '../../mgmt/src/disaster-recovery/replication/engine/receive.ts'
+import { send } from '../../mgmt/src/disaster-recovery/replication/engine/send.ts'
+import type { Random } from '../../mgmt/src/testing/simulation/random.ts'
 import { accepts, type Target } from './target.ts'
 
 /** The parsers of replication: what a source sends, what a target responds, and logs. */

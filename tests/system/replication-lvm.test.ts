@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Replication } from '../../mgmt/src/vms/replication/replication.schema.ts'
+import type { Replication } from '../../mgmt/src/disaster-recovery/replication/replication.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { HOST_NAME, type StageContext } from './context.ts'
 import { countOn, countOnReplica, keepsCounting, runTask, startCountingGuest, stateOf } from './counting-guest.ts'

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, vi } from 'vitest'
 import type { Task } from '../core/tasks/task.schema.ts'
-import type { RecoveryRun } from '../vms/recovery-plans/plan.schema.ts'
+import type { RecoveryRun } from '../disaster-recovery/recovery-plans/plan.schema.ts'
 import { pairSites, type TestSite, testSite, untilConnected } from './sites.ts'
 
 export const SOON = { timeout: 60_000, interval: 100 }

@@ -19,6 +19,8 @@ import { migrationSettingsRoutes } from './migration/queue/settings.routes.ts'
 import { MigrationSettings } from './migration/queue/settings.schema.ts'
 import { migrationSettings } from './migration/queue/settings.ts'
 import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
+import type { RecoverableVmPort } from './recoverable/recoverable.port.ts'
+import { createRecoverableVms } from './recoverable/recoverable.ts'
 import { followHeldSizes } from './resource-pools/held-sizes.ts'
 import { scheduleRestorer } from './schedule/schedule.restore.ts'
 import { secureBootRoutes } from './secure-boot/secure-boot.routes.ts'
@@ -31,25 +33,28 @@ export { seedSimVms } from './sim/vm.sim-seed.ts'
 export function vmsFeature(
   { core, sim }: FeatureContext,
   ports: Ports,
-): Feature<VmService> & { incoming: IncomingVmPort } {
+): Feature<VmService> & { incoming: IncomingVmPort; recoverable: RecoverableVmPort } {
   const driver = sim?.vms ?? createLibvirtDriver()
   const service = createVmService(core, driver, ports, {
     prepare: sim && (() => sim.seedVms(core, ports)),
     peers: () => ports.peers,
     repositories: () => ports.repositories,
+    standbyOf: volumeId => ports.recovery.standbyOf(volumeId),
     siteGate: () => ports.recovery,
   })
   const openScreen = (id: string, signal: AbortSignal, holder: Holder) => service.openConsole(id, 'vnc', signal, holder)
   // Several simulations run on one computer.
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
   const limits = migrationSettings(core)
+  const incoming = createIncomingVms(
+    service.backups.context,
+    sim ? createSimIncomingDriver() : linuxIncomingDriver,
+    service,
+  )
   return {
     service,
-    incoming: createIncomingVms(
-      service.backups.context,
-      sim ? createSimIncomingDriver() : linuxIncomingDriver,
-      service,
-    ),
+    incoming,
+    recoverable: createRecoverableVms(service.backups.context, service.snapshots, incoming.testNetworks),
     routes: [
       importRoutes(service),
       proxmoxBackupRoutes(service.proxmoxBackups),

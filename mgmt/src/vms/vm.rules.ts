@@ -90,3 +90,15 @@ export function whyNot(
   const rule = VM_RULES[verb]
   return rule.states.includes(vm.state.power) ? undefined : `Not possible: ${rule.reason}`
 }
+
+/** Name of the volume for a VM's n-th disk; names hold 63 characters at most. */
+export const volumeName = (vmName: string, number: number): string => {
+  const suffix = `-disk-${number}`
+  return vmName.slice(0, 63 - suffix.length) + suffix
+}
+
+export const START_LOCKS = {
+  'failing-over': 'It is failing over to another site, and stays off until that site reports the outcome.',
+  superseded:
+    'It has failed over to another site, and does not start here. To bring it back, reverse the replication there.',
+}

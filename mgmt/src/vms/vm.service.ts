@@ -16,6 +16,7 @@ import { createChecks } from './context/vm.checks.ts'
 import { RESTORING } from './context/vm.locks.ts'
 import { shownMedia } from './context/vm.media.ts'
 import { BY_THE_SERVICE } from './context/vm.tasks.ts'
+import type { VolumeHolders } from './context/volume-holders.ts'
 import { createCustomiser } from './customisation/customiser.ts'
 import { createWindowsSetupService, type WindowsSetupService } from './customisation/windows/setup.service.ts'
 import { createDeviceService, type DeviceService, type VmWithRevision } from './devices/device.service.ts'
@@ -59,7 +60,6 @@ import { createSecureBootService, type SecureBootService } from './secure-boot/s
 import { refuseFrozen, refuseInSnapshot } from './snapshots/snapshot.checks.ts'
 import { createSnapshotService, type SnapshotService } from './snapshots/snapshot.service.ts'
 import { snapshotRecords } from './snapshots/snapshot.store.ts'
-import { standbyStates } from './standby/standby.store.ts'
 import { createContext, type VmPorts } from './vm.context.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { createObserver } from './vm.observer.ts'
@@ -139,6 +139,7 @@ export interface VmServiceOptions {
   /** The other hosts of the cluster. */
   peers?: () => MemberPort
   repositories?: (() => RepositoryPort) | undefined
+  standbyOf?: VolumeHolders['holderOf']
   siteGate?: () => SiteGate
 }
 
@@ -167,10 +168,9 @@ export function createVmService(
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance, placement, protection, peers } = ports
   const folders = createFolderService(core)
-  const standbys = standbyStates(core)
   const importClaims = new Map<string, ImportClaim>()
   const holderOf = (volumeId: string) =>
-    standbys.holderOf(volumeId) ?? importClaims.values().find(claim => claim.volumeIds.includes(volumeId))?.holder
+    options.standbyOf?.(volumeId) ?? importClaims.values().find(claim => claim.volumeIds.includes(volumeId))?.holder
   const checks = createChecks(records, storage, networks, hosts, folders, maintenance, { holderOf })
   const seenAgents = createSeenAgents(core)
   const agentOf = createAgents(driver, seenAgents.note, id => records.find(id) ?? {})
@@ -233,7 +233,7 @@ export function createVmService(
     options.failoverTimes,
   )
   const guests = createGuestService(context, agentOf)
-  const backups = createVmBackups({ ...context, networks, guests, agentOf, standbys }, options.repositories)
+  const backups = createVmBackups({ ...context, networks, guests, agentOf }, options.repositories)
   const repairs = createRepairs(context, snapshots, backups)
   const customiser = createCustomiser(context, agentOf, options)
   const windowsSetup = createWindowsSetupService(context)
@@ -258,7 +258,6 @@ export function createVmService(
     windowsSetup,
     async start() {
       await options.prepare?.()
-      await standbys.load(signal)
       await records.load(signal)
       await snapshotStore.load(signal)
       await seenAgents.load()

@@ -1,7 +1,7 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
+import { refuseHeld, type VolumeHolders } from './context/volume-holders.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
-import { refuseHeld, type StandbyStates } from './standby/standby.store.ts'
 import type { UsagePort } from './vm.port.ts'
 import { VM_RULES } from './vm.rules.ts'
 import type { PowerState } from './vm.schema.ts'
@@ -16,13 +16,13 @@ export function usageOf(
   records: VmRecords,
   snapshots: Pick<SnapshotRecords, 'all'>,
   powerOf: (vm: StoredVm) => PowerState,
-  standbys: Pick<StandbyStates, 'holderOf'>,
+  holders: VolumeHolders,
 ): Omit<UsagePort, 'growOpenVolume' | 'copyFrozen'> {
   const users = (uses: (vm: StoredVm) => boolean) => [...records.complete()].filter(uses)
   const ofVolume = (volumeId: string) => users(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
   return {
     usersOfVolume(id) {
-      const standby = standbys.holderOf(id)
+      const standby = holders.holderOf(id)
       return [...ofVolume(id).map(ref), ...(standby ? [standby] : [])]
     },
     snapshotsOfVolume(volumeId) {
@@ -34,7 +34,7 @@ export function usageOf(
     },
     volumeIsOpen: id => ofVolume(id).some(vm => !OFF.includes(powerOf(vm))),
     stablePowerOf(volumeId) {
-      refuseHeld(standbys.holderOf(volumeId))
+      refuseHeld(holders.holderOf(volumeId))
       const [vm] = ofVolume(volumeId)
       if (vm === undefined) return 'off'
       if (vm.config.disks.some(disk => disk.volumeId === volumeId && disk.removal !== undefined))

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Backup } from '../../../mgmt/src/backups/catalog/backup.schema.ts'
+import type { StandbyVm } from '../../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
 import { SIGNING_SECRET, webReceiver } from '../../../mgmt/src/testing/receivers.ts'
-import type { StandbyVm } from '../../../mgmt/src/vms/standby/standby.schema.ts'
 import { BackupRequests } from '../../system/backup-requests.ts'
 import { PASSWORD, StageContext } from '../../system/context.ts'
 import { expectDisks, ModelledVm } from '../../system/modelled-vm.ts'

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
-import type { StandbyVm } from '../../../mgmt/src/vms/standby/standby.schema.ts'
+import type { StandbyVm } from '../../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import { until } from '../../lib/wait.ts'
 import type { Accepted, BackupRequests } from '../backup-requests.ts'

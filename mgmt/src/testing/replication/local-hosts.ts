@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import { inRepo } from '../../../../tests/lib/paths.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
+import { createWorkerEngine } from '../../disaster-recovery/replication/engine/engine.driver.worker.ts'
 import { withDiskSocket } from '../../system/disks/disk-writer.ts'
 import { exec, start } from '../../system/exec.ts'
 import { listenOn } from '../../system/libvirt/unix-sockets.ts'
-import { createWorkerEngine } from '../../vms/replication/engine/engine.driver.worker.ts'
 import { DISK_BYTES } from './guest.ts'
 
 /** One volume as in a pool of files, and one as in a pool of devices. */
@@ -22,7 +22,7 @@ export const REPLICA_DISKS = FORMATS.map((format, at) => ({
 /** The real driver, worker and qemu-nbd of a source and a target, with child processes in place of units. */
 export async function localHosts(directory: string, { idleMs = 600_000, onVolumeRequest = () => {} } = {}) {
   const path = (name: string) => join(directory, name)
-  const entryPoints = [inRepo('mgmt/src/vms/replication/engine/worker.main.ts')]
+  const entryPoints = [inRepo('mgmt/src/disaster-recovery/replication/engine/worker.main.ts')]
   await build({ entryPoints, outfile: path('worker.cjs'), bundle: true, platform: 'node' })
   for (const format of FORMATS) await exec('qemu-img', ['create', '-f', format, path(format), String(DISK_BYTES)])
 

@@ -2,7 +2,6 @@ import type { RepositoryPort } from '../../backups/repository.port.ts'
 import type { NetworkPort } from '../../network/network.port.ts'
 import type { Ask } from '../guest/agent.ts'
 import type { GuestService } from '../guest/guest.service.ts'
-import type { StandbyStates } from '../standby/standby.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { BackupRef } from './backup.port.ts'
 
@@ -15,7 +14,6 @@ export interface BackupContext
     > {
   readonly networks: Pick<NetworkPort, 'attachment'>
   readonly guests: Pick<GuestService, 'freeze' | 'thaw'>
-  readonly standbys: StandbyStates
   agentOf(vmId: string): Ask
   repositories(): RepositoryPort
   /** Releases the capture of a VM in the background, until that succeeds. */

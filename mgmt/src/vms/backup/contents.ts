@@ -1,21 +1,17 @@
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import { z } from 'zod'
 import { failure, packsOf } from '../../backups/engine/failure.rules.ts'
 import type { DiskSource } from '../../backups/repository.port.ts'
-import { Id, Name } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { volumeKind } from '../../storage/storage.kind.ts'
-import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { packFirmware, unpack } from '../context/firmware.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
-import { Layout } from '../layout/layout.schema.ts'
-import { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type BackupContext, noteDamage } from './backup.context.ts'
 import type { BackupRef } from './backup.port.ts'
+import { type Contents, Manifest, Volume } from './contents.rules.ts'
 import { diskName } from './disk-name.rules.ts'
 
 /** The files that a backup has beside its disks. */
@@ -25,45 +21,6 @@ const FIRMWARE = [
   ['variables', 'uefi-variables.fd'],
   ['tpm', 'tpm-state'],
 ] as const
-
-const Volume = z.strictObject({ name: Name, sizeBytes: z.number().int(), poolId: Id, provisioning: Provisioning })
-
-/** All that a blank host needs to create the VM again. Backups outlive versions: only add optional fields. */
-const Manifest = z.strictObject({
-  format: z.literal(1),
-  id: Id,
-  name: Name,
-  projectId: Id.optional(),
-  hostId: Id,
-  config: VmConfig,
-  layout: Layout.optional(),
-  hasAgent: z.boolean(),
-  /** By the names of the disks in the backup. */
-  volumes: z.record(z.string(), Volume),
-  /** The disks that its job left out, which `config` lacks. `position` counts all disks, from 0. */
-  excludedDisks: z.array(z.strictObject({ id: Id, name: z.string(), position: z.number().int() })).optional(),
-  /** Names by id. */
-  networks: z.record(z.string(), z.string()),
-})
-export type Manifest = z.infer<typeof Manifest>
-
-/** Compressed, in base64. */
-export const PackedFirmware = z.strictObject({ variables: z.string().optional(), tpm: z.string().optional() })
-
-export interface Contents extends Manifest {
-  firmware: z.infer<typeof PackedFirmware>
-  /** With `salvage`: which files are damaged, and what replaces them. */
-  losses?: string[]
-}
-
-export function volumeIn({ volumes }: Manifest, diskId: string): z.infer<typeof Volume> {
-  const volume = volumes[diskName(diskId)]
-  if (volume !== undefined) return volume
-  throw new ApiError('invalid_request', `The backup has no disk with the id ${diskId}.`)
-}
-
-export const exclusionNotes = ({ excludedDisks = [] }: Manifest, consequence: string): string[] =>
-  excludedDisks.map(({ name }) => `The disk ${name} was excluded from the backup, so ${consequence}`)
 
 /** The disks without a source are excluded. */
 export async function manifestOf(
@@ -126,10 +83,6 @@ function parseManifest(file: Buffer | undefined): Manifest {
     throw new ApiError('illegal_state', message, { cause })
   }
 }
-
-/** Reads `Contents` that were kept as JSON. */
-export const parseContents = (json: string): Contents =>
-  parseStored(Manifest.extend({ firmware: PackedFirmware }), JSON.parse(json))
 
 export async function readContents(
   context: BackupContext,

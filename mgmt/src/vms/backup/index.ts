@@ -14,7 +14,8 @@ import { backUp } from './back-up.ts'
 import type { BackupContext } from './backup.context.ts'
 import type { BackupRef, VmBackupPort } from './backup.port.ts'
 import { checkpointStore } from './checkpoint.store.ts'
-import { readContents, volumeIn } from './contents.ts'
+import { volumeIn } from './contents.rules.ts'
+import { readContents } from './contents.ts'
 import { diskName } from './disk-name.rules.ts'
 import { startBootTest } from './restore/boot-test.ts'
 import { exportedVms, startExport, stopExport } from './restore/exports.ts'
@@ -24,7 +25,7 @@ import { restoreAsNew } from './restore/new-vm.ts'
 import { networkFor } from './restore/settings.ts'
 
 export interface VmBackups extends VmBackupPort {
-  /** For standby VMs, which are made from backups. */
+  /** For the parts that build on backups and restores. */
   readonly context: BackupContext
   /** Reads which VMs depend on a backup. */
   load(): Promise<void>

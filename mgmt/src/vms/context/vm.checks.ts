@@ -13,9 +13,9 @@ import type { FolderService } from '../folders/folder.service.ts'
 import { type CpuLayout, whyCannotPin, whyNotThisLayout } from '../hardware/cpu-layout.rules.ts'
 import { whyNoHugePages } from '../hardware/hardware.rules.ts'
 import { type Platform, whyHostCannotRun } from '../hardware/presets.rules.ts'
-import { refuseHeld, type StandbyStates } from '../standby/standby.store.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { VmRecords } from '../vm.store.ts'
+import { refuseHeld, type VolumeHolders } from './volume-holders.ts'
 
 /** A random MAC address in the range that QEMU and libvirt use for guests. */
 export function newMac(): string {
@@ -61,7 +61,7 @@ export function createChecks(
   hosts: HostPort & PlatformPort,
   folders: Pick<FolderService, 'get'>,
   maintenance: MaintenancePort,
-  standbys: Pick<StandbyStates, 'holderOf'>,
+  holders: VolumeHolders,
 ): Checks {
   /** A missing resource is an error in the request, not a 404. */
   const refers = async <T>(field: string, lookup: Promise<T>): Promise<T> => {
@@ -144,7 +144,7 @@ export function createChecks(
       const user = [...records.complete()].find(vm => vm.config.disks.some(disk => disk.volumeId === volumeId))
       if (user !== undefined)
         throw new ApiError('in_use', `"${name}" is a disk of "${user.name}". Remove it there first.`)
-      refuseHeld(standbys.holderOf(volumeId))
+      refuseHeld(holders.holderOf(volumeId))
     },
   }
 }

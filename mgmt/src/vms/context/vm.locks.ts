@@ -5,7 +5,7 @@ import { assertOwn } from '../../core/store/own.ts'
 import type { Admission, Hold } from '../../core/tasks/locks.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskControl } from '../../core/tasks/task-engine.ts'
-import { VM_RULES, type VmVerb } from '../vm.rules.ts'
+import { START_LOCKS, VM_RULES, type VmVerb } from '../vm.rules.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 
 /**
@@ -41,12 +41,6 @@ export const STREAMING: VmHold = {
   operation: 'its disks are being imported',
   allows: ['shutdown', 'stop', 'reboot', 'reset', 'pause', 'resume', 'background'],
   refusal: () => new ApiError('illegal_state', NOT_IMPORTED),
-}
-
-export const START_LOCKS = {
-  'failing-over': 'It is failing over to another site, and stays off until that site reports the outcome.',
-  superseded:
-    'It has failed over to another site, and does not start here. To bring it back, reverse the replication there.',
 }
 
 /** Its disks and settings must stay as the last cycle of its replication finds them. */

@@ -1,14 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { volumeName } from '../vm.rules.ts'
 import { VmConfig, VmCreate } from '../vm.schema.ts'
-import {
-  planAddDisk,
-  planCreate,
-  planDelete,
-  planRemoveDisk,
-  planUndoCreate,
-  type Step,
-  volumeName,
-} from './vm.plan.ts'
+import { planAddDisk, planCreate, planDelete, planRemoveDisk, planUndoCreate, type Step } from './vm.plan.ts'
 
 const kinds = (steps: Step[]) => steps.map(step => step.kind)
 const GIB = 1024 ** 3

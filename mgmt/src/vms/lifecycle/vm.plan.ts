@@ -5,6 +5,7 @@ import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import type { DiskRemoval, NewDisk } from '../devices/device-config.schema.ts'
 import { busOf } from '../devices/devices.rules.ts'
 import type { DiskLimits } from '../hardware/hardware.schema.ts'
+import { volumeName } from '../vm.rules.ts'
 import type { DiskBus, VmClone, VmConfig, VmCreate } from '../vm.schema.ts'
 
 type Removal = z.infer<typeof DiskRemoval>
@@ -55,12 +56,6 @@ export type Step =
   | { kind: 'deleteRecord' }
 
 const GIB = 1024 ** 3
-
-/** Name of the volume for a VM's n-th disk; names hold 63 characters at most. */
-export const volumeName = (vmName: string, number: number): string => {
-  const suffix = `-disk-${number}`
-  return vmName.slice(0, 63 - suffix.length) + suffix
-}
 
 export type DiskStep = Extract<Step, { kind: 'createVolume' | 'attachVolume' }>
 

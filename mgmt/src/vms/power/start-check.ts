@@ -1,16 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
-import {
-  AWAITING_REPAIR,
-  NOT_IMPORTED,
-  NOT_REPAIRED,
-  START_LOCKS,
-  STREAMING,
-  startLockOf,
-} from '../context/vm.locks.ts'
+import { AWAITING_REPAIR, NOT_IMPORTED, NOT_REPAIRED, STREAMING, startLockOf } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
 import { whyHostCannotRun } from '../hardware/presets.rules.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
-import { IS_TEMPLATE } from '../vm.rules.ts'
+import { IS_TEMPLATE, START_LOCKS } from '../vm.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import {
   memoryOfAll,

@@ -10,7 +10,7 @@ import { newGeneration } from '../../devices/identity.ts'
 import { resourcePoolKind } from '../../resource-pools/resource-pool.kind.ts'
 import type { VmConfig } from '../../vm.schema.ts'
 import type { BackupContext } from '../backup.context.ts'
-import { type Manifest, volumeIn } from '../contents.ts'
+import { type Manifest, volumeIn } from '../contents.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 
 /** Adapts the settings in a backup to a host that may lack what they refer to. */

@@ -2,14 +2,15 @@ import type { ByteRange } from '../../../core/lib/block-map.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { formatSize } from '../../../core/lib/size.ts'
 import { withFreeName } from '../../../core/store/own.ts'
+import { forEachDisk } from '../../../core/tasks/for-each-disk.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { Provisioning } from '../../../storage/volumes/provisioning.schema.ts'
 import type { VmDisk } from '../../devices/device-config.schema.ts'
-import { volumeName } from '../../lifecycle/vm.plan.ts'
 import { type Caller, mayUsePool } from '../../restrictions/restrictions.ts'
+import { volumeName } from '../../vm.rules.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
-import { type Contents, type Manifest, volumeIn } from '../contents.ts'
+import { type Contents, type Manifest, volumeIn } from '../contents.rules.ts'
 import { diskName } from '../disk-name.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { type Exported, explainUnreadable, problemsOfExport, withExport } from './exports.ts'
@@ -55,23 +56,6 @@ export async function planDisks(
     }
   })
   return await Promise.all(plans)
-}
-
-/** Runs `copy` for each disk, with one progress in bytes for all. */
-export async function forEachDisk<D extends { sizeBytes: number }>(
-  disks: readonly D[],
-  task: TaskContext,
-  copy: (disk: D, task: TaskContext) => Promise<unknown>,
-): Promise<void> {
-  const totalBytes = disks.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-  let doneBytes = 0
-  for (const disk of disks) {
-    task.signal.throwIfAborted()
-    const progress = (done: number, total: number) =>
-      task.progress(doneBytes + Math.round((disk.sizeBytes * done) / Math.max(1, total)), totalBytes, 'bytes')
-    await copy(disk, { ...task, progress })
-    doneBytes += disk.sizeBytes
-  }
 }
 
 /** Creates the volumes with the content of the exports at `socket`; empty ones without it. */

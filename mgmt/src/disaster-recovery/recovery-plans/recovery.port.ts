@@ -1,0 +1,9 @@
+import type { ResourceRef } from '../../core/api/common.schema.ts'
+import type { SiteGate } from '../../vms/recoverable/recoverable.port.ts'
+
+export interface RecoveryPort extends SiteGate {
+  /** The standby VM that a volume belongs to. */
+  standbyOf(volumeId: string): ResourceRef | undefined
+  /** Throws unless that site has taken the VM over, and may turn it into its replica. */
+  requireSuperseded(vmId: string, siteId: string | null): Promise<unknown>
+}

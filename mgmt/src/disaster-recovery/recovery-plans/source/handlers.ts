@@ -1,0 +1,118 @@
+import { ApiError } from '../../../core/api/errors.ts'
+import type { TaskControl } from '../../../core/tasks/task-engine.ts'
+import type { SiteCaller } from '../../../sites/sites.port.ts'
+import { SOURCE } from '../operations.ts'
+import { onHostOfVm, type PlanContext, requireAdministrator, succeeded } from '../plan.context.ts'
+import type { StartLocks } from './start-locks.ts'
+
+/** The source's part in a failover. A site can only ask this for the VMs that are replicated to it. */
+export function serveSource(context: PlanContext, locks: StartLocks) {
+  const { core, sites, replication, vms } = context
+  const onItsHost = onHostOfVm(context)
+  const notReplicated = () => new ApiError('not_found', 'Its source VM has been deleted, or is no longer replicated.')
+
+  const requireSubject = async ({ vmId, standbyId }: { vmId: string; standbyId: string }, { siteId }: SiteCaller) => {
+    await vms.whenRecovered()
+    const subject = vms.own(vmId) && (await locks.subjectOf(vmId))
+    if (subject?.siteId !== siteId || subject.standbyId !== standbyId) throw notReplicated()
+    return subject
+  }
+
+  const requireHeldOff = async (vmId: string, attemptId: string) => {
+    const { lock } = (await locks.subjectOf(vmId)) ?? {}
+    if (lock?.status !== 'failing-over' || lock.attemptId !== attemptId || !(await vms.isOffNow(vmId)))
+      throw new ApiError('illegal_state', 'Its source VM has been unlocked or started in the meantime.')
+  }
+
+  const requireSuperseded = async (vmId: string, siteId: string | null) => {
+    requireAdministrator(context, siteId)
+    const { lock } = (await locks.subjectOf(vmId)) ?? {}
+    if (lock?.status !== 'superseded' || lock.siteId !== siteId)
+      throw new ApiError('illegal_state', 'The VM at the former site is not superseded. Delete it there first.')
+    if (!(await vms.isOffNow(vmId)))
+      throw new ApiError('illegal_state', 'The superseded VM is still running at the former site. Shut it down there.')
+    await vms.control.refuseOriginal(vms.require(vmId))
+    return lock
+  }
+
+  sites.handle(
+    SOURCE.sync,
+    async ({ lastOfAttemptId, ...request }, caller) => {
+      const { vmId } = await requireSubject(request, caller)
+      const current = await replication.ofVm(vmId)
+      if (current?.state.standby?.id !== request.standbyId) throw notReplicated()
+      await core.tasks.preempt(vmId, 'vm.backup')
+      if (lastOfAttemptId !== null) await requireHeldOff(vmId, lastOfAttemptId)
+      await replication.cycleNow(current.id, caller)
+      if (lastOfAttemptId !== null) await requireHeldOff(vmId, lastOfAttemptId)
+      return {}
+    },
+    onItsHost,
+  )
+
+  sites.handle(
+    SOURCE.shutDown,
+    async ({ attemptId, shutdownSeconds, stopAfterTimeout, ...request }, caller) => {
+      const subject = await requireSubject(request, caller)
+      const vm = vms.require(subject.vmId)
+      let wasStopped = false
+      const run = async (task: TaskControl) => {
+        if ((await vms.readPower(vm.id)) === 'paused')
+          throw new ApiError('illegal_state', 'Its source VM is paused. Resume or stop it first.')
+        await locks.lock(subject, attemptId)
+        if (vms.isOff(vm.id)) return
+        try {
+          wasStopped = !(await vms.control.shutDown(vm.id, task, 1000 * shutdownSeconds))
+        } catch (error) {
+          if (!stopAfterTimeout || task.signal.aborted) throw error
+          task.log('Stopping the VM, because its guest has not shut down')
+          await vms.control.stop(vm.id)
+          wasStopped = true
+        }
+      }
+      const title = `Shut down ${vm.name} for its failover to ${caller.name}`
+      const start = () =>
+        vms.control.task('vm.shutdown', title, vm, { name: `site ${caller.name}` }, run, {
+          verbs: ['background', 'shutdown'],
+        })
+      await core.tasks.preempt(vm.id, 'vm.backup')
+      await succeeded(context, await core.tasks.whenFree(vm.id, caller.signal, start), caller.signal)
+      return { wasStopped }
+    },
+    onItsHost,
+  )
+
+  sites.handle(
+    SOURCE.review,
+    async (request, caller) => {
+      const { vmId } = await requireSubject(request, caller)
+      await locks.review(vmId)
+      return { isRunning: !(await vms.isOffNow(vmId)) }
+    },
+    onItsHost,
+  )
+
+  sites.handle(
+    SOURCE.describeSuperseded,
+    async ({ vmId, attemptId, discardChanges }, { siteId }) => {
+      requireAdministrator(context, siteId)
+      await vms.whenRecovered()
+      const { config } = vms.require(vmId)
+      await locks.review(vmId)
+      const lock = await requireSuperseded(vmId, siteId)
+      // An unplanned failover may have followed the attempt that locked the VM.
+      const wasPlanned = attemptId !== null && attemptId === lock.attemptId
+      const [objection] = [
+        !wasPlanned && 'may have writes that were never replicated',
+        vms.hasSnapshots(vmId) && 'has snapshots',
+        config.protected && 'is protected against deletion',
+      ].filter(Boolean)
+      if (objection && !discardChanges)
+        throw new ApiError('illegal_state', `The superseded VM ${objection}. Confirm that it may be discarded.`)
+      return { settings: lock.settings }
+    },
+    onItsHost,
+  )
+
+  return { requireSuperseded }
+}

@@ -1,0 +1,69 @@
+import { together } from '../../core/lib/together.ts'
+import type { Screenshots } from '../../system/files/screenshots.ts'
+import { parseContents } from '../../vms/backup/contents.rules.ts'
+import { sameName } from '../standby/standby.rules.ts'
+import type { StandbyService } from '../standby/standby.service.ts'
+import { planFailover } from '../standby/start.ts'
+import { failoverWith } from './host-steps.ts'
+import { mappedNetworks } from './members.ts'
+import { HOST } from './operations.ts'
+import { type PlanContext, succeeded, withinCluster } from './plan.context.ts'
+
+/** The test VMs of plans on this host: those of standby VMs, with network adapters. */
+export function serveTestVms(context: PlanContext, standbys: StandbyService, screenshots: Screenshots): void {
+  const { sites, vms } = context
+  const running = new Set<{ runId: string; end: AbortController; ended: Promise<unknown> }>()
+
+  sites.handle(
+    HOST.startTest,
+    withinCluster(async ({ standbyId, minutes, requestor, ...test }, signal) => {
+      const standby = await standbys.resources.store.require(standbyId)
+      // A test must not pass for a VM that could not fail over.
+      if (standby.config.replication?.siteId !== null)
+        await planFailover(context, standby, failoverWith(test.networkMappings), { isMember: false })
+      const { hasAgent } = parseContents((await context.standbys.requireHeld(standby)).contents)
+      const mapped = await mappedNetworks(context, standby, test.networkMappings)
+      const networkFor = (name: string) => {
+        const testNetworkId = test.networkMappings.find(({ from }) => sameName(from, name))?.testNetworkId
+        const networkId = testNetworkId ?? mapped.find(({ from }) => sameName(from, name))?.networkId
+        return networkId ? { networkId, isForTests: Boolean(testNetworkId) } : undefined
+      }
+      signal.throwIfAborted()
+      const started = Promise.withResolvers<{ vmId: string; stateTime: string }>()
+      const end = new AbortController()
+      const ofPlan = { end: end.signal, key: test.runId, networkFor, onStarted: started.resolve }
+      const run = async () =>
+        await succeeded(context, (await standbys.startTest(standbyId, { minutes, ofPlan }, { name: requestor })).task)
+      const entry = { runId: test.runId, end, ended: run().catch(started.reject) }
+      running.add(entry)
+      void entry.ended.then(() => running.delete(entry))
+      return { ...(await started.promise), hasAgent, isLossless: false }
+    }),
+  )
+
+  sites.handle(
+    HOST.endTests,
+    withinCluster(async ({ runId }) => {
+      const tests = [...running].filter(each => each.runId === runId)
+      for (const { end } of tests) end.abort()
+      await together(tests.map(({ ended }) => ended))
+      return {}
+    }),
+  )
+
+  sites.handle(
+    HOST.saveScreenshot,
+    withinCluster(async ({ runId, standbyId, vmId }) => {
+      await screenshots.save(runId, standbyId, await vms.copies.screenshot(vmId))
+      return {}
+    }),
+  )
+
+  sites.handle(
+    HOST.forgetScreenshots,
+    withinCluster(async ({ runId }) => {
+      await screenshots.forget(runId)
+      return {}
+    }),
+  )
+}

@@ -1,0 +1,73 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { parseContents } from '../../vms/backup/contents.rules.ts'
+import { VmRestore } from '../../vms/backup/restore.schema.ts'
+import type { StoredVm } from '../../vms/recoverable/recoverable.port.ts'
+import { replicationKind } from '../replication/replication.kind.ts'
+import type { StandbyContext } from './standby.context.ts'
+import type { StoredStandby } from './standby.kind.ts'
+import { chosenNetworks, volumeOf } from './standby.rules.ts'
+import type { StandbyVmFailover } from './standby.schema.ts'
+
+/** Within a cluster, a failover gives the volumes of the replica to the VM itself, which keeps its id and its place. */
+
+/** The lists of other hosts follow a shutdown with a delay. */
+const SHUTDOWN = { everyMs: 200, forMs: 2_000 }
+
+const refusal = (message: string) => new ApiError('illegal_state', message)
+
+export const replacedVmOf = ({ vms }: StandbyContext, { config }: StoredStandby): StoredVm | undefined =>
+  config.replication?.siteId === null ? vms.find(config.sourceVmId) : undefined
+
+async function requireStopped(
+  { core, ports: { placement } }: StandbyContext,
+  { id, name, hostId }: StoredVm,
+): Promise<void> {
+  if (!core.owns({ hostId }) && (await placement.whoReaches(hostId)) === undefined) {
+    if (!(await placement.awaitingFailover(hostId)).includes(id)) return
+    throw refusal(`"${name}" is protected: high availability restarts it automatically.`)
+  }
+  const isStopped = async () => {
+    const state = (await placement.allVms()).find(vm => vm.id === id)?.state
+    return state?.taskId === null && (state.power === 'off' || state.power === 'crashed')
+  }
+  if (!(await pollUntil(isStopped, SHUTDOWN))) throw refusal(`"${name}" is still running, or busy. Shut it down first.`)
+}
+
+export async function planReplacement(
+  context: StandbyContext,
+  standby: StoredStandby,
+  vm: StoredVm,
+  wanted: StandbyVmFailover,
+) {
+  const held = await context.standbys.requireHeld(standby)
+  const contents = parseContents(held.contents)
+  await requireStopped(context, vm)
+  const nics = chosenNetworks(standby.config, contents, wanted)
+  const restore = { ...VmRestore.parse({ replaceVmId: vm.id, nics }), start: wanted.start, hostId: standby.hostId }
+  const copy = { contents, volumeOf: (diskId: string) => volumeOf(held, diskId) }
+  return { ...(await context.vms.copies.planReplacement(copy, vm, restore)), held }
+}
+
+/** The former volumes stay, detached: they may have writes that the replica lacks. */
+export async function replaceDisks(
+  context: StandbyContext,
+  standby: StoredStandby,
+  vm: StoredVm,
+  wanted: StandbyVmFailover,
+  task: TaskContext,
+): Promise<void> {
+  const { core, ports } = context
+  const { notes, carryOut, held } = await planReplacement(context, standby, vm, wanted)
+  for (const { volumeId } of held.disks) await ports.storage.refuseIncomplete(volumeId, undefined)
+  for (const note of notes) task.log(note)
+  task.signal.throwIfAborted()
+  task.log(`Giving ${vm.name} the state of ${held.backupTime}. Its former disks stay as detached volumes`)
+
+  await carryOut(task, async () => {
+    await context.standbys.forget(standby)
+    await openKind(core, replicationKind).delete(standby.id)
+  })
+}

@@ -1,0 +1,100 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Requestor } from '../../core/api/ports.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { parseContents } from '../../vms/backup/contents.rules.ts'
+import { VmRestore } from '../../vms/backup/restore.schema.ts'
+import type { Caller, TestNetworkChoice } from '../../vms/recoverable/recoverable.port.ts'
+import { replaceDisks, replacedVmOf } from './replace.ts'
+import type { StandbyContext } from './standby.context.ts'
+import type { Held, StoredStandby } from './standby.kind.ts'
+import { chosenNetworks, standbyRef, volumeOf } from './standby.rules.ts'
+import type { StandbyVmFailover } from './standby.schema.ts'
+import { type Attempt, announceTakeover, recordingTakeover } from './takeover.ts'
+import { finishUpdate } from './update.ts'
+
+/** The two ways to start a standby: on overlays for a test, and on its own disks for good. */
+
+/** What a recovery plan adds to a test. */
+export interface PlanTest extends TestNetworkChoice {
+  end: AbortSignal
+  onStarted(test: { vmId: string; stateTime: string }): void
+}
+
+export type Failover = StandbyVmFailover & { attempt?: Attempt | undefined }
+
+/** `kind` is that of its task; `end` ends it early, without failing. */
+type StandbyTest = { kind: string; seconds: number; end: AbortSignal; ofPlan: PlanTest | undefined }
+
+export async function startTest(context: StandbyContext, standby: StoredStandby, test: StandbyTest, by: Requestor) {
+  const { standbys } = context
+  const { kind, seconds, end, ofPlan } = test
+  const held = await standbys.requireHeld(standby)
+  const contents = { ...parseContents(held.contents), name: standby.name }
+  let current = held
+  return await context.vms.copies.test(contents, {
+    task: { kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] },
+    seconds,
+    end,
+    networks: ofPlan,
+    async prepare(task) {
+      await finishUpdate(context, standby, task)
+      current = await standbys.requireHeld(standby)
+      const diskIdsOf = ({ disks }: Held) => disks.map(({ id }) => id).join()
+      // A replica is updated all the time, which only matters if its disks are others.
+      if (standby.config.replication ? diskIdsOf(current) !== diskIdsOf(held) : current.backupTime !== held.backupTime)
+        throw new ApiError('locked', `"${standby.name}" has just been updated. Try again.`)
+      task.log(`Testing the state of ${current.backupTime}`)
+      return diskId => volumeOf(current, diskId)
+    },
+    onStarted: vmId => ofPlan?.onStarted({ vmId, stateTime: current.backupTime }),
+    onResult: ({ status, message }) =>
+      standbys.change(standby, { lastTest: { status, message, at: new Date().toISOString() } }),
+  })
+}
+
+export async function planFailover(
+  context: StandbyContext,
+  standby: StoredStandby,
+  wanted: StandbyVmFailover,
+  by: Caller,
+) {
+  const held = await context.standbys.requireHeld(standby)
+  const contents = parseContents(held.contents)
+  const nics = chosenNetworks(standby.config, contents, wanted)
+  const start = wanted.start && !contents.config.template
+  // Its source is superseded, so it must not become a copy with other addresses.
+  const identity = standby.config.replication?.siteId ? 'takeover' : undefined
+  const restore = VmRestore.parse({ name: wanted.name ?? standby.name, nics, start, identity })
+  const copy = { contents, volumeOf: (diskId: string) => volumeOf(held, diskId) }
+  return { ...(await context.vms.copies.plan(copy, restore, by)), held }
+}
+
+/** The volumes were not created for the VM, so undoing its creation leaves them to the standby. */
+export async function failOver(
+  context: StandbyContext,
+  standby: StoredStandby,
+  { attempt, ...wanted }: Failover,
+  by: Requestor,
+  task: TaskContext,
+): Promise<void> {
+  const { standbys, ports } = context
+  if (standby.config.replication) await context.ports.replicas.seal(standby)
+  await finishUpdate(context, standby, task)
+  const replaced = replacedVmOf(context, standby)
+  if (replaced)
+    return await recordingTakeover(context, standby, { vmId: replaced.id, attempt }, () =>
+      replaceDisks(context, standby, replaced, wanted, task),
+    )
+  const { id, name, notes, create, held } = await planFailover(context, standby, wanted, by)
+  for (const { volumeId } of held.disks) await ports.storage.refuseIncomplete(volumeId, undefined)
+  task.signal.throwIfAborted()
+  for (const note of notes) task.log(note)
+  task.log(`Creating ${name} from the state of ${held.backupTime}`)
+  const onReady = async () => {
+    await standbys.forget(standby)
+    await announceTakeover(context, standby)
+  }
+  await recordingTakeover(context, standby, { vmId: id, attempt }, () =>
+    create({ title: `Create ${name} from its standby`, by, onReady }),
+  )
+}

@@ -1,0 +1,54 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
+import { parseContents } from '../../vms/backup/contents.rules.ts'
+import { SOURCE } from '../recovery-plans/operations.ts'
+import { takeoverStore } from '../recovery-plans/takeover.store.ts'
+import type { StandbyContext } from './standby.context.ts'
+import { type StoredStandby, standbyKind } from './standby.kind.ts'
+import { isHandedOver } from './update.ts'
+
+/** A planned failover. Its source has been off since this time, by the clock of the standby's host. */
+export type Attempt = { id: string; offSince: string }
+
+const NOTIFY_MS = 5_000
+
+/** Records how a promotion has ended. The caller has the lock of the standby. */
+export async function settleTakeover(context: StandbyContext, standbyId: string): Promise<void> {
+  const { core, vms } = context
+  const takeovers = takeoverStore(core)
+  const takeover = await takeovers.getConfirmed(standbyId)
+  if (takeover?.status !== 'promoting') return
+  const standby = await readKind(core.store, standbyKind).get(standbyId)
+  const isReady = vms.find(takeover.vm?.vmId ?? '')?.phase === 'ready'
+  // Within a cluster, the VM existed before.
+  const isDone = isReady && (takeover.siteId !== null || !standby || (await isHandedOver(context, standby)))
+  if (isDone) await takeovers.records.put(standbyId, { ...takeover, status: 'done' })
+  else await takeovers.records.delete(standbyId)
+}
+
+/** Runs the step that gives the disks of a standby to a VM, so that its source and its recovery plans learn of it. */
+export async function recordingTakeover(
+  context: StandbyContext,
+  standby: StoredStandby,
+  { vmId, attempt }: { vmId: string; attempt: Attempt | undefined },
+  promote: () => Promise<void>,
+): Promise<void> {
+  if (context.core.level.current() < 3) return await promote()
+  const { contents, backupTime: stateTime } = await context.standbys.requireHeld(standby)
+  // A replica with a damaged log goes back to an earlier state.
+  if (attempt && stateTime < attempt.offSince)
+    throw new ApiError('illegal_state', `The replica of "${standby.name}" has lost its last changes. Try again.`)
+  const { hasAgent } = parseContents(contents)
+  await takeoverStore(context.core).promote(standby, attempt?.id ?? null, { vmId, hasAgent, stateTime })
+  await promote().finally(() => settleTakeover(context, standby.id))
+}
+
+/** Lets a source that still responds disconnect its VM before the new one starts. A silent one asks by itself later. */
+export async function announceTakeover(context: StandbyContext, { id, config }: StoredStandby): Promise<void> {
+  if (!config.replication?.siteId) return
+  await settleTakeover(context, id)
+  const source = { vmId: config.sourceVmId, standbyId: id }
+  await context.ports.sites
+    .call(config.replication.siteId, SOURCE.review, source, { timeoutMs: NOTIFY_MS })
+    .catch(() => {})
+}

@@ -1,0 +1,56 @@
+import { z } from 'zod'
+import { Id, Name } from '../../core/api/common.schema.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import { parseStored } from '../../core/lib/parse-stored.ts'
+import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { Layout } from '../layout/layout.schema.ts'
+import { VmConfig } from '../vm.schema.ts'
+import { diskName } from './disk-name.rules.ts'
+
+export const Volume = z.strictObject({
+  name: Name,
+  sizeBytes: z.number().int(),
+  poolId: Id,
+  provisioning: Provisioning,
+})
+
+/** All that a blank host needs to create the VM again. Backups outlive versions: only add optional fields. */
+export const Manifest = z.strictObject({
+  format: z.literal(1),
+  id: Id,
+  name: Name,
+  projectId: Id.optional(),
+  hostId: Id,
+  config: VmConfig,
+  layout: Layout.optional(),
+  hasAgent: z.boolean(),
+  /** By the names of the disks in the backup. */
+  volumes: z.record(z.string(), Volume),
+  /** The disks that its job left out, which `config` lacks. `position` counts all disks, from 0. */
+  excludedDisks: z.array(z.strictObject({ id: Id, name: z.string(), position: z.number().int() })).optional(),
+  /** Names by id. */
+  networks: z.record(z.string(), z.string()),
+})
+export type Manifest = z.infer<typeof Manifest>
+
+/** Compressed, in base64. */
+export const PackedFirmware = z.strictObject({ variables: z.string().optional(), tpm: z.string().optional() })
+
+export interface Contents extends Manifest {
+  firmware: z.infer<typeof PackedFirmware>
+  /** With `salvage`: which files are damaged, and what replaces them. */
+  losses?: string[]
+}
+
+export function volumeIn({ volumes }: Manifest, diskId: string): z.infer<typeof Volume> {
+  const volume = volumes[diskName(diskId)]
+  if (volume !== undefined) return volume
+  throw new ApiError('invalid_request', `The backup has no disk with the id ${diskId}.`)
+}
+
+export const exclusionNotes = ({ excludedDisks = [] }: Manifest, consequence: string): string[] =>
+  excludedDisks.map(({ name }) => `The disk ${name} was excluded from the backup, so ${consequence}`)
+
+/** Reads `Contents` that were kept as JSON. */
+export const parseContents = (json: string): Contents =>
+  parseStored(Manifest.extend({ firmware: PackedFirmware }), JSON.parse(json))
