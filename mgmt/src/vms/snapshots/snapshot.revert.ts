@@ -17,7 +17,7 @@ import { configAfter } from './saved-settings.rules.ts'
 import { savedSettings, whyNoResume } from './saved-settings.ts'
 import { isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
 import { removeUnused, switchedOf, toNext } from './snapshot.files.ts'
-import type { Move } from './snapshot.kind.ts'
+import type { Move, SnapshotConfig } from './snapshot.kind.ts'
 import { addedByRevert } from './snapshot.quota.ts'
 import type { StoredSnapshot } from './snapshot.store.ts'
 
@@ -190,6 +190,28 @@ async function dropRevert(context: SnapshotContext, { id, config }: StoredSnapsh
   await context.note(id, { revert: undefined })
 }
 
+/** Only earlier versions leave some disks unswitched, and their guest may have written to them on a host that has failed. */
+async function saveUnswitched(
+  context: SnapshotContext,
+  snapshot: StoredSnapshot,
+  switched: readonly Move[],
+  task: Work,
+) {
+  const { vmId, vm } = snapshot.config
+  const disks: SnapshotConfig['disks'] = []
+  for (const { volumeId, file } of snapshot.config.disks) {
+    const { path, format } = switched.some(move => move.volumeId === volumeId)
+      ? file
+      : await context.storage.volumeForVm(volumeId)
+    disks.push({ volumeId, file: { path, format } })
+  }
+  const title = 'Before the repair of a revert'
+  const description = 'Has the last state of the disks that an interrupted revert had not reached.'
+  const config = { vmId, vm, disks, title, description, parentId: snapshot.id, memory: false, scheduled: false }
+  task.log(`Saving the disks that were not reverted yet as the snapshot "${title}"`)
+  await context.snapshots.create({ name: 'snapshot', phase: 'ready', hostId: snapshot.hostId, config })
+}
+
 /**
  * Completes an interrupted revert that has switched the disks, and undoes any other. It never stops or starts the guest:
  * the reboot note or the failover starts it afterwards. `isArriving`: the VM has not run since its last host failed.
@@ -219,6 +241,7 @@ export async function recoverRevert(
       `A failover interrupted the revert to "${title}": ${names.join(', ')} went back to the snapshot, and the other disks did not. The VM has run since, so all disks are kept as they are. Check its data, or revert again.`,
     )
   }
+  if (switched.length < moves.length) await saveUnswitched(context, snapshot, switched, task)
   // Who asked for the revert is not recorded, so it gets no more than a member would.
   if (!mayHaveRun) await switchToSnapshot(context, snapshot, { isMember: true }, task, { ignoresLimits: true })
   else if (!isOn(observed)) await restoreFirmware(context, snapshot, task)
