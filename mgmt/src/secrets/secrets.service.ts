@@ -21,10 +21,13 @@ async function targetName(store: Store, id: string): Promise<string | undefined>
   return found.flat().find(record => record.id === id)?.value.target
 }
 
+/** The id of a record that follows a resource begins with the id of that resource. */
+const ID_LENGTH = 36
+
 async function userOf(store: Store, { type, declaration, recordId }: StoredSecret): Promise<string | undefined> {
   const nameIn = async (collection: string) => {
     const [kind] = kindsNamed(collection)
-    return kind && (await readKind(store, kind).header(recordId))?.name
+    return kind && (await readKind(store, kind).header(recordId.slice(0, ID_LENGTH)))?.name
   }
   if (isKind(declaration)) return await nameIn(declaration.name)
   const { scope } = declaration
