@@ -12,7 +12,7 @@ const AREAS = [
   /cluster|three-hosts|replicated|etcd/,
   /rolling|maintenance|update|\/level/,
   /balancing|affinity|placement|\/map|preview/,
-  /snapshot|clone/,
+  /snapshot|clone|interruptions/,
   /storage|pool|ceph|iscsi|nvme/,
   /auth\/|account|login|users|single-sign-on/,
   /access\/|project|quota|usage/,

@@ -67,7 +67,7 @@ async function dragOnMap(page: Page): Promise<void> {
 
 /** A user removes the obstacles of a migration in its dialog. Leaves only an image. */
 export function migrationObstaclesStage(hosts: ThreeHosts): void {
-  it('migrates a VM after the remedies of its preview have deleted a snapshot and ejected an ISO', async () => {
+  it('migrates a VM with a memory snapshot after the remedy in its preview has ejected an ISO', async () => {
     const context = new StageContext()
     context.machine = hosts.first
     context.api = hosts.api
@@ -85,9 +85,6 @@ export function migrationObstaclesStage(hosts: ThreeHosts): void {
     await tileOn(page, HOST_NAME).waitFor()
     await searchInBrowser(page, `migrate tied to ${BRAVO.name}`)
     await page.getByRole('option', { name: `Migrate tied to ${BRAVO.name}`, exact: true }).click()
-    await page.getByText('tied (warm)').waitFor()
-    await click('Delete snapshot…')
-    await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click()
     await click('Eject ISO')
     await page.getByRole('list', { name: 'Obstacles' }).waitFor({ state: 'detached' })
     await page.getByRole('dialog').getByRole('button', { name: 'Migrate', exact: true }).click()
