@@ -71,7 +71,7 @@ export async function twoHosts(
     wrapDriver: driver => death.killable(driver, READS_OF_VMS),
     wrapStorage: (storage): StoragePort => ({
       ...storage,
-      layers: death.killable(storage.layers, /^(list|sizeOf|space|nextFile|statePath|stateBytes)$/),
+      layers: death.killable(storage.layers, /^(list|sizeOf|space|nextFile|statePath|stateBytes|hasState|listStates)$/),
     }),
   })
   const other = testCore(store)

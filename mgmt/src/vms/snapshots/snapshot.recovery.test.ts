@@ -21,7 +21,7 @@ function killableService() {
     wrapDriver: driver => death.killable(driver, READS_OF_VMS),
     wrapStorage: storage => ({
       ...storage,
-      layers: death.killable(storage.layers, /^(list|sizeOf|space|nextFile|statePath)$/),
+      layers: death.killable(storage.layers, /^(list|sizeOf|space|nextFile|statePath|hasState|listStates)$/),
     }),
   }
   return { ...death, options }

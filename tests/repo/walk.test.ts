@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest'
+import { OPERATIONS } from '../../mgmt/src/testing/walk/operations.ts'
+import { VmAction } from '../../mgmt/src/vms/vm.schema.ts'
+import { isTest, repoFiles, someOf, textOf } from './files.ts'
+
+/** The kinds that are not in the walk with interruptions, and why not. */
+const EXEMPT: Record<string, string> = {
+  'vm.download': 'locks only an upload',
+  'vm.import-backups': 'locks no VM, and starts vm.import',
+  'vm.receive': 'locks no VM',
+  'vm.seed': 'locks no VM',
+  'vm.insert-media': 'unlocks the VM at once',
+  'volume.clean': 'locks only a volume',
+  'vm.migrate-to-site': 'needs a second site, which the walk does not have',
+}
+
+/** The kinds of tasks in a source file that may lock a VM. */
+function kindsIn(text: string): string[] {
+  const locksVms = /\btargets\b.*(usersOfVolume|kind: 'vms')/.test(text)
+  const patterns = [
+    /\.task\(\s*['`]([a-z-]+\.[^'`]+)/g,
+    locksVms ? /\bkind: '([a-z-]+\.[a-z-]+)'/g : /\bkind: '(vm\.[a-z-]+)'/g,
+  ]
+  return patterns
+    .flatMap(pattern => [...text.matchAll(pattern)])
+    .flatMap(([, kind = '']) => (kind.endsWith('{action}') ? VmAction.options.map(action => `vm.${action}`) : kind))
+}
+
+test('each kind of task that locks a VM has an operation in mgmt/src/testing/walk/operations.ts', () => {
+  const sources = repoFiles().filter(path => /^mgmt\/src\/(?!testing\/).*\.ts$/.test(path) && !isTest(path))
+  const kinds = someOf(sources, 'sources').flatMap(path => kindsIn(textOf(path)))
+  const walked = Object.values(OPERATIONS).flatMap(operation => operation.kinds)
+  expect(new Set([...walked, ...Object.keys(EXEMPT)])).toEqual(new Set(kinds))
+})
