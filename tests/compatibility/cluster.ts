@@ -209,7 +209,8 @@ export function clusterStage(release: Release): void {
       })
       const access = await accessTo(charlie, old)
       const { obstacles } = await api.post<JoinPlan>('/api/v1/cluster/plans', access)
-      expect(obstacles).toEqual([expect.stringContaining('Update charlie first')])
+      // A release that is two levels behind gives two reasons.
+      expect(new Set(obstacles.map(each => each.split(':')[0]))).toEqual(new Set(['Update charlie first']))
       await expect(finished(api, api.post('/api/v1/cluster/members', access))).rejects.toThrow('Update charlie first')
       const joining = old.post('/api/v1/cluster/actions/join', await accessTo(alpha, api))
       await expect(finished(old, joining)).rejects.toThrow('Update charlie first')
