@@ -45,9 +45,7 @@ function confinedBackupsStage(context: StageContext): void {
 
   backupFilesStage(backups, { onlyReading: true })
 
-  it('was refused nothing, and has left nothing', async () => {
-    const denials = `journalctl -b -q -o cat -g 'apparmor="DENIED".*(backup|file-restore)' || true`
-    expect(await context.run(denials, SLOW_MS)).toBe('')
+  it('has left nothing', async () => {
     expect(await backups.leftovers()).toBe('')
   })
 

@@ -1,8 +1,11 @@
 import { rmSync } from 'node:fs'
 import type { RunnerTestSuite } from 'vitest'
-import { afterAll } from 'vitest'
+import { afterAll, afterEach, expect } from 'vitest'
 import { hasFailed } from '../lib/artifacts.ts'
+import { newDenials } from './denials.ts'
 import { machineDirectories } from './machine.ts'
+
+afterEach(async () => expect(await newDenials(), 'what AppArmor has denied').toEqual([]))
 
 /**
  * After each file: deletes the disks of its machines, some gigabytes each, unless they are needed to understand a

@@ -5,6 +5,7 @@ import { inRepo } from '../lib/paths.ts'
 import { NfsServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from './context.ts'
+import { watchedMachines } from './denials.ts'
 import { blankDisk } from './disks.ts'
 import { BOOT_MS, CPUS_BESIDE, EmulatedMachine, type ResumeOptions } from './emulated-machine.ts'
 import { freePorts, machineDirectory } from './machine.ts'
@@ -169,6 +170,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
       ...(before && { disk: before.disk }),
     })
     this.others.set(name, machine)
+    watchedMachines.add(machine)
     return machine
   }
 

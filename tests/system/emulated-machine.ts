@@ -10,6 +10,7 @@ import { artifactPath, saveArtifact } from '../lib/artifacts.ts'
 import { inRepo } from '../lib/paths.ts'
 import { raisePriority } from '../lib/priority.ts'
 import { until } from '../lib/wait.ts'
+import { watchedMachines } from './denials.ts'
 import { freePorts, type Machine, machineDirectory, type ShellAnswer } from './machine.ts'
 import { screenTerminal, serialTerminal, type Terminal } from './terminal.ts'
 
@@ -244,6 +245,7 @@ export class EmulatedMachine implements Machine {
   /** Runs a shell command as root inside the appliance; resolves also when the command fails. */
   async sh(command: string, deadlineMs = 60_000): Promise<ShellAnswer> {
     const { code, stdout } = await this.appliance.shell.run(command, deadlineMs)
+    watchedMachines.add(this)
     return { code, output: stdout }
   }
 
@@ -266,6 +268,7 @@ export class EmulatedMachine implements Machine {
 
   /** Powers it off without a shutdown; its disk is kept. */
   async off(): Promise<void> {
+    watchedMachines.delete(this)
     await this.appliance.off()
   }
 }

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import type { StageContext } from '../context.ts'
+import { denialsOn, isProvoked } from '../denials.ts'
 import { guestConsole } from '../guest-console.ts'
 
 const OTHER = '/srv/local/volumes/of-another-guest.qcow2'
@@ -70,9 +71,9 @@ export function confinementStage(context: StageContext): void {
     }, 420_000)
 
     it('refused nothing except the attempts above', async () => {
-      const log = await context.run(`journalctl -b --no-pager -o cat -g 'apparmor="DENIED"' || true`, 120_000)
-      const refused = log.split('\n').filter(line => line.includes('DENIED') && !line.includes('comm="sh"'))
-      expect(refused).toEqual([])
+      const denials = await denialsOn(context.machine)
+      expect(denials.filter(isProvoked)).not.toEqual([])
+      expect(denials.filter(denial => !isProvoked(denial))).toEqual([])
     })
   })
 }
