@@ -102,6 +102,18 @@ it('is deleted with its disks, also during a test', async () => {
   expect((await send('GET', '/standby-vms')).total).toBe(1)
 }, 60_000)
 
+it('keeps the state of a paused standby in a failover', async () => {
+  await send('POST', '/standby-vms', { name: 'frozen', backupTargetId: 'vault', sourceVmId, enabled: false })
+  await done('/standby-vms/frozen/actions/refresh')
+  const { backupTime } = (await send('GET', '/standby-vms/frozen')).state
+  await done('/vms/web/actions/back-up', { backupTargetId: 'vault' })
+  await t.deps.features.standbys.service.tick()
+  await whenCurrent()
+  const { log } = await run('/standby-vms/frozen/actions/fail-over', { start: false })
+  expect(log.map(({ message }) => message)).toContain(`Creating frozen from the state of ${backupTime}`)
+  await t.deps.core.tasks.wait((await send('DELETE', '/vms/frozen?deleteVolumes=true')).taskId)
+}, 60_000)
+
 it('raises alerts when it lags and lacks a network, and fails over without its backups', async () => {
   const { taskId } = await send('DELETE', '/vms/web?deleteVolumes=true')
   await t.deps.core.tasks.wait(taskId)

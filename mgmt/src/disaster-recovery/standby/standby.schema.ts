@@ -102,9 +102,9 @@ export const StandbyVmTestStart = z.strictObject({
 })
 
 export const StandbyVmFailover = z.strictObject({
-  update: z.boolean().default(true).meta({
+  update: z.boolean().optional().meta({
     description:
-      'gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source',
+      'gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source. By default true, unless the standby is paused',
   }),
   name: Name.optional().meta({ description: 'of the VM; that of the standby when absent' }),
   start: z.boolean().default(true),

@@ -245,7 +245,8 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
       const spec = { kind: 'standby-vm.fail-over', title: `Fail over to standby VM ${standby.name}`, cancellable: true }
       return await startTask(standby, spec, by, async task => {
         try {
-          if (wanted.update) await bringUpToDate(standby, task)
+          // A standby is paused to keep damage at its source away from it.
+          if (wanted.update ?? standby.config.enabled) await bringUpToDate(standby, task)
         } catch (cause) {
           if (task.signal.aborted || !(cause instanceof ApiError)) throw cause
           const advice = 'To use the state that the standby has, fail over without the update.'
