@@ -5111,6 +5111,8 @@ export type RecoveryPlanVm = {
   group: number
   /** reversed: it has failed over, and is replicated to its former site */
   status: 'empty' | 'ready' | 'failed-over' | 'reversed' | 'failed-back' | 'deleted'
+  /** why it could not fail over, although its data is ready */
+  problem?: string | undefined
   hostId: string | null
   /** the site that replicates it; null for other standby VMs */
   siteId: string | null
@@ -6692,7 +6694,7 @@ export type StandbyVmCreate = {
 }
 
 export type StandbyVmFailover = {
-  /** gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source */
+  /** gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source. By default true, unless the standby is paused */
   update?: boolean | undefined
   /** of the VM; that of the standby when absent */
   name?: string | undefined

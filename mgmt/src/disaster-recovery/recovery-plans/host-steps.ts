@@ -31,7 +31,8 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
     HOST.check,
     withinCluster(async ({ standbyId, networkMappings }) => {
       const standby = await standbys.resources.store.require(standbyId)
-      await planFailover(context, standby, failoverWith(networkMappings), { isMember: false })
+      const planned = await planFailover(context, standby, failoverWith(networkMappings), { isMember: false })
+      await planned.checkStart()
       return {}
     }),
   )

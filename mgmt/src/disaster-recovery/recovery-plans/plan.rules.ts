@@ -86,6 +86,21 @@ export function runProblem({ id, name }: Named, run: RecoveryRun | undefined): P
   }
 }
 
+export function readinessProblem({ id, name }: Named, vms: readonly RecoveryPlanVm[]): Problem | undefined {
+  const [first, ...others] = vms.filter(vm => vm.problem !== undefined)
+  if (first === undefined) return undefined
+  const more = others.length > 0 ? ` and ${others.length} more` : ''
+  return {
+    kind: 'backup',
+    subject: `${id} readiness`,
+    severity: 'warning',
+    title: `Recovery plan ${name} is not ready`,
+    message: `${first.name}${more} cannot fail over. ${first.problem}`,
+    resource: { kind: 'recovery-plans', id, name },
+    page: '/backups?tab=plans',
+  }
+}
+
 export function lockProblem(
   { id, name }: Named,
   lock: StartLock,

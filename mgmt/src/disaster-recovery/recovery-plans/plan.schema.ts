@@ -83,6 +83,7 @@ export const RecoveryPlanVm = z.strictObject({
   status: z.enum(['empty', 'ready', 'failed-over', 'reversed', 'failed-back', 'deleted']).meta({
     description: 'reversed: it has failed over, and is replicated to its former site',
   }),
+  problem: z.string().optional().meta({ description: 'why it could not fail over, although its data is ready' }),
   hostId: Id.nullable(),
   siteId: Id.nullable().meta({ description: 'the site that replicates it; null for other standby VMs' }),
   vmId: Id.nullable().meta({ description: 'after its failover' }),

@@ -4,7 +4,7 @@ import { createResourceService } from '../../core/kinds/resource.service.ts'
 import { findStandby, mappedNetworks, membersOf } from './members.ts'
 import type { PlanContext } from './plan.context.ts'
 import { planKind, type StoredPlan } from './plan.kind.ts'
-import { checkPlan, isNamed, memberIdsOf, runProblem, selectVms } from './plan.rules.ts'
+import { checkPlan, isNamed, memberIdsOf, readinessProblem, runProblem, selectVms } from './plan.rules.ts'
 import type {
   RecoveryPlan,
   RecoveryPlanConfig,
@@ -13,6 +13,7 @@ import type {
   RecoveryPlanTest,
   RecoveryRun,
 } from './plan.schema.ts'
+import { createReadiness } from './readiness.ts'
 import { rehearse } from './runs/rehearsal.ts'
 import { reverse } from './runs/reverse.ts'
 import type { RunSpec, Runs } from './runs/runs.ts'
@@ -30,6 +31,8 @@ function summaryOf(run: RecoveryRun | undefined) {
 }
 
 export function createPlanService(context: PlanContext, runs: Runs, target: Target) {
+  const checkedMembers = createReadiness(context, runs)
+
   const check = async (config: RecoveryPlanConfig) => {
     const productionIds: (string | null)[] = []
     for (const id of memberIdsOf(config.groups)) {
@@ -41,10 +44,11 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
     return undefined
   }
 
-  const viewOf = async ({ id, name, config, createdAt, updatedAt }: StoredPlan): Promise<RecoveryPlan> => {
+  const viewOf = async (plan: StoredPlan): Promise<RecoveryPlan> => {
+    const { id, name, config, createdAt, updatedAt } = plan
     const all = await runs.list(id)
     const lastTest = summaryOf(all.find(({ type }) => type === 'test'))
-    const state = { vms: await membersOf(context, config.groups), lastRun: summaryOf(all[0]), lastTest }
+    const state = { vms: await checkedMembers(plan), lastRun: summaryOf(all[0]), lastTest }
     return { id, name, config, state, createdAt, updatedAt }
   }
 
@@ -115,8 +119,11 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
     },
 
     async problems() {
-      const problems = (await store.list()).map(async plan => runProblem(plan, (await runs.list(plan.id))[0]) ?? [])
-      return (await Promise.all(problems)).flat()
+      const problems = (await store.list()).map(async plan => [
+        runProblem(plan, (await runs.list(plan.id))[0]),
+        readinessProblem(plan, await checkedMembers(plan)),
+      ])
+      return (await Promise.all(problems)).flat().filter(problem => problem !== undefined)
     },
   }
 }

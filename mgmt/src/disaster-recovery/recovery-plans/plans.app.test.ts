@@ -76,3 +76,17 @@ it('migrates a VM to the other site', async () => {
   expect(statesOf('wiki')).toEqual(['absent', 'running'])
   expect(await dr.api.get('/vms/wiki')).toMatchObject({ id, config: { nics: [{ mac: config.nics[0]?.mac }] } })
 })
+
+it('reports the VMs that could not fail over, and refuses a planned failover before it locks them', async () => {
+  const { hq, dr } = sites
+  await sites.protect('office', 'large', 'twin')
+  await hq.api.send('PATCH', '/vms/large', { memoryMiB: 500 * 1024 })
+  await done(hq, '/replications/large/actions/run')
+  await dr.api.createVm({ name: 'twin' })
+  const { error } = await ended(dr, '/recovery-plans/office/actions/fail-over', { type: 'planned', vms: ['large'] })
+  expect(error?.message).toMatch(/needs 500 GiB/)
+  expect(statesOf('large')).toEqual(['running', 'absent'])
+  const vms = [/needs 500 GiB/, /already a virtual machine/].map(text => ({ problem: expect.stringMatching(text) }))
+  await expect.poll(() => dr.api.get('/recovery-plans/office'), SOON).toMatchObject({ state: { vms } })
+  expect(await problemsOf(dr)).toContain('Recovery plan office is not ready')
+})

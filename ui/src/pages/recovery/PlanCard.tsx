@@ -34,7 +34,7 @@ function LastRuns({ state: { lastRun, lastTest } }: Pick<RecoveryPlan, 'state'>)
   )
 }
 
-const cellsOf = ({ group, name, vmId, status, stateTime }: RecoveryPlanVm) => [
+const cellsOf = ({ group, name, vmId, status, problem, stateTime }: RecoveryPlanVm) => [
   group,
   vmId === null ? (
     name
@@ -43,7 +43,14 @@ const cellsOf = ({ group, name, vmId, status, stateTime }: RecoveryPlanVm) => [
       {name}
     </TextLink>
   ),
-  <StateBadge key="status" {...VM_STATUS[status]} />,
+  problem === undefined ? (
+    <StateBadge key="status" {...VM_STATUS[status]} />
+  ) : (
+    <div key="status">
+      <StateBadge tone="bad" label="Not ready" />
+      <p className="whitespace-normal text-ink-2">{problem}</p>
+    </div>
+  ),
   status === 'ready' && stateTime !== null && <Ago key="time" at={stateTime} />,
 ]
 
