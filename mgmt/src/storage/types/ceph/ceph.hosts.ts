@@ -88,6 +88,8 @@ async function addManager(name: string): Promise<void> {
   const caps = ['mon', 'allow profile mgr', 'osd', 'allow *', 'mds', 'allow *']
   const made = await ceph.command(administration, { prefix: 'auth get-or-create', entity: `mgr.${name}`, caps })
   const [manager] = Key.parse(made)
+  // One that kept running could not read its new directory, and would crash when it takes over.
+  await daemons.removeDaemon(`mgr.${name}`)
   await daemons.makeManager(name, keyring([{ name: `mgr.${name}`, key: manager?.key ?? '' }]))
   await daemons.startDaemon(`mgr.${name}`)
 }
