@@ -1584,6 +1584,14 @@ export type DiskSource = {
 export type DownloadSettings = {
   /** allows downloads from private networks, from this host, and from metadata services */
   allowPrivateAddresses: boolean
+  /** replaces the built-in catalogue unless it is empty; unchanged when absent. Requires level 4 */
+  cloudImages?: Array<{
+    /** suggested for the image */
+    name: string
+    title: string
+    url: string
+    checksumUrl: string
+  }> | undefined
 }
 
 export type EffectiveAccess = {
@@ -2618,6 +2626,11 @@ export type HostSelfTest = {
 export type HostStorageAdapters = {
   adapters: StorageAdapter[]
   disks: AdapterDisk[]
+}
+
+export type HostTerminal = {
+  /** only the host's console menu can change it */
+  enabled: boolean
 }
 
 export type HostTime = {
@@ -5806,6 +5819,12 @@ export type ScheduleInput = {
   timeZone?: string | undefined
 }
 
+export type ScheduleList = {
+  items: VmSchedule[]
+  total: number
+  nextPage?: string | undefined
+}
+
 export type SecondFactor = {
   id: string
   type: 'totp' | 'passkey'
@@ -7351,6 +7370,11 @@ export type VmBackUp = {
   quiesce?: boolean | undefined
 }
 
+export type VmBootOnce = {
+  /** `menu` makes the firmware wait for Esc, which opens its boot menu */
+  from: 'cdrom' | 'network' | 'menu'
+}
+
 export type VmClone = {
   /** with a count above 1 it gets a number: web-1, web-2 …, db-1.example.org */
   name: string
@@ -7512,6 +7536,8 @@ export type VmCreate = {
   cdromImageId?: string | null | undefined
   /** ISO in a second CD drive, such as the VirtIO drivers that the setup of Windows needs */
   driversImageId?: string | null | undefined
+  /** name from `GET /cloud-images` to copy into the first disk; it is downloaded on its first use */
+  cloudImage?: string | undefined
   disks?: NewDisk[] | undefined
   nics?: NewNic[] | undefined
   /** system UUID as the guest sees it; the id of the VM when absent */
@@ -7985,6 +8011,75 @@ export type VmRestore = {
   salvage?: boolean | undefined
   /** starts a new VM at once, and copies its disks while it runs; needs a pool that stores files */
   instant?: boolean | undefined
+}
+
+export type VmSchedule = {
+  /** Resource identifier (UUID) */
+  id: string
+  name: string
+  config: VmScheduleConfig
+  state: {
+    nextAt: string | null
+    /** the user or token that saved it last, whose permission each run needs */
+    author: string
+    /** why it cannot run, and what to do */
+    problem: string | null
+  }
+  createdAt: string
+  updatedAt: string
+}
+
+export type VmScheduleConfig = {
+  enabled: boolean
+  /** `shutdown` asks the guest; only `stop` forces a VM off */
+  action: 'start' | 'shutdown' | 'reboot' | 'stop' | 'snapshot'
+  schedule: Schedule
+  vmIds: string[]
+  /** VMs with any of these tags */
+  tags: string[]
+  /** VMs in these folders, at any depth */
+  folderIds: string[]
+  excludedVmIds: string[]
+  /** snapshots of each VM to keep; older ones are deleted */
+  keep: number
+  /** quiesce the file systems for a snapshot, through the guest agent */
+  quiesce: boolean
+}
+
+export type VmScheduleCreate = {
+  enabled?: boolean | undefined
+  /** `shutdown` asks the guest; only `stop` forces a VM off */
+  action: 'start' | 'shutdown' | 'reboot' | 'stop' | 'snapshot'
+  schedule: ScheduleInput
+  vmIds?: string[] | undefined
+  /** VMs with any of these tags */
+  tags?: string[] | undefined
+  /** VMs in these folders, at any depth */
+  folderIds?: string[] | undefined
+  excludedVmIds?: string[] | undefined
+  /** snapshots of each VM to keep; older ones are deleted */
+  keep?: number | undefined
+  /** quiesce the file systems for a snapshot, through the guest agent */
+  quiesce?: boolean | undefined
+  name: string
+}
+
+export type VmScheduleUpdate = {
+  enabled?: boolean | undefined
+  /** `shutdown` asks the guest; only `stop` forces a VM off */
+  action?: 'start' | 'shutdown' | 'reboot' | 'stop' | 'snapshot' | undefined
+  schedule?: ScheduleInput | undefined
+  vmIds?: string[] | undefined
+  /** VMs with any of these tags */
+  tags?: string[] | undefined
+  /** VMs in these folders, at any depth */
+  folderIds?: string[] | undefined
+  excludedVmIds?: string[] | undefined
+  /** snapshots of each VM to keep; older ones are deleted */
+  keep?: number | undefined
+  /** quiesce the file systems for a snapshot, through the guest agent */
+  quiesce?: boolean | undefined
+  name?: string | undefined
 }
 
 export type VmSecureBoot = {
@@ -9662,6 +9757,22 @@ export interface Operations {
       }
       response: Blob
     }
+    '/hosts/{id}/terminal': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: HostTerminal
+    }
+    '/hosts/{id}/terminal/shell': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: undefined
+    }
     '/hosts/{id}/time': {
       request: {
         params: {
@@ -10197,6 +10308,25 @@ export interface Operations {
         }
       }
       response: Router
+      etag: true
+    }
+    '/schedules': {
+      request: {
+        query?: {
+          limit?: number | undefined
+          pageToken?: string | undefined
+          exactName?: string | undefined
+        }
+      }
+      response: ScheduleList
+    }
+    '/schedules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmSchedule
       etag: true
     }
     '/security-groups': {
@@ -11996,6 +12126,14 @@ export interface Operations {
       response: Router
       etag: true
     }
+    '/schedules': {
+      request: {
+        body: VmScheduleCreate
+        idempotencyKey?: string
+      }
+      response: VmSchedule
+      etag: true
+    }
     '/security-groups': {
       request: {
         body: SecurityGroupCreate
@@ -12240,6 +12378,16 @@ export interface Operations {
           id: string
         }
         body: VmBackUp
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
+    '/vms/{id}/actions/boot-once': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmBootOnce
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13175,6 +13323,17 @@ export interface Operations {
       response: Router
       etag: true
     }
+    '/schedules/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmScheduleUpdate
+        ifMatch: string
+      }
+      response: VmSchedule
+      etag: true
+    }
     '/security-groups/{id}': {
       request: {
         params: {
@@ -13592,6 +13751,15 @@ export interface Operations {
       response: undefined
     }
     '/routers/{id}': {
+      request: {
+        params: {
+          id: string
+        }
+        ifMatch: string
+      }
+      response: undefined
+    }
+    '/schedules/{id}': {
       request: {
         params: {
           id: string

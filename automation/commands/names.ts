@@ -2,7 +2,7 @@ import { BASE, type Operation } from './openapi.ts'
 
 /** Used between hosts, by browsers, or by commands that are written by hand. `lqx api` reaches them. */
 const WITHOUT_COMMAND =
-  /Pair(ing|ed)|^receive|Console$|^(copyRecords|listHeldRecords|getMemberKeyStatus|checkChains|compareChain|appendUpload|followEvents|runGuestCommand|getOpenApiDocument)$/
+  /Pair(ing|ed)|^receive|Console$|^(copyRecords|listHeldRecords|getMemberKeyStatus|checkChains|compareChain|appendUpload|followEvents|runGuestCommand|openHostTerminal|getOpenApiDocument)$/
 
 /** These need the session of a browser. */
 const FOR_BROWSERS = /^\/api\/v1\/(session|account)(\/|$)/

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Logger } from 'pino'
 import { type Access, openAccess } from './access/index.ts'
 import type { AuditRecord } from './auth/auth.schema.ts'
+import { confirmingCaller } from './auth/caller.ts'
 import type { Directory } from './auth/directory.port.ts'
 import {
   type AuditStore,
@@ -170,6 +171,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     setup,
     holderNamed,
     accessRestorers: () => ({ restorers: [userRestorer(users), ...access.restorers], systemSettings }),
+    accounts: () => ({ isAllowed: access.isAllowed, confirm: confirmingCaller(auth), audit: audit.record }),
     samlStatus: () => samlStatus(),
     health: async () => await health.report(),
   }
@@ -221,6 +223,12 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
   /** The journal is what reaches a remote syslog server. */
   const logAuditRecord = (record: AuditRecord, details: RequestDetails | undefined) =>
     log.info({ audit: { ...record, objects: details?.objects } }, 'audit')
+  const audit: Deps['audit'] = auditStore(
+    hostDb,
+    Date.now,
+    { holderNamed, written: logAuditRecord },
+    features.timeline.service.record,
+  )
   return {
     config,
     version,
@@ -236,7 +244,7 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     authRoutes: [...routes, ...access.routes],
     sessions,
     tokens,
-    audit: auditStore(hostDb, Date.now, { holderNamed, written: logAuditRecord }, features.timeline.service.record),
+    audit,
     certificate: features.certificate.store,
     challenges: features.certificate.challenges,
     health,

@@ -1,3 +1,4 @@
+import type { AccountsPort } from './auth/accounts.port.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import type { CatalogPort, RepositoryPort } from './backups/repository.port.ts'
 import type { ClusterPort, ContactPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
@@ -80,6 +81,7 @@ export interface FeatureContext {
   hostName(): string
   /** Users and permissions are opened after the features. */
   accessRestorers(): Pick<Feature, 'restorers' | 'systemSettings'>
+  accounts(): AccountsPort
   samlStatus: MonitoringPort['saml']
   /** Whose share of a limit the tasks and audit records of a requestor use. */
   readonly holderNamed: HolderNamed

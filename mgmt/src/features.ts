@@ -33,6 +33,7 @@ import { securityFeature } from './host/security/index.ts'
 import { selfTestFeature } from './host/self-test/index.ts'
 import { storageAdaptersFeature } from './host/storage-adapters/index.ts'
 import { supportFeature } from './host/support/index.ts'
+import { terminalFeature } from './host/terminal/index.ts'
 import { timeFeature } from './host/time/index.ts'
 import { updatesFeature } from './host/updates/index.ts'
 import { upsFeature } from './host/ups/index.ts'
@@ -198,6 +199,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     management: managementFeature(context, ports),
     security: securityFeature(context, ports),
     selfTest: selfTestFeature(context, ports, { vms: vms.service, hardware: hardware.service }),
+    terminal: terminalFeature(context, ports),
     time: timeFeature(context, ports),
     proxy,
     customerPort: customerPortFeature(context),

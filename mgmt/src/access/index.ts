@@ -1,4 +1,6 @@
 import type { Directory } from '../auth/directory.port.ts'
+import type { Principal } from '../core/api/http.ts'
+import type { Permission } from '../core/api/permissions.ts'
 import type { Core } from '../core/api/ports.ts'
 import type { NameLookup } from '../core/http/names.ts'
 import { accessRestorers } from './access.restore.ts'
@@ -42,6 +44,10 @@ export async function openAccess({ core, directory, held, hasStrictTransfers, si
     guard: createGuard(context),
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),
     customers: customersIn(policy, directory),
+    isAllowed({ id, via }: Pick<Principal, 'id' | 'via'>, permission: Permission): boolean {
+      const role = via === 'session' ? directory.roleOfUser(id) : directory.roleOfToken(id)
+      return role !== undefined && policy.rightsOf({ id, via, role }).allows(permission, [])
+    },
     holderNamed: holders.named,
     permissionsOf: effective.ofUser,
     revokeGrants: grants.revokeAll,

@@ -82,6 +82,17 @@ export function createAuthService(
     if (!(await throttle.attempt(address, () => logins.verify(username, password), false, account(username))))
       throw new ApiError('forbidden', 'The current password is wrong.')
   }
+  /** By their password, or with single sign-on, by a recent login at this host. */
+  const confirmIdentity = async (username: string, password: string | undefined, client: Client, purpose: string) => {
+    if (logins.entersPassword(username)) {
+      if (password === undefined) throw invalidField('password', `Enter your password to ${purpose}.`)
+      return await confirmPassword(username, password, client)
+    }
+    const session = sessions.find(client.sessionToken ?? '')
+    if (session !== undefined && Date.now() - session.createdAt <= RECENT_LOGIN_MS) return
+    const login = session === undefined ? `Log in at ${ports.hostName()} itself` : 'Log out and in again'
+    throw new ApiError('forbidden', `${login}, and ${purpose} within ten minutes.`)
+  }
   const begin = (username: string, client: Client, login?: ProviderLogin): Login => {
     const { disableAdminLogin, requireProviderSecondFactor } = security.current()
     const role = username === ADMINISTRATOR && disableAdminLogin ? undefined : logins.roleOf(username)
@@ -126,16 +137,11 @@ export function createAuthService(
     restart,
     /** Before a user changes how they log in. Throws `forbidden`, `rate_limited`. */
     confirmPassword,
+    confirmIdentity,
     /** Before a session creates a token, which would outlive it. Throws `forbidden`, `invalid_request`, `rate_limited`. */
     async confirmForToken(username: string, password: string | undefined, client: Client): Promise<void> {
-      if (!security.current().requirePasswordForTokens) return
-      if (logins.entersPassword(username)) {
-        if (password === undefined) throw invalidField('password', 'Enter your password to create an API token.')
-        return await confirmPassword(username, password, client)
-      }
-      const loggedInAt = sessions.find(client.sessionToken ?? '')?.createdAt ?? 0
-      if (Date.now() - loggedInAt > RECENT_LOGIN_MS)
-        throw new ApiError('forbidden', 'Log out and in again, and create the API token within ten minutes.')
+      if (security.current().requirePasswordForTokens)
+        await confirmIdentity(username, password, client, 'create an API token')
     },
     mustEnrol: secondFactor.mustEnrol,
     sshKeys: logins.sshKeys,

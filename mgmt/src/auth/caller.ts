@@ -1,6 +1,8 @@
 import type { FastifyRequest } from 'fastify'
 import { ApiError } from '../core/api/errors.ts'
+import type { AccountsPort } from './accounts.port.ts'
 import type { Session } from './auth.schema.ts'
+import type { AuthService } from './auth.service.ts'
 import { cookieOf } from './authenticate.ts'
 import { type Client, SESSION_COOKIE, sessionIdOf } from './sessions.ts'
 
@@ -23,6 +25,11 @@ export function userOf(request: FastifyRequest): string {
   if (request.principal?.via === 'session') return request.principal.name
   throw new ApiError('forbidden', 'This requires a user session; an API token cannot be used.')
 }
+
+export const confirmingCaller =
+  (auth: AuthService): AccountsPort['confirm'] =>
+  async (request, password, purpose) =>
+    await auth.confirmIdentity(userOf(request), password, clientOf(request), purpose)
 
 /** Names the user of a new session in the audit log. */
 export function noteLogin(request: FastifyRequest, { username, role }: Session): void {

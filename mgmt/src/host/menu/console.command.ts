@@ -5,7 +5,7 @@ import type { z } from 'zod'
 import type { Terminal } from '../../../../installer/dialogue/terminal.ts'
 import { Gone, ttyTerminal } from '../../../../installer/dialogue/tty.ts'
 import { version } from '../../core/lib/version.ts'
-import { remove, replaceFile, spaceOf } from '../../system/files/files.ts'
+import { readText, remove, replaceFile, spaceOf } from '../../system/files/files.ts'
 import { isAtScreen } from '../../system/machine/keyboard.ts'
 import { readCounters, readMemoryTotal } from '../../system/machine/proc.ts'
 import { readHardwareInterfaces } from '../../system/machine/sys.ts'
@@ -14,6 +14,7 @@ import { journalBackwards, journalFollow } from '../../system/systemd/journalctl
 import { failedUnits, powerOff, reboot, restartUnit } from '../../system/systemd/systemctl.ts'
 import { isOver } from '../changes/change.rules.ts'
 import { ManagementConfig } from '../management/management.schema.ts'
+import { ENABLED_MARK } from '../terminal/terminal.rules.ts'
 import { askService, ServiceDown } from './console.client.ts'
 import { type MenuPorts, menu } from './console.menu.ts'
 import type { MachineFacts } from './console.render.ts'
@@ -26,6 +27,7 @@ const RUN_DIR = '/run/limiquantix'
 const SOCKET = `${RUN_DIR}/console.sock`
 /** File that makes the initrd reset the host on the next boot. */
 const RESET_MARK = '/var/lib/limiquantix/factory-reset'
+const TERMINAL_MARK = `/var/lib/limiquantix/${ENABLED_MARK}`
 const SERVICE = 'limiquantixd.service'
 const LAST_LINES = 40
 /** Minutes without input after which the menu closes. */
@@ -104,6 +106,10 @@ function portsOn(tty: string, atScreen: boolean): MenuPorts {
         set: async layout => void (await post('/keyboard', ConsoleKeyboard, { layout })),
       },
     }),
+    webTerminal: {
+      isEnabled: async () => (await readText(TERMINAL_MARK)) !== undefined,
+      set: enabled => (enabled ? replaceFile(TERMINAL_MARK, '', 0o600) : remove(TERMINAL_MARK)),
+    },
     drives: usbPorts(SOCKET),
     selfTest: {
       start: () => post('/self-test', ConsoleTask),

@@ -80,6 +80,7 @@ async function dialogue(typed: readonly string[], changed: Partial<MenuPorts> = 
   const ports: MenuPorts = {
     status: async () => status,
     machine: async () => machine,
+    webTerminal: { isEnabled: async () => false, set: does('set terminal') },
     note: async action => void done.push(`note ${action}`),
     resetPassword: async (password, revoke) => void done.push(`password ${password} ${revoke}`),
     network: {

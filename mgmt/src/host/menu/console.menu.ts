@@ -10,11 +10,12 @@ import { type MachineFacts, printable, statusLines } from './console.render.ts'
 import type { ConsoleAction } from './console.schema.ts'
 import { factoryReset, freeUpSpace, type RepairPorts, START_WITHOUT, startWithoutFiles } from './repair.menu.ts'
 import { runSelfTest, type SelfTestMenuPorts } from './self-test.menu.ts'
+import { switchWebTerminal, type TerminalMenuPorts } from './terminal.menu.ts'
 import { saveBundle, updateFromUsb } from './usb.menu.ts'
 import type { UsbPorts } from './usb.ports.ts'
 
 /** What the menu needs: the service over its socket, and the machine itself, because the service may be down. */
-export interface MenuPorts extends RepairPorts {
+export interface MenuPorts extends RepairPorts, TerminalMenuPorts {
   machine(): Promise<MachineFacts>
   resetPassword(password: string, revokeTokens: boolean): Promise<void>
   network: {
@@ -185,6 +186,7 @@ const STEPS: { words: string; value: Step }[] = [
   { words: 'Shell', value: rootShell },
   { words: 'Keyboard layout', value: changeKeyboard },
   { words: 'Self-test', value: selfTest },
+  { words: 'Terminal in the web UI', value: switchWebTerminal },
   { words: 'Exit', value: async () => 'idle' },
   { words: 'Force quorum without the other hosts', value: continueAlone },
   { words: 'Free up disk space', value: freeUpSpace },

@@ -18,6 +18,8 @@ export const CONSOLE_ACTIONS = [
   'factory-reset',
   'free-up-space',
   'discard-damaged-files',
+  'enable-terminal',
+  'disable-terminal',
 ] as const
 export type ConsoleAction = (typeof CONSOLE_ACTIONS)[number]
 

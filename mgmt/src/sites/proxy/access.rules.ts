@@ -39,6 +39,7 @@ const CLOSED = [
   '/cluster/code',
   '/cluster/member-keys',
   '/cluster/timeline',
+  '/hosts/:id/terminal',
   '/vms/:id/console/viewer',
 ]
 

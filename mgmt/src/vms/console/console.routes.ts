@@ -5,8 +5,8 @@ import { holderOf } from '../../core/api/access.ts'
 import { Id } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { closeWithError, pump } from '../../core/http/pump.ts'
 import type { VmService } from '../vm.service.ts'
-import { CLOSE, closeReason, pump } from './pump.ts'
 
 const Params = z.strictObject({ id: Id })
 
@@ -39,9 +39,9 @@ export function consoleRoutes(service: VmService): Routes {
       for (const data of early) stream.write(data)
       pump(socket, stream, () => request.stillAllowed())
     } catch (error) {
-      if (error instanceof ApiError) return socket.close(4000 + error.status, closeReason(error.message))
-      if (!closed.signal.aborted) request.log.error({ err: error, reqId: request.id }, 'console failed')
-      socket.close(CLOSE.failed, 'The console could not be opened. Check the host log.')
+      if (!(error instanceof ApiError) && !closed.signal.aborted)
+        request.log.error({ err: error, reqId: request.id }, 'console failed')
+      closeWithError(socket, error, 'The console could not be opened. Check the host log.')
     }
   }
 

@@ -12,8 +12,9 @@ import { useFullscreen } from './useFullscreen.ts'
 type Props = {
   /** Label for screen readers: "Screen of web-1". */
   label: string
-  status: LinkStatus
-  onRetry: () => void
+  status: LinkStatus | 'ended'
+  /** Absent where reconnecting would lose what the user is doing. */
+  onRetry?: () => void
   /** Container for the screen or terminal; React renders nothing into it. */
   screen: Ref<HTMLDivElement>
   /** Additional buttons, left of the common ones. */
@@ -21,10 +22,11 @@ type Props = {
   screenClass?: string
 }
 
-const STATUS_TEXT: Record<LinkStatus, string> = {
+const STATUS_TEXT: Record<Props['status'], string> = {
   connecting: 'Connecting…',
   connected: 'Connected',
   waiting: 'Connection lost, reconnecting…',
+  ended: 'Disconnected',
 }
 
 /** Holds a console and the panel beside it, which stays there in full screen. */
@@ -61,8 +63,8 @@ export function ConsoleFrame({ label, status, onRetry, screen, tools, screenClas
     <div onClickCapture={returnKeys} data-full={full || undefined} className="flex min-h-0 flex-1 flex-col">
       <div className="flex min-h-11 shrink-0 flex-wrap items-center gap-1.5 border-b px-5 py-1.5 max-sm:gap-0 max-sm:pr-0.5 max-sm:pl-3">
         <span role="status" className="mr-auto inline-flex items-center gap-1.5 text-xs text-ink-2">
-          {status === 'connected' ? (
-            <span aria-hidden className="size-2 rounded-full bg-ok" />
+          {status === 'connected' || status === 'ended' ? (
+            <span aria-hidden className={cx('size-2 rounded-full', status === 'ended' ? 'bg-ink-3' : 'bg-ok')} />
           ) : (
             <Spinner className="size-3 text-info" />
           )}
@@ -72,7 +74,7 @@ export function ConsoleFrame({ label, status, onRetry, screen, tools, screenClas
           )}
         </span>
         {tools}
-        <IconButton label="Reconnect" icon={<RefreshCw />} onClick={onRetry} />
+        {onRetry && <IconButton label="Reconnect" icon={<RefreshCw />} onClick={onRetry} />}
         <IconButton
           label={full ? 'Leave full screen' : 'Full screen'}
           icon={full ? <Minimize /> : <Maximize />}

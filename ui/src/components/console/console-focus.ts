@@ -3,7 +3,7 @@ import type { MouseEvent } from 'react'
 /** A page has at most one console. noVNC takes keys with a canvas, and xterm with a text area. */
 const KEY_TARGET = '[data-console] :is(canvas, textarea)'
 const DIALOG = '[role=dialog], [role=alertdialog]'
-const TAKES_KEYS = `input, textarea, select, [role=menu], [role=listbox], [role=tree], ${DIALOG}`
+const TAKES_KEYS = `input, textarea, select, [role=menu], [role=listbox], ${DIALOG}`
 
 export const focusConsole = (): void => document.querySelector<HTMLElement>(KEY_TARGET)?.focus({ preventScroll: true })
 

@@ -47,8 +47,9 @@ export function useConsoleLink(connect: (events: LinkEvents) => () => void) {
   return { status, retryNow }
 }
 
+export const socketUrl = (path: string): string =>
+  `${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}${path}`
+
 /** WebSocket URL of a VM's console. */
-export function consoleUrl(vmId: string, which: 'vnc' | 'serial'): string {
-  const scheme = location.protocol === 'https:' ? 'wss' : 'ws'
-  return `${scheme}://${location.host}${apiUrl(`/vms/{id}/console/${which}`, { params: { id: vmId } })}`
-}
+export const consoleUrl = (vmId: string, which: 'vnc' | 'serial'): string =>
+  socketUrl(apiUrl(`/vms/{id}/console/${which}`, { params: { id: vmId } }))

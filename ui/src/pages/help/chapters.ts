@@ -116,6 +116,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'releasing',
       'time',
       'console-menu',
+      'host-terminal',
     ],
   },
   {

@@ -5,7 +5,7 @@ import type { Host } from '../../../../mgmt/api-types.ts'
 import { runsVms } from '../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { HOST_ACTIONS } from '../../actions/host-actions.ts'
 import { usePageActions } from '../../actions/usePageActions.ts'
-import { useMayEverywhere } from '../../api/can.ts'
+import { useMayEverywhere, useSession } from '../../api/can.ts'
 import { queries } from '../../api/queries.ts'
 import { LoadSection } from '../../components/load/LoadSection.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
@@ -16,6 +16,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { Tabs } from '../../ui/Tabs.tsx'
 import { paths } from '../../util/paths.ts'
+import { visitedSite } from '../../util/visited-site.ts'
 import { ObjectTimeline } from '../timeline/ObjectTimeline.tsx'
 import { VmsTab } from '../vms/VmTable.tsx'
 import { DisksTab } from './disks/DisksTab.tsx'
@@ -33,6 +34,7 @@ import { NestedNotice } from './NestedNotice.tsx'
 import { NetbootTab } from './netboot/NetbootTab.tsx'
 import { NetworkTab } from './network/NetworkTab.tsx'
 import { SecurityTab } from './security/SecurityTab.tsx'
+import { TerminalTab } from './terminal/TerminalTab.tsx'
 import { TimeTab } from './time/TimeTab.tsx'
 import { UpdatesTab } from './updates/UpdatesTab.tsx'
 import { UpsCard } from './ups/UpsCard.tsx'
@@ -117,6 +119,7 @@ export function HostPage() {
   const query = useQuery(queries.host(id))
   const [tab, setTab] = useSearchParam('tab', 'overview')
   const mayReadLogs = useMayEverywhere('logs:read')
+  const hasTerminal = useSession()?.role === 'administrator' && !visitedSite
   usePage(query.data?.name ?? 'Host', [{ label: 'Hosts', href: paths.hosts() }])
   return (
     <QueryState query={query} what="the host" page back={{ label: 'All hosts', href: paths.hosts() }}>
@@ -145,6 +148,7 @@ export function HostPage() {
               { id: 'updates', label: 'Updates', content: <UpdatesTab host={host} /> },
               { id: 'network-boot', label: 'Network boot', content: <NetbootTab host={host} /> },
               ...(mayReadLogs ? [{ id: 'logs', label: 'Logs', content: <LogsTab host={host} /> }] : []),
+              ...(hasTerminal ? [{ id: 'terminal', label: 'Terminal', content: <TerminalTab host={host} /> }] : []),
               { id: 'tasks', label: 'Tasks', content: <HostTasks host={host} /> },
               { id: 'timeline', label: 'Timeline', content: <ObjectTimeline host={host.id} /> },
             ]}

@@ -1,7 +1,8 @@
 import type { Duplex } from 'node:stream'
 import type { WebSocket } from 'ws'
-import { ACCESS_CHECK_MS } from '../../core/api/access.ts'
-import { repeatEvery } from '../../core/lib/repeat.ts'
+import { ACCESS_CHECK_MS } from '../api/access.ts'
+import { ApiError } from '../api/errors.ts'
+import { repeatEvery } from '../lib/repeat.ts'
 
 /** Maximum amount of buffered data for a slow client before the guest's side is paused. */
 const HIGH_WATER = 256 * 1024
@@ -22,11 +23,26 @@ export function closeReason(text: string): string {
   return reason
 }
 
+/** Tells the client what it can correct, and `otherwise` for any other error. */
+export function closeWithError(socket: WebSocket, error: unknown, otherwise: string): void {
+  if (error instanceof ApiError) socket.close(4000 + error.status, closeReason(error.message))
+  else socket.close(CLOSE.failed, otherwise)
+}
+
+interface PumpOptions {
+  checkMs?: number
+  /** The reason that the client gets when the stream ends. */
+  ended?: string
+  /** Takes the text frames, which are otherwise input too. */
+  onText?(text: string): void
+}
+
 /**
  * Connects a WebSocket with a console: unchanged bytes in binary frames, in both directions. A slow side pauses the
  * other. Ends when either side ends, when the client does not respond, or when `allowed` returns false.
  */
-export function pump(socket: WebSocket, stream: Duplex, allowed: () => boolean, checkMs = CHECK_MS): void {
+export function pump(socket: WebSocket, stream: Duplex, allowed: () => boolean, options: PumpOptions = {}): void {
+  const { checkMs = CHECK_MS, ended = 'The VM closed its console.', onText } = options
   let silent = 0
   const access = repeatEvery(ACCESS_CHECK_MS, () => allowed() || end(CLOSE.loggedOut, 'Log in again.'))
   const check = repeatEvery(checkMs, () => {
@@ -43,13 +59,14 @@ export function pump(socket: WebSocket, stream: Duplex, allowed: () => boolean, 
   const end = (code: number, reason: string) => {
     access.stop()
     check.stop()
-    stream.destroy()
     if (socket.readyState === socket.OPEN) socket.close(code, reason)
+    stream.destroy()
   }
 
-  socket.on('message', (data: Buffer | ArrayBuffer | Buffer[]) => {
+  socket.on('message', (data: Buffer | ArrayBuffer | Buffer[], isBinary: boolean) => {
     heard()
     const bytes = Array.isArray(data) ? Buffer.concat(data) : Buffer.isBuffer(data) ? data : Buffer.from(data)
+    if (onText && !isBinary) return onText(String(bytes))
     if (stream.destroyed || stream.write(bytes)) return
     socket.pause()
     stream.once('drain', () => socket.resume())
@@ -63,7 +80,10 @@ export function pump(socket: WebSocket, stream: Duplex, allowed: () => boolean, 
     })
     if (socket.bufferedAmount >= HIGH_WATER) stream.pause()
   })
-  stream.on('error', () => end(CLOSE.failed, 'The console connection failed. Try again.'))
-  stream.on('close', () => end(CLOSE.ended, 'The VM closed its console.'))
-  stream.on('end', () => end(CLOSE.ended, 'The VM closed its console.'))
+  stream.on('error', error => {
+    closeWithError(socket, error, 'The console connection failed. Try again.')
+    end(CLOSE.failed, '')
+  })
+  stream.on('close', () => end(CLOSE.ended, ended))
+  stream.on('end', () => end(CLOSE.ended, ended))
 }

@@ -10,7 +10,7 @@ async function connected(autoPong: boolean) {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
   await once(server, 'listening')
   const [stream] = duplexPair()
-  server.on('connection', socket => pump(socket, stream, () => true, 20))
+  server.on('connection', socket => pump(socket, stream, () => true, { checkMs: 20 }))
   const client = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`, { autoPong })
   client.on('error', () => {})
   await once(client, 'open')
