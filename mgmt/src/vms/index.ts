@@ -19,6 +19,7 @@ import { migrationSettingsRoutes } from './migration/queue/settings.routes.ts'
 import { MigrationSettings } from './migration/queue/settings.schema.ts'
 import { migrationSettings } from './migration/queue/settings.ts'
 import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
+import { bootOnceRoutes } from './power/boot-once.routes.ts'
 import type { RecoverableVmPort } from './recoverable/recoverable.port.ts'
 import { createRecoverableVms } from './recoverable/recoverable.ts'
 import { followHeldSizes } from './resource-pools/held-sizes.ts'
@@ -59,6 +60,7 @@ export function vmsFeature(
       importRoutes(service),
       proxmoxBackupRoutes(service.proxmoxBackups),
       vmRoutes(service),
+      bootOnceRoutes(service),
       secureBootRoutes(service.secureBoot),
       windowsSetupRoutes(service.windowsSetup),
       viewerRoutes(service, viewers),

@@ -8,6 +8,7 @@ import type { Hardware } from './domain-xml/spec.ts'
 import type { ClusterCpu } from './hardware/cluster-cpu.rules.ts'
 import type { DiskLimits } from './hardware/hardware.schema.ts'
 import type { Layout } from './layout/layout.schema.ts'
+import type { BootSource } from './power/boot-once.schema.ts'
 import type { PowerState, VmAction, VmConfig } from './vm.schema.ts'
 
 /** A VM resolved to what the hypervisor needs: paths and bridges instead of ids. */
@@ -237,6 +238,8 @@ export type VmDriverEvent = { type: 'changed'; id: string } | { type: 'all' }
 export interface VmDriver extends RunningMoves {
   readonly backups: BackupDriver
   readonly secureBoot: SecureBootDriver
+  /** Starts a VM so that only its first boot is from `source`. */
+  bootOnce(id: string, source: BootSource): Promise<void>
   readonly windowsSetup: WindowsSetupDriver
   /** A VM that does not respond has the power state `unknown` here, whereas `get` throws for it. */
   list(): Promise<ObservedVm[]>

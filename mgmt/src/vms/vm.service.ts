@@ -48,6 +48,8 @@ import { volumeUsers } from './migration/disks/volume-users.ts'
 import { createMigrationService, type MigrationService } from './migration/index.ts'
 import { toMove } from './migration/migration.rules.ts'
 import { exportVm } from './ovf/vm.export.ts'
+import type { BootSource } from './power/boot-once.schema.ts'
+import { bootOnce } from './power/boot-once.ts'
 import type { VmStartPreview } from './power/start.schema.ts'
 import { startVm } from './power/start.ts'
 import { createAutostart } from './power/vm.autostart.ts'
@@ -113,6 +115,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   power(id: string, action: VmAction, by: Requestor): Promise<Task>
   /** Throws what a start would, or its task. */
   previewStart(id: string): Promise<VmStartPreview>
+  bootOnce(id: string, source: BootSource, by: Requestor): Promise<Task>
   /** Moves all of its disks to another pool. */
   moveDisks(id: string, to: VmMoveDisks, by: Requestor): Promise<Task>
   /** The systems inside the VMs. */
@@ -332,6 +335,7 @@ export function createVmService(
       await previewStart(context, context.require(id), vm =>
         placement.hostToStartOn(toMove(vm, snapshotStore.ofVm(id))),
       ),
+    bootOnce: async (id, source, by) => await bootOnce(context, context.require(id), source, by),
     moveDisks: async (id, to, by) => await moveDisks(context, diskMoves, context.require(id), to, by),
     ...createDeviceService(context, snapshots, options.shutdownMs),
     guests,

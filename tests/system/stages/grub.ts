@@ -73,7 +73,7 @@ export function grubStage(context: StageContext): void {
 }
 
 /** The frame of the menu and its selected entry are bright across the screen. No text of the firmware is. */
-function hasMenuBar({ width, height, rgb }: Picture): boolean {
+export function hasMenuBar({ width, height, rgb }: Picture): boolean {
   const brightIn = (y: number) =>
     rgb.subarray(3 * y * width, 3 * (y + 1) * width).filter(value => value > 100).length / 3
   return Array.from({ length: height }, (_, y) => brightIn(y)).some(bright => bright > 0.9 * width)

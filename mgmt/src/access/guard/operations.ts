@@ -55,7 +55,7 @@ export const OPERATIONS: ReadonlyMap<string, Operation> = new Map([
   ...each(
     { on: 'resource' },
     'getVm updateVm deleteVm exportVm getVmUserData getVmMetrics moveVmDisks',
-    'startVm shutdownVm stopVm rebootVm resetVm pauseVm resumeVm',
+    'startVm shutdownVm stopVm rebootVm resetVm bootVmOnce pauseVm resumeVm',
     'openSerialConsole openVncConsole createVmViewerFile getVmScreenshot',
     'addVmDisk updateVmDisk removeVmDisk addVmNic updateVmNic removeVmNic',
     'prepareVmForVirtio switchVmToVirtio undoVmVirtioSwitch',

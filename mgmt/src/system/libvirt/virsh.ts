@@ -33,6 +33,12 @@ const GUEST_SESSIONS = { max: 16, min: 0 }
 
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 
+type StartOptions = { newVariables?: boolean; paused?: boolean }
+const startFlags = ({ newVariables, paused }: StartOptions) => [
+  ...(newVariables ? ['--reset-nvram'] : []),
+  ...(paused ? ['--paused'] : []),
+]
+
 /**
  * The virsh commands in use, typed, without any policy. Domains are named by UUID. Errors are `VirshError`. Commands
  * share persistent sessions; a screenshot, and commands that wait for a guest, have a process of their own.
@@ -113,13 +119,13 @@ export class Virsh {
   }
 
   /** With `newVariables`, UEFI firmware starts without its stored variables. */
-  async start(domain: string, { newVariables = false } = {}): Promise<void> {
-    await this.#run({ name: 'start', options: newVariables ? ['--reset-nvram'] : [], args: [domain] }, START_MS)
+  async start(domain: string, how: StartOptions = {}): Promise<void> {
+    await this.#run({ name: 'start', options: startFlags(how), args: [domain] }, START_MS)
   }
 
   /** Starts a defined domain that is off with `xml` once: its definition is not changed. */
-  async startOnce(xml: string, { newVariables = false } = {}): Promise<void> {
-    const options = newVariables ? ['--reset-nvram'] : []
+  async startOnce(xml: string, how: StartOptions = {}): Promise<void> {
+    const options = startFlags(how)
     await this.withFile(xml, file => this.#run({ name: 'create', options, args: [file] }, START_MS))
   }
 

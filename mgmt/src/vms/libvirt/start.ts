@@ -9,14 +9,19 @@ import { refuseNeededDevices } from './pci.ts'
 export const hostMemory = async () => ({ totalMiB: totalmem() / 1024 ** 2, availableMiB: freemem() / 1024 ** 2 })
 
 /** Starts a defined domain, with the settings that only apply to this run. `extend` adds to those. */
-export async function startDomain(virsh: Virsh, id: string, extend = (xml: string) => xml): Promise<void> {
+export async function startDomain(
+  virsh: Virsh,
+  id: string,
+  extend = (xml: string) => xml,
+  { paused = false } = {},
+): Promise<void> {
   const { xml, isSaved } = await virsh.nextStart(id)
   const permanent = upToDate(withoutChains(xml) ?? xml)
   await refuseNeededDevices(permanent)
   if (permanent !== xml) await virsh.define(permanent)
   const withNewVariables = withVariables(permanent)
   const running = extend(forOneRun(permanent, await readKvmHost()))
-  const options = { newVariables: withNewVariables !== undefined }
+  const options = { newVariables: withNewVariables !== undefined, paused }
   // Earlier versions could not change a definition that has the settings of the running VM.
   const start = running === permanent || isSaved ? virsh.start(id, options) : virsh.startOnce(running, options)
   await start.catch(askForLockedImage)

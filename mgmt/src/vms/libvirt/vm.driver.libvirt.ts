@@ -24,6 +24,7 @@ import { files, uniqueName } from '../domain-xml/spec.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import type { AgentCommand, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
+import { libvirtBootOnce } from './boot-once.ts'
 import { libvirtMoves } from './disk-migration.ts'
 import { domainReader, isActive } from './domain-reader.ts'
 import { inheritFirmware } from './former-firmware.ts'
@@ -56,6 +57,7 @@ class LibvirtDriver implements VmDriver {
   readonly list: VmDriver['list']
   readonly get: VmDriver['get']
   readonly backups: VmDriver['backups']
+  readonly bootOnce: VmDriver['bootOnce']
   readonly secureBoot = libvirtSecureBoot
   readonly windowsSetup: VmDriver['windowsSetup']
   readonly switchDisks: SnapshotVerbs['switchDisks']
@@ -94,6 +96,7 @@ class LibvirtDriver implements VmDriver {
     this.list = reader.list
     this.get = reader.get
     this.backups = libvirtBackups(virsh)
+    this.bootOnce = libvirtBootOnce(virsh)
     this.windowsSetup = libvirtWindowsSetup(virsh)
     const snapshots = libvirtSnapshots(virsh)
     this.switchDisks = snapshots.switchDisks

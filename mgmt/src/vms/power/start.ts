@@ -7,13 +7,14 @@ import type { PowerContext } from '../vm.context.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
+import type { BootSource } from './boot-once.schema.ts'
 import type { StartReason } from './start.rules.ts'
 import { checkMaintenance, checkStart, refuseElsewhere } from './start-check.ts'
 
 export interface Start {
   reason: StartReason
-  /** What it needs besides its disks: the NBD socket behind those that are incomplete, or a file with its memory. */
-  from?: { socket?: string | undefined; memoryPath?: string | undefined }
+  /** What it needs besides its disks: the NBD socket behind those that are incomplete, a file with its memory, or a device to boot from. */
+  from?: { socket?: string | undefined; memoryPath?: string | undefined; source?: BootSource }
   /** The caller has just created its files and its definition. */
   isDefined?: boolean
   /** That definition, if it does not follow from the record. */
@@ -40,10 +41,11 @@ async function updateDefinition(context: PowerContext, vm: StoredVm): Promise<vo
   if (hasSeed || isOther || context.needsDefinition(vm.id)) await context.driver.define(spec)
 }
 
-async function startDomain(context: PowerContext, vm: StoredVm, { socket, memoryPath }: Start['from'] = {}) {
+async function startDomain(context: PowerContext, vm: StoredVm, { socket, memoryPath, source }: Start['from'] = {}) {
   const { driver } = context
   if (memoryPath !== undefined) await driver.restore(vm.id, memoryPath)
   else if (socket !== undefined) await driver.backups.startLinked(vm.id, await disksOf(context, vm), socket)
+  else if (source !== undefined) await driver.bootOnce(vm.id, source)
   else await driver.act(vm.id, 'start')
 }
 

@@ -193,6 +193,7 @@ export function createSimVmDriver(options: SimOptions = {}): VmDriver & { simula
       vms.delete(id)
       changed(id)
     },
+    bootOnce: async id => await actions.start(need(id)),
     async act(id, action) {
       if (action === 'start') return await actions.start(need(id))
       const vm = need(id)

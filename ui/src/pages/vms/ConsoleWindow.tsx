@@ -7,6 +7,7 @@ import { queries } from '../../api/queries.ts'
 import { queryClient } from '../../api/query-client.ts'
 import { usePage } from '../../components/page.ts'
 import { QueryState } from '../../components/QueryState.tsx'
+import { showToast } from '../../stores/toast.ts'
 import { ConsoleTab } from './tabs/ConsoleTab.tsx'
 
 /** The screen of a VM in a window of its own, without the navigation. */
@@ -15,7 +16,14 @@ export function ConsoleWindow() {
   const query = useQuery(queries.vm(id))
   usePage(query.data === undefined ? 'Console' : `${query.data.name}: console`)
   // It becomes a start button when the VM is switched off, and a screen again.
-  useEffect(() => followEvents(queryClient, () => {}), [])
+  useEffect(
+    () =>
+      followEvents(queryClient, ({ status, targets, title, error }) => {
+        if (status === 'failed' && targets.some(target => target.id === id))
+          showToast({ tone: 'bad', title: `${title}: failed`, message: error?.message })
+      }),
+    [id],
+  )
   return (
     <main className="flex h-full min-h-0 flex-col bg-panel">
       <QueryState query={query} what="the virtual machine" page>

@@ -13,6 +13,8 @@ import { Card } from '../../../ui/Card.tsx'
 import { Combobox } from '../../../ui/Combobox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { formatBytes } from '../../../util/units.ts'
+import { UploadButton } from '../../images/uploads/UploadButton.tsx'
+import { UploadList } from '../../images/uploads/UploadList.tsx'
 import { changedText, vmApi } from '../vm-api.ts'
 
 /** The CD/DVD drive: its medium, inserting another one, or ejecting. Works while the VM runs. */
@@ -89,12 +91,12 @@ function ChooseIso({ isos, submit, onClose, onChoose }: ChooseProps) {
   const reason = chosen === null ? (isos.length === 0 ? 'Upload an ISO first' : 'Choose an image first') : null
   return (
     <FormDialog
-      size="sm"
       onClose={onClose}
       title="Insert CD/DVD"
       action="Insert"
       reason={reason}
       submit={submit}
+      secondary={<UploadButton label="Upload ISO" />}
       onSubmit={() => chosen && onChoose(chosen)}
     >
       <Field label="ISO image">
@@ -103,9 +105,10 @@ function ChooseIso({ isos, submit, onClose, onChoose }: ChooseProps) {
           value={chosen}
           onChange={setChosen}
           placeholder="Choose an image"
-          emptyText="No other ISO. Upload one under Storage → Images."
+          emptyText="No other ISO."
         />
       </Field>
+      <UploadList />
     </FormDialog>
   )
 }

@@ -5,6 +5,7 @@ import { VM, VM_ACTIONS } from '../../../actions/vm-actions.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { returnKeys } from '../../../components/console/console-focus.ts'
 import { CdromCard } from '../hardware/CdromCard.tsx'
+import { BootOnce } from './BootOnce.tsx'
 
 const POWER = [VM.start, VM.resume, VM.shutdown, VM.reboot, VM.reset, VM.stop]
 
@@ -22,6 +23,7 @@ export function ConsoleTools({ vm, children }: { vm: Tagged<Vm>; children: React
         ))}
       </div>
       <CdromCard vm={vm} />
+      <BootOnce vm={vm} />
       {children}
     </aside>
   )
