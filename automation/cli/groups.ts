@@ -11,6 +11,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
   'Virtual machines:': {
     vm: 'Create, run and change virtual machines',
     snapshot: 'Snapshots of all VMs',
+    schedule: 'Power actions and snapshots at set times',
     'import-wave': 'VMs that are copied from VMware, tested and cut over together',
     'vmware-source': 'vCenters and ESXi hosts to import VMs from',
     folder: 'Folders of VMs',

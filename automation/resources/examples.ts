@@ -75,6 +75,10 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
   vm_snapshot: { values: { vm_id: 'web', name: 'Day 1' }, change: { description: 'clean' }, after: ['vm'] },
   vm_snapshot_schedule: { values: { vm_id: 'web', every: 'week', keep: 3 }, change: { keep: 5 }, after: ['vm'] },
   resource_pool: { values: { name: 'lab', cpu_limit: 1.5 }, change: { cpu_shares: 400, memory_limit_mib: 4096 } },
+  schedule: {
+    values: { name: 'evening', action: 'shutdown', tags: ['office'], schedule: { every: 'day', time: '19:00' } },
+    change: { enabled: false },
+  },
   affinity_rule: { values: { name: 'apart', type: 'apart', tags: ['a'] }, change: { enabled: false } },
   router: {
     values: {

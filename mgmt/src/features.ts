@@ -55,6 +55,7 @@ import { updateFeedFeature } from './update-feed/index.ts'
 import { usageFeature } from './usage/index.ts'
 import { vmsFeature } from './vms/index.ts'
 import { resourcePoolsFeature } from './vms/resource-pools/index.ts'
+import { schedulesFeature } from './vms/schedule/index.ts'
 import { vmwareFeature } from './vmware/index.ts'
 
 type Executors = Record<ChangeKind, ChangeExecutor>
@@ -181,6 +182,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     standbyStates,
     vms,
     resourcePools: resourcePoolsFeature(context, ports),
+    schedules: schedulesFeature(context, vms.service),
     backups: backupsFeature(context, ports),
     ...disasterRecovery,
     vmware: vmwareFeature(context, ports),

@@ -185,6 +185,10 @@ const pages = [
     lazyRouteComponent(() => import('./pages/hosts/HostPage.tsx'), 'HostPage'),
   ),
   page(
+    '/schedules',
+    lazyRouteComponent(() => import('./pages/schedules/SchedulesPage.tsx'), 'SchedulesPage'),
+  ),
+  page(
     '/resource-pools',
     lazyRouteComponent(() => import('./pages/resource-pools/ResourcePoolsPage.tsx'), 'ResourcePoolsPage'),
   ),

@@ -6,6 +6,7 @@ const HELP_TOPICS: Readonly<Record<string, string>> = {
   monitoring: 'metrics',
   vms: 'virtual-machines',
   snapshots: 'snapshots',
+  schedules: 'schedules',
   backups: 'backup',
   images: 'images',
   volumes: 'volumes',

@@ -5,6 +5,7 @@ import {
   Boxes,
   BriefcaseBusiness,
   Cable,
+  CalendarClock,
   Camera,
   ChartPie,
   Database,
@@ -59,6 +60,7 @@ const ACTIVITY: readonly NavPage[] = [
 const VMS: readonly NavPage[] = [
   { label: 'Virtual machines', href: paths.vms(), anywhere: 'vms:read', icon: Boxes, words: 'vms guests inventory' },
   { label: 'Snapshots', href: paths.snapshots(), anywhere: 'vms:read', icon: Camera },
+  { label: 'Schedules', href: paths.schedules(), permission: 'vms:read', icon: CalendarClock, words: 'cron timer' },
   {
     label: 'Resource pools',
     href: paths.resourcePools(),

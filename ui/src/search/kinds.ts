@@ -4,6 +4,7 @@ import {
   Bell,
   Boxes,
   BriefcaseBusiness,
+  CalendarClock,
   ChartPie,
   Database,
   Disc3,
@@ -124,6 +125,7 @@ export const KINDS = [
   kind('/projects', 'Projects', BriefcaseBusiness, 'projects:read', ({ id }) => paths.project(id), {
     inProjects: true,
   }),
+  kind('/schedules', 'Schedules', CalendarClock, 'vms:read', paths.schedules()),
   kind('/resource-pools', 'Resource pools', ChartPie, 'hosts:read', paths.resourcePools()),
   kind('/cluster/placement-rules', 'Affinity rules', Scale, 'hosts:read', paths.cluster('balancing')),
   kind('/sites', 'Sites', Globe, 'hosts:read', paths.sites()),

@@ -27,6 +27,7 @@ export const paths = {
   networkTopology: () => '/networks/topology',
   routers: () => '/routers',
   router: (id: string) => `/routers/${encodeURIComponent(id)}`,
+  schedules: () => '/schedules',
   resourcePools: () => '/resource-pools',
   vmware: () => '/vmware',
   wave: (id: string) => `/vmware/waves/${encodeURIComponent(id)}`,

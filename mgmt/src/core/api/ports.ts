@@ -56,7 +56,7 @@ export interface Requestor {
   readonly name: string
   /** The caller relies on a grant on a project, a folder or a VM. */
   readonly isMember?: boolean
-  /** Why this host was selected: the first line in the log of the task. */
+  /** Why this host was selected, or which schedule acts: the first line in the log of the task. */
   readonly because?: string | undefined
 }
 

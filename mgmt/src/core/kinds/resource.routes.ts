@@ -79,7 +79,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
       },
       async (request, reply) => {
         const { hostId } = kind.isOwned ? HostChoice.parse(request.query) : {}
-        const created = await service.create(request.body as CreateBody<Input>, hostId)
+        const created = await service.create(request.body as CreateBody<Input>, hostId, request.principal)
         reply.code(201).header('location', `/api/v1${path}/${created.id}`).header('etag', etagOf(created.revision))
         return await view(created)
       },
@@ -112,7 +112,7 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
       async (request, reply) => {
         const before = await store.require(request.params.id)
         requireIfMatch(request, before.revision)
-        const changed = await service.update(before, request.body as UpdateBody<Input>)
+        const changed = await service.update(before, request.body as UpdateBody<Input>, request.principal)
         reply.header('etag', etagOf(changed.revision))
         return await view(changed)
       },

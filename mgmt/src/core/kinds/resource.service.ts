@@ -1,4 +1,5 @@
 import { ApiError } from '../api/errors.ts'
+import type { Principal } from '../api/http.ts'
 import type { Core } from '../api/ports.ts'
 import { type InProject, inProjectOf } from '../api/project-id.ts'
 import { requireStoredShare } from '../shares/share.rules.ts'
@@ -26,9 +27,9 @@ export interface ResourceService<C, R, Item, Input = C> {
   view(resources: R[]): Promise<Item[]>
   /** Those of this host, and those that belong to none. */
   list(): Promise<R[]>
-  create(body: CreateBody<Input>, hostId?: string): Promise<R>
+  create(body: CreateBody<Input>, hostId?: string, by?: Principal): Promise<R>
   /** `before` is the resource as the client saw it. */
-  update(before: R, body: UpdateBody<Input>): Promise<R>
+  update(before: R, body: UpdateBody<Input>, by?: Principal): Promise<R>
 }
 
 export type ResourceCore = Pick<Core, 'store' | 'events' | 'level' | 'log' | 'owns' | 'hostId'>

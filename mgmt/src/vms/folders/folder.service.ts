@@ -22,6 +22,7 @@ export function createFolderService(core: ResourceCore) {
   })
   return {
     ...service,
+    tree,
     /** Throws `not_found`. */
     get: service.store.require,
     /** The ids of a folder and of all folders in it. */

@@ -36,6 +36,7 @@ export async function actOnVm(
   const isPowerCycle = action === 'reboot' && context.observer.get(record.id)?.restartRequired
   const verbs: VmVerbs = isPowerCycle ? ['reboot', 'shutdown', 'start'] : [action]
   const run = async (task: TaskControl) => {
+    if (by.because !== undefined) task.log(by.because)
     try {
       // `startForUser` applies admission control before the task begins, so that the response has its refusal.
       if (action === 'start') await startVm(context, record.id, { reason: 'automatic' })

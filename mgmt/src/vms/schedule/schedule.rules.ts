@@ -1,4 +1,6 @@
+import { type Selectable, type Selection, selectVms } from '../../backups/jobs/selection.rules.ts'
 import type { Schedule } from '../../core/lib/schedule.schema.ts'
+import type { FolderNode } from '../folders/folder.rules.ts'
 import type { SnapshotSchedule } from './schedule.schema.ts'
 
 /** When the snapshots of a VM are due. */
@@ -8,6 +10,13 @@ export const timesOf = ({ every, time, weekday, timeZone }: SnapshotSchedule): S
   timeZone,
   weekdays: [weekday],
 })
+
+/** The VMs that a schedule acts on. Templates cannot start, and never change. */
+export const scheduledVms = <V extends Selectable & { config: { template?: boolean | undefined } }>(
+  selection: Omit<Selection, 'allVms'>,
+  vms: readonly V[],
+  folders: readonly FolderNode[],
+): V[] => selectVms({ ...selection, allVms: false }, vms, folders).filter(({ config }) => !config.template)
 
 interface Taken {
   createdAt: string

@@ -1,17 +1,18 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { dueAround, isDue } from '../../core/lib/schedule.rules.ts'
-import { oneByOne } from '../../core/lib/together.ts'
+import { dueAround } from '../../core/lib/schedule.rules.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { VmContext } from '../vm.context.ts'
+import type { StoredVm } from '../vm.store.ts'
 import { timesOf } from './schedule.rules.ts'
 import type { ScheduleHandover, SnapshotSchedule, SnapshotScheduleView } from './schedule.schema.ts'
 import { type StoredSchedule, scheduleStore } from './schedule.store.ts'
+import { createScheduler, recording, type Scheduler } from './scheduler.ts'
 
-type Context = Pick<VmContext, 'core' | 'require' | 'own' | 'hooks' | 'task'>
+type Context = Pick<VmContext, 'core' | 'require' | 'own' | 'hooks' | 'task' | 'whyNoVms' | 'powerOf'>
 
-export interface ScheduleService {
+export interface ScheduleService extends Scheduler {
   /** Throws `not_found` for an unknown VM. */
   get(vmId: string): Promise<{ view: SnapshotScheduleView; revision: number }>
   /** The schedules of this host, by VM. */
@@ -23,17 +24,11 @@ export interface ScheduleService {
   /** Continues the schedule of the previous host, beginning with a snapshot that it has missed. */
   adopt(vmId: string, handover: ScheduleHandover): Promise<void>
   forget(vmId: string): Promise<void>
-  /** Takes the snapshots that are due; resolves when the tasks have started. */
-  tick(): Promise<void>
-  start(): void
+  /** Starts the task of a scheduled snapshot. A refusal fails that task, and so raises an alert. */
+  takeSnapshot(vm: StoredVm, how: Parameters<SnapshotService['takeScheduled']>[1]): Promise<unknown>
 }
 
-const TICK_MS = 30_000
-
-/**
- * Takes snapshots by schedule. Runs missed while the host was off or the VM was busy are replaced by a single one. A VM
- * has one task at a time, so no two are taken at once.
- */
+/** The scheduler, with the snapshot schedule that each VM can have for itself. */
 export function createScheduleService(
   context: Context,
   snapshots: Pick<SnapshotService, 'refuseTake' | 'takeScheduled'>,
@@ -44,41 +39,35 @@ export function createScheduleService(
   const store = scheduleStore(core.hostStore)
   context.hooks.deletion.push(store.delete)
 
-  const run = async (vmId: string, stored: StoredSchedule, revision: number, signal: AbortSignal) => {
-    const vm = context.own(vmId)
-    const { schedule, doneAt } = stored
-    if (vm?.phase !== 'ready' || !schedule.enabled || vm.config.template === true) return
-    // The clock was ahead: without this, no snapshot would be taken until that time is reached again.
-    if (doneAt > now()) return void (await store.put(vmId, { schedule, doneAt: now() }, revision))
-    if (!isDue(timesOf(schedule), { doneAt, now: now() }) || core.tasks.isLocked(vmId)) return
+  const takeSnapshot: ScheduleService['takeSnapshot'] = async (vm, how) => {
     let refusal: unknown
     try {
       snapshots.refuseTake(vm)
     } catch (error) {
       refusal = error
     }
-    // Recorded first: a snapshot that fails, or ends the service, is not retried until the next one is due.
-    if (!(await store.put(vmId, { schedule, doneAt: now() }, revision))) return
     const title = `Take the scheduled snapshot of ${vm.name}`
     const take = async (task: TaskContext) => {
       if (refusal !== undefined) throw refusal
-      await snapshots.takeScheduled(context.require(vmId), schedule, task)
+      await snapshots.takeScheduled(context.require(vm.id), how, task)
     }
-    await core.tasks.whenFree(vmId, signal, () =>
-      context.task('vm.scheduled-snapshot', title, vm, BY_THE_SERVICE, take, {
-        verbs: [refusal === undefined ? 'snapshot' : 'background'],
-      }),
-    )
+    return await context.task('vm.scheduled-snapshot', title, vm, BY_THE_SERVICE, take, {
+      verbs: [refusal === undefined ? 'snapshot' : 'background'],
+    })
   }
 
-  const worker = core.workers.add('scheduled-snapshots', {
-    title: 'Taking scheduled snapshots',
-    async run({ signal, again }) {
-      const all = await store.all()
-      if (all.length > 0) again(TICK_MS)
-      await oneByOne(all, ({ vmId, stored, revision }) => run(vmId, stored, revision, signal))
-    },
-  })
+  const scheduler = createScheduler(context)
+  scheduler.include(async at =>
+    (await store.all())
+      .filter(({ stored }) => stored.schedule.enabled)
+      .map(({ vmId, stored: { schedule, doneAt }, revision }) => ({
+        vmId,
+        doneAt,
+        dueAt: dueAround(timesOf(schedule), at).last,
+        record: recording(revision, (doneAt, current) => store.put(vmId, { schedule, doneAt }, current)),
+        begin: vm => takeSnapshot(vm, schedule),
+      })),
+  )
 
   const save = async (vmId: string, stored: StoredSchedule | null, revision: number) => {
     context.require(vmId)
@@ -86,11 +75,11 @@ export function createScheduleService(
     else if (!(await store.put(vmId, stored, revision)))
       throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.')
     core.events.resource('vms', vmId, 'updated')
-    worker.wake()
   }
 
   return {
-    tick: worker.run,
+    ...scheduler,
+    takeSnapshot,
     all: async () => new Map((await store.all()).map(({ vmId, stored }) => [vmId, stored.schedule])),
     async get(vmId) {
       context.require(vmId)
@@ -109,6 +98,5 @@ export function createScheduleService(
       if (schedule !== undefined) await save(vmId, { schedule, doneAt }, (await store.get(vmId)).revision)
     },
     forget: store.delete,
-    start: worker.wake,
   }
 }

@@ -22,9 +22,9 @@ export function scheduleStore(store: Store) {
     async all(): Promise<{ vmId: string; stored: StoredSchedule; revision: number }[]> {
       return (await records.list()).map(({ id, value, revision }) => ({ vmId: id, stored: value, revision }))
     },
-    /** False when it was changed since `revision`. */
-    async put(vmId: string, stored: StoredSchedule, revision: number): Promise<boolean> {
-      return (await records.put(vmId, stored, revision)) !== undefined
+    /** The new revision; undefined when it was changed since `revision`. */
+    async put(vmId: string, stored: StoredSchedule, revision: number): Promise<number | undefined> {
+      return await records.put(vmId, stored, revision)
     },
     async delete(vmId: string): Promise<void> {
       await records.delete(vmId)

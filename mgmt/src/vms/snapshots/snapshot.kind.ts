@@ -21,6 +21,8 @@ const SnapshotRecord = z.strictObject({
   parentId: Id.nullable(),
   memory: z.boolean(),
   scheduled: z.boolean(),
+  /** The schedule that took it, unless that is the VM's own. Requires level 4. */
+  scheduleId: Id.optional(),
   /** Taken for clones that are being created. The next start deletes it, unless one is based on it. */
   forClones: z.boolean().optional(),
   beforeVirtio: z.boolean().optional(),

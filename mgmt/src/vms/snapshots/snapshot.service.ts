@@ -53,7 +53,7 @@ export interface SnapshotService {
   /** Throws when no snapshot of this VM can be taken now. */
   refuseTake(vm: StoredVm): void
   /** Takes one as a part of another task, and deletes older ones taken in this way. */
-  takeScheduled(vm: StoredVm, how: { keep: number; quiesce: boolean }, task: Work): Promise<void>
+  takeScheduled(vm: StoredVm, how: { keep: number; quiesce: boolean; scheduleId?: string }, task: Work): Promise<void>
   /** The VMs with an operation during which the service was killed, except merges: a VM can be started before these. */
   interruptedVms(): string[]
   /** Completes or undoes these operations of one VM. `isArriving`: it has not run since its last host failed. */
@@ -330,7 +330,7 @@ export function createSnapshotService(
     },
 
     refuseTake: checkTake,
-    async takeScheduled(vm, { keep, quiesce }, task) {
+    async takeScheduled(vm, { keep, quiesce, scheduleId }, task) {
       for (const { volumeId } of vm.config.disks) {
         if ((await storage.layers.space(volumeId)).spareBytes === 0)
           throw new ApiError(
@@ -340,8 +340,10 @@ export function createSnapshotService(
       }
       const isRunning = vms.view(vm).state.power === 'running'
       const name = `Scheduled ${new Date().toISOString().slice(0, 16).replace('T', ' ')} UTC`
-      await take(vm, { name, description: '', memory: false, quiesce: quiesce && isRunning, scheduled: true }, task)
-      for (const snapshot of expiredSnapshots(snapshots.ofVm(vm.id), keep, Date.now())) {
+      const wanted = { name, description: '', memory: false, quiesce: quiesce && isRunning }
+      await take(vm, { ...wanted, scheduled: true, scheduleId }, task)
+      const taken = snapshots.ofVm(vm.id).filter(({ config }) => config.scheduleId === scheduleId)
+      for (const snapshot of expiredSnapshots(taken, keep, Date.now())) {
         try {
           await refuseBase(snapshot)
         } catch (error) {

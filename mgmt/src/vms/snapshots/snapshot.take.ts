@@ -31,7 +31,12 @@ export async function currentSnapshot({ snapshots, storage }: SnapshotContext, v
 export async function takeSnapshot(
   context: SnapshotContext,
   vm: StoredVm,
-  wanted: SnapshotCreate & { scheduled?: boolean; forClones?: boolean; beforeVirtio?: boolean },
+  wanted: SnapshotCreate & {
+    scheduled?: boolean
+    scheduleId?: string | undefined
+    forClones?: boolean
+    beforeVirtio?: boolean
+  },
   task: Work,
 ): Promise<StoredSnapshot> {
   const { vms, snapshots, storage } = context
@@ -58,6 +63,7 @@ export async function takeSnapshot(
         parentId: await currentSnapshot(context, vm),
         memory,
         scheduled: wanted.scheduled ?? false,
+        ...(wanted.scheduleId && { scheduleId: wanted.scheduleId }),
         ...(wanted.forClones && { forClones: true }),
         ...(wanted.beforeVirtio && { beforeVirtio: true }),
         // The memory can only be loaded under the name that the hypervisor knows.

@@ -15,6 +15,8 @@ type Props = {
   value: Selection
   /** Hosts that alone reach one of the job's targets. */
   onlyHostIds: readonly string[]
+  /** Leaves out the choice of all VMs. */
+  onlySome?: boolean
   onChange: (part: Partial<Selection>) => void
 }
 
@@ -24,7 +26,7 @@ const SCOPES = [
   { value: 'some', label: 'Selected VMs', description: 'By name, tag or folder.' },
 ] as const
 
-export function SelectionFields({ value, onlyHostIds, onChange }: Props) {
+export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Props) {
   const folders = useFolders()
   const selected = selectVms(value, useQuery(queries.vms()).data ?? [], folders)
   const cutOff = selected.filter(({ state }) => onlyHostIds.some(id => id !== state.hostId))
@@ -36,12 +38,14 @@ export function SelectionFields({ value, onlyHostIds, onChange }: Props) {
     onChange({ folderIds: isOn ? [...value.folderIds, id] : value.folderIds.filter(each => each !== id) })
   return (
     <>
-      <RadioCards
-        label="Back up"
-        cards={SCOPES}
-        value={value.allVms ? 'all' : 'some'}
-        onChange={scope => onChange({ allVms: scope === 'all' })}
-      />
+      {!onlySome && (
+        <RadioCards
+          label="Back up"
+          cards={SCOPES}
+          value={value.allVms ? 'all' : 'some'}
+          onChange={scope => onChange({ allVms: scope === 'all' })}
+        />
+      )}
       {!value.allVms && (
         <div className="grid gap-3 sm:grid-cols-2">
           <VmPicker withTemplates value={value.vmIds} onChange={ids => onChange({ vmIds: [...ids] })} />

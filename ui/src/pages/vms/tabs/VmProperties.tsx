@@ -11,6 +11,7 @@ import { CopyText } from '../../../ui/CopyText.tsx'
 import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { paths } from '../../../util/paths.ts'
 import { formatMiB, formatPercent, plural } from '../../../util/units.ts'
+import { useNextRuns } from '../../schedules/useNextRuns.tsx'
 import { uptimeSeconds } from '../vm-state.ts'
 
 function Uptime({ vm }: { vm: Vm }) {
@@ -31,6 +32,7 @@ function Addresses({ addresses }: { addresses: readonly string[] }) {
 /** Hardware and location of the VM. */
 export function VmProperties({ vm }: { vm: Vm }) {
   const { config, state } = vm
+  const nextRuns = useNextRuns(vm)
   const projects = useProjects()
   const project = projects.find(({ id }) => id === projectIdOf(vm))
   const memory = `${formatMiB(config.memoryMiB)}${state.memoryUsedMiB === null ? '' : `, ${formatMiB(state.memoryUsedMiB)} in use`}`
@@ -57,6 +59,7 @@ export function VmProperties({ vm }: { vm: Vm }) {
           { label: 'Firmware', value: config.firmware === 'uefi' ? 'UEFI' : 'BIOS' },
           { label: 'Virtualisation', value: config.hardwareVirtualisation ? 'Hardware' : 'Emulation (slow)' },
           { label: 'Starts with host', value: config.autostart ? 'Yes' : 'No' },
+          nextRuns.length === 0 ? null : { label: 'Scheduled', value: nextRuns },
           state.highAvailability === undefined
             ? null
             : {

@@ -1,0 +1,68 @@
+import type { AccountsPort } from '../../auth/accounts.port.ts'
+import { selectsNothing } from '../../backups/jobs/selection.rules.ts'
+import { ApiError } from '../../core/api/errors.ts'
+import type { Principal } from '../../core/api/http.ts'
+import { invalidField } from '../../core/api/invalid-field.ts'
+import type { Resource } from '../../core/kinds/declarations.ts'
+import {
+  asStored,
+  createResourceService,
+  type ResourceCore,
+  type ResourceService,
+} from '../../core/kinds/resource.service.ts'
+import { dueAround } from '../../core/lib/schedule.rules.ts'
+import { type AuthoredSchedule, vmScheduleKind } from './vm-schedule.kind.ts'
+import type { VmSchedule, VmScheduleConfig } from './vm-schedule.schema.ts'
+
+export interface VmScheduleService
+  extends ResourceService<AuthoredSchedule, Resource<AuthoredSchedule>, VmSchedule, VmScheduleConfig> {
+  /** Why a schedule cannot run; null when it can. */
+  problemOf(config: AuthoredSchedule): string | null
+}
+
+const permissionFor = (action: VmScheduleConfig['action']) => (action === 'snapshot' ? 'vms:write' : 'vms:power')
+
+function nextRun({ enabled, schedule }: VmScheduleConfig): string | null {
+  const { next } = dueAround(schedule, Date.now())
+  return enabled && Number.isFinite(next) ? new Date(next).toISOString() : null
+}
+
+/** Schedules for several VMs. Each acts with the permission of the user or token that saved it last. */
+export function createVmScheduleService(core: ResourceCore, isAllowed: AccountsPort['isAllowed']): VmScheduleService {
+  const problemOf = ({ author, action }: AuthoredSchedule) =>
+    isAllowed(author, permissionFor(action))
+      ? null
+      : `Its author, ${author.name}, no longer has the permission for it. Save the schedule as a user who has.`
+
+  const resources = createResourceService(core, vmScheduleKind, {
+    limit: { max: 100, advice: 'Select VMs by tag or folder, so that one schedule serves many.' },
+    view: all =>
+      asStored(all).map(stored => {
+        const { author, ...config } = stored.config
+        const state = { nextAt: nextRun(config), author: author.name, problem: problemOf(stored.config) }
+        return { ...stored, config, state }
+      }),
+  })
+
+  /** Validates what a caller saves, and returns that caller as its author. */
+  const authorOf = (config: VmScheduleConfig, by: Principal | undefined): AuthoredSchedule['author'] => {
+    if (selectsNothing({ ...config, allVms: false })) throw invalidField('vmIds', 'Select VMs, tags or folders.')
+    if (config.enabled && nextRun(config) === null)
+      throw invalidField('schedule', 'This time has passed. Choose one in the future.')
+    const permission = permissionFor(config.action)
+    if (by === undefined || !isAllowed(by, permission))
+      throw new ApiError(
+        'forbidden',
+        `This schedule requires an account at this site with the permission ${permission}.`,
+      )
+    return { id: by.id, name: by.name, via: by.via }
+  }
+
+  return {
+    ...resources,
+    problemOf,
+    create: async (body, hostId, by) => await resources.create({ ...body, author: authorOf(body, by) }, hostId),
+    update: async (before, body, by) =>
+      await resources.update(before, { ...body, author: authorOf(Object.assign({}, before.config, body), by) }),
+  }
+}
