@@ -128,15 +128,23 @@ describe('commands', () => {
   it('have the host download a cloud image on its first use', async () => {
     const content = diskImage()
     await using catalog = await localCatalog(api, content)
-    const create = (name: string) =>
-      user.run(`lqx vm create ${name} --image debian-13 --disk 20G 2>&1`, { ...variables, ...catalog.env })
-    expect(await create('first')).toContain('The host downloads Debian 13')
-    expect(await create('second')).not.toContain('downloads')
+    for (const name of ['first', 'second'])
+      await user.run(`lqx vm create ${name} --image debian-13 --disk 20G`, variables)
+    expect(catalog.downloads()).toBe(1)
     const [disk] = (await vm('second')).config.disks
     expect(await api.get(`/api/v1/images/${disk?.sourceImageId}`)).toMatchObject({
       name: 'debian-13',
       state: { sha256: hash('sha256', content) },
     })
+  })
+
+  it('create a schedule, and boot a VM once from the network', async () => {
+    await user.run(
+      'lqx schedule create evening --action shutdown --tags office --schedule-every day --schedule-time 19:00 --schedule-time-zone Europe/Berlin',
+      variables,
+    )
+    expect(await api.get('/api/v1/schedules/evening')).toMatchObject({ config: { schedule: { time: '19:00' } } })
+    await user.run('lqx vm boot-once first --from network; lqx vm stop first --yes', variables)
   })
 
   it('keep what they are not told to change', async () => {

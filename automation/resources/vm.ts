@@ -58,7 +58,7 @@ const DELETED_WITH_VM = setting('deletedWithVm', 'object', 'the disks that destr
 
 /** A VM has a power state, and its devices and clones have requests of their own. */
 export const VM: Exception = {
-  without: ['start', 'customisation', 'windows'],
+  without: ['start', 'customisation', 'windows', 'cloudImage'],
   settings: {
     hostId: {
       description: 'the host that runs it; a change migrates it. If omitted, the VM may run on any host',

@@ -62,11 +62,15 @@ function parametersIn(template: string | undefined, url: URL): Values | undefine
   return { parent: url.searchParams.get('hostId') ?? 'NAME OF THE HOST', ...Object.fromEntries(parts) }
 }
 
+/** A cloud image has to be imported first, and then has the name of its entry in the catalogue. */
 const newVm = (body: Values): Values => ({
   ...body,
   power: body.start ? 'running' : 'off',
   ...(Array.isArray(body.disks) && {
-    disks: itemsOf(body.disks).map(disk => ({ sourceImageId: disk.imageId, ...disk })),
+    disks: itemsOf(body.disks).map((disk, index) => ({
+      sourceImageId: (index === 0 && body.cloudImage) || disk.imageId,
+      ...disk,
+    })),
   }),
 })
 

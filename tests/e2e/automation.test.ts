@@ -15,7 +15,7 @@ describe('automation', () => {
   async function copy(form: Locator, picture?: string) {
     const { page } = at.visitor
     const methods = new Set(['GET'])
-    page.on('request', request => methods.add(request.method()))
+    page.on('request', request => request.url().includes('dryRun=true') || methods.add(request.method()))
     await form.getByRole('button', { name: 'Copy as' }).click()
     const dialog = page.getByRole('dialog', { name: 'Copy as' })
     const read = async (name: string) => {

@@ -39,7 +39,10 @@ describe('a small installation', () => {
   it('no prefix in the palette, followed by Enter twice, changes anything', async () => {
     const { page } = at.visitor
     const changes: string[] = []
-    page.on('request', request => request.method() === 'GET' || changes.push(request.url()))
+    page.on(
+      'request',
+      request => request.method() === 'GET' || request.url().includes('dryRun=true') || changes.push(request.url()),
+    )
     const prefixes = {
       [`/vms/${(await vm('till-1')).id}`]: ['', 'shut', 'shut down till', 'reb', 'pau', 'reset', 'stop', 'protect a'],
       [`/hosts/${(await at.hostNamed('alpha')).id}`]: ['enter m', 'reb', 'power o'],

@@ -16,6 +16,7 @@ const ACTIONS =
 /** Writable fields that are no arguments. */
 const LEFT_OUT: Record<string, string> = {
   'vm windows': 'a preview, which only the API, the UI and lqx offer',
+  'vm cloudImage': 'the resource image downloads one, and disks name it',
   'vm start': 'power',
   'vm disks.imageId': 'an alias of sourceImageId',
   'vm disks.temporary': 'can only be sent back',

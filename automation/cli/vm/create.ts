@@ -11,21 +11,28 @@ import { readText, say } from '../terminal.ts'
 
 const DEFAULT_DISK_GIB = 20
 
-/** A cloud image of the catalog is downloaded on its first use. */
-async function imageNamed(session: Session, name: string): Promise<Image> {
+/** For hosts that cannot download an image as a part of creating a VM. */
+async function download(session: Session, { name, title, url, checksumUrl }: CloudImage): Promise<void> {
+  say(`The host downloads ${title} first.`)
+  const body = { name, url, checksumUrl }
+  await session.follow(
+    (await session.client.request<{ taskId: string }>('POST', '/images/actions/import', { body })).body.taskId,
+  )
+}
+
+/** Undefined for a cloud image of the catalogue that the host will download. */
+async function imageNamed(session: Session, name: string): Promise<Image | undefined> {
   const { client, options } = session
   const path = `/images/${segment(name)}`
   try {
     return await client.get(path)
   } catch (error) {
-    if (!hasCode(error, 'not_found') || options['dry-run']) throw error
+    if (!hasCode(error, 'not_found')) throw error
     const offered = (await client.list<CloudImage>('/cloud-images')).find(each => each.name === name)
     if (!offered) throw error
-    say(`The host downloads ${offered.title} first.`)
-    const body = { name, url: offered.url, checksumUrl: offered.checksumUrl }
-    await session.follow(
-      (await client.request<{ taskId: string }>('POST', '/images/actions/import', { body })).body.taskId,
-    )
+    if ((await client.get<{ features: string[] }>('/')).features.includes('vm-cloud-image')) return undefined
+    if (options['dry-run']) throw error
+    await download(session, offered)
     return client.get(path)
   }
 }
@@ -36,15 +43,15 @@ async function publicKeys(files: string[]): Promise<string[]> {
   return text.split(/\r?\n/).filter(line => /^\s*[^#\s]/.test(line))
 }
 
-async function useImage(session: Session, name: string, body: Values): Promise<void> {
-  const { id, state } = await imageNamed(session, name)
+async function useImage(session: Session, image: Image | undefined, body: Values): Promise<void> {
+  const { id, state } = image ?? {}
   const [first, ...others] = (body.disks ?? []) as Values[]
-  const sizeGiB = Math.max(DEFAULT_DISK_GIB, Math.ceil(state.virtualSizeBytes / UNITS.GiB))
+  const sizeGiB = Math.max(DEFAULT_DISK_GIB, Math.ceil((state?.virtualSizeBytes ?? 0) / UNITS.GiB))
   body.disks = [
-    { ...(!first?.volumeId && { sizeGiB }), ...(state.kind !== 'iso' && { imageId: id }), ...first },
+    { ...(!first?.volumeId && { sizeGiB }), ...(state?.kind === 'disk' && { imageId: id }), ...first },
     ...others,
   ]
-  if (state.kind === 'iso') body.cdromImageId = id
+  if (state?.kind === 'iso') body.cdromImageId = id
   if (body.nics !== undefined) return
   const networks = await session.client.list<{ id: string; name: string }>('/networks')
   body.nics = networks.filter(each => each.name === 'nat').map(each => ({ networkId: each.id }))
@@ -80,7 +87,9 @@ export function createVmCommand(command: Command, spec: CommandSpec): void {
       }
       if (given.sshKey) setAt(body, ['cloudInit', 'sshKeys'], await publicKeys(given.sshKey))
       if (given.userData !== undefined) setAt(body, ['cloudInit', 'userData'], await readText(given.userData))
-      if (given.image !== undefined) await useImage(session, given.image, body)
+      const image = given.image === undefined ? undefined : await imageNamed(session, given.image)
+      if (given.image !== undefined && image === undefined) body.cloudImage = given.image
+      if (given.image !== undefined) await useImage(session, image, body)
     },
   })
 }

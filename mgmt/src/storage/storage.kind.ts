@@ -70,6 +70,8 @@ const ImageRecord = z.strictObject({
   bootFirmware: BootFirmware.optional(),
   /** The volume label of an ISO that was added at level 3 or later. */
   label: z.string().optional(),
+  /** Where it was downloaded from at level 4 or later, unless that URL may contain a secret. */
+  sourceUrl: z.string().optional(),
   /** The upload it was created from, which a recovery after a crash needs. */
   uploadId: Id,
   /** The image that it is a copy of, for another pool. Versions that do not know this list the copy as an image. */

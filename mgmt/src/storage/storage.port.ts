@@ -1,5 +1,7 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { Obstacle } from '../core/api/obstacle.schema.ts'
+import type { Requestor } from '../core/api/ports.ts'
+import type { InProject } from '../core/api/project-id.ts'
 import type { TaskContext } from '../core/tasks/task-engine.ts'
 import type { DiskLimits } from '../vms/hardware/hardware.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
@@ -81,8 +83,17 @@ export interface ImageForVm {
   bootFirmware?: BootFirmware[] | undefined
 }
 
+/** The images of the catalogue. Each project downloads its own. Both throw `invalid_request` for an unknown name. */
+export interface CloudImagePort {
+  /** The id of the newest image that was downloaded for this entry, whatever it is named now. */
+  find(name: string, project: InProject): Promise<string | undefined>
+  /** The same after downloading it if necessary. The download is a task of its own, which others may share. */
+  obtain(name: string, project: InProject, by: Requestor, task: TaskContext): Promise<string>
+}
+
 /** ISO and disk images. */
 export interface ImagePort {
+  readonly cloudImages: CloudImagePort
   /** Path of an ISO or disk image. Throws `not_found`, even if only other hosts have it. */
   imageForVm(imageId: string): Promise<ImageForVm>
   /** The same for an image that any host of the cluster has. */

@@ -4,6 +4,7 @@ import type { Core, Service } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
 import type { ImportPort, StorageUsagePort } from '../vms/vm.port.ts'
 import { createArchives } from './archive/archives.ts'
+import { createCloudImages } from './download/cloud-images.service.ts'
 import type { DownloadClient } from './download/download.client.ts'
 import { createDownloadService, type DownloadService } from './download/download.service.ts'
 import { createEncryptionService, type EncryptionService } from './encryption/encryption.service.ts'
@@ -185,6 +186,7 @@ export function createStorageService(
     describeImage: images.describeImage,
     shownImage: images.shownImage,
     imageHere: images.imageHere,
+    cloudImages: createCloudImages(context, uploads, downloads),
     bringImage: imageCopies.bringImage,
 
     async start() {

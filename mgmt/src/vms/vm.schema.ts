@@ -205,6 +205,9 @@ export const VmCreate = z.strictObject({
   bootOrder: open(z.array(BootDevice).min(1).max(3).default(['disk', 'cdrom'])),
   cdromImageId: refersTo('images', Id).nullable().default(null),
   driversImageId: DriversImageId,
+  cloudImage: open(Name).optional().meta({
+    description: 'name from `GET /cloud-images` to copy into the first disk; it is downloaded on its first use',
+  }),
   disks: open(z.array(NewDisk).max(LIMITS.disks.max, `a VM has at most ${LIMITS.disks.max} disks`).default([])),
   nics: open(z.array(NewNic).max(LIMITS.nics.max, `a VM has at most ${LIMITS.nics.max} network adapters`).default([])),
   ...Identity.shape,

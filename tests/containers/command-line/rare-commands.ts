@@ -4,7 +4,7 @@ import { localCatalog } from '../../lib/automation/local-catalog.ts'
 import { totpCode } from '../../lib/identity/chroot.ts'
 import { GUESTS } from '../../lib/paths.ts'
 import { uploadImage } from '../../lib/upload.ts'
-import { lqxVariables, type Workstation } from '../../lib/workstation.ts'
+import type { Workstation } from '../../lib/workstation.ts'
 import { administratorAt } from '../../system/administrator.ts'
 import { PASSWORD, type StageContext } from '../../system/context.ts'
 
@@ -13,10 +13,8 @@ export function rareCommands(context: StageContext, user: Workstation): void {
   it('has the host download an image of the catalog', async () => {
     await context.api.change('PATCH', '/api/v1/images/debian-13', { name: 'uploaded' })
     await using catalog = await localCatalog(context.api, readFileSync(GUESTS.disk), '10.0.2.2')
-    const env = { ...(await lqxVariables(context.api)), ...catalog.env }
-    expect(await user.run('lqx vm create first --image debian-13 --disk 20G 2>&1', env)).toContain(
-      'The host downloads Debian 13',
-    )
+    await user.run('lqx vm create first --image debian-13 --disk 20G')
+    expect(catalog.downloads()).toBe(1)
     expect(await context.virsh('domblkinfo first vda')).toContain(`${20 * 2 ** 30}`)
     await user.run('lqx image download debian-13 -o fetched; qemu-img compare fetched debian-13.qcow2')
   })

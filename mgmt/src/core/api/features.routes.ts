@@ -108,6 +108,10 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'host-workarounds': 3,
   'portable-snapshots': 4,
   'deep-backing-chains': 4,
+  schedules: 4,
+  'vm-cloud-image': 4,
+  'vm-boot-once': 1,
+  'host-terminal': 1,
 }
 
 const ApiInfo = z

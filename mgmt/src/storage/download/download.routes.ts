@@ -4,7 +4,6 @@ import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { addSettingsRoutes } from '../../core/api/settings.routes.ts'
 import { CloudImage } from './cloud-images.schema.ts'
-import { CLOUD_IMAGES } from './cloud-images.ts'
 import { DownloadSettings, ImageImport } from './download.schema.ts'
 import type { DownloadService } from './download.service.ts'
 
@@ -64,7 +63,7 @@ export function downloadRoutes(downloads: DownloadService): Routes {
         },
         config: { permission: 'storage:read' },
       },
-      async () => ({ items: [...CLOUD_IMAGES] }),
+      async () => ({ items: await downloads.catalogue() }),
     )
 
     const settings = { get: downloads.settings, change: downloads.change }

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { Description, Id, Name, wantedProject } from '../../core/api/common.schema.ts'
 import { open, refersTo } from '../../core/api/field-marks.ts'
 import { parseChecksum } from './checksum.rules.ts'
+import { CloudImage } from './cloud-images.schema.ts'
 
 /** True for the URL of a file on a web server. */
 const isWebUrl = (text: string): boolean => URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)
@@ -46,10 +47,25 @@ export const DownloadSource = z.strictObject({
 })
 export type DownloadSource = z.infer<typeof DownloadSource>
 
+/** All users can read the catalogue, so its URLs must not have secrets. */
+const PublicAddress = WebAddress.refine(
+  url => !isWebUrl(url) || publicUrl(url) !== undefined,
+  'enter a URL without a user, a password or a query',
+)
+const Catalogue = z
+  .array(
+    CloudImage.extend({ title: z.string().trim().min(1).max(100), url: PublicAddress, checksumUrl: PublicAddress }),
+  )
+  .max(50)
+  .refine(images => new Set(images.map(({ name }) => name.toLowerCase())).size === images.length, 'use each name once')
+
 export const DownloadSettings = z.strictObject({
   allowPrivateAddresses: z
     .boolean()
     .meta({ description: 'allows downloads from private networks, from this host, and from metadata services' }),
+  cloudImages: Catalogue.optional().meta({
+    description: 'replaces the built-in catalogue unless it is empty; unchanged when absent. Requires level 4',
+  }),
 })
 export type DownloadSettings = z.infer<typeof DownloadSettings>
 
@@ -58,3 +74,7 @@ export function redactedUrl(url: string): string {
   const { origin, pathname } = new URL(url)
   return `${origin}${pathname}`
 }
+
+/** The normal form of a URL that cannot contain a secret; undefined for any other. */
+export const publicUrl = (url: string): string | undefined =>
+  new URL(url).href === redactedUrl(url) ? redactedUrl(url) : undefined

@@ -19,6 +19,8 @@ import { createUploadEnd } from '../uploads/upload.end.ts'
 import type { UploadService } from '../uploads/upload.service.ts'
 import { hashUpload } from '../uploads/upload.verify.ts'
 import { parseChecksum } from './checksum.rules.ts'
+import type { CloudImage } from './cloud-images.schema.ts'
+import { CLOUD_IMAGES } from './cloud-images.ts'
 import type { DownloadClient, DownloadOptions } from './download.client.ts'
 import { createReceiver } from './download.receive.ts'
 import { DownloadSettings, type ImageImport, redactedUrl } from './download.schema.ts'
@@ -31,6 +33,7 @@ export interface DownloadService {
   begin(input: ImageImport, requestor: Requestor): Promise<{ task: Task; imageId: string }>
   /** Resumes a failed download. */
   resume(uploadId: string, requestor: Requestor): Promise<{ task: Task; imageId: string }>
+  catalogue(): Promise<CloudImage[]>
   /** The revision is 0 until a user changes the settings. */
   settings(): Promise<{ settings: DownloadSettings; revision: number }>
   /** Throws `etag_mismatch`. */
@@ -73,7 +76,7 @@ export function createDownloadService(
 ): DownloadService {
   const { core, pools, records } = context
   const stored = openSingleton(core.store, settingsRecord)
-  const readSettings = async () => {
+  const readSettings: DownloadService['settings'] = async () => {
     const entry = await stored.get()
     return { settings: entry?.value ?? { allowPrivateAddresses: false }, revision: entry?.revision ?? 0 }
   }
@@ -177,7 +180,13 @@ export function createDownloadService(
 
   return {
     settings: readSettings,
-    async change(settings, revision) {
+    async catalogue() {
+      const { cloudImages = [] } = (await readSettings()).settings
+      return cloudImages.length > 0 ? cloudImages : [...CLOUD_IMAGES]
+    },
+    async change(wanted, revision) {
+      if (wanted.cloudImages) core.level.require(4, 'A catalogue of cloud images')
+      const settings = { ...(await readSettings()).settings, ...wanted }
       if ((await stored.put(settings, revision)) === undefined) throw changedMeanwhile()
       return settings
     },

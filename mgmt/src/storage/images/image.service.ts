@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { inProjectOf } from '../../core/api/project-id.ts'
 import { oneByOne } from '../../core/lib/together.ts'
+import { publicUrl } from '../download/download.schema.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
 import type { ImagePort } from '../storage.port.ts'
 import { notReady } from '../storage.rules.ts'
@@ -46,7 +47,7 @@ export interface ImageService extends Pick<ImagePort, 'imageForVm' | 'describeIm
   adopt(
     imageId: string,
     upload: Pick<StoredUpload, 'id' | 'name' | 'projectId'> & {
-      config: Pick<StoredUpload['config'], 'poolId' | 'description'>
+      config: Pick<StoredUpload['config'], 'poolId' | 'description' | 'source'>
     },
     fileId: string,
     found: Verified,
@@ -170,13 +171,15 @@ export function createImageService(context: StorageContext): ImageService {
     finishDeleted,
 
     async adopt(imageId, upload, fileId, { label, ...found }) {
-      const { poolId, description } = upload.config
+      const { poolId, description, source } = upload.config
+      const sourceUrl = source && publicUrl(source.url)
       const config = {
         poolId,
         description,
         uploadId: upload.id,
         ...found,
         ...(label && core.level.current() >= 3 && { label }),
+        ...(sourceUrl && core.level.current() >= 4 && { sourceUrl }),
       }
       const record = await images.create({
         id: imageId,

@@ -16,13 +16,14 @@ import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { withoutCeiling } from '../hardware/lowest-limits.rules.ts'
-import { presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
+import { type Platform, presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
 import { checkStart, type StartCheckContext } from '../power/start-check.ts'
 import { setsCeilings, withCpuCeiling, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 import { shownConfig, shownVolume } from '../vm.view.ts'
+import { resolveCloudImage, withImage } from './vm.cloud-image.ts'
 import { forPreview, requireLevelFor } from './vm.level.ts'
 import { refuseOriginal } from './vm.original.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
@@ -32,6 +33,28 @@ import { runSteps } from './vm.steps.ts'
 type Context = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'presets' | 'forget' | 'assertCan' | 'task'>
 
 const existingVolumes = ({ disks }: VmCreate): string[] => disks.flatMap(disk => disk.volumeId ?? [])
+
+/** The firmware and the virtualisation with which the host can boot `medium`. */
+function platformFor(context: Context, wanted: VmCreate, hostId: string, medium: Medium | undefined): Platform {
+  const { guestType } = wanted
+  const needsBios = whyUefiCannotBoot({ ...wanted, firmware: 'uefi' }, wanted.disks[0]?.bus) !== undefined
+  const platform = presetPlatform(
+    { ...wanted, firmware: wanted.firmware ?? (needsBios ? 'bios' : undefined) },
+    { guestType, virtualisation: context.virtualisation(hostId), bootFirmware: medium?.bootFirmware },
+  )
+  context.checks.platform({ ...platform, guestType }, hostId)
+  return platform
+}
+
+/** Downloads the cloud image of a new VM, if it has one. Its size and its firmware are only known then. */
+async function afterDownload(context: Context, vm: StoredVm, wanted: VmCreate, by: Requestor, task: TaskContext) {
+  if (wanted.cloudImage === undefined) return wanted
+  const imageId = await context.tools.storage.cloudImages.obtain(wanted.cloudImage, wanted, by, task)
+  const image = await context.checks.diskImage(imageId, wanted.disks[0]?.sizeGiB ?? 0)
+  const platform = platformFor(context, wanted, vm.hostId, image)
+  await context.records.update(vm.id, ({ config }) => ({ config: { ...config, ...platform } }))
+  return withImage(wanted, imageId)
+}
 
 /** Validates a request, and returns the config of the new VM. Its disks are added later, one by one. */
 async function newConfig(context: Context, wanted: VmCreate) {
@@ -44,16 +67,7 @@ async function newConfig(context: Context, wanted: VmCreate) {
   const hostId = wanted.hostId ?? core.hostId
   checks.host(hostId)
   const buses = wanted.disks.map(disk => disk.bus)
-  const needsBios = whyUefiCannotBoot({ ...wanted, firmware: 'uefi' }, buses[0]) !== undefined
-  const platform = presetPlatform(
-    { ...wanted, firmware: wanted.firmware ?? (needsBios ? 'bios' : undefined) },
-    {
-      guestType: wanted.guestType,
-      virtualisation: context.virtualisation(hostId),
-      bootFirmware: (await checkMedia(context, wanted))?.bootFirmware,
-    },
-  )
-  checks.platform({ ...platform, guestType: wanted.guestType }, hostId)
+  const platform = platformFor(context, wanted, hostId, await checkMedia(context, wanted))
   const presets = (await context.presets())({ ...wanted, ...platform })
   // Earlier versions may drop the other presets: they stay in the definition.
   requireLevelFor(core.level, { cpuModel: presets.cpuModel, ...wanted })
@@ -107,7 +121,8 @@ async function hasSharedDisks({ core, tools }: Context, { disks }: VmCreate): Pr
 }
 
 /** The VM that `createVm` would create. Throws what that would throw before it starts its task, and what its start would. */
-export async function previewVm(context: Context & StartCheckContext, wanted: VmCreate): Promise<VmPreview> {
+export async function previewVm(context: Context & StartCheckContext, request: VmCreate): Promise<VmPreview> {
+  const wanted = await resolveCloudImage(forPreview(context), request)
   const { storage } = context.tools
   const { hostId, config } = await newConfig(forPreview(context), wanted)
   context.checks.name(wanted)
@@ -142,9 +157,10 @@ export async function previewVm(context: Context & StartCheckContext, wanted: Vm
  */
 export async function createVm(
   context: Context,
-  wanted: VmCreate,
+  request: VmCreate,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
+  const wanted = await resolveCloudImage(context, request)
   const { tools } = context
   const { name, projectId } = wanted
   // Locked too: two VMs that request one volume at the same time must not both get it.
@@ -157,7 +173,8 @@ export async function createVm(
     if (by.because !== undefined) task.log(by.because)
     if (answers) await tools.windowsSetups.put(vm.id, { answers })
     await bringMedia(tools, vm, task)
-    await runSteps(tools, vm.id, planCreate(name, { ...wanted, disks }, newId), task)
+    const complete = await afterDownload(context, vm, { ...wanted, disks }, by, task)
+    await runSteps(tools, vm.id, planCreate(name, complete, newId), task)
   })
 }
 

@@ -30,6 +30,8 @@ const MOVED = new Map(
     'encryption#encrypted-pools': 'encrypted-pools',
     'encryption#what-the-binding-to-the-tpm-means': 'host-encryption#what-binding-to-the-tpm-means',
     'encryption#when-the-tpm-does-not-open-it': 'host-encryption#when-the-tpm-does-not-unlock-the-volumes',
+    'getting-started#3-upload-an-image': 'getting-started#3-create-a-virtual-machine',
+    'getting-started#4-create-a-virtual-machine': 'getting-started#3-create-a-virtual-machine',
     'getting-started#1-boot': 'getting-started#1-boot-the-host',
     'getting-started#5-shut-the-host-down': 'maintenance#reboot-or-power-off-a-host',
     'getting-started#5-use-it': 'virtual-machines',

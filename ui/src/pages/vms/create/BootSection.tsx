@@ -13,7 +13,9 @@ import { UploadButton } from '../../images/uploads/UploadButton.tsx'
 import { UploadList } from '../../images/uploads/UploadList.tsx'
 import { uploadStore } from '../../images/uploads/uploader.ts'
 import type { BootSource } from './draft.ts'
+import { FromTemplate } from './FromTemplate.tsx'
 import { needsDrivers } from './request.ts'
+import { SystemTiles } from './SystemTiles.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 /** Selects an image that was uploaded while this page is open, or the one in the URL. */
@@ -49,13 +51,22 @@ export function BootSection({ form }: { form: VmCreateForm }) {
     })
   }
   return (
-    <Card title="Boot from" actions={<UploadButton label="Upload image" />}>
+    <Card
+      title="Boot from"
+      actions={
+        <>
+          <FromTemplate />
+          <UploadButton label="Upload image" />
+        </>
+      }
+    >
       <div className="flex flex-col gap-4">
+        <SystemTiles form={form} />
         <RadioCards<BootSource>
-          label={<span className="sr-only">Boot from</span>}
+          label="Your own media"
           columns={3}
-          value={draft.source}
-          onChange={source => dispatch({ type: 'set', values: { source } })}
+          value={form.cloudImage ? null : draft.source}
+          onChange={source => dispatch({ type: 'set', values: { source, cloudImage: null } })}
           cards={[
             {
               value: 'iso',
@@ -77,7 +88,7 @@ export function BootSection({ form }: { form: VmCreateForm }) {
             },
           ]}
         />
-        {draft.source !== 'blank' && (
+        {draft.source !== 'blank' && !form.cloudImage && (
           <Field
             label={draft.source === 'iso' ? 'ISO' : 'Disk image'}
             error={form.errorOf(field)}

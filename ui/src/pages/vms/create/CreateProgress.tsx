@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useEffect, useRef } from 'react'
 import { queries } from '../../../api/queries.ts'
 import { isOpen, taskShare } from '../../../api/task-state.ts'
-import { ButtonLink, useNavigateTo } from '../../../components/Link.tsx'
+import { ButtonLink, TextLink, useNavigateTo } from '../../../components/Link.tsx'
 import { TaskReference } from '../../../components/TaskRow.tsx'
 import { followedTaskStore } from '../../../stores/panels.ts'
 import { Button } from '../../../ui/Button.tsx'
@@ -13,10 +13,17 @@ import { paths } from '../../../util/paths.ts'
 /** Polled as well, in case the event stream is interrupted. */
 const POLL_MS = 1500
 
-type Props = { taskId: string; vmId: string | undefined; start: boolean; name: string; onBack: () => void }
+type Props = {
+  taskId: string
+  vmId: string | undefined
+  start: boolean
+  name: string
+  downloads: boolean
+  onBack: () => void
+}
 
 /** Follows the creation of the VM, then opens its console (when it is started) or its summary. */
-export function CreateProgress({ taskId, vmId, start, name, onBack }: Props) {
+export function CreateProgress({ taskId, vmId, start, name, downloads, onBack }: Props) {
   const go = useNavigateTo()
   // The button that had the focus was removed with the form.
   const heading = useRef<HTMLHeadingElement>(null)
@@ -61,6 +68,13 @@ export function CreateProgress({ taskId, vmId, start, name, onBack }: Props) {
           <Notice tone="bad" title={task?.error?.message ?? 'It was cancelled.'}>
             <TaskReference task={task} />
           </Notice>
+          {downloads && !made && task?.error?.code === 'unavailable' && (
+            <p className="text-ink-2">
+              If the host has no direct access to the internet,{' '}
+              <TextLink href={paths.settings('downloads')}>set a proxy</TextLink>, or go back and upload an image from
+              your computer.
+            </p>
+          )}
           <div className="flex flex-wrap gap-2">
             {made && target ? (
               <ButtonLink href={paths.vm(target)} variant="primary">

@@ -1,11 +1,11 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { useEffect, useState } from 'react'
 import type { PlacementPreview } from '../../../../../mgmt/api-types.ts'
 import { read } from '../../../api/query.ts'
 import { PlanView } from '../../../plan/PlanView.tsx'
 import { type Plan, plainObstacle } from '../../../plan/plan.ts'
 import { byName } from '../../../util/sort.ts'
 import { requestOf } from './request.ts'
+import { useSettled } from './useSettled.ts'
 import type { VmCreateForm } from './useVmCreate.ts'
 
 /** The service is asked once typing has paused for this long. */
@@ -57,12 +57,7 @@ function planOf(preview: PlacementPreview, chosenId: string | null): Plan {
 
 /** On which host of a cluster the new VM would run, or why none is suitable. */
 export function PlacementPlan({ form }: { form: VmCreateForm }) {
-  const wanted = JSON.stringify(queryOf(form) ?? null)
-  const [asked, setAsked] = useState(wanted)
-  useEffect(() => {
-    const timer = setTimeout(() => setAsked(wanted), PAUSE_MS)
-    return () => clearTimeout(timer)
-  }, [wanted])
+  const asked = useSettled(JSON.stringify(queryOf(form) ?? null), PAUSE_MS)
   const query: ReturnType<typeof queryOf> | null = JSON.parse(asked)
   const { data, refetch } = useQuery({
     ...read(['plan', 'placement', asked], '/cluster/placement-preview', { query: query ?? {} }),

@@ -5,6 +5,8 @@ import { Button } from '../../../ui/Button.tsx'
 import { Card } from '../../../ui/Card.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatMiB, plural } from '../../../util/units.ts'
+import { LoginText } from '../cloud-init/FirstLogin.tsx'
+import { DryRun } from './DryRun.tsx'
 import { type BootSource, memoryMiB, wholeNumber } from './draft.ts'
 import { PlacementPlan } from './PlacementPlan.tsx'
 import type { VmCreateForm } from './useVmCreate.ts'
@@ -18,6 +20,7 @@ function startOf(source: BootSource, image: string | undefined): string {
 function lines({
   draft,
   image,
+  cloudImage,
   networks,
   host,
   placement,
@@ -31,13 +34,13 @@ function lines({
   const names = draft.nics.map(nic => networks?.find(network => network.id === nic.networkId)?.name ?? '?')
   return [
     ['Name', draft.name || '–'],
-    ['Boots from', startOf(draft.source, image?.name)],
+    ['Boots from', cloudImage?.title ?? startOf(draft.source, image?.name)],
     ['CPU', !cpus ? '–' : [plural(cpus, 'CPU'), ...(cpuModel === 'host' ? [] : [model])].join(', ')],
     ['Memory', formatMiB(memoryMiB(draft.memory))],
     ['Disk', hasDisk ? `${formatMiB(disk && disk * 1024)}, ${draft.diskBus}` : 'None'],
     ['Pool', hasDisk ? (placement.pool?.name ?? 'Local storage of its host') : '–'],
     ['Network', names.join(', ') || 'None'],
-    ['Firmware', platform.firmware === 'uefi' ? 'UEFI' : 'BIOS'],
+    ['Firmware', cloudImage && !draft.firmware ? 'As the image needs' : platform.firmware === 'uefi' ? 'UEFI' : 'BIOS'],
     ['Runs on', host?.name ?? 'Automatic'],
   ]
 }
@@ -69,6 +72,12 @@ export function Summary({ form, onCreateOnly }: { form: VmCreateForm; onCreateOn
           {note}
         </Notice>
       ))}
+      {form.login && (
+        <Notice tone="info">
+          <LoginText {...form.login} />
+        </Notice>
+      )}
+      <DryRun request={form.busy || form.refusal ? null : form.request} />
       <FormError error={form.refusal} />
       <div className="flex flex-col gap-2">
         <Button type="submit" size="lg" variant="primary" icon={<Play />} busy={form.busy}>

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { useDenied } from '../../../api/can.ts'
 import { usePage } from '../../../components/page.ts'
+import { Form } from '../../../forms/Form.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'
 import { PageHeader } from '../../../ui/PageHeader.tsx'
 import { paths } from '../../../util/paths.ts'
@@ -9,9 +10,9 @@ import { BootSection } from './BootSection.tsx'
 import { CloudInitSection } from './CloudInitSection.tsx'
 import { CreateProgress } from './CreateProgress.tsx'
 import { DiskSection } from './DiskSection.tsx'
-import { FromTemplate } from './FromTemplate.tsx'
 import { GeneralSection } from './GeneralSection.tsx'
 import { NetworkSection } from './NetworkSection.tsx'
+import { PurposeSection } from './PurposeSection.tsx'
 import { SizeSection } from './SizeSection.tsx'
 import { Summary } from './Summary.tsx'
 import { useVmCreate } from './useVmCreate.ts'
@@ -26,17 +27,23 @@ export function VmCreatePage() {
   const form = useVmCreate(setCreated)
   const denied = useDenied('vms:write')
   if (denied) return <EmptyState title="You cannot create virtual machines">{denied}</EmptyState>
-  if (created) return <CreateProgress {...created} name={form.draft.name} onBack={() => setCreated(null)} />
+  if (created)
+    return (
+      <CreateProgress
+        {...created}
+        name={form.draft.name}
+        downloads={form.cloudImage !== undefined}
+        onBack={() => setCreated(null)}
+      />
+    )
 
   return (
     <>
-      <PageHeader title="Create virtual machine" actions={<FromTemplate />} />
-      <form
+      <PageHeader title="Create virtual machine" />
+      <Form
+        submit={{ isPending: form.busy, error: form.refusal }}
         noValidate
-        onSubmit={event => {
-          event.preventDefault()
-          form.submit(true)
-        }}
+        onSubmit={() => form.submit(true)}
         className="grid items-start gap-5 border-t p-5 lg:grid-cols-[minmax(0,44rem)_16rem] xl:grid-cols-[minmax(0,44rem)_20rem]"
       >
         <div className="flex min-w-0 flex-col gap-4">
@@ -44,13 +51,14 @@ export function VmCreatePage() {
           <BootSection form={form} />
           <CloudInitSection form={form} />
           <WindowsSection form={form} />
+          <PurposeSection form={form} />
           <SizeSection form={form} />
           <DiskSection form={form} />
           <NetworkSection form={form} />
           <AdvancedSection form={form} />
         </div>
         <Summary form={form} onCreateOnly={() => form.submit(false)} />
-      </form>
+      </Form>
     </>
   )
 }

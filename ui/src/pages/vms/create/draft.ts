@@ -1,6 +1,7 @@
 import type { DiskBus, NicModel, VmCreate } from '../../../../../mgmt/api-types.ts'
 import { GUESTS } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
 import type { Platform } from '../../../../../mgmt/src/vms/hardware/presets.rules.ts'
+import { PURPOSES, type PurposeName, type PurposeOptions } from '../../../../../mgmt/src/vms/hardware/purposes.rules.ts'
 import type { GuestType } from '../../../../../mgmt/src/vms/vm.schema.ts'
 import type { Provisioning } from '../../volumes/ProvisioningField.tsx'
 import { type CloudInitDraft, EMPTY_CLOUD_INIT } from '../cloud-init/draft.ts'
@@ -10,7 +11,7 @@ import { EMPTY_WINDOWS, guessInstallation, type InstallationDraft } from '../win
 export type BootSource = 'iso' | 'image' | 'blank'
 export type { DiskBus, NicModel }
 export type MemoryUnit = 'MiB' | 'GiB'
-export type NicDraft = { key: number; networkId: string; model: NicModel }
+export type NicDraft = { key: number; networkId: string; model: NicModel; isOfPurpose?: boolean }
 
 /** The form values of a VM: numbers are still text, so that incomplete ones can be shown. */
 export type VmDraft = {
@@ -24,6 +25,8 @@ export type VmDraft = {
   source: BootSource
   isoId: string | null
   diskImageId: string | null
+  /** An entry of the catalogue, in place of `diskImageId`. */
+  cloudImage: string | null
   /** ISO with VirtIO drivers for the setup of Windows. */
   driversId: string | null
   cpus: string
@@ -52,6 +55,10 @@ export type VmDraft = {
   cloudInit: CloudInitDraft
   windows: InstallationDraft
   start: boolean
+  purpose: PurposeName
+  options: PurposeOptions
+  /** The fields that the user has set, which a purpose leaves alone. */
+  typed: readonly string[]
 }
 
 /** Fields that have a control of their own, which is where their errors are shown. */
@@ -76,6 +83,7 @@ export const EMPTY_DRAFT: VmDraft = {
   source: 'iso',
   isoId: null,
   diskImageId: null,
+  cloudImage: null,
   driversId: null,
   cpus: '2',
   memory: { amount: '2', unit: 'GiB' },
@@ -98,6 +106,9 @@ export const EMPTY_DRAFT: VmDraft = {
   cloudInit: EMPTY_CLOUD_INIT,
   windows: { ...EMPTY_WINDOWS, ...guessInstallation('') },
   start: true,
+  purpose: 'general',
+  options: {},
+  typed: [],
 }
 
 /** Common sizes; others are typed. */
@@ -143,6 +154,8 @@ export type DraftAction =
   | { type: 'suggestName'; name: string }
   | { type: 'preset'; preset: Preset }
   | { type: 'image'; image: { id: string; kind: 'iso' | 'disk'; virtualSizeBytes: number } | null }
+  | { type: 'cloudImage'; name: string }
+  | { type: 'purpose'; purpose: PurposeName; networkIds: readonly string[] }
   | { type: 'guest'; guestType: GuestType; typed: boolean }
   | { type: 'addNic'; networkId: string }
   | { type: 'setNic'; key: number; values: Partial<Omit<NicDraft, 'key'>> }
@@ -167,11 +180,33 @@ function forGuest(draft: VmDraft, guestType: GuestType): VmDraft {
   }
 }
 
+/** The draft with the values of a purpose, except where the user has entered others. */
+function forPurpose(draft: VmDraft, purpose: PurposeName, networkIds: readonly string[]): VmDraft {
+  const { cpus, memoryMiB, autostart, provisioning, adapters, options } = PURPOSES[purpose]
+  const memory = memoryOf(Math.max(memoryMiB, GUESTS[draft.guestType].minMemoryMiB))
+  const values = Object.entries({ cpus: String(cpus), memory, autostart, provisioning })
+  const added = draft.nics.find(nic => nic.isOfPurpose)
+  const next = {
+    ...(added ? draftReducer(draft, { type: 'removeNic', key: added.key }) : draft),
+    ...Object.fromEntries(values.filter(([key]) => !draft.typed.includes(key))),
+    purpose,
+    options,
+  }
+  const [first] = next.nics
+  if (first === undefined || next.nics.length >= adapters) return next
+  const networkId = networkIds.find(id => id !== first.networkId) ?? first.networkId
+  return { ...next, nics: [first, { ...first, key: first.key + 1, networkId, isOfPurpose: true }] }
+}
+
 /** The next draft. Pure; selecting an image also enlarges a disk that would be too small for it. */
 export function draftReducer(draft: VmDraft, action: DraftAction): VmDraft {
   switch (action.type) {
     case 'set':
-      return { ...draft, ...action.values }
+      return { ...draft, ...action.values, typed: [...new Set([...draft.typed, ...Object.keys(action.values)])] }
+    case 'purpose':
+      return forPurpose(draft, action.purpose, action.networkIds)
+    case 'cloudImage':
+      return { ...draft, source: 'image', cloudImage: action.name, diskImageId: null, withDisk: true }
     case 'cloudInit':
       return { ...draft, cloudInit: { ...draft.cloudInit, ...action.values } }
     case 'windows':
@@ -187,14 +222,17 @@ export function draftReducer(draft: VmDraft, action: DraftAction): VmDraft {
     case 'suggestName':
       return draft.nameTyped ? draft : { ...draft, name: action.name }
     case 'preset':
-      return { ...draft, cpus: String(action.preset.cpus), memory: memoryOf(action.preset.memoryMiB) }
+      return draftReducer(draft, {
+        type: 'set',
+        values: { cpus: String(action.preset.cpus), memory: memoryOf(action.preset.memoryMiB) },
+      })
     case 'image': {
       const { image } = action
       if (image === null) return draft.source === 'iso' ? { ...draft, isoId: null } : { ...draft, diskImageId: null }
       if (image.kind === 'iso') return { ...draft, source: 'iso', isoId: image.id }
       const least = leastGiB(image.virtualSizeBytes)
       const grown = (wholeNumber(draft.diskGiB) ?? 0) < least ? String(least) : draft.diskGiB
-      return { ...draft, source: 'image', diskImageId: image.id, diskGiB: grown, withDisk: true }
+      return { ...draft, source: 'image', diskImageId: image.id, cloudImage: null, diskGiB: grown, withDisk: true }
     }
     case 'guest': {
       if (draft.guestTyped && !action.typed) return draft
@@ -208,7 +246,12 @@ export function draftReducer(draft: VmDraft, action: DraftAction): VmDraft {
       }
     }
     case 'setNic':
-      return { ...draft, nics: draft.nics.map(nic => (nic.key === action.key ? { ...nic, ...action.values } : nic)) }
+      return {
+        ...draft,
+        nics: draft.nics.map(nic =>
+          nic.key === action.key ? { key: nic.key, networkId: nic.networkId, model: nic.model, ...action.values } : nic,
+        ),
+      }
     case 'removeNic': {
       const removed = draft.nics.findIndex(nic => nic.key === action.key)
       const networks = draft.cloudInit.networks.filter((_, index) => index !== removed)

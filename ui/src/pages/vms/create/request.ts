@@ -31,10 +31,12 @@ export function requestOf(draft: VmDraft, platform: Pick<VmDraft, keyof Platform
     ...(platform.hardwareVirtualisation !== undefined && { hardwareVirtualisation: platform.hardwareVirtualisation }),
     ...(draft.cpuModel !== undefined && { cpuModel: draft.cpuModel }),
     autostart: draft.autostart,
+    ...draft.options,
     // The disk comes first so that an installed system boots; while the disk is empty the firmware continues.
     bootOrder: draft.source === 'blank' ? ['disk', 'network'] : ['disk', 'cdrom'],
     cdromImageId: draft.source === 'iso' ? draft.isoId : null,
     ...(needsDrivers(draft) && draft.driversId !== null && { driversImageId: draft.driversId }),
+    ...(draft.source === 'image' && draft.cloudImage !== null && { cloudImage: draft.cloudImage }),
     disks: hasDisk ? [disk] : [],
     nics: draft.nics.map(({ networkId, model }) => ({ networkId, model })),
     tags: [...draft.tags],

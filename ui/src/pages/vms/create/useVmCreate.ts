@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useMemo, useReducer, useRef, useState } from 'react'
-import type { Image, Network } from '../../../../../mgmt/api-types.ts'
+import type { Image, Network, VmCreate } from '../../../../../mgmt/api-types.ts'
 import { runsVms } from '../../../../../mgmt/src/cluster/roles/role.rules.ts'
 import { commonCpuLevel, presetCpuModel } from '../../../../../mgmt/src/vms/hardware/cpu-level.rules.ts'
 import { guestTypeOf } from '../../../../../mgmt/src/vms/hardware/guest-os.rules.ts'
@@ -9,14 +9,16 @@ import { useMayEverywhere } from '../../../api/can.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
 import { defaultHostId, useComputeHosts } from '../../../api/useComputeHosts.ts'
+import { useIdempotent } from '../../../api/useIdempotent.ts'
 import { focusFirstError } from '../../../components/focus.ts'
 import { useSearchParam } from '../../../components/page.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { freeName, takenNames, vmNameFrom } from '../../names.ts'
 import { firstNetwork } from '../../networks/first-network.ts'
+import { firstLogins } from '../cloud-init/FirstLogin.tsx'
 import { vmApi } from '../vm-api.ts'
 import { guessInstallation, windowsIssues, windowsRefusals } from '../windows/draft.ts'
-import { cloudInitState } from './cloud-init.ts'
+import { cloudInitState, newPassword, withLogin } from './cloud-init.ts'
 import { type DraftField, draftReducer, EMPTY_DRAFT, type VmDraft } from './draft.ts'
 import { placementOf } from './placement.ts'
 import { fieldOfPath, isUnattended, needsDrivers, requestOf } from './request.ts'
@@ -54,18 +56,22 @@ export function useVmCreate(
   const [draft, dispatch] = useReducer(draftReducer, { ...EMPTY_DRAFT, folderId: folder || null })
   const vms = useQuery(queries.vms()).data
   const images = useQuery(queries.images()).data
+  const catalogue = useQuery(queries.cloudImages()).data
   const networks = useQuery(queries.networks()).data
   const hosts = useComputeHosts()
   const pools = useQuery(queries.pools()).data
   const [showAll, setShowAll] = useState(false)
   const [touched, setTouched] = useState<ReadonlySet<DraftField>>(new Set())
-  // One idempotency key per opened form: pressing the button again after a lost response does not create a second VM.
-  const idempotencyKey = useRef(crypto.randomUUID())
+  const idempotently = useIdempotent()
+  const [password] = useState(newPassword)
+  const completed = withLogin(draft, password)
+  const login = completed === draft ? undefined : { user: draft.cloudInit.user, password }
 
   const taken = useMemo(() => takenNames(vms), [vms])
   const imageId = draft.source === 'iso' ? draft.isoId : draft.source === 'image' ? draft.diskImageId : null
   const image: Image | undefined = images?.find(each => each.id === imageId)
-  const imageName = image?.name
+  const cloudImage = catalogue?.find(({ name }) => draft.source === 'image' && name === draft.cloudImage)
+  const imageName = (image ?? cloudImage)?.name
   useEffect(() => {
     if (vms !== undefined) dispatch({ type: 'suggestName', name: freeName(vmNameFrom(imageName), taken) })
   }, [vms, imageName, taken])
@@ -133,29 +139,30 @@ export function useVmCreate(
     }),
   }
   const seesHosts = useMayEverywhere('hosts:read')
+  // Which firmware boots a cloud image is only known after its download.
+  const request = (start: boolean): VmCreate => ({
+    ...requestOf(completed, seesHosts && !cloudImage ? platform : draft, cloudInit.isOn),
+    start,
+  })
   const create = useAction({
     title: `Create ${draft.name}`,
-    run: (start: boolean) =>
-      vmApi.create(
-        { ...requestOf(draft, seesHosts ? platform : draft, cloudInit.isOn), start },
-        idempotencyKey.current,
-      ),
+    run: (start: boolean) => idempotently(request(start), vmApi.create),
     refresh: [['vms'], ['volumes'], ['tasks']],
     quiet: true,
-    onSuccess: (task, start) => onCreated({ taskId: task.taskId, vmId: task.resourceId, start }),
+    onSuccess: ({ taskId, resourceId: vmId }, start) => {
+      if (vmId) firstLogins.set(all => ({ ...all, [vmId]: login }))
+      onCreated({ taskId, vmId, start })
+    },
   })
-  const cloudInit = cloudInitState(draft, imageName, { sent: showAll, refused: fieldErrors(create.error) })
+  const cloudInit = cloudInitState(completed, imageName, { sent: showAll, refused: fieldErrors(create.error) })
   const setupIssues = isUnattended(draft) ? windowsIssues(draft.windows, draft.name) : {}
   const refusals = apiIssues(create.error, draft)
   useEffect(() => {
     if (create.error) focusFirstError()
   }, [create.error])
-  /** After an edit, earlier API errors no longer apply, and the request needs a new idempotency key. */
+  /** After an edit, earlier API errors no longer apply. */
   const change: typeof dispatch = action => {
-    if (create.isError) {
-      create.reset()
-      idempotencyKey.current = crypto.randomUUID()
-    }
+    if (create.isError) create.reset()
     dispatch(action)
   }
   /** A field shows its error once it has lost the focus, or once the form was sent. */
@@ -164,8 +171,8 @@ export function useVmCreate(
   const submit = (start: boolean) => {
     setShowAll(true)
     if (Object.keys({ ...issues, ...cloudInit.issues, ...setupIssues }).length > 0) return focusFirstError()
-    // A refused request had a response. Only a request without one is repeated with the same key.
-    if (create.isError && toFailure(create.error).code !== 'network') idempotencyKey.current = crypto.randomUUID()
+    // A suggested name would move on to the next free one as soon as the VM is listed.
+    dispatch({ type: 'name', name: draft.name })
     create.mutate(start)
   }
   return {
@@ -179,6 +186,11 @@ export function useVmCreate(
     cpuBaselines,
     cpuModel,
     image,
+    catalogue,
+    cloudImage,
+    login,
+    /** For the dry run, which does not wait for an image to be chosen. */
+    request: Object.keys(issues).every(field => field === 'isoId' || field === 'diskImageId') ? request(true) : null,
     host,
     placement,
     virtualisation: presetFor.virtualisation,

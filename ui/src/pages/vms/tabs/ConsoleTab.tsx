@@ -13,6 +13,7 @@ import { VncConsole } from '../../../components/console/VncConsole.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { EmptyState } from '../../../ui/EmptyState.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
+import { FirstLogin } from '../cloud-init/FirstLogin.tsx'
 import { clipboardOf, isOn } from '../vm-state.ts'
 import { ConsoleTools } from './ConsoleTools.tsx'
 
@@ -70,6 +71,7 @@ export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnW
   )
   return (
     <ConsoleLayout panel={showsTools && tools}>
+      <FirstLogin vmId={vm.id} />
       <WhenOn vm={vm} whenOff={toggle}>
         <VncConsole
           vmId={vm.id}
@@ -91,6 +93,7 @@ export function ConsoleTab({ vm, inOwnWindow = false }: { vm: Tagged<Vm>; inOwnW
 export function SerialTab({ vm }: { vm: Vm }) {
   return (
     <ConsoleLayout>
+      <FirstLogin vmId={vm.id} />
       <WhenOn vm={vm}>
         <SerialConsole vmId={vm.id} vmName={vm.name} />
       </WhenOn>

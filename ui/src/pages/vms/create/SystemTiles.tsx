@@ -1,0 +1,49 @@
+import { Disc3, HardDrive } from 'lucide-react'
+import { RadioCards } from '../../../ui/RadioCards.tsx'
+import type { VmCreateForm } from './useVmCreate.ts'
+
+const RECENT = 3
+
+/** The operating systems that take one click: the catalogue of cloud images, and the newest images here. */
+export function SystemTiles({ form }: { form: VmCreateForm }) {
+  const { dispatch, images = [], catalogue = [], cloudImage, image } = form
+  const recent = images.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt)).slice(0, RECENT)
+  const choose = (value: string) => {
+    const chosen = recent.find(({ id }) => id === value)
+    dispatch(
+      chosen ? { type: 'image', image: { id: chosen.id, ...chosen.state } } : { type: 'cloudImage', name: value },
+    )
+  }
+  return (
+    <>
+      <RadioCards
+        label={
+          <>
+            Cloud images <span className="font-normal text-ink-3">· ready to run, and downloaded on first use</span>
+          </>
+        }
+        columns={3}
+        cards={catalogue.map(({ name, title }) => ({ value: name, label: title }))}
+        value={cloudImage?.name ?? null}
+        onChange={choose}
+      />
+      {recent.length > 0 && (
+        <RadioCards
+          label="Recent images"
+          columns={3}
+          cards={recent.map(({ id, name, state }) => ({
+            value: id,
+            label: (
+              <span className="truncate" title={name}>
+                {name}
+              </span>
+            ),
+            icon: state.kind === 'iso' ? <Disc3 className="shrink-0" /> : <HardDrive className="shrink-0" />,
+          }))}
+          value={image?.id ?? null}
+          onChange={choose}
+        />
+      )}
+    </>
+  )
+}
