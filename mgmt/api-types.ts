@@ -1868,6 +1868,25 @@ export type FolderUpdate = {
   parentId?: string | null | undefined
 }
 
+export type ForceQuorumPreview = {
+  /** why quorum cannot be forced now */
+  problem: string | null
+  hosts: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    /** the cluster continues with it; the others must be powered off */
+    responds: boolean
+    since: string | null
+    vms: Array<{
+      /** Resource identifier (UUID) */
+      id: string
+      name: string
+    }>
+  }>
+  warnings: string[]
+}
+
 export type Forward = {
   config: ForwardConfig
   state: ForwardState
@@ -3251,6 +3270,11 @@ export type JoinInventory = {
     trunk?: string | undefined
     uplink?: string | undefined
   }>
+  resources?: Record<string, {
+    name: string
+    poolId?: string | undefined
+    usedBy?: string | undefined
+  }> | undefined
   hostNetworks?: {
     uplinks: string[]
     subnets: string[]
@@ -3703,6 +3727,11 @@ export type MapVm = {
   /** The pools of its disks */
   poolIds: string[]
   networkIds: string[]
+}
+
+export type MemberAddress = {
+  /** the IPv4 address that the host has now */
+  address: string
 }
 
 export type MemberKeyStatus = {
@@ -7972,6 +8001,8 @@ export type VmRecoveryPreview = {
     template: boolean
     /** it is only recovered with `confirmName` */
     mayBeRunning: boolean
+    /** it is only recovered if `vmIds` lists it */
+    losesDevices?: boolean | undefined
     targetId: string | null
     targetName: string | null
     /** why it cannot be recovered */
@@ -9133,6 +9164,10 @@ export interface Operations {
       request: unknown
       response: FailoverCapacity
       etag: true
+    }
+    '/cluster/force-quorum-preview': {
+      request: unknown
+      response: ForceQuorumPreview
     }
     '/cluster/found': {
       request: unknown
@@ -11322,6 +11357,16 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: TaskAccepted
+    }
+    '/cluster/members/{id}/actions/reconnect': {
+      request: {
+        params: {
+          id: string
+        }
+        body: MemberAddress
+        idempotencyKey?: string
+      }
+      response: Cluster
     }
     '/cluster/members/{id}/actions/recover-vms': {
       request: {

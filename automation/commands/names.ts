@@ -16,6 +16,7 @@ const NAMES: Record<string, string> = {
   exportAuditLog: 'audit export',
   followLogEntries: 'host log follow',
   previewJoin: 'cluster preview-join',
+  previewForcedQuorum: 'cluster preview-force-quorum',
   continueWithoutQuorum: 'cluster force-quorum',
   planInstallation: 'installation plan',
   setUpHost: 'setup run',

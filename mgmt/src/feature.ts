@@ -1,7 +1,14 @@
 import type { AccountsPort } from './auth/accounts.port.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import type { CatalogPort, RepositoryPort } from './backups/repository.port.ts'
-import type { ClusterPort, ContactPort, NeighbourPort, PeerPort, StreamPort } from './cluster/cluster.port.ts'
+import type {
+  ClusterPort,
+  ContactPort,
+  NeighbourPort,
+  PeerPort,
+  StreamPort,
+  SuccessorPort,
+} from './cluster/cluster.port.ts'
 import type { ProtectionPort } from './cluster/failover/protection.port.ts'
 import type { Levels } from './cluster/level/levels.ts'
 import type { LocalMember } from './cluster/membership/local-member.ts'
@@ -126,7 +133,7 @@ export interface Ports {
   readonly maintenance: MaintenancePort & MaintenanceModePort
   readonly updates: UpdatePort
   readonly rolling: RollingPort
-  readonly cluster: ClusterPort
+  readonly cluster: ClusterPort & SuccessorPort
   readonly placement: PlacementPort & ClusterLoadPort
   readonly peers: PeerPort & MemberPort & StreamPort & ContactPort
   readonly sites: SitesPort

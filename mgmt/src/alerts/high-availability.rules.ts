@@ -19,7 +19,13 @@ export function riskProblem(vm: VmAtRisk): Problem {
       ...common,
       title: `${vm.name} may be running in the former cluster`,
       message:
-        'This host was removed from its cluster while it was offline, so it does not start the VM automatically. If the cluster has the VM, delete it here and keep its disks. Otherwise, start it.',
+        'This host is no longer a member of its cluster, so it does not start the VM automatically. If the cluster has the VM or uses its volumes, delete it here and keep its disks. Otherwise, start it, or add this host to the cluster again.',
+    }
+  if (vm.risk === 'conflict')
+    return {
+      ...common,
+      title: `${vm.name} was changed on both sides of a forced quorum`,
+      message: `According to ${vm.hostName}, which has returned, it was changed or deleted in the former cluster. Only one version could be kept. Check its settings, snapshots and data; restore a backup or delete it if they are wrong. It does not start automatically until you have started it once.`,
     }
   return {
     ...common,

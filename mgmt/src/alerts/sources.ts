@@ -1,4 +1,5 @@
 import type { Cluster } from '../cluster/cluster.schema.ts'
+import { adviceWithoutQuorum } from '../cluster/quorum/quorum.rules.ts'
 import { delayTargets } from '../cluster/zones/zone.rules.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { HealthReport } from '../host/health/health.schema.ts'
@@ -123,7 +124,7 @@ export function ownSources(
     cluster: {
       kinds: ['cut-off'],
       every: 0,
-      check: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, cluster.readOnlyReason)]),
+      check: () => (cluster.readOnlyReason === null ? [] : [problems.cutOff(host, adviceWithoutQuorum(cluster))]),
     },
     'cluster database': {
       kinds: ['service'],

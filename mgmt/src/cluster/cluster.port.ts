@@ -8,6 +8,11 @@ export interface ClusterPort {
   takesPart(): Promise<boolean>
 }
 
+export interface SuccessorPort {
+  /** Whether a member reports that quorum was forced without this host, whose records are then out of date. */
+  isSuperseded(): Promise<boolean>
+}
+
 /** Known hosts: those of the cluster of this host, and others on the network. */
 export interface NeighbourPort {
   hostsAround(): Promise<{ id: string; name: string; isRunning: boolean; isMember: boolean }[]>

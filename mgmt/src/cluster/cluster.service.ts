@@ -6,7 +6,7 @@ import { pollUntil } from '../core/lib/retry.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { NeededPort } from '../storage/storage.port.ts'
 import { cpuBaselinesOf } from '../vms/hardware/cluster-cpu.rules.ts'
-import type { ClusterPort } from './cluster.port.ts'
+import type { ClusterPort, SuccessorPort } from './cluster.port.ts'
 import type { Cluster } from './cluster.schema.ts'
 import { clusterStore } from './cluster.store.ts'
 import type { Gossip } from './gossip/gossip.ts'
@@ -32,7 +32,7 @@ const CUT_OFF =
 /** Timeout for transferring the vote of a leaving host. */
 const HAND_OVER_MS = 60_000
 
-export interface ClusterService extends Service, ClusterPort, Pick<LocalActions, 'slowCommits'> {
+export interface ClusterService extends Service, ClusterPort, SuccessorPort, Pick<LocalActions, 'slowCommits'> {
   rename(name: string): Promise<Cluster>
   /**
    * Removes this host from the cluster, with its VMs. Throws `not_found` for another one, and `illegal_state` while the
@@ -54,7 +54,7 @@ export interface ClusterPorts {
   local: LocalActions
   levels: Pick<Levels, 'view' | 'notice' | 'reconcile' | 'isUpToDate' | 'onChange'>
   peers: Pick<Peers, 'start' | 'stop' | 'contactOf' | 'certificateOf'>
-  gossip: Gossip
+  gossip: Omit<Gossip, 'lookAt'>
   limit: PortLimit
   whyNeeded: NeededPort['whyNeeded']
   /** The time of the host's last boot. */
@@ -219,6 +219,8 @@ export function createClusterService(
       await Promise.all([gossip.close(), peers.stop()])
       await local.close()
     },
+
+    isSuperseded: async () => await local.isSuperseded(members?.all() ?? (await records.list())),
 
     takesPart: async () => local.writable() === true && (await local.votes(all())),
 

@@ -12,7 +12,7 @@ import type { NeighbourPort } from './cluster.port.ts'
 import { clusterRoutes } from './cluster.routes.ts'
 import { type ClusterService, createClusterService } from './cluster.service.ts'
 import { createDiscovery } from './discovery/discovery.ts'
-import { createFoundService } from './discovery/found.service.ts'
+import { createFoundService, type FoundService } from './discovery/found.service.ts'
 import { guardKeys } from './failover/guard/guard.keys.ts'
 import { agentOf } from './gossip/agent.ts'
 import { createGossip } from './gossip/gossip.ts'
@@ -35,6 +35,8 @@ import { placementRoutes } from './placement/placement.routes.ts'
 import { previewPlacement } from './placement/placement.ts'
 import { reservedVms } from './placement/reservations.ts'
 import { noPortLimit, portLimit } from './port-limit.ts'
+import { quorumRoutes } from './quorum/quorum.routes.ts'
+import { createQuorumService } from './quorum/quorum.service.ts'
 import { roleRoutes } from './roles/role.routes.ts'
 import { encryptionUpkeep } from './trust/encryption-upkeep.ts'
 import { keyRoutes, memberKeyRoutes } from './trust/keys.routes.ts'
@@ -96,13 +98,15 @@ export function clusterFeature(
   const local: LocalActions = localActions(context.local, self, () => service.reconnect(), core.workers)
   const migrationPaths = (hostId: string) => ports.hostNetworks.pathsTo(hostId, 'migration')
   const lacksManagement = (hostId: string) => ports.hostNetworks.lacksManagement(hostId)
-  const peers = createPeers({ core, files: context.local.files, address, migrationPaths, lacksManagement })
+  const generation = () => context.local.current?.membership.generation
+  const peers = createPeers({ core, files: context.local.files, address, generation, migrationPaths, lacksManagement })
   const gossip = createGossip(core, {
     agent: agentOf(config),
     self,
     probe: hostId => void peers.probe(hostId),
+    search: signal => found.search(signal),
     isWritable: () => local.writable() === true,
-    generation: () => context.local.current?.membership.generation,
+    generation,
   })
   const service = createClusterService(core, {
     local,
@@ -137,7 +141,7 @@ export function clusterFeature(
     contact: peers.probe,
   })
   const failed = (error: Error) => core.log.warn({ err: error }, 'host discovery failed')
-  const found = createFoundService(core, {
+  const found: FoundService = createFoundService(core, {
     discover: config.cluster.discovery ? () => createDiscovery(failed, isSim ? address : undefined) : undefined,
     async self() {
       const { id, name: clusterName, members } = await service.get()
@@ -192,6 +196,7 @@ export function clusterFeature(
     restorers: [kindRestorer(affinity, { topic: 'affinity-rules', adapt: adaptAffinityRule })],
     routes: [
       clusterRoutes(service, found, () => confirmOnAllHosts(core, levels, ports)),
+      quorumRoutes(createQuorumService(core, { cluster: service, local, gossip })),
       roleRoutes(roles, service),
       keyRoutes(keys),
       memberKeyRoutes(keys),

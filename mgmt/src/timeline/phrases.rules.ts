@@ -33,6 +33,7 @@ const PHRASES: Readonly<Record<string, string>> = {
   'cluster.compare': 'compare this host with a cluster',
   'cluster.connect-iscsi': 'connect all hosts to an iSCSI target',
   'cluster.continue-alone': 'force quorum',
+  'cluster.reconnect': 'reconnect {}',
   'cluster.declare-gone': 'declare {} permanently lost',
   'cluster.disconnect-iscsi': 'disconnect all hosts from an iSCSI target',
   'cluster.failover-capacity': 'change the failover capacity',

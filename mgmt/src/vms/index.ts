@@ -41,6 +41,7 @@ export function vmsFeature(
     peers: () => ports.peers,
     repositories: () => ports.repositories,
     standbyOf: volumeId => ports.recovery.standbyOf(volumeId),
+    isSuperseded: () => ports.cluster.isSuperseded(),
     siteGate: () => ports.recovery,
   })
   const openScreen = (id: string, signal: AbortSignal, holder: Holder) => service.openConsole(id, 'vnc', signal, holder)

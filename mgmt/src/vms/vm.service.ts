@@ -24,6 +24,7 @@ import { growDisk } from './devices/vm.devices.ts'
 import { insertLater, supersedeInserts } from './devices/vm.insert.ts'
 import { createAdmission } from './failover/admission.ts'
 import { createVmFailover, type VmFailover } from './failover/index.ts'
+import { holdDisputedVms } from './failover/ownership.ts'
 import { createPowerStates } from './failover/power-states.ts'
 import { type FailoverTimes, startAfterFailure } from './failover/start.ts'
 import { createFolderService, type FolderService } from './folders/folder.service.ts'
@@ -143,6 +144,7 @@ export interface VmServiceOptions {
   peers?: () => MemberPort
   repositories?: (() => RepositoryPort) | undefined
   standbyOf?: VolumeHolders['holderOf']
+  isSuperseded?: () => Promise<boolean>
   siteGate?: () => SiteGate
 }
 
@@ -180,7 +182,8 @@ export function createVmService(
   const runningIds = () => [...records.all()].map(({ id }) => id).filter(id => observer.get(id)?.power === 'running')
   const notifyUpdated = (id: string) => core.events.resource('vms', id, 'updated')
   const guestAddresses = createGuestAddresses(core.workers, driver, { agentOf, runningIds, configOf, notifyUpdated })
-  const gateContext = { core, records, driver, placement, protection, snapshotsOf: snapshotStore.ofVm }
+  const { isSuperseded = async () => false } = options
+  const gateContext = { core, records, driver, placement, protection, isSuperseded, snapshotsOf: snapshotStore.ofVm }
   const power = createPowerStates(gateContext)
   const context = createContext(core, driver, ports, {
     records,
@@ -261,6 +264,7 @@ export function createVmService(
     windowsSetup,
     async start() {
       await options.prepare?.()
+      await holdDisputedVms(core)
       await records.load(signal)
       await snapshotStore.load(signal)
       await seenAgents.load()

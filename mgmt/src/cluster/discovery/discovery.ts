@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
@@ -5,6 +6,8 @@ import type { FoundHost } from '../cluster.schema.ts'
 
 /** `_limiquantix._tcp.local` */
 const TYPE = 'limiquantix'
+/** Time for the hosts of a network to respond to a query. */
+const SEARCH_MS = 1_500
 
 /** The information that a host announces. It is public: everyone on the network can read it. */
 export type Announcement = Omit<FoundHost, 'address'>
@@ -33,12 +36,14 @@ export interface Discovery {
   announce(host: Announcement): void
   /** Hosts that announce themselves, including this one. Sends another query in the background. */
   found(): FoundHost[]
+  /** Hosts that respond now. `found` keeps the address from which it has first heard a host. */
+  search(signal: AbortSignal): Promise<FoundHost[]>
   close(): Promise<void>
 }
 
 /**
- * Finds hosts on the same network by multicast DNS. The result is only a list for the user, so a false announcement has
- * no effect. `address` restricts it to one network interface.
+ * Finds hosts on the same network by multicast DNS. The result is only a hint, so a false announcement does no
+ * harm. `address` restricts it to one network interface.
  */
 export async function createDiscovery(onError: (error: Error) => void, address?: string): Promise<Discovery> {
   const { default: Bonjour } = await import('bonjour-service')
@@ -47,6 +52,13 @@ export async function createDiscovery(onError: (error: Error) => void, address?:
   // Without a listener, a port in use would end the service: https://github.com/onlxltd/bonjour-service/issues/91
   bonjour.server.mdns.on('error', onError)
   const browser = bonjour.find({ type: TYPE })
+  const hostsIn = ({ services }: typeof browser): FoundHost[] =>
+    services.flatMap(({ txt, port, referer }) => {
+      const text = Text.safeParse(txt)
+      if (!text.success || referer === undefined) return []
+      const { cluster, ...host } = text.data
+      return [{ ...host, port, address: referer.address, clusterName: cluster === '' ? null : cluster }]
+    })
   let announced: Announcement | undefined
   let service: ReturnType<typeof bonjour.publish> | undefined
   return {
@@ -64,12 +76,16 @@ export async function createDiscovery(onError: (error: Error) => void, address?:
     found() {
       browser.expire()
       browser.update()
-      return browser.services.flatMap(({ txt, port, referer }) => {
-        const text = Text.safeParse(txt)
-        if (!text.success || referer === undefined) return []
-        const { cluster, ...host } = text.data
-        return [{ ...host, port, address: referer.address, clusterName: cluster === '' ? null : cluster }]
-      })
+      return hostsIn(browser)
+    },
+    async search(signal) {
+      const fresh = bonjour.find({ type: TYPE })
+      try {
+        await delay(SEARCH_MS, undefined, { signal })
+        return hostsIn(fresh)
+      } finally {
+        fresh.stop()
+      }
     },
     close: () => new Promise(resolve => bonjour.destroy(resolve)),
   }

@@ -5,7 +5,7 @@ import type { Announcement, Discovery } from './discovery.ts'
 /** No event reports the end of the setup, or a new name of the cluster. */
 const CHECK_MS = { new: 2_000, cluster: 10_000, ready: 60_000 }
 
-export interface FoundService extends Service {
+export interface FoundService extends Service, Pick<Discovery, 'search'> {
   /** Hosts on the network that are not members of this host's cluster, by name. */
   list(): FoundHost[]
 }
@@ -44,6 +44,7 @@ export function createFoundService(
       await workers.close()
       await discovery?.close()
     },
+    search: async signal => (await discovery?.search(signal)) ?? [],
     list: () =>
       (discovery?.found() ?? [])
         .filter(({ id }) => id !== core.hostId && !isMember(id))

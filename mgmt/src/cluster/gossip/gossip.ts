@@ -6,9 +6,10 @@ import type { Workers } from '../../core/workers/workers.ts'
 import type { Endpoint } from '../../system/etcd/client.ts'
 import type { AgentRunner, AgentSettings } from '../../system/serf/serf.ts'
 import type { Self } from '../membership/forming.ts'
-import { endpointsOfUnknownHosts } from '../membership/member.addresses.ts'
+import { endpointsOf, endpointsOfUnknownHosts } from '../membership/member.addresses.ts'
 import type { Member } from '../membership/member.store.ts'
 import type { Members } from '../membership/members.ts'
+import { createHints, type Hint } from './gossip.hints.ts'
 import { endpointsToJoin, type GossipHosts, gossipHosts, hostsToCheck, locate } from './gossip.rules.ts'
 import { gossipKey } from './gossip.store.ts'
 
@@ -34,8 +35,10 @@ export interface Gossip {
   update(members: readonly Member[]): void
   /** Members with their current addresses. */
   located(members: Members): Members
-  /** Possible addresses of etcd on hosts that are not members, as far as this host knows. */
+  /** Possible addresses of etcd on hosts that are not members, as far as this host knows, or that have moved. */
   unknownEndpoints(): Endpoint[]
+  /** Tries another address of a member, now and until the member is found. */
+  lookAt(hint: Hint): void
   close(): Promise<void>
 }
 
@@ -45,6 +48,8 @@ export interface GossipOptions {
   /** Of this host's cluster, if any. */
   generation(): number | undefined
   isWritable(): boolean
+  /** The hosts that announce themselves on the network. */
+  search?(signal: AbortSignal): Promise<readonly Hint[]>
   /** Checks whether a host responds. */
   probe(hostId: string): void
 }
@@ -60,12 +65,29 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'workers'>, o
   /** Hosts that gossip has lost, with the time until which this is not trusted. */
   const doubted = new Map<string, number>()
 
+  const hints = createHints()
+  const missing = () => members.filter(({ id }) => id !== hostId && !heard.get(id)?.isAlive)
+
+  // Apart from the search at the recorded addresses, where each attempt waits for a timeout.
+  const searcher = workers.add('moved-hosts', {
+    title: 'Looking for hosts at new addresses',
+    mayHang: true,
+    when: () => missing().length > 0,
+    async run({ signal }) {
+      hints.setAnnounced((await options.search?.(signal)) ?? [])
+      const commands = current && agent.commands(current.settings)
+      const endpoints = endpointsToJoin(hints.apply(members), hostId, heard)
+      await Promise.allSettled(endpoints.map(endpoint => commands?.join([endpoint], signal)))
+    },
+  })
+
   const note = (next: GossipHosts) => {
     const news = hostsToCheck(heard, next).filter(id => id !== hostId && members.some(member => member.id === id))
     heard = next
     for (const id of news) {
       if (next.get(id)?.isAlive) doubted.delete(id)
       else doubted.set(id, performance.now() + DOUBT_MS)
+      if (next.get(id)?.isAlive) hints.forget(id)
       probe(id)
     }
   }
@@ -80,6 +102,7 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'workers'>, o
     const refresh = async () => note(gossipHosts(await commands.list(signal)))
     const findOthers = async () => {
       const endpoints = endpointsToJoin(members, hostId, heard)
+      searcher.wake()
       // Hosts that are off do not respond, and are tried again.
       if (endpoints.length > 0) await commands.join(endpoints, signal).catch(() => {})
       rounds += 1
@@ -153,7 +176,15 @@ export function createGossip(core: Pick<Core, 'store' | 'hostId' | 'workers'>, o
         return member && locate(member, heard)
       },
     }),
-    unknownEndpoints: () => endpointsOfUnknownHosts(members, hostId, heard),
+    unknownEndpoints() {
+      // After a forced quorum, they have another gossip key, and only their etcd responds.
+      const moved = hints.apply(missing()).map(member => ({ ...member, voter: true }))
+      return [...endpointsOfUnknownHosts(members, hostId, heard), ...endpointsOf(moved, hostId)]
+    },
+    lookAt(hint) {
+      hints.enter(hint)
+      searcher.wake()
+    },
     async close() {
       await workers.close()
       await agent.end()

@@ -16,6 +16,7 @@ import { isSameVlans } from '../../network/vlan.rules.ts'
 import { siteKind } from '../../sites/site.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { JoinInventory } from './join.schema.ts'
+import { planTwins } from './twins.rules.ts'
 
 export interface JoiningHost {
   id: string
@@ -94,10 +95,11 @@ function replaceIn(value: unknown, replacements: ReadonlyMap<string, string>): u
  * not moved, so images stay with their host, even if another host has the same image.
  */
 export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordPlan {
-  const changes: string[] = []
-  const obstacles: string[] = []
+  const { changes, obstacles, dropped, reclaimed } = planTwins(inventory, host)
   const taken = new Set(inventory.names)
-  const own = host.records.filter(record => !isLeftBehind(record))
+  const own = host.records.filter(record => !isLeftBehind(record) && !dropped.includes(record))
+  for (const record of reclaimed)
+    if (inventory.resources?.[pathOf(record)]?.name === nameOf(record)) taken.add(knownKey(record))
   // A name that the host releases is not given to another of its records, which would be confusing.
   for (const record of own) taken.add(`own ${namespaceOfRecord(record)}${nameOf(record).toLowerCase()}`)
   const isFree = (namespace: string, name: string) => !taken.has(namespace + name.toLowerCase())

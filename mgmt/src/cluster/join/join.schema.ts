@@ -49,6 +49,13 @@ export const JoinInventory = z.object({
       uplink: z.string().optional(),
     }),
   ),
+  /**
+   * The resources of single hosts, by `vms/<id>`, with the pool of a volume and the VM that uses it. Earlier versions do
+   * not send them.
+   */
+  resources: z
+    .record(z.string(), z.object({ name: z.string(), poolId: z.string().optional(), usedBy: z.string().optional() }))
+    .optional(),
   /** Names of uplinks and subnets of host networks; absent if the cluster has never had any. */
   hostNetworks: z.object({ uplinks: z.array(z.string()), subnets: z.array(z.string()) }).optional(),
 })

@@ -1,13 +1,14 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { deletesOf, putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
-import type { RawRecord } from '../../core/kinds/scope.rules.ts'
+import { deletesOf, keyOfRecord, putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
+import { headerOf, kindOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
 import type { RecordPlan } from '../join/join.plan.ts'
 import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { becomeMember, openCurrentCopy } from '../records/current-copy.ts'
+import { endDisputes } from '../records/disputed-vms.ts'
 import { heirOf, inventoryOf, isForAll, withOwner, withoutKnown } from '../records/shared-records.ts'
-import { volumesToTakeBack, withoutKnownImages } from '../records/shared-volumes.ts'
+import { withoutKnownImages } from '../records/shared-volumes.ts'
 import { writeCertificates } from './authority.ts'
 import type { Self } from './forming.ts'
 import type { LocalMember } from './local-member.ts'
@@ -18,6 +19,16 @@ import { removeRecordsOf } from './removing.ts'
 const SYNC_MS = 60_000
 /** Retries when other hosts use a name at the same moment. */
 const ATTEMPTS = 5
+
+/** For resources that the plan does not compare. */
+function refuseToReplace(records: readonly RawRecord[]): void {
+  for (const record of records) {
+    const kind = kindOf(record)
+    if (kind === undefined || kind.name === 'volumes') continue
+    const what = `The ${kind.noun} "${headerOf(record.value)?.name}"`
+    throw new ApiError('illegal_state', `${what} exists both in the cluster and on this host. Delete one of them.`)
+  }
+}
 
 /**
  * Makes this host a member of a cluster that has admitted it, with its records as changed by `plan`. They are copied
@@ -40,14 +51,10 @@ export async function enterCluster(
   const bring = async (cluster: Store, own: readonly Entry[]): Promise<RecordPlan | undefined> => {
     await removeRecordsOf(cluster, hostId)
     const atHome = recordsIn(own)
-    const existing = (await readShared(cluster)).entries
-    const takenBack = deletesOf(volumesToTakeBack(atHome, recordsIn(existing)))
-    const entries = existing.filter(entry => !takenBack.some(({ key }) => key === entry.key))
+    const { entries } = await readShared(cluster)
     const brought = withoutKnownImages(withoutKnown(atHome, entries), entries)
     const planned = plan(inventoryOf(entries, hostId), brought)
     if (planned.obstacles.length > 0) throw new ApiError('illegal_state', planned.obstacles.join(' '))
-    // Only when it is certain that this host may join, because otherwise the current owner keeps these volumes.
-    await commitInBatches(cluster, takenBack)
     const joinedAt = new Date().toISOString()
     const record: MemberRecord = {
       format: 1,
@@ -61,7 +68,13 @@ export async function enterCluster(
     const member: Operation = { op: 'put', key: memberKey(hostId), value: record }
     const heirId = planned.isWitness ? heirOf(recordsIn(entries), hostId) : undefined
     const records = planned.records.map(each => (heirId && isForAll(each) ? withOwner(each, heirId) : each))
-    return (await commitInBatches(cluster, [member, ...putsOf(records)], [])) ? planned : undefined
+    const puts = [member, ...putsOf(records)]
+    const keys = new Set(puts.map(({ key }) => key))
+    // Reclaimed volumes, and what was left of deleted resources.
+    const replaced = recordsIn(entries).filter(each => keys.has(keyOfRecord(each)))
+    refuseToReplace(replaced)
+    const formerNames = deletesOf(replaced).filter(({ key }) => !keys.has(key))
+    return (await commitInBatches(cluster, [...puts, ...formerNames], entries)) ? planned : undefined
   }
 
   let done: RecordPlan | undefined
@@ -89,6 +102,7 @@ export async function enterCluster(
     throw error
   }
   if (done === undefined) throw new Error('nothing was planned')
+  await endDisputes(local.hostStore)
   await activate(local)
   return done
 }

@@ -10,8 +10,10 @@ import type { Entry } from '../../core/store/store.ts'
 import { type Endpoint, etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
 import { gossipRecord } from '../gossip/gossip.store.ts'
-import { encryptedForCluster } from '../records/encryption.ts'
+import { type Content, historyOf } from '../records/branch.rules.ts'
+import { clusterLevelOf, encryptedForCluster } from '../records/encryption.ts'
 import { writeCertificates } from './authority.ts'
+import { FORCED_QUORUM_LEVEL, forcedQuorumRecord } from './forced-quorum.kind.ts'
 import type { LocalMember } from './local-member.ts'
 import { addressesFor, endpointsOf, peerOfMember } from './member.addresses.ts'
 import { memberRecord } from './member.kind.ts'
@@ -38,6 +40,13 @@ async function untilLeader(endpoint: Endpoint, { ca, cert, key }: LocalMember['f
   } finally {
     client.close()
   }
+}
+
+/** The record by which returning hosts tell what has changed since the copy that `generation` continues. */
+function branchPoint(copy: Content, generation: number, hostId: string): Entry {
+  const memberIds = copy.entries.flatMap(({ key }) => (key.startsWith(MEMBERS) ? key.slice(MEMBERS.length) : []))
+  const value = { generation, ancestors: historyOf(copy).versions, absentIds: memberIds.filter(id => id !== hostId) }
+  return { key: keyOf(forcedQuorumRecord), value, revision: 0, createRevision: 0 }
 }
 
 /**
@@ -68,12 +77,17 @@ async function begin(local: LocalMember, self: Self, clusterId: string, generati
     const value = withUnknownFields(memberRecord.schema, before?.value, { ...record, ...kept })
     const member: Entry = { key: memberKey(hostId), value, revision: 0, createRevision: 0 }
     const others = entries.flatMap(entry => {
-      if (entry.key === member.key || entry.key === keyOf(gossipRecord)) return []
+      if ([member.key, keyOf(gossipRecord), keyOf(forcedQuorumRecord)].includes(entry.key)) return []
       return entry.key.startsWith(MEMBERS)
         ? [{ ...entry, value: { ...(entry.value as object), voter: false } }]
         : [entry]
     })
     const source = { entries: [...others, member], revision: firstRevision(revision), generation }
+    // The revisions of a copy that was recreated are not those of the cluster.
+    if (current?.store.cluster() !== undefined && (await clusterLevelOf(lone)) >= FORCED_QUORUM_LEVEL)
+      source.entries.push(
+        branchPoint({ entries, revision, generation: current.membership.generation }, generation, hostId),
+      )
     await fillCluster(endpoint, files, await encryptedForCluster(source, local.keyring))
     const copy = local.openCopy(membership)
     try {

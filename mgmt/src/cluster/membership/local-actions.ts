@@ -24,7 +24,8 @@ import type { LocalMember } from './local-member.ts'
 import { addressesFor, endpointsOf, ownEndpoint, peerOfMember } from './member.addresses.ts'
 import { type Member, memberStore } from './member.store.ts'
 import { finishRemovals, removeGoneHost } from './removing.ts'
-import { followSuccessor, successorSearch } from './returning.ts'
+import { followSuccessor } from './returning.ts'
+import { successorSearch } from './successor-search.ts'
 
 const Named = z.looseObject({ name: z.string() })
 
@@ -65,6 +66,10 @@ export interface LocalActions {
   resume(members: readonly Member[]): Promise<void>
   /** Whether other hosts have removed this one: `keepOwnRecords` then makes it leave. */
   isRemoved(): boolean
+  /** Whether a member reports that quorum was forced without this host. */
+  isSuperseded(members: readonly Member[]): Promise<boolean>
+  /** The id of a member whose forced quorum this host is about to follow. */
+  successorId(members: readonly Member[]): Promise<string | undefined>
   /** Keeps this host able to continue alone at any time. It does so when others have removed it. */
   keepOwnRecords(): Promise<void>
   /** One step towards the right voters. Resolves with whether there may be another one. */
@@ -88,7 +93,7 @@ export function localActions(
   const { store, files, hostId, voter, log } = local
   const client = etcdClient({ ca: files.ca, cert: files.cert, key: files.key })
   const workers = parent.group()
-  const findSuccessor = successorSearch(local, client)
+  const successors = successorSearch(local, client)
   const sampleCommits = slowCommits(() => client.metrics(ownEndpoint({ ...self(), id: hostId })))
   const silence = voterSilence(client, hostId)
   const rounds = idleRounds()
@@ -127,6 +132,14 @@ export function localActions(
     const peers = known.filter(each => each.voter || each.id === hostId).map(peerOfMember)
     return voter.start({ hostId, token, peers, joins: true }, addressesFor(known, hostId))
   }
+  /** Resolves with whether there was a cluster to follow. To be called in turn. */
+  const followAny = async (members: readonly Member[]) => {
+    const successor = await successors.amongAll(members)
+    if (successor === undefined) return false
+    await followSuccessor(local, self().name, successor)
+    await changed()
+    return true
+  }
   return {
     isMember: () => local.current !== undefined,
     onChange: local.onWritable,
@@ -161,7 +174,7 @@ export function localActions(
       }),
     leave: () =>
       inTurn(async () => {
-        await leaveCluster(local)
+        await leaveCluster(local, { wasRemoved: await successors.isSuperseded(await memberStore(store).list()) })
         await changed()
       }),
     async continueAlone() {
@@ -171,6 +184,8 @@ export function localActions(
       await inTurn(async () => {
         // The request may have been repeated: changes since the first one would be lost.
         if (local.current === undefined || local.writable() === true) return
+        // Forcing it a second time, from an older copy, would discard what was decided since the first.
+        if (await followAny(await memberStore(store).list())) return
         await continueAlone(local, self())
         await changed()
       })
@@ -195,8 +210,12 @@ export function localActions(
     async resume(members) {
       // This host may have been removed while it was off.
       await keepOwn().catch(error => log.warn({ err: error }, 'own records cannot be copied to the local store'))
+      // Before its former cluster can regain a quorum, with which other services would work on outdated records.
+      const hasFollowed = await inTurn(() => followAny(members)).catch(error =>
+        log.warn({ err: error }, 'the cluster that others have continued cannot be followed yet'),
+      )
       const { current } = local
-      if (current === undefined) return
+      if (hasFollowed || current === undefined) return
       // A recreated copy contains no members. A member of etcd without data ends on its own.
       const known = members.length > 0 ? members : [{ id: hostId, ...self(), voter: true }]
       const own = known.find(({ id }) => id === hostId)
@@ -210,6 +229,8 @@ export function localActions(
       await changed()
     },
     isRemoved: () => local.current?.store.isRemoved() === true,
+    isSuperseded: successors.isSuperseded,
+    successorId: async members => (await successors.amongAll(members))?.endpoint.hostId,
     keepOwnRecords: keepOwn,
     reconcileVoters: (members, surroundings) =>
       inTurn(async () => {
@@ -220,7 +241,7 @@ export function localActions(
         const isWell = () => votes === local.votes && local.writable() === true && !mayBeUnfinished
         if (isWell() && rounds.canSkip(known)) return false
         const hasMore = await reconcileVoters(local, client, members, { ...surroundings, silence })
-        const successor = await findSuccessor(members, contactOf)
+        const successor = await successors.next(members, surroundings)
         if (successor === undefined) {
           // The service may have been interrupted before that, and must also start while no other host responds.
           if (local.writable() === true) {

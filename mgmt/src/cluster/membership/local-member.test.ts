@@ -15,7 +15,8 @@ import type { LocalMember } from './local-member.ts'
 import { memberStore } from './member.store.ts'
 import { readMembership } from './membership.ts'
 import { removeRecordsOf } from './removing.ts'
-import { followSuccessor, successorSearch } from './returning.ts'
+import { followSuccessor } from './returning.ts'
+import { successorSearch } from './successor-search.ts'
 
 let directory: string
 const opened: LocalHost[] = []
@@ -147,7 +148,7 @@ test('a host that was interrupted while it continued a cluster finds it in its o
 
   const client = etcdClient(local.files)
   const members = await memberStore(local.store).list()
-  const found = await successorSearch(local, client)(members, () => ({ responds: true, since: null }))
+  const found = await successorSearch(local, client).amongAll(members)
   client.close()
   if (found === undefined) throw new Error('it finds nothing')
   await followSuccessor(local, self.name, found)

@@ -8,6 +8,7 @@ import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
 import type { SqliteStore } from '../../core/store/sqlite.ts'
 import type { MemberRunner } from '../../system/etcd/member.config.ts'
 import { openClusterStore } from '../records/cluster.copy.ts'
+import { markDisputedVms } from '../records/disputed-vms.ts'
 import { encryptedClusterStore, encryptedForCluster } from '../records/encryption.ts'
 import { keepOwnRecords } from '../records/own-store.ts'
 import { type ClusterKeyring, clusterKeyring } from '../trust/cluster-keyring.ts'
@@ -84,6 +85,7 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
       // Memory or file handles may be exhausted for a moment: the next start of the service reads it again.
       if (!(error instanceof DamagedMembershipError)) throw error
       log.error({ err: error }, 'the file of the membership is damaged: this host continues alone')
+      await markDisputedVms(options)
       await setMembershipAside(files)
       await voter.stop()
       return undefined

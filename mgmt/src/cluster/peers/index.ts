@@ -87,6 +87,8 @@ export function createPeers(options: {
   files: MembershipFiles
   /** Address to listen on; the port is that of the member's record. */
   address: string
+  /** Of this host's cluster. */
+  generation(): number | undefined
   /** The addresses of a member in the migration networks. */
   migrationPaths?(hostId: string): PeerPaths
   lacksManagement?: Forwarding['lacksManagement']
@@ -246,7 +248,8 @@ export function createPeers(options: {
     },
     async awaitingFailover(hostId) {
       const lease = await failoverStore(core.store).lease(hostId)
-      return lease?.yields && !lease.fenced ? lease.vmIds : []
+      // No failover acts on a lease from before a forced quorum.
+      return lease?.yields && !lease.fenced && lease.generation === options.generation() ? lease.vmIds : []
     },
     hostStatuses: async () => await cluster().all.hosts(),
     commonCpuLevel: () => commonCpuLevel(running?.members.all().filter(({ isWitness }) => !isWitness) ?? []),

@@ -16,6 +16,7 @@ import { hostNetworkInventory } from '../../network/host-networks/joining.rules.
 import { poolKind } from '../../storage/storage.kind.ts'
 import { bridgedOf, knownKey, macsOf } from '../join/join.plan.ts'
 import type { JoinInventory } from '../join/join.schema.ts'
+import { resourcesOf } from '../join/twins.rules.ts'
 import { memberRecord } from '../membership/member.kind.ts'
 
 /** Which records belong to which host, as their declarations say. */
@@ -99,6 +100,7 @@ export function inventoryOf(entries: readonly Entry[], joiningId: string): JoinI
     }),
     macs: Object.fromEntries(records.flatMap(record => macsOf(record).map(mac => [mac, nameOf(record)]))),
     bridged: records.flatMap(record => bridgedOf(record) ?? []),
+    resources: resourcesOf(records.filter(record => ownerOf(record) !== undefined && !isForAll(record))),
     ...hostNetworkInventory(records),
   }
 }

@@ -3,7 +3,7 @@ import { putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import { storedValue } from '../../testing/stored-values.ts'
 import { removeGoneHost, removeRecordsOf } from '../membership/removing.ts'
-import { volumesToTakeBack, withoutKnownImages } from './shared-volumes.ts'
+import { withoutKnownImages } from './shared-volumes.ts'
 
 const NAS = '01890000-0000-7000-8000-0000000000a5'
 const record = (kind: string, id: string, config: object, more: object = {}) => ({
@@ -54,12 +54,7 @@ test('a leaving host takes them along', async () => {
   expect((await after()).left.map(({ id }) => id).sort()).toEqual([NAS, 'bravo'])
 })
 
-test('a returning host takes its volumes back, unless a VM uses them', () => {
-  const theirs = [record('volumes', 'on-nas', { poolId: NAS }, { hostId: 'bravo' })]
-  expect(volumesToTakeBack(RECORDS, theirs)).toEqual(theirs)
-  expect(volumesToTakeBack([], theirs)).toEqual([])
-  const user = record('vms', 'mail', { disks: [{ volumeId: 'on-nas' }] }, { hostId: 'bravo' })
-  expect(() => volumesToTakeBack(RECORDS, [...theirs, user])).toThrow('"name-mail" in the cluster uses the volume')
+test('a host that joins again leaves its images to the cluster', () => {
   const image = { key: '/limiquantix/v1/images/iso', value: {}, revision: 1, createRevision: 1 }
   expect(withoutKnownImages(RECORDS, [image]).map(({ id }) => id)).not.toContain('iso')
 })

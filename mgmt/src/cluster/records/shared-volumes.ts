@@ -1,6 +1,5 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { keyOfRecord } from '../../core/kinds/raw-records.ts'
-import { configOf, headerOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
+import { configOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Entry } from '../../core/store/store.ts'
 import { imageKind, volumeKind } from '../../storage/storage.kind.ts'
 import { isSharedPool, ownerOf, withOwner } from './shared-records.ts'
@@ -20,26 +19,6 @@ export function leftInSharedPools(records: readonly RawRecord[], hostId: string,
     const { owner: _, ...value } = record.value as { owner?: unknown }
     return [withOwner({ ...record, value }, newOwnerId)]
   })
-}
-
-/**
- * Volumes that another host got when this one was removed, and that this one brings again. Throws `illegal_state` when
- * a VM there uses one, because two VMs must not write to it.
- */
-export function volumesToTakeBack(own: readonly RawRecord[], present: readonly RawRecord[]): RawRecord[] {
-  const brought = new Set(own.flatMap(({ kind, id }) => (kind === 'volumes' ? id : [])))
-  const volumes = present.filter(({ kind, id }) => kind === 'volumes' && brought.has(id))
-  const users = volumes.length === 0 ? [] : present.filter(({ kind }) => kind === 'vms' || kind === 'snapshots')
-  for (const volume of volumes) {
-    const user = users.find(({ value }) => JSON.stringify(value).includes(volume.id))
-    if (user === undefined) continue
-    const [name, by] = [volume, user].map(({ value }) => headerOf(value)?.name)
-    throw new ApiError(
-      'illegal_state',
-      `"${by}" in the cluster uses the volume "${name}", which this host has too. Detach it there, or delete it on this host.`,
-    )
-  }
-  return volumes
 }
 
 /** Without images that another host has received, because VMs of all hosts may use them there. */

@@ -50,9 +50,11 @@ export async function reconcileVoters(
   const peers = members.map(peerOfMember)
   const changesAt = (endpoint: Endpoint) => voterChanges(client, endpoint, peers, current.store.cluster())
   const { unknownEndpoints } = surroundings
+  const addresses = addressesFor(members, hostId)
+  // Voters that have all moved regain quorum only once they know each other's addresses.
+  if (local.writable() !== true && voter.hasData()) await voter.setAddresses(addresses)
   const voters = await findVoters(local, { members, unknownEndpoints, listAt: endpoint => changesAt(endpoint).list() })
   if (voters === undefined) return false
-  const addresses = addressesFor(members, hostId)
   const listed = voters.find(each => each.hostId === hostId)
   if (listed === undefined) {
     if (local.votes !== false) {

@@ -104,6 +104,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'saml-metadata-url': 3,
   'security-settings': 3,
   'customer-port': 3,
+  'forced-quorum-merge': 4,
   'hardware-health': 1,
   'host-workarounds': 3,
   'portable-snapshots': 4,

@@ -36,7 +36,10 @@ export function unitMember(tls: TlsFiles): MemberRunner {
     await writeFile(path, content, { mode })
     return true
   }
-  const setAddresses = async (addresses: Addresses) => void (await put('hosts', hostsFile(addresses)))
+  const setAddresses = async (addresses: Addresses) => {
+    await makeDirectory(RUN, 0o755)
+    await put('hosts', hostsFile(addresses))
+  }
   const ends: Pick<MemberRunner, 'stop' | 'erase'> = {
     async stop(how) {
       if (how?.immediately) await hangUpUnit(UNIT).catch(() => {})
@@ -50,9 +53,8 @@ export function unitMember(tls: TlsFiles): MemberRunner {
     setAddresses,
     async start(settings, addresses) {
       await claimData(DATA, settings.listed, ends)
-      await makeDirectory(RUN, 0o755)
-      await put('config.json', memberConfig(settings, PLACE))
       await setAddresses(addresses)
+      await put('config.json', memberConfig(settings, PLACE))
       let isRenewed = false
       for (const [name, file] of Object.entries(tls))
         isRenewed = (await put(`${name}.pem`, await readFile(file, 'utf8'), 0o600)) || isRenewed

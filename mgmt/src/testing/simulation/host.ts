@@ -4,6 +4,7 @@ import { pino } from 'pino'
 import { z } from 'zod'
 import { type ClusterService, createClusterService } from '../../cluster/cluster.service.ts'
 import { recordPlan } from '../../cluster/join/join.plan.ts'
+import { levelStore, NO_RECORD } from '../../cluster/level/level.store.ts'
 import type { Self } from '../../cluster/membership/forming.ts'
 import { type LocalActions, localActions } from '../../cluster/membership/local-actions.ts'
 import { openLocalMember } from '../../cluster/membership/local-member.ts'
@@ -14,6 +15,8 @@ import type { Core } from '../../core/api/ports.ts'
 import { createEventHub } from '../../core/events/hub.ts'
 import { defineKind } from '../../core/kinds/declarations.ts'
 import { type KindStore, openKind } from '../../core/kinds/kind-store.ts'
+import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import { levelOf } from '../../core/level/level.ts'
 import { newId } from '../../core/lib/id.ts'
 import { exchangeableStore } from '../../core/store/exchangeable.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
@@ -38,15 +41,17 @@ const simulatedVmKind = defineKind({
   events: 'manual',
 })
 /** Time after which a host notices the failure of another one. */
-const NOTICED_MS = 10_000
+export const NOTICED_MS = 10_000
 
 /** The part of the service that forms clusters, on a simulated machine. */
 export interface SimulatedService {
+  readonly core: Core
   readonly vms: KindStore<Config>
   readonly cluster: ClusterService
   readonly actions: LocalActions
   /** The number of its cluster in etcd. */
   group(): bigint | undefined
+  generation(): number | undefined
   /** Whether it can find the other host, as a member or by gossip. */
   knows(other: Machine): boolean
   /** Resolves when a task has ended; rejects when it failed. */
@@ -54,10 +59,11 @@ export interface SimulatedService {
   join(admission: Awaited<ReturnType<LocalActions['admission']>>): Promise<void>
 }
 
-export async function startService(machine: Machine): Promise<SimulatedService> {
+export async function startService(machine: Machine, level: number): Promise<SimulatedService> {
   const { id: hostId, name, address, directory } = machine
   mkdirSync(directory, { recursive: true })
   const hostStore = openSqliteStore(join(directory, 'state.db'))
+  if ((await levelStore(hostStore).get()) === undefined) await levelStore(hostStore).put({ ...NO_RECORD, level })
   const store = exchangeableStore(hostStore)
   const local = await openLocalMember({
     files: membershipFiles(directory),
@@ -77,6 +83,10 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
     hostId,
     owns: (record: { hostId: string }) => record.hostId === hostId,
     events: {},
+    level: levelOf(
+      () => level,
+      () => [],
+    ),
     workers: createWorkers(createEventHub(), log),
     tasks: {
       async start(_spec: unknown, run: (context: TaskContext) => Promise<void>) {
@@ -89,7 +99,14 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
       },
     },
   } as unknown as Core
-  const self = (): Self => ({ name, addresses: [address], port: 443, ports: CLUSTER_PORTS, version: '1', level: 1 })
+  const self = (): Self => ({
+    name,
+    addresses: [address],
+    port: 443,
+    ports: CLUSTER_PORTS,
+    version: '1',
+    level: SUPPORTED_LEVEL,
+  })
   const actions = localActions(local, self, () => cluster.reconnect(), core.workers)
   const contactOf = (id: string) => {
     const other = world.machines.find(each => each.id === id)
@@ -131,6 +148,8 @@ export async function startService(machine: Machine): Promise<SimulatedService> 
   machine.service = { clusterId: actions.clusterId, group, isMember: cluster.isMember }
   await cluster.start()
   return {
+    core,
+    generation: () => local.current?.membership.generation,
     vms,
     cluster,
     actions,

@@ -1,18 +1,13 @@
-import { rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { advance, elapsed, forgetTimers, type Life, within } from './clock.ts'
-import { forgetDatabases } from './database.ts'
-import { beat } from './etcd.runner.ts'
+import { elapsed, within } from './clock.ts'
 import { type SimulatedService, startService } from './host.ts'
-import { admits, areConnected, type Machine, wake, world } from './machines.ts'
+import { admits, areConnected, type Machine } from './machines.ts'
 import { createModel } from './model.ts'
 import { randomFrom } from './random.ts'
+import { createSite } from './site.ts'
 
 const STEPS = 40
 /** Time in which all problems have to disappear once all machines are on and connected. */
 const SETTLE_MS = 300_000
-
-const idOf = (number: number) => `00000000-0000-4000-8000-${String(number).padStart(12, '0')}`
 
 /**
  * Hosts that form, join, leave and continue clusters and change their VMs, while machines, programs and the network
@@ -21,96 +16,30 @@ const idOf = (number: number) => `00000000-0000-4000-8000-${String(number).padSt
  */
 export async function randomRun(seed: number, directory: string, trace: (text: string) => void): Promise<void> {
   const random = randomFrom(seed)
-  forgetTimers()
-  forgetDatabases()
-  world.random = random
-  const services = new Map<Machine, SimulatedService>()
-  const problems: unknown[] = []
-  world.machines = Array.from({ length: 2 + random.below(3) }, (_, index) => ({
-    id: idOf(index + 1),
-    name: `host-${index + 1}`,
-    address: `10.0.0.${index + 1}`,
-    directory: join(directory, `host-${index + 1}`),
-    isOn: false,
-    side: 0,
-    changedAt: 0,
-    endedAt: 0,
-    life: undefined,
-    etcd: undefined,
-    runsEtcd: false,
-    service: undefined,
-  }))
-  const { machines } = world
-  const say = (text: string) => trace(`${(elapsed() / 1000).toFixed(1)} s: ${text}`)
-  const model = createModel(services, say)
-
-  const start = (machine: Machine) => {
-    if (machine.life !== undefined) return
-    if (!machine.isOn) machine.changedAt = elapsed()
-    const life: Life = { machine, isOver: false }
-    machine.life = life
-    machine.isOn = true
-    say(`${machine.name} starts`)
-    within(life, () => startService(machine)).then(
-      service => void services.set(machine, service),
-      error => void problems.push(error),
-    )
-    wake()
-  }
-  const end = (machine: Machine, isPowerLost: boolean) => {
-    if (machine.life !== undefined) machine.life.isOver = true
-    machine.life = undefined
-    machine.endedAt = elapsed()
-    machine.service = undefined
-    services.delete(machine)
-    model.ended(machine)
-    if (isPowerLost) {
-      machine.isOn = false
-      machine.runsEtcd = false
-      machine.changedAt = elapsed()
-    }
-    say(`${machine.name} ${isPowerLost ? 'loses its power' : 'has its service killed'}`)
-    wake()
-  }
-  const connect = (sideOf: () => number) => {
-    for (const machine of machines) {
-      const side = sideOf()
-      if (side !== machine.side) machine.changedAt = elapsed()
-      machine.side = side
-    }
-    say(`the network has these sides: ${machines.map(({ side }) => side).join(' ')}`)
-    wake()
-  }
-  /** Actions of an administrator may fail, and must not leave any problem. */
-  const attempt = (machine: Machine, what: string, work: () => Promise<unknown>) => {
-    say(`${machine.name}: ${what}`)
-    within(machine.life, work).then(
-      () => say(`${machine.name}: ${what}: done`),
-      error => say(`${machine.name}: ${what}: ${error}`),
-    )
-  }
+  // Below level 4, a forced quorum does not record where it has branched off.
+  const level = seed % 4 === 0 ? 3 : 4
+  const site = createSite({
+    random,
+    count: 2 + random.below(3),
+    directory,
+    trace,
+    startService: machine => startService(machine, level),
+    ended: (machine): void => model.ended(machine),
+  })
+  const { machines, services, start, end, connect, attempt } = site
+  const model = createModel(services, site.say)
   const done = (service: SimulatedService, task: Parameters<SimulatedService['done']>[0]) => service.done(task)
 
-  const join_ = (machine: Machine, service: SimulatedService) => {
-    const other = random.pick([...services].filter(([each]) => each !== machine && areConnected(each, machine)))
-    if (other === undefined || service.actions.isMember()) return
-    const [there, { actions }] = other
-    attempt(machine, `joins ${there.name}`, async () => {
-      // The other host's part ends with that host.
-      const admission = await within(there.life, async () => {
-        if ((await actions.inventory(machine.id)).hostIds.includes(machine.id)) throw new Error('it is known there')
-        await actions.form()
-        return await actions.admission()
-      })
-      await service.join(admission)
-    })
+  const join = (machine: Machine) => {
+    const there = random.pick([...services.keys()].filter(each => each !== machine && areConnected(each, machine)))
+    if (there !== undefined) site.add(machine, there)
   }
   const manage = async (machine: Machine, service: SimulatedService) => {
     const { cluster } = service
     const { id, name, members, readOnlyReason } = await within(machine.life, cluster.get)
     const lost = members.find(({ status }) => status === 'unreachable')
     const requestor = { name: 'operator' }
-    if (id === null) join_(machine, service)
+    if (id === null) join(machine)
     else if (readOnlyReason !== null && random.oneIn(2))
       attempt(machine, 'continues without the others', () => done(service, cluster.continueAlone(name, requestor)))
     else if (lost !== undefined && random.oneIn(2))
@@ -167,27 +96,23 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
   }
 
   try {
-    beat()
     for (const machine of machines) start(machine)
-    await advance(2_000)
+    await site.pass(2_000)
     for (let count = 0; count < STEPS; count++) {
       await step()
-      await advance(50 + random.below(random.oneIn(4) ? 15_000 : 1_500))
-      if (problems.length > 0) throw problems[0]
+      await site.pass(50 + random.below(random.oneIn(4) ? 15_000 : 1_500))
       await model.check()
     }
     connect(() => 0)
     const until = elapsed() + SETTLE_MS
     for (let left = await trouble(); ; left = await trouble()) {
       for (const machine of machines) start(machine)
-      await advance(5_000)
-      if (problems.length > 0) throw problems[0]
+      await site.pass(5_000)
       await model.check()
       if (left === undefined) break
       if (elapsed() > until) throw new Error(left)
     }
   } finally {
-    for (const machine of machines) if (machine.life !== undefined) end(machine, true)
-    rmSync(directory, { recursive: true, force: true })
+    site.close()
   }
 }

@@ -13,8 +13,8 @@ export interface StartGate {
   /** Throws `illegal_state` when a running VM with this config would take what resource pools have reserved. */
   checkReservations(vm: PlannedVm, earlier?: readonly PlannedVm[]): Promise<void>
   /** Surrounds each start but that of a test VM. Throws `illegal_state` when another host may have the VM by now. */
-  starting(vmId: string, start: () => Promise<void>): Promise<void>
-  /** `later` without quorum; `never` for a VM that only a user may start. */
+  starting(vmId: string, start: () => Promise<void>, isByUser: boolean): Promise<void>
+  /** `later` while another host may have the VM; `never` for a VM that only a user may start. */
   mayAutostart(vmId: string): Promise<'now' | 'later' | 'never'>
 }
 
@@ -26,10 +26,10 @@ export interface SiteGate extends Pick<StartGate, 'mayAutostart'> {
 
 export const withSiteGate = (gate: StartGate, site: (() => SiteGate) | undefined): StartGate => ({
   ...gate,
-  async starting(vmId, start) {
+  async starting(vmId, start, isByUser) {
     // It may wait, so it comes before the claim of this host.
     await site?.().confirmStart(vmId)
-    await gate.starting(vmId, start)
+    await gate.starting(vmId, start, isByUser)
   },
   async mayAutostart(vmId) {
     const when = (await site?.().mayAutostart(vmId)) ?? 'now'

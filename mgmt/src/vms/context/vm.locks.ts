@@ -43,6 +43,16 @@ export const STREAMING: VmHold = {
   refusal: () => new ApiError('illegal_state', NOT_IMPORTED),
 }
 
+export const IN_DISPUTE =
+  'The former cluster of this host may be using its disks. If it does, delete the VM here and keep its disks. Otherwise, start it manually first.'
+
+/** This host has lost its membership, and the VM has disks in a shared pool. */
+export const DISPUTED: VmHold = {
+  operation: 'the former cluster of its host may be using its disks',
+  allows: ['start', 'shutdown', 'stop', 'pause', 'resume', 'console', 'convert', 'editHardware', 'delete'],
+  refusal: () => new ApiError('illegal_state', IN_DISPUTE),
+}
+
 /** Its disks and settings must stay as the last cycle of its replication finds them. */
 export const FAILING_OVER: VmHold = {
   operation: 'it is failing over to another site',

@@ -1,3 +1,4 @@
+import type { SuccessorPort } from '../../cluster/cluster.port.ts'
 import type { ProtectionPort } from '../../cluster/failover/protection.port.ts'
 import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
@@ -12,7 +13,7 @@ import type { PowerContext, VmContext } from '../vm.context.ts'
 import { vmKind } from '../vm.kind.ts'
 
 /** What decides whether a VM may start. It comes before `VmContext`, which has the gate. */
-export interface GateContext extends Pick<VmContext, 'core' | 'records' | 'driver'> {
+export interface GateContext extends SuccessorPort, Pick<VmContext, 'core' | 'records' | 'driver'> {
   readonly placement: PlacementPort
   readonly protection: ProtectionPort
   snapshotsOf(vmId: string): StoredSnapshot[]

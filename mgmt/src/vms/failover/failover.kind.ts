@@ -14,8 +14,15 @@ export const PowerRecord = z.strictObject({ isOn: z.boolean(), generation: z.num
 export type PowerRecord = z.infer<typeof PowerRecord>
 export const powerRecord = defineRecord({ key: 'settings/failover-power-', schema: PowerRecord, scope: 'cluster' })
 
-/** The VM had a power record when this host was removed from its cluster in its absence, so it may be running there. */
+/** This host has lost its membership, and its former cluster may be running the VM or using its volumes. */
 export const disputedRecord = defineRecord({ key: 'settings/disputed-vm-', schema: z.strictObject({}), scope: 'host' })
+
+/** Both the cluster and a host that returned after a forced quorum had changed the VM. Requires level 4. */
+export const conflictRecord = defineRecord({
+  key: 'settings/failover-conflict-',
+  schema: z.strictObject({ hostName: z.string() }),
+  scope: 'cluster',
+})
 
 /** The VM has been protected, so a user expects it to be. */
 export const protectedRecord = defineRecord({

@@ -10,10 +10,14 @@ export interface OwnVm {
   whyUnprotected(): Promise<string | null>
 }
 
-/** `unprotected`: it runs, and has lost its protection. `disputed`: a former cluster of this host may be running it. */
+/**
+ * `unprotected`: it runs, and has lost its protection. `disputed`: a former cluster of this host may be running it.
+ * `conflict`: a host has returned with another version of it.
+ */
 export type VmAtRisk = { readonly id: string; readonly name: string } & (
   | { readonly risk: 'unprotected'; readonly reason: string }
   | { readonly risk: 'disputed' }
+  | { readonly risk: 'conflict'; readonly hostName: string }
 )
 
 export interface FailoverPort {

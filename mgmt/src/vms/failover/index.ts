@@ -11,6 +11,7 @@ import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, unchanged } from './failover.context.ts'
 import {
   arrivalRecord,
+  conflictRecord,
   disputedRecord,
   leftoverRecord,
   powerRecord,
@@ -28,6 +29,7 @@ import { createReplication } from './replication.ts'
 import { createRestarter } from './restarts.ts'
 import { FAILOVER_TIMES } from './start.ts'
 import { takeOverPreview } from './takeover-preview.ts'
+import { replicateWithoutFailover } from './unprotected-firmware.ts'
 
 export interface VmFailover extends FailoverPort, LostStoragePort, TakeOverPreviewPort {
   readonly recovery: VmRecoveryService
@@ -57,7 +59,14 @@ export function createVmFailover(
   const arrivals = openRecords(core.store, arrivalRecord)
   const marks = openRecords(core.store, protectedRecord)
   const disputed = openRecords(core.hostStore, disputedRecord)
-  const byVm = [arrivals, marks, openRecords(core.store, powerRecord), openRecords(core.store, restartRecord)]
+  const conflicts = openRecords(core.store, conflictRecord)
+  const byVm = [
+    arrivals,
+    marks,
+    conflicts,
+    openRecords(core.store, powerRecord),
+    openRecords(core.store, restartRecord),
+  ]
   const restarting = new Set<string>()
   const own = (ids: readonly string[]) => ids.flatMap(id => context.own(id) ?? [])
   context.hooks.firmware.push(vmId => firmware.replace(context.require(vmId)))
@@ -98,7 +107,7 @@ export function createVmFailover(
   return {
     ...createFailover(context, { reassignment, leftovers, restarter, restarting }),
     previewTakeOver: takeOverPreview(context, reassignment),
-    recovery: createVmRecovery(context, { reassignment, leftovers }),
+    recovery: createVmRecovery(context, { reassignment, leftovers, firmware }),
 
     isIdle: vmId => observer.known && isOff(observer.get(vmId)) && !core.tasks.isLocked(vmId),
 
@@ -115,7 +124,10 @@ export function createVmFailover(
         return reason && isExpected ? [{ id, name, risk: 'unprotected', reason }] : []
       })
       const others = own(await disputed.ids()).map(({ id, name }): VmAtRisk => ({ id, name, risk: 'disputed' }))
-      return [...unprotected, ...others]
+      const conflicting = (await conflicts.listReadable()).flatMap(({ id, value }) =>
+        own([id]).map(({ name }): VmAtRisk => ({ id, name, risk: 'conflict', ...value })),
+      )
+      return [...unprotected, ...others, ...conflicting]
     },
 
     async start() {
@@ -136,6 +148,7 @@ export function createVmFailover(
         when: () => context.protection.activeGeneration() !== undefined || stored.size > 0 || restarter.hasCrashes(),
         run: round,
       })
+      await replicateWithoutFailover(context, firmware)
       workers.recover('unused-failover-records', { title: 'Deleting the state of deleted VMs', run: removeOrphans })
     },
   }

@@ -7,14 +7,12 @@ import { migrationStore, ownerOf } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type GateContext, hasLevel, isPortable, isUnavailable, LEVEL, unchanged } from './failover.context.ts'
-import { disputedRecord, powerRecord } from './failover.kind.ts'
+import { powerRecord } from './failover.kind.ts'
+import { createOwnership, REFUSALS } from './ownership.ts'
 import { noteStarted } from './restart.store.ts'
 
 /** A VM may be changed at the same moment. */
 const ATTEMPTS = 3
-
-const NO_QUORUM =
-  'Not possible without quorum: its disks are on shared storage, and it may have been recovered on another host.'
 
 /** Records whether VMs on shared storage are running, so that those of a failed host can be recovered safely. */
 export interface PowerStates extends Pick<StartGate, 'starting' | 'mayAutostart'> {
@@ -27,7 +25,7 @@ export interface PowerStates extends Pick<StartGate, 'starting' | 'mayAutostart'
 export function createPowerStates(context: GateContext): PowerStates {
   const { core, records, driver } = context
   const states = openRecords(core.store, powerRecord)
-  const disputed = openRecords(core.hostStore, disputedRecord)
+  const ownership = createOwnership(context)
   const migrations = migrationStore(core)
   const beingStarted = new Set<string>()
   const started = new Set<string>()
@@ -45,12 +43,11 @@ export function createPowerStates(context: GateContext): PowerStates {
     if (generation === undefined && !(await states.has(vm.id))) return
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const owner = await ownerOf(core.store, 'vms', vm.id)
-      if (owner === undefined || !core.owns(owner))
-        throw new ApiError('illegal_state', 'Not possible: it has been recovered on another host.')
+      if (owner === undefined || !core.owns(owner)) throw new ApiError('illegal_state', REFUSALS.recovered)
       const write = generation === undefined ? states.deleting(vm.id) : putting(vm.id, true, generation)
       const steps = [unchanged(context, { id: vm.id, revision: owner.revision }), write]
       const revision = await transact(core.store, steps).catch(cause => {
-        throw isUnavailable(cause) ? new ApiError('illegal_state', NO_QUORUM, { cause }) : cause
+        throw isUnavailable(cause) ? new ApiError('illegal_state', REFUSALS.noQuorum, { cause }) : cause
       })
       if (revision !== undefined) return
     }
@@ -58,30 +55,24 @@ export function createPowerStates(context: GateContext): PowerStates {
   }
 
   return {
-    async starting(vmId, start) {
+    async starting(vmId, start, isByUser) {
       beingStarted.add(vmId)
       try {
+        await ownership.confirm(records.known(vmId), isByUser)
         await claim(records.known(vmId))
         await start()
       } finally {
         beingStarted.delete(vmId)
         started.add(vmId)
       }
-      if (await disputed.has(vmId)) await disputed.delete(vmId)
-      await noteStarted(core, vmId).catch(error =>
+      await Promise.all([isByUser && ownership.settle(vmId), noteStarted(core, vmId)]).catch(error =>
         core.log.warn({ err: error, vm: vmId }, 'a start was not recorded yet'),
       )
     },
 
     wasStarted: vmId => started.delete(vmId),
 
-    async mayAutostart(vmId) {
-      const vm = records.find(vmId)
-      if (vm === undefined || (await disputed.has(vmId))) return 'never'
-      if (!(await states.has(vmId))) return 'now'
-      const revision = await transact(core.store, [unchanged(context, vm)]).catch(() => undefined)
-      return revision === undefined ? 'later' : 'now'
-    },
+    mayAutostart: ownership.mayAutostart,
 
     async update(vm, isEligible) {
       const { id } = vm

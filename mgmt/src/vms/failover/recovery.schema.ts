@@ -18,6 +18,7 @@ export const VmRecoveryPreview = z.strictObject({
       name: z.string(),
       template: z.boolean(),
       mayBeRunning: z.boolean().meta({ description: 'it is only recovered with `confirmName`' }),
+      losesDevices: z.boolean().optional().meta({ description: 'it is only recovered if `vmIds` lists it' }),
       targetId: Id.nullable(),
       targetName: z.string().nullable(),
       reason: z.string().nullable().meta({ description: 'why it cannot be recovered' }),

@@ -4,6 +4,7 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import { disputedRecord } from './failover.kind.ts'
+import { judgePower } from './failover.rules.ts'
 import type { VmRecovery } from './recovery.schema.ts'
 
 type Hosts = Awaited<ReturnType<typeof protectedHosts>>
@@ -67,26 +68,34 @@ test('a VM that may be running needs the confirmation', async () => {
   expect((await b.driver.get(off))?.power).toBe('off')
 })
 
-test('without high availability, VMs start without quorum, and only templates are recovered', async () => {
+test('without high availability or quorum, only a user starts a VM on shared storage', async () => {
   await using hosts = await protectedHosts()
-  const { a, b, cluster } = hosts
+  const { a, cluster } = hosts
   const id = await hosts.make('plain', { start: false })
-  const template = await hosts.make('golden', { start: false, template: true })
   cluster.generation = undefined
   await expect.poll(() => hosts.powerOf(id), SOON).toBeUndefined()
   hosts.isolate()
+  await a.service.startAgain([id], new AbortController().signal)
+  expect((await a.driver.get(id))?.power).toBe('off')
   expect(await a.ended(a.service.power(id, 'start', BY))).toMatchObject({ status: 'succeeded' })
-  await expect(recover(hosts, { vmIds: [id], confirmName: 'alpha' })).rejects.toThrow('was not active')
-  await recover(hosts, { confirmName: 'alpha' })
-  await expect.poll(() => b.service.list().map(vm => vm.id), SOON).toEqual([template])
 })
 
-test('nothing but templates is recovered from a host without which quorum was forced', async () => {
+test.each([
+  ['without high availability', undefined],
+  ['after a forced quorum', 1],
+])('%s, a VM is recovered only with the confirmation', async (_, generation) => {
   await using hosts = await protectedHosts()
-  await hosts.make('spare', { start: false })
+  const id = await hosts.make('spare', { start: false })
   hosts.isolate()
-  hosts.cluster.generation = 1
-  await expect(recover(hosts, { confirmName: 'alpha' })).rejects.toThrow('Quorum was forced without alpha')
+  hosts.cluster.generation = generation
+  await expect(recover(hosts)).rejects.toThrow('confirm that alpha is powered off')
+  expect(await recover(hosts, { confirmName: 'alpha', start: true })).toMatchObject({ status: 'succeeded' })
+  await expect.poll(async () => (await hosts.b.driver.get(id))?.power, SOON).toBe('off')
+})
+
+test('an unrecorded VM is not taken from a version that would start it without asking', () => {
+  const { reason } = judgePower({ isTemplate: false, power: undefined }, { name: 'alpha', level: 3 }, 1)
+  expect(reason).toContain('alpha has an earlier version')
 })
 
 test('a host that was removed in its absence leaves the start of its VMs to a user', async () => {
@@ -94,13 +103,14 @@ test('a host that was removed in its absence leaves the start of its VMs to a us
   const { a, store } = hosts
   const id = await hosts.make('spare', { start: false })
   // Its own store has the VM, as the shared one does here.
-  await markDisputedVms(store, store)
+  await markDisputedVms({ hostStore: store, hostId: a.core.hostId })
   for (const each of await openRecords(store, disputedRecord).ids())
     await openRecords(a.core.hostStore, disputedRecord).put(each, {})
   hosts.cluster.generation = undefined
   await a.service.startAgain([id], new AbortController().signal)
   expect((await a.driver.get(id))?.power).toBe('off')
   expect(await a.service.failover.atRisk()).toEqual([{ id, name: 'spare', risk: 'disputed' }])
+  await expect(a.service.remove(id, true, BY)).rejects.toThrow('keep its disks')
   expect(await a.ended(a.service.power(id, 'start', BY))).toMatchObject({ status: 'succeeded' })
   expect(await a.service.failover.atRisk()).toEqual([])
 })

@@ -1,3 +1,4 @@
+import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
@@ -11,6 +12,7 @@ import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, LEVEL } from './failover.context.ts'
 import { powerRecord } from './failover.kind.ts'
 import { judgePower, whyNoFailover, withoutAdvice } from './failover.rules.ts'
+import type { FirmwareStates } from './firmware-states.ts'
 import type { Leftovers } from './leftovers.ts'
 import { incomingOf, type NamedHost, type Reassignment, type Wanted } from './reassignment.ts'
 import type { VmRecovery, VmRecoveryPreview } from './recovery.schema.ts'
@@ -37,9 +39,10 @@ const invalid = (message: string, field: string) => new ApiError('invalid_reques
 
 export function createVmRecovery(
   context: FailoverContext,
-  { reassignment, leftovers }: { reassignment: Reassignment; leftovers: Pick<Leftovers, 'noting'> },
+  parts: { reassignment: Reassignment; leftovers: Pick<Leftovers, 'noting'>; firmware: Pick<FirmwareStates, 'of'> },
 ): VmRecoveryService {
   const { core, records } = context
+  const { reassignment, leftovers, firmware } = parts
   const states = openRecords(core.store, powerRecord)
 
   const hostOf = async (hostId: string): Promise<NamedHost> => {
@@ -58,10 +61,14 @@ export function createVmRecovery(
     core.level.check(LEVEL, 'Recovering the VMs of a failed host')
   }
 
-  /** The settings of a VM without the images that only single hosts have. */
-  const withoutLocalMedia = async (vm: StoredVm) => {
-    const config = { ...vm.config }
-    const changes: string[] = []
+  /** The settings of a VM without the devices, networks and images that only single hosts have. */
+  const withoutLocalParts = async (vm: StoredVm) => {
+    const { pciDevices = [], usbDevices = [], ...config } = vm.config
+    const networks = (await context.placement.localResources(toMove(vm, []))).filter(({ kind }) => kind === 'networks')
+    config.nics = config.nics.filter(({ networkId }) => !networks.some(({ id }) => id === networkId))
+    const changes = networks.map(({ name }) => `Its adapter in "${name}" is removed: only its host has that network.`)
+    if (pciDevices.length + usbDevices.length > 0) changes.push('Its passthrough devices are removed.')
+    const losesDevices = changes.length > 0
     for (const drive of DRIVES) {
       const imageId = vm.config[drive]
       const name = imageId ? await context.placement.localImageName(imageId) : undefined
@@ -69,7 +76,17 @@ export function createVmRecovery(
       config[drive] = null
       changes.push(`The image "${name}" is ejected, because it is not in a shared pool.`)
     }
-    return { config: changes.length > 0 ? config : undefined, changes }
+    return { config: changes.length > 0 ? config : undefined, changes, losesDevices }
+  }
+
+  const lostFirmware = async ({ id, config }: StoredVm) => {
+    const { variables, tpm } = await firmware.of(id)
+    return [
+      ...(config.firmware === 'uefi' && !variables ? ['Its UEFI variables are reset: the cluster has no copy.'] : []),
+      ...(config.tpm && !tpm
+        ? ['Its TPM is reset: the cluster has no copy. The guest may need its recovery key.']
+        : []),
+    ]
   }
 
   const planOne = async (vm: StoredVm, failed: NamedHost, options: Options, planned: IncomingVm[]): Promise<Plan> => {
@@ -77,24 +94,27 @@ export function createVmRecovery(
     const template = vm.config.template === true
     const stored = await states.get(id)
     const generation = context.protection.activeGeneration()
+    const level = (await openRecords(core.store, memberRecord).get(failed.id))?.value.level ?? core.level.current()
     const { mayBeRunning, ...power } = judgePower(
       { isTemplate: template, power: stored?.value },
-      failed.name,
+      { name: failed.name, level },
       generation,
     )
-    const { config, changes } = await withoutLocalMedia(vm)
-    if (template && stored === undefined && vm.config.firmware === 'uefi')
-      changes.push('Its UEFI variables may be reset, because only high availability replicates them.')
-    const wanted = { failed, start: options.start && mayBeRunning, hostId: options.targetId, config }
+    const { config, changes, losesDevices } = await withoutLocalParts(vm)
+    if (stored === undefined) changes.push(...(await lostFirmware(vm)))
+    const start = options.start && mayBeRunning && stored?.value.isOn !== false
+    const wanted = { failed, start, hostId: options.targetId, config }
     const plan = (target: NamedHost | null, reason: string | null): Plan => {
       const where = { targetId: target?.id ?? null, targetName: target?.name ?? null }
-      const shown = { id, name, template, mayBeRunning, ...where, reason, changes: target ? changes : [] }
+      const shown = { id, name, template, mayBeRunning, losesDevices, ...where, reason, changes: target ? changes : [] }
       return { vm, shown, wanted, revision: stored?.revision ?? 0 }
     }
 
     const snapshots = context.snapshotsOf(id)
+    const portable = { ...vm, config: config ?? vm.config }
     const bound =
-      whyNoFailover(vm, snapshots, records.all()) ?? (await context.placement.whyOnlyOnItsHost(toMove(vm, snapshots)))
+      whyNoFailover(portable, snapshots, records.all()) ??
+      (await context.placement.whyOnlyOnItsHost(toMove(portable, snapshots)))
     if (bound !== undefined) return plan(null, withoutAdvice(bound))
     if (power.reason !== null) return plan(null, power.reason)
     // The failed host may have only paused the VM, and resumes it unless it was fenced.
@@ -158,7 +178,9 @@ export function createVmRecovery(
         throw invalid(`"${records.find(foreign)?.name ?? foreign}" is not a VM of ${failed.name}.`, 'vmIds')
 
       const whyNot = ({ shown }: Plan) =>
-        shown.reason ?? (shown.mayBeRunning && !isOff ? `It may still be running: ${confirm}.` : undefined)
+        shown.reason ??
+        (shown.losesDevices && !vmIds ? 'It would lose devices. Select it to accept that.' : undefined) ??
+        (shown.mayBeRunning && !isOff ? `It may still be running: ${confirm}.` : undefined)
       const plans = await planAll(vms, failed, options)
       const possible = plans.filter(plan => whyNot(plan) === undefined)
       const refusals = plans.flatMap(plan =>

@@ -9,6 +9,7 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import type { Medium } from '../context/vm.checks.ts'
+import { DISPUTED, IN_DISPUTE } from '../context/vm.locks.ts'
 import { bringMedia } from '../context/vm.media.ts'
 import { answersForInstallation } from '../customisation/windows/answers.rules.ts'
 import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
@@ -245,6 +246,7 @@ export async function deleteVm(
   by: Requestor,
 ): Promise<Task> {
   context.assertCan('delete', record)
+  if (deleteVolumes && context.core.tasks.hasHold(record.id, DISPUTED)) throw new ApiError('illegal_state', IN_DISPUTE)
   if (deleteVolumes && record.phase === 'ready') await refuseOriginal(context, record)
   const run = async (task: TaskContext) => {
     if (record.phase === 'creating') return await undoCreate(context, record.id, task)

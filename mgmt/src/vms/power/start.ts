@@ -13,6 +13,8 @@ import { checkMaintenance, checkStart, refuseElsewhere } from './start-check.ts'
 
 export interface Start {
   reason: StartReason
+  /** A user has chosen Start, and so vouches that the VM runs nowhere else. */
+  isManual?: boolean
   /** What it needs besides its disks: the NBD socket behind those that are incomplete, a file with its memory, or a device to boot from. */
   from?: { socket?: string | undefined; memoryPath?: string | undefined; source?: BootSource }
   /** The caller has just created its files and its definition. */
@@ -50,11 +52,11 @@ async function startDomain(context: PowerContext, vm: StoredVm, { socket, memory
 }
 
 /** Makes sure that no other host or site runs the VM too. */
-async function startAsOwner(context: PowerContext, vm: StoredVm, { reason, from }: Start): Promise<void> {
+async function startAsOwner(context: PowerContext, vm: StoredVm, { reason, from, isManual = false }: Start): Promise<void> {
   // While the earlier steps waited for storage, the host may have entered maintenance mode, or lost its lease.
   checkMaintenance(context, vm, reason)
   await refuseElsewhere(context, vm.id)
-  await context.tools.gate.starting(vm.id, () => startDomain(context, vm, from))
+  await context.tools.gate.starting(vm.id, () => startDomain(context, vm, from), isManual)
   // A start that waited for its storage can outlast a failover. The guest is still in its firmware then.
   if ((await readKind(context.core.store, vmKind).header(vm.id))?.hostId === vm.hostId) return
   await context.driver.act(vm.id, 'stop')
@@ -82,7 +84,7 @@ export async function startVm(context: PowerContext, id: string, start: Start): 
     if (from.memoryPath === undefined) await tools.prepareCpu(vm, start.spec)
     if (reason === 'test') await startDomain(context, vm, from)
     else if (hasExport || !core.tasks.hasHold(id, RESTORING)) await startAsOwner(context, vm, start)
-    else await tools.resumeRestore(id, socket => startAsOwner(context, vm, { reason, from: { socket } }))
+    else await tools.resumeRestore(id, socket => startAsOwner(context, vm, { ...start, from: { socket } }))
     await context.awaitNetworks(id)
   } finally {
     release?.()

@@ -3,6 +3,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import type { VmVerbs } from '../context/vm.locks.ts'
+import { BY_THE_SERVICE } from '../context/vm.tasks.ts'
 import type { PowerContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
@@ -39,7 +40,8 @@ export async function actOnVm(
     if (by.because !== undefined) task.log(by.because)
     try {
       // `startForUser` applies admission control before the task begins, so that the response has its refusal.
-      if (action === 'start') await startVm(context, record.id, { reason: 'automatic' })
+      if (action === 'start')
+        await startVm(context, record.id, { reason: 'automatic', isManual: by.name !== BY_THE_SERVICE.name })
       else if (action === 'shutdown') await shutDown(context, record.id, task, shutdownMs)
       else if (action === 'reboot') await reboot(context, record.id, task, shutdownMs)
       else {

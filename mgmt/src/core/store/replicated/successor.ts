@@ -11,9 +11,10 @@ export async function findSuccessor(
   client: EtcdClient,
   endpoint: Endpoint,
   own: { cluster: bigint; generation: number },
+  withQuorum: boolean,
 ): Promise<number | undefined> {
-  // Only a voter with quorum responds, so hosts never follow a cluster without it.
-  const request = { key: toBase64(GENERATION) }
+  // Unless the read is serializable, only a voter with quorum responds.
+  const request = { key: toBase64(GENERATION), serializable: !withQuorum }
   const { header, kvs } = await client.call(endpoint, 'kv/range', request, RangeResponse, { timeoutMs: TIMEOUT_MS })
   const [found] = kvs
   // A cluster that is still being filled has none.
