@@ -143,9 +143,13 @@ it('the other one continues without the first, which follows when it is back', a
     await there.page.goto('/cluster')
     await there.page.getByText('The cluster is read-only').first().waitFor()
     const name = (await there.page.getByRole('heading', { level: 1 }).textContent()) ?? ''
+    await there.page.getByText('boot or reconnect alpha').first().waitFor()
+    await there.page.getByRole('button', { name: 'Reconnect alpha' }).waitFor()
+    await there.screenshot('a cluster without quorum')
     await there.page.getByRole('button', { name: 'Force quorum' }).first().click()
+    await there.page.getByText('Make sure that alpha is powered off').waitFor()
     await there.screenshot('a host continues without the others')
-    await confirm(there.page, name.trim(), 'Continue')
+    await confirm(there.page, name.trim(), 'Force quorum')
     const api = await ApiClient.connect(charlie.url)
     await api.login(PASSWORD)
     const isWritable = async () => (await api.get<Cluster>('/api/v1/cluster')).readOnlyReason === null

@@ -43,7 +43,7 @@ export function ClusterPage() {
           />
           <FoundHosts />
           <div className="flex flex-col gap-4 px-5 py-2 empty:hidden">
-            <ReadOnlyNotice cluster={cluster} />
+            {cluster.readOnlyReason !== null && <ReadOnlyNotice cluster={cluster} />}
             {cluster.notice !== null && <Notice tone="warn">{cluster.notice}</Notice>}
             <LevelNotice />
           </div>

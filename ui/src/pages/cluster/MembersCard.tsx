@@ -18,6 +18,7 @@ import { StateBadge } from '../../ui/StateBadge.tsx'
 import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
 import { failureOf, failureText, MEMBER_TONES, ROLE_LABELS } from './cluster-labels.ts'
+import { ReconnectDialog } from './ReconnectDialog.tsx'
 import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
 import { RemoveHostDialog } from './RemoveHostDialog.tsx'
 import { RoleDialog } from './RoleDialog.tsx'
@@ -45,6 +46,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
   const processors = explainCpuBaselines(cluster.cpuBaselines) ?? explainCpuLevel(cluster.members.filter(runsVms))
   const [changing, setChanging] = useState<ClusterMember>()
   const [zoning, setZoning] = useState<ClusterMember>()
+  const [reconnecting, setReconnecting] = useState<ClusterMember>()
   const isDegraded = cluster.members.some(({ status }) => status === 'unreachable')
   return (
     <Card title="Members" padded={false}>
@@ -79,8 +81,20 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
                 {member.zone ?? 'Set zone'}
               </Button>
             ),
-            <span key="address" className="num">
-              {member.addresses[0] ?? '–'}
+            <span key="address" className="flex flex-col items-start">
+              <span className="num">{member.addresses[0] ?? '–'}</span>
+              {member.status === 'unreachable' && (
+                <Button
+                  size="sm"
+                  variant="ghost"
+                  className="-mx-2"
+                  aria-label={`Reconnect ${member.name}`}
+                  disabledReason={denied}
+                  onClick={() => setReconnecting(member)}
+                >
+                  Reconnect
+                </Button>
+              )}
             </span>,
             member.version,
             member.voter ? 'Yes' : 'No',
@@ -140,6 +154,7 @@ export function MembersCard({ cluster }: { cluster: Cluster }) {
         <RecoverVmsDialog cluster={cluster} member={recovering} onClose={() => setRecovering(undefined)} />
       )}
       {removing && <RemoveHostDialog cluster={cluster} member={removing} onClose={() => setRemovingId(undefined)} />}
+      {reconnecting && <ReconnectDialog member={reconnecting} onClose={() => setReconnecting(undefined)} />}
       {changing && <RoleDialog member={changing} onClose={() => setChanging(undefined)} />}
       {zoning && <ZoneDialog cluster={cluster} member={zoning} onClose={() => setZoning(undefined)} />}
     </Card>

@@ -34,7 +34,7 @@ export function RecoverVmsDialog({ cluster, member, onClose }: Props) {
   const [typed, setTyped] = useState('')
   const where = target === AUTOMATIC ? {} : { targetId: target }
   const { data, error, isPlaceholderData } = useQuery(vmRecoveryPreview(id, where, start))
-  const isChosen = (vm: Item) => vm.reason === null && (choices[vm.id] ?? !vm.mayBeRunning)
+  const isChosen = (vm: Item) => vm.reason === null && (choices[vm.id] ?? !(vm.mayBeRunning || vm.losesDevices))
   const chosen = data?.vms.filter(isChosen) ?? []
   const isRisky = chosen.some(({ mayBeRunning }) => mayBeRunning)
   const recover = useAction({
@@ -97,7 +97,14 @@ export function RecoverVmsDialog({ cluster, member, onClose }: Props) {
           ))}
         </ul>
       )}
-      {(isRisky || start) && <Checkbox label="Start the VMs that were running" checked={start} onChange={setStart} />}
+      {(isRisky || start) && (
+        <Checkbox
+          label="Start the VMs that were running"
+          hint="Without high availability, that is not known, and all selected VMs start."
+          checked={start}
+          onChange={setStart}
+        />
+      )}
       {isRisky && (
         <>
           <Notice tone="warn" title={`Make sure that ${name} is powered off`}>
