@@ -1,4 +1,7 @@
-/** Random runs of simulated clusters: `node main.child.ts FIRST-SEED COUNT`. With TRACE=1 it prints all events. */
+/**
+ * Random runs of simulated clusters: `node main.child.ts FIRST-SEED COUNT [emergencies]`. With TRACE=1 it prints all
+ * events.
+ */
 import './clock.ts'
 import './disk.ts'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
@@ -12,7 +15,9 @@ replaceModules({
   '/system/openssl.ts': 'openssl.ts',
 })
 
-const { randomRun } = await import('./random-run.ts')
+const { randomRun } = await (process.argv[4] === 'emergencies'
+  ? import('./emergencies/random-run.ts')
+  : import('./random-run.ts'))
 const [first = 1, count = 1] = process.argv.slice(2).map(Number)
 const directory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'lqx-clusters-'))
 const trace = process.env.TRACE === undefined ? () => {} : (text: string) => void process.stdout.write(`${text}\n`)
