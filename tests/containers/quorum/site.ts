@@ -71,7 +71,7 @@ export async function administratorAt(host: Container) {
         const areOnline = members.every(({ status }) => status === 'online')
         return readOnlyReason === null && areOnline && members.filter(({ voter }) => voter).length === voters
       }
-      await until('all hosts are online, with quorum', isWhole, soon)
+      await until('all hosts are online, with quorum', isWhole, { ...soon, deadlineMs: 2 * BUSY_MS })
     },
 
     /** With autostart, and a disk in the shared pool. */

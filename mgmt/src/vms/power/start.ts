@@ -52,7 +52,11 @@ async function startDomain(context: PowerContext, vm: StoredVm, { socket, memory
 }
 
 /** Makes sure that no other host or site runs the VM too. */
-async function startAsOwner(context: PowerContext, vm: StoredVm, { reason, from, isManual = false }: Start): Promise<void> {
+async function startAsOwner(
+  context: PowerContext,
+  vm: StoredVm,
+  { reason, from, isManual = false }: Start,
+): Promise<void> {
   // While the earlier steps waited for storage, the host may have entered maintenance mode, or lost its lease.
   checkMaintenance(context, vm, reason)
   await refuseElsewhere(context, vm.id)
