@@ -136,11 +136,15 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
 }
 
 /** The same for feature level 4. They can also change what `populateLevel3` has stored with the prefix `old`. */
-async function requestsOfLevel4(_api: ApiClient, _vmName: string): Promise<Request[]> {
+async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
+  const hostId = await idOf(api, '/hosts', 'alpha')
   return [
     post('/schedules', { name: 'evening', action: 'shutdown', tags: ['unused'], schedule: { every: 'day' } }),
     put('/settings/downloads', { allowPrivateAddresses: true, cloudImages: [] }),
-    { ...post('/vms', { name: 'from-catalogue', cloudImage: 'unlisted', disks: [{ sizeGiB: 1 }] }), onlyRefused: true },
+    {
+      ...post('/vms', { name: 'from-catalogue', hostId, cloudImage: 'unlisted', disks: [{ sizeGiB: 1 }] }),
+      onlyRefused: true,
+    },
   ]
 }
 
