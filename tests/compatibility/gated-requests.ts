@@ -157,10 +157,17 @@ function requestsAbove(level: number, api: ApiClient, vmName: string): Promise<R
   return requestsOf?.(api, vmName) ?? expect.fail(`no requests are listed for level ${level + 1}`)
 }
 
+/** The simulator starts some VMs when it starts, and a running VM refuses some requests at any level. */
+async function ensureOff(api: ApiClient, vmName: string): Promise<void> {
+  const vm = `/api/v1/vms/${await idOf(api, '/vms', vmName)}`
+  if ((await api.get<Vm>(vm)).state.power === 'running') await finished(api, api.post(`${vm}/actions/stop`))
+}
+
 export async function expectHigherLevelsToBeRefused(
   api: ApiClient,
   { level, vmName, remedy }: { level: number; vmName: string; remedy: string },
 ): Promise<void> {
+  await ensureOff(api, vmName)
   for (const request of await requestsAbove(level, api, vmName)) {
     const refusal = { status: 409, body: { message: expect.stringContaining(`level is ${level}. ${remedy}`) } }
     expect(await send(api, request), JSON.stringify(request)).toMatchObject(refusal)
@@ -168,9 +175,7 @@ export async function expectHigherLevelsToBeRefused(
 }
 
 export async function expectHigherLevelsToWork(api: ApiClient, level: number, vmName: string): Promise<void> {
-  // The simulator switches some VMs on when it starts.
-  const vm = `/api/v1/vms/${await idOf(api, '/vms', vmName)}`
-  if ((await api.get<Vm>(vm)).state.power === 'running') await finished(api, api.post(`${vm}/actions/stop`))
+  await ensureOff(api, vmName)
   for (const request of (await requestsAbove(level, api, vmName)).filter(({ onlyRefused }) => !onlyRefused)) {
     const { status, body } = await send(api, request)
     expect(status, `${JSON.stringify(request)}: ${body.message}`).toBeLessThan(300)

@@ -156,8 +156,9 @@ export function vmContract(name: string, make: () => Promise<ContractSetup>): vo
 
     test('counters exist and increase', async () => {
       const sample = async () => (await driver.samples()).find(each => each.id === spec.id)
+      // QEMU is not asked while it waits for its storage.
+      await expect.poll(sample).toMatchObject({ diskReadOps: expect.any(Number), netRxBytes: expect.any(Number) })
       const first = await sample()
-      expect(first).toMatchObject({ diskReadOps: expect.any(Number), netRxBytes: expect.any(Number) })
       await expect.poll(async () => (await sample())?.cpuTimeNs).toBeGreaterThan(first?.cpuTimeNs ?? 0)
     })
 
