@@ -147,12 +147,14 @@ export interface DiskCopy extends DiskFile {
   topOf?: string
 }
 
-/** The certificates in the UEFI variables of VMs. Both methods throw `illegal_state` when these are damaged. */
+/** The UEFI variables of VMs. The methods throw `illegal_state` when these are damaged. */
 export interface SecureBootDriver {
   /** The names of Microsoft's current certificates that a VM lacks. A VM that has never run gets them all. */
   missingCertificates(id: string): Promise<string[]>
   /** Adds them to a VM that is off, atomically, and keeps all its other variables. */
   addCertificates(id: string): Promise<void>
+  /** Gives a VM that has never run new variables, with boot entries that look for these files on any disk. */
+  createVariables(id: string, wanted: { secureBoot: boolean; loaders: readonly string[] }): Promise<void>
 }
 
 /** What a hypervisor does for Windows Setup, apart from the CD, which is part of the definition. */

@@ -20,7 +20,7 @@ type Machine = Pick<SourceVm, 'guest' | 'firmware' | 'isOwnExport'>
 
 function busFor(bus: SourceBus, { guest, firmware, isOwnExport }: Machine, bootBus: SourceBus): DiskBus {
   if (bus === 'virtio' || bus === 'scsi') return bus
-  if (guest.hasAllDrivers && !isOwnExport) return 'virtio'
+  if (guest.hasAllDrivers && !guest.lacksVirtio && !isOwnExport) return 'virtio'
   if (!isProvided(bus) || (guest.type === 'windows' && !isOwnExport && !guest.lacksAhci)) return 'sata'
   // Disks that shared a controller with the boot disk stay with it, and so keep their order.
   return firmware === 'uefi' && bus === bootBus && !BUSES[bus].bootsWithUefi ? 'sata' : bus
@@ -35,11 +35,12 @@ export function busesFor(machine: Machine, sources: readonly SourceBus[]): DiskB
 export function modelFor({ model, modelLabel = '' }: SourceNic, guest: Guest, isOwnExport: boolean): NicModel {
   const isKnown = model !== 'other' && model !== 'unknown'
   if (model === 'virtio' || (isOwnExport && isKnown)) return model
-  if (guest.hasAllDrivers) return 'virtio'
+  if (guest.hasAllDrivers && !guest.lacksVirtio) return 'virtio'
   const isOld = guest.lacksE1000e || (model === 'other' && !/SR-IOV|RDMA/.test(modelLabel))
   const intel = isOld && model !== 'e1000e' ? 'e1000' : 'e1000e'
   // The driver for vmxnet3 belongs to VMware Tools.
   if (guest.type === 'windows') return model === 'e1000' ? model : intel
   if (isKnown) return model
+  if (guest.lacksVirtio) return 'e1000'
   return guest.type === 'linux' && !guest.lacksE1000e ? 'virtio' : intel
 }

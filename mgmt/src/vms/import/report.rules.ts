@@ -49,7 +49,7 @@ function machine(plan: ImportPlan, { kept, changed, actions }: ImportReport): vo
   }
   if (firmware === 'uefi' && source.firmware === 'uefi') {
     changed.push(
-      'UEFI boot entries and enrolled keys are reset: the VM boots from the default path, \\EFI\\BOOT\\BOOTX64.EFI.',
+      'UEFI boot entries and enrolled keys are reset: the VM boots from the default path, \\EFI\\BOOT\\BOOTX64.EFI, or else from the usual path of its guest OS.',
     )
   }
   if (source.tpm) {
@@ -76,6 +76,12 @@ const TRAITS: Record<DiskTrait, string> = {
 export function whyNoBoot({ guest, disks: [boot], isBusChosen }: ImportPlan): string | undefined {
   if (!guest.lacksAhci || isBusChosen || boot?.bus !== 'sata' || boot.source.bus === 'sata') return undefined
   return `This guest OS has no SATA driver, and its controller (${busLabel(boot.source.bus)}) is not available here, so it will not boot. Choose a disk bus that it has a driver for, such as LSI 53C895A or VirtIO, or install one before you export.`
+}
+
+/** What has to be done in the guest, so that it finds its boot disk on another bus. */
+export function whyMayNotBoot(plan: ImportPlan): string[] {
+  const [boot] = plan.disks
+  return boot && boot.bus !== boot.source.bus && !whyNoBoot(plan) ? driverAdvice(plan.guest, boot.bus) : []
 }
 
 function serialNumbers({ disks, guest }: ImportPlan, { kept, changed }: ImportReport): void {
@@ -113,7 +119,7 @@ function storage(plan: ImportPlan, report: ImportReport): void {
   const [boot] = disks
   if (boot === undefined) changed.push('The VM has no disks.')
   else if (noBoot !== undefined) problems.push(noBoot)
-  else if (boot.bus !== boot.source.bus) actions.push(...driverAdvice(guest, boot.bus))
+  actions.push(...whyMayNotBoot(plan))
   if (guest.lacksAhci && boot?.bus !== 'sata' && disks.some(({ source, bus }) => bus === 'sata' && source.bus !== bus))
     actions.push(
       'This guest OS has no SATA driver, so it will not find the disks that move to SATA. Choose a disk bus.',
@@ -151,10 +157,14 @@ function storage(plan: ImportPlan, report: ImportReport): void {
 }
 
 function driverAdvice(
-  { type, hasAllDrivers, lacksAhci }: ImportPlan['guest'],
+  { type, hasAllDrivers, lacksAhci, lacksVirtio }: ImportPlan['guest'],
   bus: ImportPlan['disks'][number]['bus'],
 ): string[] {
   const label = busLabel(bus)
+  if (lacksVirtio && (bus === 'virtio' || bus === 'scsi'))
+    return [
+      `${label} needs Linux 4.0 or later, which this release does not have. Update its kernel, or choose another bus.`,
+    ]
   if (hasAllDrivers) return []
   if (type === 'linux' && !lacksAhci) {
     return [

@@ -86,6 +86,8 @@ export interface Guest {
   /** It is older than SATA controllers (AHCI), or than that network adapter. */
   lacksAhci?: true
   lacksE1000e?: true
+  /** It is older than VirtIO 1.0 (Linux 4.0), the only version that VMs have here. */
+  lacksVirtio?: true
 }
 
 export interface SourceVm {

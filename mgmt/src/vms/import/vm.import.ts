@@ -21,6 +21,7 @@ import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type Chain, filesOfChain } from './chain.rules.ts'
 import { missingDisks } from './contents.rules.ts'
+import { bootLoadersOf } from './guest.rules.ts'
 import { manifestParser } from './import.parser.ts'
 import type { VmImport } from './import.schema.ts'
 import { archivedFinder, verifyManifest } from './manifest.ts'
@@ -90,6 +91,15 @@ export async function configFor(context: Context, plan: ImportPlan): Promise<VmC
     nics,
     tags,
   }
+}
+
+/** The boot entries of a guest stay behind with its former firmware. Call this before its first start. */
+export async function presetBootEntries({ driver }: Pick<Context, 'driver'>, { id, config }: StoredVm): Promise<void> {
+  if (config.firmware === 'uefi')
+    await driver.secureBoot.createVariables(id, {
+      secureBoot: config.secureBoot === true,
+      loaders: bootLoadersOf(config.guestType),
+    })
 }
 
 /** The file of a disk. QEMU reads a disk that is one sparse file directly, and any other through its extents. */
@@ -213,6 +223,7 @@ export async function importOpened(
     ]
     try {
       await withFiles(task, content => copy(record, content, task))
+      await presetBootEntries(context, record)
       await runSteps(tools, record.id, finish, task)
     } catch (error) {
       await undoCreate(context, record.id, task)

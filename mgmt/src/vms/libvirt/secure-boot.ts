@@ -3,10 +3,12 @@ import { measure, readAt, replaceFile } from '../../system/files/files.ts'
 import { files } from '../domain-xml/spec.ts'
 import { parseVariableStore, writeVariableStore } from '../secure-boot/variable-store.parse.ts'
 import type { SecureBootDriver } from '../vm.driver.ts'
+import { withBootEntries } from './boot-entries.ts'
 import { missingCertificates, withCertificates } from './certificates.ts'
 
 /** libvirt copies it for a new VM with Secure Boot. The build of the image adds the certificates to it. */
 const TEMPLATE = '/usr/share/OVMF/OVMF_VARS_4M.ms.fd'
+const TEMPLATE_WITHOUT_KEYS = '/usr/share/OVMF/OVMF_VARS_4M.fd'
 /** The size of the whole flash. A restored backup can bring a file of any size. */
 const MAX_BYTES = 4 * 2 ** 20
 
@@ -33,6 +35,14 @@ async function inspect(id: string) {
 
 export const libvirtSecureBoot: SecureBootDriver = {
   missingCertificates: async id => (await inspect(id)).missing.map(({ name }) => name),
+
+  async createVariables(id, { secureBoot, loaders }) {
+    const path = secureBoot ? TEMPLATE : TEMPLATE_WITHOUT_KEYS
+    const template = await readStore(path)
+    const file = template && writeVariableStore(withBootEntries(template, loaders))
+    if (file === undefined) throw new Error(`${path} is missing or full`)
+    await replaceFile(files.uefiVariables(id), file, 0o600)
+  },
 
   async addCertificates(id) {
     const { own, missing } = await inspect(id)

@@ -4,8 +4,10 @@
 const STORE_GUID = '782cf3aa7b949a43a1802e144ec37792'
 const VOLUME = { signature: 40, headerLength: 48, bytes: 56 }
 const STORE = { size: 16, bytes: 28 }
-const HEADER = { state: 2, nameSize: 36, dataSize: 40, guid: 44, bytes: 60 }
+const HEADER = { state: 2, attributes: 4, nameSize: 36, dataSize: 40, guid: 44, bytes: 60 }
 const START_MARK = 0x55aa
+/** Non-volatile, and accessible both before and after the OS has started. */
+const ORDINARY_ATTRIBUTES = 7
 /** Flash can only clear bits. Any state other than these means incomplete or deleted. */
 const STATE = { erased: 0xff, added: 0x3f, beingReplaced: 0x3e }
 
@@ -57,6 +59,16 @@ export function parseVariableStore(file: Buffer): VariableStore | undefined {
   // Anything after the last variable could be further ones, which rewriting the file would lose.
   const isRestErased = file.subarray(at, bounds.end).every(byte => byte === STATE.erased)
   return isRestErased ? { file, ...bounds, variables: [...current.values()] } : undefined
+}
+
+/** A variable that is kept across boots, and that the guest can change. `guid` is in memory order. */
+export function newVariable(name: string, guid: string, data: Buffer): Variable {
+  const head = Buffer.concat([Buffer.alloc(HEADER.bytes), Buffer.from(`${name}\0`, 'utf16le')])
+  head.writeUInt16LE(START_MARK)
+  head.writeUInt32LE(ORDINARY_ATTRIBUTES, HEADER.attributes)
+  head.writeUInt32LE(head.length - HEADER.bytes, HEADER.nameSize)
+  head.write(guid, HEADER.guid, 'hex')
+  return { key: `${name}-${guid}`, head, data }
 }
 
 /** The file with exactly these variables. Undefined when they do not fit. */

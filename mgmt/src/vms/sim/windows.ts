@@ -16,6 +16,7 @@ export function simWindows(
       missingCertificates: async id =>
         isNamed(id, '2011') && !updated.has(id) ? SUCCESSORS.map(({ name }) => name) : [],
       addCertificates: async id => void updated.add(id),
+      createVariables: async () => {},
     },
     windowsSetup: {
       isBlank: async () => true,

@@ -1,7 +1,7 @@
 import { whyNotTheseBuses } from '../../vms/devices/devices.rules.ts'
 import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import type { ImportPlan } from '../../vms/import/plan.rules.ts'
-import { type Owners, whyNoBoot } from '../../vms/import/report.rules.ts'
+import { type Owners, whyMayNotBoot, whyNoBoot } from '../../vms/import/report.rules.ts'
 import { listed, short } from '../../vms/import/source.rules.ts'
 import type { InventoryDisk, InventoryVm } from '../inventory.schema.ts'
 import type { AssessedVm } from './assessment.schema.ts'
@@ -75,7 +75,7 @@ const BLOCKERS: readonly Check[] = [
     title: 'No disk driver',
     find: (_, plan) =>
       whyNoBoot(plan) &&
-      'Its guest OS is too old for SATA, and its own controller is not available here. Install a VirtIO driver, then import it as an OVA with that disk bus.',
+      'Its guest OS is too old for SATA, and its own controller is not available here. Install a driver for another disk bus, such as LSI 53C895A, and choose that bus in its wave.',
   },
   {
     code: 'disk-buses',
@@ -97,7 +97,11 @@ const BLOCKERS: readonly Check[] = [
 ]
 
 const WARNINGS: readonly Check[] = [
-  { code: 'boot', title: 'May not boot', find: (_, { source }) => source.notes.actions.join(' ') },
+  {
+    code: 'boot',
+    title: 'May not boot',
+    find: (_, plan) => [...plan.source.notes.actions, ...whyMayNotBoot(plan)].join(' '),
+  },
   {
     code: 'vsphere',
     title: 'Part of vSphere',

@@ -64,6 +64,8 @@ it.each<[Partial<InventoryVm>, string, string]>([
   [{ cpus: 256 }, 'blocked', 'limits'],
   [{ isAccessible: false }, 'blocked', 'inaccessible'],
   [{ guestName: 'Apple macOS 12 (64-bit)' }, 'review', 'boot'],
+  [{ guestName: 'Microsoft Windows Server 2022 (64-bit)' }, 'review', 'boot'],
+  [{ guestName: 'Red Hat Enterprise Linux 7 (64-bit)', firmware: 'uefi' }, 'review', 'boot'],
   [{ managedBy: 'com.veeam.backup' }, 'review', 'vsphere'],
   [{ power: 'suspended' }, 'review', 'suspended'],
 ])('%j is %s', (changed, status, code) => {
