@@ -2900,6 +2900,11 @@ export type ImportWaveConfig = {
     vm: string
     name: string
   }>
+  /** the bus for all disks of single VMs, instead of the one that suits the guest OS */
+  diskBuses?: Array<{
+    vm: string
+    bus: DiskBus
+  }> | undefined
   /** what a cutover does without a current copy. cold: copies everything; instant: starts the VM at once; warm (preview): copies the changed blocks */
   method: 'cold' | 'instant' | 'warm'
   /** the time of day for copies, such as 22:00 to 06:00; cutovers do not wait for it */
@@ -2924,6 +2929,11 @@ export type ImportWaveCreate = {
   renames?: Array<{
     vm: string
     name: string
+  }> | undefined
+  /** the bus for all disks of single VMs, instead of the one that suits the guest OS */
+  diskBuses?: Array<{
+    vm: string
+    bus: DiskBus
   }> | undefined
   /** what a cutover does without a current copy. cold: copies everything; instant: starts the VM at once; warm (preview): copies the changed blocks */
   method?: 'cold' | 'instant' | 'warm' | undefined
@@ -2952,6 +2962,11 @@ export type ImportWaveUpdate = {
   renames?: Array<{
     vm: string
     name: string
+  }> | undefined
+  /** the bus for all disks of single VMs, instead of the one that suits the guest OS */
+  diskBuses?: Array<{
+    vm: string
+    bus: DiskBus
   }> | undefined
   /** what a cutover does without a current copy. cold: copies everything; instant: starts the VM at once; warm (preview): copies the changed blocks */
   method?: 'cold' | 'instant' | 'warm' | undefined
@@ -8754,6 +8769,10 @@ export type WaveCancel = {
   abandon?: boolean | undefined
 }
 
+export type WaveCheck = {
+  vms: WaveVmCheck[]
+}
+
 export type WaveCutover = {
   /** names or IDs in VMware; by default all for which it is possible */
   vms?: string[] | undefined
@@ -8762,6 +8781,12 @@ export type WaveCutover = {
   /** powers off a guest that has no VMware Tools, or is too slow */
   force?: boolean | undefined
   start?: boolean | undefined
+  /** starts only the VMs that were running in VMware before their cutover */
+  keepPowerState?: boolean | undefined
+  /** copies everything while a VM is down if the faster method of the wave turns out to be impossible */
+  allowFullCopy?: boolean | undefined
+  /** cuts over later VMs even while an earlier one is being retried or has failed */
+  continueOnFailure?: boolean | undefined
 }
 
 export type WaveReturn = {
@@ -8771,6 +8796,8 @@ export type WaveReturn = {
   force?: boolean | undefined
   /** powers on the VM in VMware */
   start?: boolean | undefined
+  /** starts only the VMs that were running in VMware before their cutover */
+  keepPowerState?: boolean | undefined
 }
 
 export type WaveSelection = {
@@ -8805,6 +8832,8 @@ export type WaveVm = {
   status: 'planned' | 'copied' | 'tested' | 'cutting-over' | 'streaming' | 'cut-over' | 'returned'
   /** what is running or waiting */
   action: WaveAction | null
+  /** the action undoes a cutover or a return that has failed */
+  isUndoing: boolean
   step: string | null
   progress: {
     doneBytes: number
@@ -8824,6 +8853,23 @@ export type WaveVm = {
   taskId: string | null
   testVmId: string | null
   vmId: string | null
+}
+
+export type WaveVmCheck = {
+  /** its ID in VMware */
+  ref: string
+  /** in VMware */
+  name: string
+  /** what is copied while it is down; null if unknown */
+  method: 'nothing' | 'changes' | 'stream' | 'everything' | null
+  /** for that copy, at an assumed speed; null if unknown */
+  copySeconds: number | null
+  /** what to expect, in words */
+  downtime: string
+  willStart: boolean
+  /** with any of these, it is refused before it is shut down */
+  obstacles: string[]
+  warnings: string[]
 }
 
 export type WebhookTemplate = {
@@ -11852,6 +11898,26 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: TaskAccepted
+    }
+    '/import-waves/{id}/actions/check-cutover': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveCutover
+        idempotencyKey?: string
+      }
+      response: WaveCheck
+    }
+    '/import-waves/{id}/actions/check-return': {
+      request: {
+        params: {
+          id: string
+        }
+        body: WaveReturn
+        idempotencyKey?: string
+      }
+      response: WaveCheck
     }
     '/import-waves/{id}/actions/copy': {
       request: {

@@ -28,6 +28,10 @@ export const BY_HAND: Record<string, Lazy<(command: Command) => void>> = {
 /** The derived commands that have more arguments or options than their operation, by operation. */
 export const EXTENDED: Record<string, Lazy<(command: Command, spec: CommandSpec) => void>> = {
   getVmwareAssessment: async () => (await import('./vmware-assess.ts')).assessCommand,
+  checkImportWaveCutover: async () => (await import('./wave-check.ts')).checkWaveCommand,
+  checkImportWaveReturn: async () => (await import('./wave-check.ts')).checkWaveCommand,
+  cutOverImportWave: async () => (await import('./wave-check.ts')).withCheck('check-cutover'),
+  returnImportWave: async () => (await import('./wave-check.ts')).withCheck('check-return'),
   createVm: async () => (await import('./vm/create.ts')).createVmCommand,
   deleteVm: async () => (await import('./vm/delete.ts')).deleteVmCommand,
   migrateVm: async () => (await import('./vm/migrate.ts')).migrateCommand,

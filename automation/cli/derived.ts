@@ -36,6 +36,8 @@ export interface Hooks {
   select?(session: Session, names: string[], body: Values): Promise<string[]>
   /** Runs before each request, once the user has confirmed it. */
   prepare?(session: Session, path: string): Promise<void>
+  /** Sends the request and shows its result, instead of the derived command. */
+  perform?(session: Session, call: Call): Promise<void>
 }
 
 const POWER_AFTER: Record<string, string> = { startVm: 'running', stopVm: 'off', shutdownVm: 'off' }
@@ -163,7 +165,7 @@ export async function runDerived(command: Command, spec: CommandSpec, hooks: Hoo
     const call = { spec, path, query, body: structuredClone(body) }
     try {
       await hooks.prepare?.(session, path)
-      await perform(session, call, subject)
+      await (hooks.perform ?? perform)(session, call, subject)
     } catch (error) {
       report(error, targets.length > 1 ? target : undefined)
     }

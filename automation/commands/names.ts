@@ -22,6 +22,8 @@ const NAMES: Record<string, string> = {
   setUpHost: 'setup run',
   uploadCertificate: 'certificate upload',
   getVmScreenshot: 'vm screenshot',
+  checkImportWaveCutover: 'import-wave check-cutover',
+  checkImportWaveReturn: 'import-wave check-return',
   getImportWaveScreenshot: 'import-wave screenshot',
   getVmwareCertificate: 'vmware-source certificate',
   getVmDiagnosis: 'vm diagnose',

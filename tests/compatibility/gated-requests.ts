@@ -138,7 +138,9 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
 /** The same for feature level 4. They can also change what `populateLevel3` has stored with the prefix `old`. */
 async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
   const hostId = await idOf(api, '/hosts', 'alpha')
+  const wave = { name: 'wave', vmwareSourceId: '00000000-0000-7000-8000-000000000000', vms: ['web'] }
   return [
+    { ...post('/import-waves', { ...wave, diskBuses: [{ vm: 'web', bus: 'sata' }] }), onlyRefused: true },
     post('/schedules', { name: 'evening', action: 'shutdown', tags: ['unused'], schedule: { every: 'day' } }),
     put('/settings/downloads', { allowPrivateAddresses: true, cloudImages: [] }),
     {

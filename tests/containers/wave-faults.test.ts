@@ -2,14 +2,14 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { keepWriting, type VspherePeer } from '../lib/vsphere/peer.ts'
-import type { StageContext } from '../system/context.ts'
+import { type StageContext, TASK_MS } from '../system/context.ts'
 import { guestConsole } from '../system/guest-console.ts'
 import { KILLED_SERVICE, tolerate } from './lab/health.ts'
 import { onContainer } from './lab/suite.ts'
 import { addGuest, addressOf, createWave, expectCutOver, MIB, startMappedSource } from './lab/waves.ts'
 
 /** Makes the copy of the first disk take about five minutes. */
-const LATENCY_MS = 2_000
+const LATENCY_MS = 8_000
 
 function faultsStage(context: StageContext): void {
   let peer: VspherePeer
@@ -37,7 +37,8 @@ function faultsStage(context: StageContext): void {
     const wave = await createWave(context, vm, { method: 'warm' })
     await wave.ask('copy')
     expect(await wave.until('it is copied')).toMatchObject({ status: 'copied', problem: null })
-    await wave.done('test', { bootSeconds: 1 })
+    await wave.ask('test')
+    await expect.poll(() => context.virsh('list --name'), { timeout: TASK_MS }).toContain('-test-')
     await killService()
     await wave.until('the test has ended')
     await wave.ask('cut-over', { start: false })
@@ -53,8 +54,9 @@ function faultsStage(context: StageContext): void {
     source.disks[1]?.write(0, randomBytes(8 * MIB))
     // The source is slow beyond the blocks that the guest boots from. It must not stop responding: when Linux resets
     // its disk controller, QEMU waits for the read that the copy has pending.
-    const offset = () => Number(/\d+/.exec(peer.requests.at(-1)?.headers.range ?? '0'))
-    peer.faults.before = () => offset() >= 64 * MIB && delay(LATENCY_MS)
+    const range = () => peer.requests.at(-1)?.headers.range?.match(/\d+/g)?.map(Number) ?? []
+    const isSlow = ([start = 0, end = 0]: number[]) => start >= 64 * MIB && end - start > 2 * MIB
+    peer.faults.before = () => isSlow(range()) && delay(LATENCY_MS)
     const wave = await createWave(context, source, { method: 'instant' })
     await wave.ask('cut-over')
     expect(await wave.until('it runs', ({ progress }) => progress)).toMatchObject({

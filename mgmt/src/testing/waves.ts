@@ -7,10 +7,18 @@ import type { Task } from '../core/tasks/task.schema.ts'
 import { readAt } from '../system/files/files.ts'
 import type { Vm } from '../vms/vm.schema.ts'
 import type { InventoryVm } from '../vmware/inventory.schema.ts'
+import { SimDisk } from '../vmware/sources/disk.sim.ts'
 import { demoInventory } from '../vmware/sources/estate.sim.ts'
-import { type SimSourceVm, simEstate, simFingerprint } from '../vmware/sources/source.driver.sim.ts'
+import {
+  createSimSourceDriver,
+  type SimSourceVm,
+  simEstate,
+  simFingerprint,
+  simVm,
+} from '../vmware/sources/source.driver.sim.ts'
+import { readRange, writeExceptZeros } from '../vmware/waves/transfer.ts'
 import type { WaveVm } from '../vmware/waves/wave.schema.ts'
-import { testApp } from './app.ts'
+import { type TestApp, testApp } from './app.ts'
 
 export const MIB = 1024 ** 2
 const DISK_BYTES = 4 * MIB
@@ -25,6 +33,7 @@ export function smallEstate(count: number) {
     name: `app-${index}`,
     notes: 'Ask Ann',
     uuid: randomUUID(),
+    instanceUuid: randomUUID(),
     memoryMiB: 128,
     disks: model.disks.map(disk => ({ ...disk, uuid: randomUUID(), sizeBytes: DISK_BYTES, usedBytes: MIB })),
     nics: model.nics.map(nic => ({
@@ -45,6 +54,34 @@ export function guestWrites(vm: SimSourceVm): void {
   disk.write(blockAt(disk.version - 1), Buffer.alloc(512))
 }
 
+/** Gives a VM more disks like its first. */
+export function addDisks(vm: SimSourceVm, count: number): void {
+  const [model = expect.fail('the VM has no disk')] = vm.facts.disks
+  for (let unit = 1; unit <= count; unit++) {
+    const disk = new SimDisk(DISK_BYTES)
+    disk.write(0, randomBytes(512))
+    vm.disks.set(model.key + unit, disk)
+    vm.facts.disks.push({ ...model, key: model.key + unit, address: `scsi0:${unit}`, uuid: randomUUID() })
+  }
+}
+
+/** Retries without pauses. Simulated guests read no disks, so their streams are copied here. */
+function adapt({ deps }: TestApp): void {
+  const { vms, storage, retries } = deps.features.vmware.service.waves.context
+  Object.assign(retries, { everyMs: 1, maxEveryMs: 20 })
+  const { stream } = vms
+  vms.stream = async (vmId, disks, options, task) => {
+    await stream(vmId, disks, options, task)
+    const { config } = deps.features.vms.service.get(vmId).vm
+    for (const [index, disk] of disks.entries()) {
+      const data = Buffer.concat([await readRange(disk, 0, MIB), await readRange(disk, MIB, DISK_BYTES - MIB)])
+      await storage.layers.write(config.disks[index]?.volumeId ?? '', task.signal, writer =>
+        writeExceptZeros(writer, { offset: 0, data }),
+      )
+    }
+  }
+}
+
 export type WaveSite = Awaited<ReturnType<typeof waveSite>>
 
 /** A simulated host, connected and mapped to a simulated vCenter with `count` VMs. */
@@ -52,8 +89,10 @@ export async function waveSite(count: number) {
   const address = `${randomUUID()}.example`
   const estate = simEstate(address, smallEstate(count))
   const unused = [...estate.vms.values()]
+  const first = structuredClone(unused[0]?.facts)
   const directory = await mkdtemp(join(tmpdir(), 'lqx-waves-'))
   let app = await testApp({ host: 'alpha', directory })
+  adapt(app)
   await app.logIn()
   const headers = { ...(await app.token('administrator')), 'if-match': '*' }
 
@@ -76,8 +115,17 @@ export async function waveSite(count: number) {
     estate,
     send,
     done,
+    waves: () => app.deps.features.vmware.service.waves,
+    /** The connection of another user of VMware, such as a backup program. */
+    vmware: createSimSourceDriver().connect({ address, hostAddresses: [], ...credentials }),
     deps: () => app.deps,
     take: () => unused.shift() ?? expect.fail('the estate is too small'),
+    /** Replaces the first VM with an untouched one. */
+    renew() {
+      const vm = simVm(structuredClone(first ?? expect.fail('the estate is empty')))
+      estate.vms.set(vm.facts.ref, vm)
+      return vm
+    },
     vmOf: ({ facts }: SimSourceVm): Promise<Vm> => send('GET', `/vms/${facts.name}`),
 
     async createWave(vms: readonly SimSourceVm[], settings: object = {}) {
@@ -115,6 +163,7 @@ export async function waveSite(count: number) {
     async restart() {
       await app.close()
       app = await testApp({ host: 'alpha', directory })
+      adapt(app)
     },
     async close() {
       await app.close()

@@ -74,6 +74,8 @@ export const InventoryVm = z.strictObject({
   hardwareVersion: z.number().nullable(),
   /** `config.uuid` */
   uuid: z.string().nullable(),
+  /** `config.instanceUuid`. Unlike `ref` and `uuid`, no other VM gets it. */
+  instanceUuid: z.string().optional(),
   cpus: z.number(),
   coresPerSocket: z.number(),
   memoryMiB: z.number(),

@@ -18,12 +18,12 @@ export const addressOf = (number: number) => `10.0.2.${number}`
 export const macOf = (number: number) => `00:50:56:00:00:${number}`
 
 /** Starts the simulator, and adds it to the host as the source `vc` with the proposed mapping. */
-export async function startMappedSource({ api }: StageContext): Promise<VspherePeer> {
+export async function startMappedSource({ api }: StageContext, choices = {}): Promise<VspherePeer> {
   const peer = await startVspherePeer({ host: '10.0.2.2' })
   // A mapping only has the networks and datastores that a VM uses.
   await peer.addVm({ name: 'mapped', disks: [MIB] })
   await api.post('/api/v1/vmware-sources', { name: 'vc', ...peer.config })
-  await taskDone(api, await api.post<{ taskId: string }>('/api/v1/vmware-sources/vc/mapping/actions/apply', {}))
+  await taskDone(api, await api.post<{ taskId: string }>('/api/v1/vmware-sources/vc/mapping/actions/apply', choices))
   return peer
 }
 

@@ -58,9 +58,10 @@ function refuse(state: State, method: string, vm: PeerVm | undefined): void {
 }
 
 function changedAreas(vm: PeerVm, call: DataObject): Value {
-  const disk = vm.disks[Number(call.text('deviceKey')) - FIRST_DISK_KEY]
+  const snapshot = vm.snapshots.get(call.text('snapshot'))
+  const disk = (snapshot ?? vm.disks)[Number(call.text('deviceKey')) - FIRST_DISK_KEY]
   const [changeId, startOffset] = [call.text('changeId'), Number(call.text('startOffset'))]
-  if (vm.power === 'on') throw poweredOn()
+  if (vm.power === 'on' && !snapshot) throw poweredOn()
   if (!disk || !vm.tracksChanges || !changeId.startsWith(CHANGE_ID))
     throw new SoapFault('FileFault', 'Error caused by file.')
   const changedArea = disk
@@ -83,6 +84,7 @@ async function follow({ simulator }: State, vm: PeerVm, call: DataObject, result
       vm.disks.map(disk => disk.snapshot()),
     )
   if (call.name === 'RemoveSnapshot_Task') vm.snapshots.delete(call.text('_this'))
+  if (/^(Reconfig|CreateSnapshot|RemoveSnapshot)/.test(call.name)) vm.edits += 1
   if (call.has('spec.annotation')) vm.notes = call.text('spec.annotation')
   if (call.has('spec.changeTrackingEnabled')) vm.tracksChanges = call.flag('spec.changeTrackingEnabled')
   if (call.has('spec.deviceChange'))

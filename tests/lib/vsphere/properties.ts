@@ -14,12 +14,22 @@ function set(object: DataObject, name: string, value: string | number): void {
 function withBackings(devices: DataObject, vm: PeerVm, id: string): DataObject {
   const snapshot = vm.snapshots.get(id)
   for (const device of devices.children) {
-    const disk = (snapshot ?? vm.disks)[Number(device.text('key')) - FIRST_DISK_KEY]
+    const unit = Number(device.text('key')) - FIRST_DISK_KEY
+    const disk = (snapshot ?? vm.disks)[unit]
     if (disk === undefined) continue
-    const backing = device.get('backing')
-    set(backing, 'contentId', `${vm.starts}f${disk.writes.length}`.padStart(32, '0'))
+    let backing = device.get('backing')
     if (snapshot && vm.tracksChanges) set(backing, 'changeId', CHANGE_ID + disk.writes.length)
-    if (!snapshot && (vm.snapshots.size > 0 || vm.needsConsolidation)) set(backing, 'parent', '')
+    const layers = snapshot
+      ? [snapshot]
+      : [...vm.snapshots.values(), ...(vm.needsConsolidation ? [vm.disks] : []), vm.disks]
+    const baseName = backing.text('fileName').replace(/(-\d{6})?\.vmdk$/, '')
+    // As in real inventories, each delta has a name of its own.
+    for (const [depth, layer] of [...layers.entries()].reverse()) {
+      set(backing, 'fileName', `${baseName}${depth > 0 ? `-${`${depth}`.padStart(6, '0')}` : ''}.vmdk`)
+      set(backing, 'contentId', vm.contentId ?? `${vm.starts}f${layer[unit]?.writes.length}`.padStart(32, '0'))
+      if (depth > 0) set(backing, 'parent', '')
+      backing = backing.get('parent')
+    }
   }
   return devices
 }
@@ -30,6 +40,8 @@ function ofVm(state: State, vm: PeerVm): Fields {
   const tasks = [...state.leases.values()].filter(lease => lease.vm === vm).map(({ id }) => new Ref('Task', id))
   return {
     'config.annotation': vm.notes,
+    'config.instanceUuid': vm.instanceUuid,
+    'config.changeVersion': `${vm.starts}.${vm.edits}`,
     'guest.toolsRunningStatus': hasTools ? 'guestToolsRunning' : 'guestToolsNotRunning',
     'guest.net': {
       _type: 'ArrayOfGuestNicInfo',

@@ -17,6 +17,11 @@ export interface PeerVm {
   notes: string
   tracksChanges: boolean
   starts: number
+  edits: number
+  /** Replaces the IDs that follow its writes. Real inventories have disks with the constant `fffffffe`. */
+  contentId?: string | undefined
+  /** Another one, with another name, makes it a different VM that has got the same ID. */
+  instanceUuid: string
   disks: PeerDisk[]
   /** By their IDs. */
   snapshots: Map<string, PeerDisk[]>
@@ -51,6 +56,8 @@ export interface Faults {
   /** This many of the next transfers of disks break off. */
   brokenTransfers: number
   ignoresRanges: boolean
+  /** The limit of each transfer; 0 for none. */
+  bytesPerSecond: number
   /** The servers that drop every connection. */
   down: ('source' | 'esxi')[]
   /** Awaited before each request, with its SOAP method or its path. */
@@ -67,6 +74,7 @@ export const noFaults = (): Faults => ({
   overloadedFor: 0,
   brokenTransfers: 0,
   ignoresRanges: false,
+  bytesPerSecond: 0,
   down: [],
   before: undefined,
 })

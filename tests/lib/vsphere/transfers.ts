@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { pipeline } from 'node:stream/promises'
+import { createPace } from '../../../mgmt/src/core/lib/pace.ts'
 import { diskDescriptor } from '../../../mgmt/src/testing/vmware.ts'
 import { isActive, type State } from './state.ts'
 import { encodeVmdkStream } from './vmdk-stream.ts'
@@ -17,8 +18,10 @@ async function transfer(
 ) {
   async function* withFaults() {
     let sent = 0
+    const pace = createPace(() => faults.bytesPerSecond, AbortSignal.any([]))
     for await (const chunk of data) {
       sent += chunk.length
+      await pace(chunk.length)
       if (!isAllowed()) throw new Error('the lease has ended')
       if (sent > BYTES_BEFORE_BREAK && faults.brokenTransfers > 0) {
         faults.brokenTransfers -= 1
@@ -65,12 +68,13 @@ export async function serveFile(
   const { pathname, searchParams } = new URL(url, 'https://peer')
   const [, name, kind, unit] = /^\/folder\/(.+)\/(disk|data)(\d+)\.vmdk$/.exec(decodeURIComponent(pathname)) ?? []
   const vm = [...state.vms.values()].find(each => each.name === name)
-  const disk = vm?.disks[Number(unit)]
+  const [base = vm?.disks] = vm?.snapshots.values() ?? []
+  const disk = base?.[Number(unit)]
   const datacenter = state.esxi && server === 'source' ? 'DC0' : 'ha-datacenter'
   if (!vm || !disk || searchParams.get('dcPath') !== datacenter) return response.writeHead(404).end()
   if (kind === 'disk')
     return response.end(diskDescriptor('vmfs', 'fffffffe', [`RW ${disk.sizeBytes / 512} VMFS "data${unit}.vmdk"`]))
-  if (vm.power === 'on' || vm.isLocked) return response.writeHead(500).end()
+  if ((vm.power === 'on' && vm.snapshots.size === 0) || vm.isLocked) return response.writeHead(500).end()
 
   const [start, end] = range.match(/\d+/g)?.map(Number) ?? []
   if (start === undefined || end === undefined || faults.ignoresRanges)

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import { repeatEvery } from '../../../mgmt/src/core/lib/repeat.ts'
 import { vmRef } from '../../../mgmt/src/vmware/vsphere/inventory.ts'
 import type { Fields } from '../../../mgmt/src/vmware/vsphere/soap.ts'
@@ -82,6 +82,8 @@ export async function addVm(state: State, directory: string, wanted: NewVm): Pro
     notes: '',
     tracksChanges: false,
     starts: 0,
+    edits: 0,
+    instanceUuid: randomUUID(),
     disks,
     snapshots: new Map(),
     needsConsolidation: false,

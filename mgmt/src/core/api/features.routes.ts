@@ -113,6 +113,9 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'vm-cloud-image': 4,
   'vm-boot-once': 1,
   'host-terminal': 1,
+  'cutover-checks': 3,
+  'wave-power-states': 4,
+  'wave-disk-buses': 4,
 }
 
 const ApiInfo = z

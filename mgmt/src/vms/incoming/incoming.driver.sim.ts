@@ -7,6 +7,7 @@ export function createSimIncomingDriver(): IncomingDriver {
     addTestBridge: async name => void bridges.add(name),
     testBridges: async () => [...bridges],
     removeTestBridge: async name => void bridges.delete(name),
+    bootStage: async ({ name }) => (name.includes('stuck') ? 'stuck' : 'loader'),
     socketOf: vmId => `${vmId}.sock`,
     serve: async () => new AsyncDisposableStack(),
   }

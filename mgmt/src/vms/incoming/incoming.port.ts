@@ -1,4 +1,5 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
+import type { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { ReadOnlyDisk } from '../../system/nbd/server.ts'
 import type { BootTestResult } from '../backup/backup.port.ts'
@@ -46,6 +47,8 @@ export interface IncomingVmPort {
   claim(key: string, claim: ImportClaim | undefined): void
   /** Throws what would keep the VM from being created on this host. */
   check(vm: IncomingVm): Promise<void>
+  /** The dry run of its start on this host, after those of `earlier`. */
+  whyNotStart(vm: IncomingVm, earlier: readonly IncomingVm[]): Promise<ApiError | undefined>
   /** Runs a temporary VM on overlays of the volumes, and resolves when it has been deleted. */
   test(vm: CopiedVm, test: IsolatedTest): Promise<void>
   /** Temporary bridges that lead nowhere. Test VMs with the same `key` share them. */
@@ -57,6 +60,8 @@ export interface IncomingVmPort {
   /** With `isStreamed`, the volumes are empty, and `stream` has to follow. */
   create(vmId: string, vm: CopiedVm, options: { isStreamed: boolean; requestor: string }): Promise<void>
   exists(vmId: string): boolean
+  /** Asks the hypervisor. Throws for a VM of another host. */
+  isRunning(vmId: string): Promise<boolean>
   /** Accepts a VM that is on. */
   start(vmId: string, task: TaskContext): Promise<void>
   /** Serves the source's disks to the VM until its volumes have all of them. A repeated call continues. */
@@ -66,8 +71,10 @@ export interface IncomingVmPort {
     options: { starts: boolean; onStarted(): Promise<void> },
     task: TaskContext,
   ): Promise<void>
-  /** Shuts a VM down, or with `force` stops it, and disconnects its network adapters. */
-  retire(vmId: string, options: { force: boolean }, task: TaskContext): Promise<void>
-  /** Stops a VM of this host, and deletes it with its volumes. */
-  discard(vmId: string, task: TaskContext): Promise<void>
+  /** Shuts a VM down, or with `force` stops it. Accepts one that is off. */
+  stop(vmId: string, options: { force: boolean }, task: TaskContext): Promise<void>
+  /** Disconnects its network adapters. */
+  disconnect(vmId: string, task: TaskContext): Promise<void>
+  /** Stops a VM of this host, and deletes it. */
+  discard(vmId: string, options: { keepVolumes: boolean }, task: TaskContext): Promise<void>
 }

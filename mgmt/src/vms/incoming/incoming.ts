@@ -6,17 +6,20 @@ import type { BackupContext } from '../backup/backup.context.ts'
 import { disksOf } from '../context/vm.disks.ts'
 import { STREAMING } from '../context/vm.locks.ts'
 import type { DeviceService } from '../devices/device.service.ts'
+import { presetBootEntries } from '../import/vm.import.ts'
 import { buildVm } from '../lifecycle/vm.create.ts'
 import { planDelete } from '../lifecycle/vm.plan.ts'
 import { amountsOfVm } from '../lifecycle/vm.quota.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import { startVm } from '../power/start.ts'
+import { whyNotStart } from '../power/start-check.ts'
 import { isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
 import { createTestNetworks } from '../test-vms/networks.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { withBootStage } from './boot-stage.ts'
 import { disksOn, settingsOf } from './config.ts'
 import type { IncomingDriver } from './incoming.driver.ts'
-import type { ImportClaim, IncomingVmPort } from './incoming.port.ts'
+import type { ImportClaim, IncomingVm, IncomingVmPort } from './incoming.port.ts'
 import { createStreams } from './stream.ts'
 import { createTestStarts } from './test-start.ts'
 
@@ -28,6 +31,7 @@ interface Parts extends Pick<DeviceService, 'updateNic'> {
 export function createIncomingVms(context: BackupContext, host: IncomingDriver, parts: Parts): IncomingVmPort {
   const { core, checks, records, driver, observer, tools } = context
   const networks = createTestNetworks(host, context.networks)
+  const startTest = createTestStarts(context, networks)
 
   const requireOwn = (vmId: string): StoredVm => {
     const vm = context.require(vmId)
@@ -40,11 +44,18 @@ export function createIncomingVms(context: BackupContext, host: IncomingDriver, 
         context.edit(requireOwn(vmId).id, ['background'], operation, () => run(context.require(vmId))),
       )
       .finally(() => observer.refresh(vmId).catch(() => {}))
+  const isRunning = async (vmId: string) => !isOff(await observer.refresh(requireOwn(vmId).id))
+  const planned = async (vm: IncomingVm) => ({
+    name: vm.plan.name,
+    hostId: core.hostId,
+    config: await settingsOf(context, vm),
+  })
 
   return {
     whenRecovered: context.whenRecovered,
+    isRunning,
     exists: vmId => records.find(vmId)?.phase === 'ready',
-    test: createTestStarts(context, networks),
+    test: (copy, test) => startTest(copy, withBootStage(context, host, test)),
     testNetworks: networks,
     stream: createStreams(context, host),
 
@@ -63,6 +74,13 @@ export function createIncomingVms(context: BackupContext, host: IncomingDriver, 
       await checkQuota(core.store, {}, amountsOfVm(await settingsOf(context, vm), []))
     },
 
+    async whyNotStart(vm, others) {
+      // One that has been created has its MAC addresses, and is about to be counted as running.
+      const settled = await Promise.allSettled(others.map(planned))
+      const earlier = settled.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
+      return await whyNotStart(context, await planned(vm), { reason: 'user', earlier })
+    },
+
     async create(id, copy, { isStreamed, requestor }) {
       const { name } = copy.plan
       // No other host can read the source's disks for it.
@@ -72,6 +90,7 @@ export function createIncomingVms(context: BackupContext, host: IncomingDriver, 
       const complete = async (task: TaskContext) => {
         const vm = await records.update(id, { config: { ...config, disks: disksOn(copy) } })
         await runSteps(tools, id, [{ kind: 'define' }], task)
+        await presetBootEntries(context, vm)
         if (isStreamed) await driver.backups.link(await disksOf(context, vm), host.socketOf(id))
         await runSteps(tools, id, [{ kind: 'setReady' }], task)
       }
@@ -90,21 +109,20 @@ export function createIncomingVms(context: BackupContext, host: IncomingDriver, 
         await startVm(context, vmId, { reason: 'user' })
       }),
 
-    async retire(vmId, { force }, task) {
-      const { config } = requireOwn(vmId)
-      if (!isOff(await observer.refresh(vmId))) {
-        if (force) await whenFree(vmId, 'it is being stopped', task, () => driver.act(vmId, 'stop'))
-        else await shutDown(context, vmId, task, SHUTDOWN_MS)
-      }
-      // It cannot be started or changed anyway.
-      if (core.tasks.hasHold(vmId, STREAMING)) return
-      for (const { id } of config.nics)
+    async stop(vmId, { force }, task) {
+      if (!(await isRunning(vmId))) return
+      if (force) await whenFree(vmId, 'it is being stopped', task, () => driver.act(vmId, 'stop'))
+      else await shutDown(context, vmId, task, SHUTDOWN_MS)
+    },
+
+    async disconnect(vmId, task) {
+      for (const { id } of requireOwn(vmId).config.nics)
         await core.tasks.whenFree(vmId, task.signal, () => parts.updateNic(vmId, id, { connected: false }))
     },
 
-    discard: (vmId, task) =>
+    discard: (vmId, { keepVolumes }, task) =>
       whenFree(vmId, 'it is being deleted', task, async ({ config }) => {
-        await runSteps(tools, vmId, planDelete(config, true), task)
+        await runSteps(tools, vmId, planDelete(config, !keepVolumes), task)
         context.forget(vmId)
       }),
   }

@@ -1,7 +1,7 @@
 import { newId } from '../../core/lib/id.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { onOverlays } from '../backup/restore/volumes.ts'
-import { configFor } from '../import/vm.import.ts'
+import { configFor, presetBootEntries } from '../import/vm.import.ts'
 import type { TestNetworks } from '../test-vms/networks.ts'
 import { startTestVm } from '../test-vms/test-vm.ts'
 import { disksOn } from './config.ts'
@@ -26,6 +26,7 @@ export function createTestStarts(context: BackupContext, bridges: TestNetworks):
       onResult,
       async withDisks(vm, task, boot) {
         onCreated(id)
+        await presetBootEntries(context, vm)
         return await boot(await onOverlays(context, vm, disksOn(copy), task))
       },
     })

@@ -21,7 +21,7 @@ import type { MappedRule, StoredMapping, VmwareMappingChoices, VmwareMappingItem
 import { createMissing, fillRule } from './mapping.steps.ts'
 import type { MappingTargets } from './targets.port.ts'
 import { type MappedVm, mapVm } from './vm.plan.ts'
-import { ambiguousNamesIn, localVms } from './vm.rules.ts'
+import { ambiguousNamesIn, localVms, type VmChoices } from './vm.rules.ts'
 
 export type MappingService = ReturnType<typeof createMappingService>
 
@@ -140,10 +140,10 @@ export function createMappingService(
     async plan(
       sourceId: string,
       vm: InventoryVm,
-      { name, exceptVmId }: { name?: string | undefined; exceptVmId?: string | undefined } = {},
+      { exceptVmId, ...choices }: VmChoices & { exceptVmId?: string | undefined } = {},
     ): Promise<MappedVm> {
       const others = (await ports.placement.allVms()).filter(({ id }) => id !== exceptVmId)
-      return mapVm(vm, await stored(sourceId), await readSite(), localVms(others), name)
+      return mapVm(vm, await stored(sourceId), await readSite(), localVms(others), choices)
     },
 
     /** Adds a VM to the affinity rules of its DRS rules. It can be repeated, and resolves with what was refused. */

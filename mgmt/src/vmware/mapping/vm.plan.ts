@@ -3,7 +3,7 @@ import { findingsOf, whySkipped } from '../assessment/findings.rules.ts'
 import type { InventoryVm } from '../inventory.schema.ts'
 import { folderRef, poolOfDisk, type Site, withId } from './mapping.rules.ts'
 import type { StoredMapping } from './mapping.schema.ts'
-import { type LocalVms, planVm } from './vm.rules.ts'
+import { type LocalVms, planVm, type VmChoices } from './vm.rules.ts'
 
 /** The VM to create for one of a source. */
 export interface MappedVm {
@@ -32,14 +32,20 @@ function whyUnmapped(vm: InventoryVm, mapping: StoredMapping, site: Site): strin
   return [...nics, ...disks]
 }
 
-export function mapVm(vm: InventoryVm, mapping: StoredMapping, site: Site, local: LocalVms, name?: string): MappedVm {
+export function mapVm(
+  vm: InventoryVm,
+  mapping: StoredMapping,
+  site: Site,
+  local: LocalVms,
+  choices?: VmChoices,
+): MappedVm {
   const around = {
     local,
     ambiguousNames: new Set(mapping.ambiguousNames),
     keepTags: mapping.options.keepTags,
     portGroup: (ref: string) => withId(mapping.portGroups, ref) ?? { name: ref, networkId: null },
   }
-  const plan = planVm(vm, around, name)
+  const plan = planVm(vm, around, choices)
   const skipped = whySkipped(vm)
   const blockers = findingsOf(vm, plan, local).flatMap(({ isBlocker, message }) => (isBlocker ? message : []))
   const resourcePoolId = withId(mapping.resourcePools, vm.resourcePoolRef)?.resourcePoolId

@@ -1,3 +1,4 @@
+import type { ImportChoices } from '../../vms/import/import.schema.ts'
 import { nameFrom } from '../../vms/import/name.rules.ts'
 import { type ImportPlan, planSource } from '../../vms/import/plan.rules.ts'
 import type { Owners } from '../../vms/import/report.rules.ts'
@@ -38,6 +39,8 @@ export const ambiguousNamesIn = (vms: readonly InventoryVm[]): string[] =>
     count > 1 ? name : [],
   )
 
+export type VmChoices = Pick<ImportChoices, 'name' | 'diskBus'>
+
 export interface VmSurroundings {
   local: LocalVms
   ambiguousNames: ReadonlySet<string>
@@ -55,7 +58,11 @@ function nameOf(vm: InventoryVm, { local, ambiguousNames }: VmSurroundings): str
 }
 
 /** The VM that it becomes here, with its MAC addresses and its UUID. Assessments and waves both follow this. */
-export function planVm(vm: InventoryVm, around: VmSurroundings, name = nameOf(vm, around)): ImportPlan {
+export function planVm(
+  vm: InventoryVm,
+  around: VmSurroundings,
+  { name = nameOf(vm, around), diskBus }: VmChoices = {},
+): ImportPlan {
   const refs = [...new Set(vm.nics.flatMap(nic => nic.networkRef ?? []))]
   const labelOf = (ref: string) => {
     const label = around.portGroup(ref).name
@@ -69,5 +76,5 @@ export function planVm(vm: InventoryVm, around: VmSurroundings, name = nameOf(vm
     }),
   )
   const source = { ...sourceVmOf(vm, labelOf), ...(!around.keepTags && { tags: [] }) }
-  return planSource(source, { name, networks, keepMacAddresses: true, keepBiosUuid: true })
+  return planSource(source, { name, diskBus, networks, keepMacAddresses: true, keepBiosUuid: true })
 }

@@ -135,6 +135,7 @@ function vmOf(sketch: Sketch, index: number): InventoryVm {
     areToolsRunning,
     hardwareVersion: 19,
     uuid: uuidOf('42', name),
+    instanceUuid: uuidOf('50', name),
     cpus: 2,
     coresPerSocket: stated.cpus ?? 2,
     memoryMiB: 2048,

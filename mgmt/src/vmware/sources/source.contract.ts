@@ -73,13 +73,13 @@ export function sourceContract(newVm: () => Promise<ContractVm>): void {
     await expectFailure(source.vm('vm-0', signal), 'missing')
   })
 
-  it('changes the power, also twice, and has another stamp after the VM has run', async () => {
+  it('changes the power, also twice, and has another revision after the VM has run', async () => {
     expect(await source.status(vmId, signal)).toMatchObject({ power: 'on', hasTools: true })
     for (const action of ['powerOn', 'shutDown', 'shutDown', 'powerOff'] as const) await source[action](vmId, signal)
     const before = await source.status(vmId, signal)
     expect(before).toMatchObject({ power: 'off', hasTools: false })
     for (const action of ['powerOn', 'powerOff'] as const) await source[action](vmId, signal)
-    expect((await source.status(vmId, signal)).stamp).not.toBe(before.stamp)
+    expect((await source.status(vmId, signal)).revision).not.toBe(before.revision)
   })
 
   it('changes notes and adapters and nothing else, and can undo that', async () => {
@@ -92,7 +92,7 @@ export function sourceContract(newVm: () => Promise<ContractVm>): void {
       notes,
       nics: [{ ...before.nics[0], startsConnected: false }],
     })
-    expect(await source.status(vmId, signal)).toEqual(status)
+    expect(await source.status(vmId, signal)).toEqual({ ...status, revision: expect.any(String) })
     await source.reconfigure(vmId, { notes: '', adapters: [{ key: 4000, startConnected: true }] }, signal)
     expect(await source.vm(vmId, signal)).toEqual(before)
     await expectFailure(
@@ -129,6 +129,28 @@ export function sourceContract(newVm: () => Promise<ContractVm>): void {
       await source[action](vmId, 'ours', signal)
     expect(await source.snapshots(vmId, signal)).toEqual([theirs])
     await expectFailure(source.openFlatDisk(vmId, DATA, signal), 'unsupported', /snapshots/)
+  })
+
+  it('finds nothing in the way of a running VM, and reports its identity', async () => {
+    const { cannot, isServer } = await source.access(vmId, signal)
+    expect([Object.values(cannot).filter(Boolean), isServer]).toEqual([[], false])
+    const { name, instanceUuid = 'none' } = await source.vm(vmId, signal)
+    expect(await source.status(vmId, signal)).toMatchObject({ name, instanceUuid })
+  })
+
+  it('keeps the base file and its stamp below a snapshot, and lists the changes up to a later one', async () => {
+    await source.reconfigure(vmId, { changeTracking: true }, signal)
+    const [before, base] = [await source.status(vmId, signal), Buffer.from(content[DATA])]
+    const first = await source.createSnapshot(vmId, 'first', signal)
+    write(DATA, 0, randomBytes(512))
+    const second = await source.createSnapshot(vmId, 'second', signal)
+    write(DATA, 2 ** 20, randomBytes(512))
+    const after = await source.status(vmId, signal)
+    expect([after.baseStamp, after.contentIds[0]?.length]).toEqual([before.baseStamp, 3])
+    const disk = await source.openBaseDisk(vmId, DATA, signal)
+    expect(Buffer.concat(await disk.read(0, DISK_BYTES, new DisposableStack())).equals(base)).toBe(true)
+    const changeId = (await source.changeIds(vmId, first.id, signal)).get(DATA) ?? ''
+    expect(await source.changedAreas(vmId, DATA, changeId, signal, second.id)).toEqual([{ offset: 0, length: 65_536 }])
   })
 
   it('yields the final disk from a snapshot and the areas that have changed since', async () => {

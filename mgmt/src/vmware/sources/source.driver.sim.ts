@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
-import type { Inventory, InventoryVm } from '../inventory.schema.ts'
+import type { Inventory, InventoryDisk, InventoryVm } from '../inventory.schema.ts'
 import { SimDisk } from './disk.sim.ts'
 import { demoInventory } from './estate.sim.ts'
 import { whyNotFlat } from './flat-disk.rules.ts'
-import type { ExportLease, SourceConnection, SourceDriver, SourceSnapshot } from './source.driver.ts'
+import type { ExportLease, SourceAccess, SourceConnection, SourceDriver, SourceSnapshot } from './source.driver.ts'
 import { SourceError } from './source.errors.ts'
 import type { SourceConfig, VmwareFinding } from './source.schema.ts'
 
@@ -17,6 +17,11 @@ export interface SimSourceVm {
   leases: Set<symbol>
   /** Counts its starts and its snapshots. */
   version: number
+  starts: number
+  /** As in some real inventories, nothing that is reported about it shows that it has run. */
+  hidesChanges?: boolean
+  /** What `access` reports, beyond its datastores. */
+  access?: Partial<SourceAccess>
 }
 
 export interface SimEstate {
@@ -26,7 +31,7 @@ export interface SimEstate {
   before?: ((call: keyof SourceConnection | 'read', vmId?: string) => unknown) | undefined
 }
 
-function simVm(facts: InventoryVm): SimSourceVm {
+export function simVm(facts: InventoryVm): SimSourceVm {
   const disks: Disks = new Map(facts.disks.map(({ key, sizeBytes }) => [key, new SimDisk(sizeBytes)]))
   for (const [key, disk] of disks)
     for (const offset of [0, 2 ** 20]) disk.write(offset, Buffer.from(`${facts.name}, disk ${key}, at ${offset}`))
@@ -36,7 +41,7 @@ function simVm(facts: InventoryVm): SimSourceVm {
     disks,
     isTracked: false,
   }))
-  return { facts, disks, snapshots, leases: new Set(), version: 0 }
+  return { facts, disks, snapshots, leases: new Set(), version: 0, starts: 0 }
 }
 
 /** Like real servers, they outlast a service that is started again in this process. */
@@ -142,6 +147,34 @@ function connect(config: SourceConfig): SourceConnection {
   const vmFor = async (call: Call, vmId: string, signal: AbortSignal) =>
     existing((await reach(call, signal, vmId)).vms.get(vmId), 'VM')
 
+  function whyUnreadable(disk: InventoryDisk): SourceError | undefined {
+    const datastore = simEstate(address).inventory.datastores.find(({ ref }) => ref === disk.datastoreRef)
+    const obstacle = whyNotFlat(disk, datastore?.type ?? null)
+    return obstacle === undefined ? undefined : new SourceError('unsupported', obstacle)
+  }
+  const openFile =
+    (call: 'openFlatDisk' | 'openBaseDisk'): SourceConnection['openFlatDisk'] =>
+    async (vmId, diskKey, signal) => {
+      const vm = await vmFor(call, vmId, signal)
+      const facts = existing(
+        vm.facts.disks.find(({ key }) => key === diskKey),
+        'disk',
+      )
+      const obstacle = whyUnreadable(call === 'openBaseDisk' ? { ...facts, hasParent: false } : facts)
+      if (obstacle !== undefined) throw obstacle
+      if (!facts.hasParent) requireOff(vm)
+      const disk = existing((vm.snapshots[0] ?? vm).disks.get(diskKey), 'disk')
+      return {
+        sizeBytes: facts.sizeBytes,
+        extent: disk.extent,
+        // Like NFS, it goes on serving the file of a VM that has been powered on.
+        async read(offset, length) {
+          await reach('read', signal, vmId)
+          return [disk.read(offset, length)]
+        },
+      }
+    }
+
   return {
     product: async signal => ({
       type: 'vcenter',
@@ -155,9 +188,26 @@ function connect(config: SourceConfig): SourceConnection {
     },
     vm: async (vmId, signal) => reported((await vmFor('vm', vmId, signal)).facts),
     async status(vmId, signal) {
-      const { facts, disks, version } = await vmFor('status', vmId, signal)
-      const stamp = [version, ...[...disks.values()].map(disk => disk.version)].join('/')
-      return { power: facts.power, hasTools: reported(facts).areToolsRunning === true, stamp }
+      const { facts, disks, snapshots, version, starts, hidesChanges } = await vmFor('status', vmId, signal)
+      const layers = [disks, ...snapshots.map(snapshot => snapshot.disks).reverse()]
+      const contentIds = [...disks.keys()].map(key =>
+        layers.map(layer => (hidesChanges ? 'fffffffe' : `${layer.get(key)?.version}`)),
+      )
+      return {
+        name: facts.name,
+        instanceUuid: facts.instanceUuid,
+        power: facts.power,
+        hasTools: reported(facts).areToolsRunning === true,
+        bootedAt: facts.power === 'on' ? `${starts}` : null,
+        revision: [hidesChanges || version, facts.notes.length, ...contentIds].join('/'),
+        baseStamp: contentIds.map(ids => ids.at(-1)).join('/'),
+        contentIds,
+      }
+    },
+    async access(vmId, signal) {
+      const { facts, access } = await vmFor('access', vmId, signal)
+      const readFiles = facts.disks.map(disk => whyUnreadable({ ...disk, hasParent: false })).find(Boolean)
+      return { cannot: { readFiles, ...access?.cannot }, isServer: access?.isServer ?? false }
     },
     async shutDown(vmId, signal) {
       const { facts } = await vmFor('shutDown', vmId, signal)
@@ -174,6 +224,7 @@ function connect(config: SourceConfig): SourceConnection {
       if (vm.facts.power === 'on') return
       requireNoLease(vm)
       vm.facts.power = 'on'
+      vm.starts += 1
       vm.version += 1
     },
     async reconfigure(vmId, { notes, changeTracking, adapters = [] }, signal) {
@@ -210,36 +261,19 @@ function connect(config: SourceConfig): SourceConnection {
       return lease(vm, (snapshotId === null ? vm : snapshotOf(vm, snapshotId)).disks, () => reach('read', signal, vmId))
     },
     abortExports: async (vmId, signal) => (await vmFor('abortExports', vmId, signal)).leases.clear(),
-    async openFlatDisk(vmId, diskKey, signal) {
-      const vm = await vmFor('openFlatDisk', vmId, signal)
-      const facts = existing(
-        vm.facts.disks.find(({ key }) => key === diskKey),
-        'disk',
-      )
-      const datastore = simEstate(address).inventory.datastores.find(({ ref }) => ref === facts.datastoreRef)
-      const obstacle = whyNotFlat(facts, datastore?.type ?? null)
-      if (obstacle !== undefined) throw new SourceError('unsupported', obstacle)
-      requireOff(vm)
-      const disk = existing(vm.disks.get(diskKey), 'disk')
-      return {
-        sizeBytes: facts.sizeBytes,
-        extent: disk.extent,
-        async read(offset, length) {
-          requireOff(await vmFor('read', vmId, signal))
-          return [disk.read(offset, length)]
-        },
-      }
-    },
+    openFlatDisk: openFile('openFlatDisk'),
+    openBaseDisk: openFile('openBaseDisk'),
     async changeIds(vmId, snapshotId, signal) {
       const { disks, isTracked } = snapshotOf(await vmFor('changeIds', vmId, signal), snapshotId)
       return new Map(isTracked ? [...disks].map(([key, disk]) => [key, `${disk.version}`]) : [])
     },
-    async changedAreas(vmId, diskKey, changeId, signal) {
+    async changedAreas(vmId, diskKey, changeId, signal, snapshotId) {
       const vm = await vmFor('changedAreas', vmId, signal)
-      requireOff(vm)
+      if (snapshotId === undefined) requireOff(vm)
       if (!vm.facts.tracksChanges || !/^\d+$/.test(changeId))
         throw new SourceError('unsupported', 'VMware does not know which blocks have changed.')
-      return existing(vm.disks.get(diskKey), 'disk').changedSince(Number(changeId))
+      const { disks } = snapshotId === undefined ? vm : snapshotOf(vm, snapshotId)
+      return existing(disks.get(diskKey), 'disk').changedSince(Number(changeId))
     },
     close: async () => {},
   }

@@ -166,6 +166,28 @@ describe('a vCenter', () => {
     expect(JSON.stringify(toHost)).not.toMatch(/soap_session|authorization/)
   })
 
+  it('tells what is in the way of one VM, and recognises the one that runs the server', async () => {
+    const reasons = async () =>
+      Object.entries((await source.access(vm.ref, signal)).cannot).flatMap(([use, error]) =>
+        error ? `${use} ${error.reason}` : [],
+      )
+    peer.faults.deniedPrivileges = ['VirtualMachine.Interact.PowerOn', 'Datastore.Browse']
+    expect(await reasons()).toEqual(['powerOn privilege', 'readFiles privilege'])
+    Object.assign(peer.faults, noFaults(), { down: ['esxi'], datastoreType: 'vsan' })
+    expect(await reasons()).toEqual(['export unavailable', 'readFiles unsupported'])
+    vm.addresses = ['127.0.0.1/8']
+    await peer.setPower(vm, 'on')
+    expect((await source.access(vm.ref, signal)).isServer).toBe(true)
+  })
+
+  it('shows by its revision that a VM with a constant content ID has run', async () => {
+    vm.contentId = 'fffffffe'
+    const before = await source.status(vm.ref, signal)
+    for (const power of ['on', 'off'] as const) await peer.setPower(vm, power)
+    const after = await source.status(vm.ref, signal)
+    expect([after.contentIds, after.revision === before.revision]).toEqual([before.contentIds, false])
+  })
+
   it('names missing privileges', async () => {
     peer.faults.deniedPrivileges = ['VApp.Export', 'Datastore.Browse']
     expect(await problems()).toMatchObject([
@@ -261,6 +283,21 @@ describe('an ESXi host', () => {
     await expectFailure(read(), 'busy', /locked/)
     peer.faults.datastoreType = 'vsan'
     await expectFailure(openFlat(), 'unsupported', /vsan/)
+  })
+
+  it('serves a guest and a cutover while four exports keep their places', async () => {
+    const large = await peer.addVm({ name: 'large', disks: Array(5).fill(DATA.length), power: 'off' })
+    await using lease = await source.exportDisks(large.ref, null, signal)
+    const held = Promise.withResolvers<void>()
+    peer.faults.before = name => name.startsWith(`/nfc/${peer.leases(large)[0]?.id}`) && held.promise
+    const copies = Promise.all(lease.disks.map(({ key }) => exported(lease, key)))
+    await expect.poll(() => requested(/nfc/).length).toBe(4)
+    expect(await (await openFlat())()).toBe(true)
+    await using urgent = await source.exportDisks(vm.ref, null, signal, { isUrgent: true })
+    expect((await exported(urgent, 2000)).equals(DATA)).toBe(true)
+    expect(requested(/nfc/)).toHaveLength(5)
+    held.resolve()
+    await copies
   })
 
   it('gets four requests for disks at a time, which hold up neither its API nor a cancellation', async () => {

@@ -1,6 +1,7 @@
+import { accessTo } from '../vsphere/access.ts'
 import { checkSource } from '../vsphere/check.ts'
 import { exportControl } from '../vsphere/export.ts'
-import { openFlatDisk } from '../vsphere/flat-disk.ts'
+import { openBaseDisk, openFlatDisk } from '../vsphere/flat-disk.ts'
 import { createSender, readCertificate } from '../vsphere/https.ts'
 import { createInventoryReader, readProduct } from '../vsphere/inventory.ts'
 import { Session } from '../vsphere/session.ts'
@@ -20,6 +21,9 @@ function connectionOn(session: Session): SourceConnection {
     ...exportControl(session),
     openFlatDisk: async (vmId, diskKey, signal) =>
       await openFlatDisk(session, await withoutTags(vmId, signal), diskKey, signal),
+    openBaseDisk: async (vmId, diskKey, signal) =>
+      await openBaseDisk(session, await withoutTags(vmId, signal), diskKey, signal),
+    access: async (vmId, signal) => await accessTo(session, await withoutTags(vmId, signal), signal),
     close: () => session.close(),
   }
 }

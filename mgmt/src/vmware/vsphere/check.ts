@@ -12,7 +12,7 @@ import type { Session } from './session.ts'
 
 const TRIAL_MS = 60_000
 const MAX_DATASTORES = 16
-const HOST_PROPERTIES = ['name', 'runtime.connectionState', 'summary.config', 'summary.managementServerIp']
+export const HOST_PROPERTIES = ['name', 'runtime.connectionState', 'summary.config', 'summary.managementServerIp']
 
 type Verdict = Pick<VmwareFinding, 'status' | 'message'>
 const passed = (message: string): Verdict => ({ status: 'passed', message })
@@ -27,7 +27,7 @@ function checkLogin(user: string, { product, vms }: Inventory): Verdict {
   )
 }
 
-async function checkLicence(session: Session, signal: AbortSignal): Promise<Verdict> {
+export async function checkLicence(session: Session, signal: AbortSignal): Promise<Verdict> {
   const manager = await session.read(
     (await session.login(signal)).content.get('licenseManager').ref,
     ['licenses'],
@@ -40,7 +40,7 @@ async function checkLicence(session: Session, signal: AbortSignal): Promise<Verd
     : passed(`The host has the licence "${manager.text('licenses.name')}".`)
 }
 
-async function checkHost(session: Session, host: DataObject, signal: AbortSignal): Promise<Verdict> {
+export async function checkHost(session: Session, host: DataObject, signal: AbortSignal): Promise<Verdict> {
   if (!(await session.login(signal)).isVcenter) {
     const vcenter = host.text('summary.managementServerIp')
     return vcenter

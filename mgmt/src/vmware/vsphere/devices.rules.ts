@@ -30,6 +30,12 @@ const devicesIn = (vm: DataObject, types: RegExp) =>
 export const disksIn = (vm: DataObject): DataObject[] => devicesIn(vm, /^VirtualDisk$/)
 export const adaptersIn = (vm: DataObject): DataObject[] => devicesIn(vm, /^Virtual(Vmxnet|E1000|PCNet|.*EthernetCard)/)
 
+const withParents = (backing: DataObject): DataObject[] => [backing, ...backing.all('parent').flatMap(withParents)]
+
+/** The files of a disk, from the current one down to its base. Each snapshot adds one with another name. */
+export const filesOf = (disk: DataObject): { name: string; contentId: string }[] =>
+  withParents(disk.get('backing')).map(file => ({ name: file.text('fileName'), contentId: file.text('contentId') }))
+
 function placeOf(vm: DataObject, disk: DataObject) {
   const controllerKey = disk.text('controllerKey')
   const controller = vm.all(DEVICES).find(device => device.text('key') === controllerKey)

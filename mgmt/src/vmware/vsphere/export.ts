@@ -37,7 +37,7 @@ async function readyInfo(session: Session, lease: Ref, signal: AbortSignal): Pro
 async function* download(
   session: Session,
   device: DataObject,
-  pace: Pace,
+  { pace, isUrgent }: { pace: Pace; isUrgent: boolean },
   signal: AbortSignal,
 ): AsyncGenerator<Buffer> {
   const url = URL.parse(device.text('url'))
@@ -50,7 +50,7 @@ async function* download(
   const path = url.pathname + url.search
   using response = await session.send(
     server,
-    { lane: 'disks', method: 'GET', path, headers, silenceMs: SILENCE_MS },
+    { lane: 'disks', kind: isUrgent ? 'urgent export' : 'export', method: 'GET', path, headers, silenceMs: SILENCE_MS },
     signal,
   )
   if (response.status !== 200)
@@ -66,7 +66,12 @@ async function* download(
 
 /** Export leases (`HttpNfcLease`). */
 export function exportControl(session: Session) {
-  async function exportDisks(vmId: string, snapshotId: string | null, caller: AbortSignal): Promise<ExportLease> {
+  async function exportDisks(
+    vmId: string,
+    snapshotId: string | null,
+    caller: AbortSignal,
+    { isUrgent = false } = {},
+  ): Promise<ExportLease> {
     const target = snapshotId === null ? vmRef(vmId) : snapshotRef(snapshotId)
     const { ref: lease } = await session.call(snapshotId === null ? 'ExportVm' : 'ExportSnapshot', target, {}, caller)
     const ended = new AbortController()
@@ -99,7 +104,7 @@ export function exportControl(session: Session) {
         key: keyOf(disk),
         sizeBytes,
         async *read(pace) {
-          for await (const chunk of decodeVmdkStream(download(session, url, pace, signal), sizeBytes)) {
+          for await (const chunk of decodeVmdkStream(download(session, url, { pace, isUrgent }, signal), sizeBytes)) {
             progress[index] = chunk.offset / sizeBytes
             yield chunk
           }

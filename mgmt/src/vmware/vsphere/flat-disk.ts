@@ -5,8 +5,10 @@ import type { InventoryDisk, InventoryVm } from '../inventory.schema.ts'
 import { whyNotFlat } from '../sources/flat-disk.rules.ts'
 import { SourceError } from '../sources/source.errors.ts'
 import { DataObject, Ref } from './data-object.ts'
+import { DEVICES, disksIn, filesOf, keyOf } from './devices.rules.ts'
 import { Fault } from './faults.ts'
 import { type HttpResponse, readBody } from './https.ts'
+import { vmRef } from './inventory.ts'
 import type { Session } from './session.ts'
 
 const SECTOR = 512
@@ -98,26 +100,77 @@ async function open(get: Get, disk: InventoryDisk): Promise<ReadOnlyDisk> {
   }
 }
 
+async function requireFlat(session: Session, disk: InventoryDisk, signal: AbortSignal): Promise<void> {
+  const datastore = await session.read(new Ref('Datastore', disk.datastoreRef), ['summary.type'], signal)
+  const obstacle = whyNotFlat(disk, datastore.text('summary.type'))
+  if (obstacle !== undefined) throw new SourceError('unsupported', obstacle)
+}
+
 /** Reads from the VM's host if possible, because vCenter relays files slowly. */
+async function withFiles<T>(
+  session: Session,
+  vm: InventoryVm,
+  signal: AbortSignal,
+  use: (get: Get) => Promise<T>,
+): Promise<T> {
+  if ((await session.login(signal)).isVcenter && vm.hostRef !== null) {
+    try {
+      return await use(await fromHost(session, vm.hostRef, signal))
+    } catch (error) {
+      if (!(error instanceof SourceError)) throw error
+    }
+  }
+  return await use(fromSource(session, vm.datacenter, signal))
+}
+
+function diskWith({ disks }: InventoryVm, diskKey: number): InventoryDisk {
+  const disk = disks.find(({ key }) => key === diskKey)
+  if (disk === undefined) throw new SourceError('missing', 'The disk no longer exists in VMware.')
+  return disk
+}
+
+async function baseOf(
+  session: Session,
+  vm: InventoryVm,
+  disk: InventoryDisk,
+  signal: AbortSignal,
+): Promise<InventoryDisk> {
+  if (!disk.hasParent) return disk
+  const device = disksIn(await session.read(vmRef(vm.ref), [DEVICES], signal)).find(each => keyOf(each) === disk.key)
+  return { ...disk, hasParent: false, path: (device && filesOf(device).at(-1)?.name) || disk.path }
+}
+
 export async function openFlatDisk(
   session: Session,
   vm: InventoryVm,
   diskKey: number,
   signal: AbortSignal,
 ): Promise<ReadOnlyDisk> {
-  const disk = vm.disks.find(({ key }) => key === diskKey)
-  if (disk === undefined) throw new SourceError('missing', 'The disk no longer exists in VMware.')
-  const datastore = await session.read(new Ref('Datastore', disk.datastoreRef), ['summary.type'], signal)
-  const obstacle = whyNotFlat(disk, datastore.text('summary.type'))
-  if (obstacle !== undefined) throw new SourceError('unsupported', obstacle)
+  const disk = diskWith(vm, diskKey)
+  await requireFlat(session, disk, signal)
   // NFS would serve the file while it changes.
   if (vm.power === 'on') throw new SourceError('busy', `${vm.name} is powered on.`)
-  if ((await session.login(signal)).isVcenter && vm.hostRef !== null) {
-    try {
-      return await open(await fromHost(session, vm.hostRef, signal), disk)
-    } catch (error) {
-      if (!(error instanceof SourceError)) throw error
-    }
+  return await withFiles(session, vm, signal, get => open(get, disk))
+}
+
+export async function openBaseDisk(
+  session: Session,
+  vm: InventoryVm,
+  diskKey: number,
+  signal: AbortSignal,
+): Promise<ReadOnlyDisk> {
+  const disk = diskWith(vm, diskKey)
+  if (!disk.hasParent) return await openFlatDisk(session, vm, diskKey, signal)
+  const base = await baseOf(session, vm, disk, signal)
+  await requireFlat(session, base, signal)
+  return await withFiles(session, vm, signal, get => open(get, base))
+}
+
+/** Throws unless the base files of a VM can be read. It reads their descriptors, because a running VM locks the data. */
+export async function tryBaseFiles(session: Session, vm: InventoryVm, signal: AbortSignal): Promise<void> {
+  for (const disk of vm.disks) {
+    const base = await baseOf(session, vm, disk, signal)
+    await requireFlat(session, base, signal)
+    await withFiles(session, vm, signal, get => extentOf(get, base))
   }
-  return await open(fromSource(session, vm.datacenter, signal), disk)
 }

@@ -24,6 +24,8 @@ export interface Server {
 export interface HttpRequest {
   /** Each has a throttle of its own: four long transfers must not keep their leases from being renewed. */
   lane: 'api' | 'tags' | 'disks'
+  /** See `Throttle`. */
+  kind?: 'export' | 'urgent export'
   method: 'GET' | 'POST' | 'DELETE'
   path: string
   headers?: OutgoingHttpHeaders
@@ -84,6 +86,16 @@ export async function readCertificate(address: string, signal: AbortSignal): Pro
   }
 }
 
+/** The host name of a server, and the IP address at which it responds. */
+export async function namesOfServer(address: string, signal: AbortSignal): Promise<string[]> {
+  const { socket } = await connect(address, signal).catch(error => {
+    throw failure(address, error, signal)
+  })
+  const { remoteAddress = '' } = socket
+  socket.destroy()
+  return [endpointOf(address).host.toLowerCase(), remoteAddress]
+}
+
 async function connectPinned({ address, fingerprint }: Server): Promise<TLSSocket> {
   const { socket, certificate } = await connect(address)
   if ([certificate.fingerprint256, certificate.fingerprint].includes(fingerprint.toUpperCase()))
@@ -139,7 +151,7 @@ export function createSender(): Send {
     throttles.set(throttleKey, throttle)
 
     using held = new DisposableStack()
-    held.use(await throttle.enter(signal))
+    held.use(await throttle.enter(wanted.kind ?? 'request', signal))
     // Tags are optional, and their service is often down for good.
     for (const pauseMs of wanted.lane === 'tags' ? [0] : [...PAUSES_MS, 0]) {
       await throttle.resumed(signal)

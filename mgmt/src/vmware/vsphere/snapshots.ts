@@ -50,11 +50,14 @@ export function snapshotControl(session: Session) {
     deviceKey: number,
     changeId: string,
     signal: AbortSignal,
+    snapshotId?: string,
   ): Promise<DiskArea[]> {
     const vm = await session.read(vmRef(vmId), ['runtime.powerState', DEVICES], signal)
     const disk = disksIn(vm).find(each => keyOf(each) === deviceKey)
     if (disk === undefined) throw new SourceError('missing', 'The disk no longer exists in VMware.')
-    if (powerOf(vm) === 'on') throw new SourceError('busy', 'The VM is powered on, so its disks are still changing.')
+    const snapshot = snapshotId === undefined ? undefined : snapshotRef(snapshotId)
+    if (powerOf(vm) === 'on' && !snapshot)
+      throw new SourceError('busy', 'The VM is powered on, so its disks are still changing.')
     const unknown = (why: string) =>
       new SourceError('unsupported', `VMware does not know which blocks have changed. ${why}`)
     const sizeBytes = capacityOf(disk)
@@ -62,7 +65,7 @@ export function snapshotControl(session: Session) {
     // Each response covers only a part of the disk.
     for (let startOffset = 0; startOffset < sizeBytes; ) {
       const part = await session
-        .call('QueryChangedDiskAreas', vmRef(vmId), { deviceKey, startOffset, changeId }, signal)
+        .call('QueryChangedDiskAreas', vmRef(vmId), { snapshot, deviceKey, startOffset, changeId }, signal)
         .catch(error => {
           throw isFault(error, 'FileFault', 'InvalidArgument') ? unknown(error.message) : error
         })

@@ -1,14 +1,17 @@
 import { createHash } from 'node:crypto'
 import type { SourceStatus, VmChanges } from '../sources/source.driver.ts'
 import { SourceError } from '../sources/source.errors.ts'
-import type { DataObject } from './data-object.ts'
-import { adaptersIn, capacityOf, DEVICES, disksIn, keyOf } from './devices.rules.ts'
+import { type DataObject, unescaped } from './data-object.ts'
+import { adaptersIn, capacityOf, DEVICES, disksIn, filesOf, keyOf } from './devices.rules.ts'
 import { isFault } from './faults.ts'
 import { vmRef } from './inventory.ts'
 import type { Session } from './session.ts'
 import { hasTools, powerOf } from './vm.rules.ts'
 
 const STATUS = [
+  'name',
+  'config.instanceUuid',
+  'runtime.bootTime',
   'runtime.powerState',
   'runtime.connectionState',
   'guest.toolsRunningStatus',
@@ -16,11 +19,14 @@ const STATUS = [
   DEVICES,
 ]
 
+const digestOf = (value: unknown) => createHash('sha256').update(JSON.stringify(value)).digest('hex')
+
 /** An edit replaces the whole device, so it is sent back as it was read. */
 function editedAdapter(vm: DataObject, key: number, startConnected: boolean) {
   const device = adaptersIn(vm).find(adapter => keyOf(adapter) === key)
   if (device === undefined) throw new SourceError('missing', 'The network adapter no longer exists in VMware.')
   device.get('connectable.startConnected').value = `${startConnected}`
+  if (startConnected && powerOf(vm) === 'on') device.get('connectable.connected').value = 'true'
   return { operation: 'edit', device }
 }
 
@@ -31,18 +37,19 @@ export function vmControl(session: Session) {
     const connection = vm.text('runtime.connectionState')
     if (connection !== 'connected')
       throw new SourceError('unavailable', `VMware does not know whether the VM is running: it is ${connection}.`)
-    const disks = disksIn(vm).map(disk => [
-      keyOf(disk),
-      capacityOf(disk),
-      disk.text('backing.fileName'),
-      disk.text('backing.contentId'),
-    ])
-    // Without content IDs, only the version of the configuration shows that the VM has run.
-    const version = disksIn(vm).every(disk => disk.text('backing.contentId')) ? '' : vm.text('config.changeVersion')
-    const stamp = createHash('sha256')
-      .update(JSON.stringify([version, disks]))
-      .digest('hex')
-    return { power: powerOf(vm), hasTools: hasTools(vm), stamp }
+    const disks = disksIn(vm).map(disk => ({ key: keyOf(disk), size: capacityOf(disk), files: filesOf(disk) }))
+    const bases = disks.map(({ key, size, files }) => [key, size, files.at(-1)?.name, files.at(-1)?.contentId])
+    return {
+      name: unescaped(vm.text('name')),
+      instanceUuid: vm.text('config.instanceUuid') || undefined,
+      power: powerOf(vm),
+      hasTools: hasTools(vm),
+      bootedAt: vm.text('runtime.bootTime') || null,
+      revision: digestOf([vm.text('config.changeVersion'), disks]),
+      // Earlier versions compute the same value, so a stream outlasts an update and a rollback.
+      baseStamp: digestOf(['', bases]),
+      contentIds: disks.map(({ files }) => files.map(({ contentId }) => contentId)),
+    }
   }
 
   /** Looks first, because the free licence also refuses a request that would change nothing. */
@@ -57,7 +64,7 @@ export function vmControl(session: Session) {
   }
 
   async function reconfigure(vmId: string, { notes, changeTracking, adapters = [] }: VmChanges, signal: AbortSignal) {
-    const vm = await session.read(vmRef(vmId), ['config.changeVersion', DEVICES], signal)
+    const vm = await session.read(vmRef(vmId), ['config.changeVersion', 'runtime.powerState', DEVICES], signal)
     const spec = {
       // Refuses the edit if another one has come between.
       changeVersion: vm.text('config.changeVersion') || undefined,

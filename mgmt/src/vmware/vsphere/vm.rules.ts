@@ -8,7 +8,7 @@ export const VM_PROPERTIES = [
   ...['name', 'parent', 'resourcePool', 'snapshot', 'layoutEx.disk', 'layoutEx.file', 'summary.storage.committed'],
   ...['connectionState', 'powerState', 'host', 'faultToleranceState'].map(name => `runtime.${name}`),
   ...['toolsRunningStatus', 'guestFullName', 'net'].map(name => `guest.${name}`),
-  ...['annotation', 'template', 'managedBy', 'guestId', 'guestFullName', 'version', 'uuid'].map(
+  ...['annotation', 'template', 'managedBy', 'guestId', 'guestFullName', 'version', 'uuid', 'instanceUuid'].map(
     name => `config.${name}`,
   ),
   ...['firmware', 'bootOptions', 'changeTrackingEnabled', 'flags.diskUuidEnabled'].map(name => `config.${name}`),
@@ -95,6 +95,7 @@ export function vmOf(vm: DataObject, estate: Estate): InventoryVm {
     areToolsRunning: hasTools(vm),
     hardwareVersion: Number(config.text('version').replace('vmx-', '')) || null,
     uuid: config.text('uuid') || null,
+    instanceUuid: config.text('instanceUuid') || undefined,
     cpus: config.number('hardware.numCPU') ?? 0,
     coresPerSocket: config.number('hardware.numCoresPerSocket') || 1,
     memoryMiB: config.number('hardware.memoryMB') ?? 0,

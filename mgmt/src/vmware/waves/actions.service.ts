@@ -4,10 +4,13 @@ import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import { type WaveVerb, whyNot } from './actions.rules.ts'
+import { failRequest } from './attempts.ts'
+import { checkWave } from './check.ts'
 import { openSubject, type WaveContext } from './job.ts'
+import { isUndoing } from './request.rules.ts'
 import type { Scheduler } from './scheduler.ts'
 import { noteHandover } from './volumes.ts'
-import type { Member, MemberState, Request, Wave } from './wave.kind.ts'
+import type { Member, MemberState, Request, RequestOptions, Wave } from './wave.kind.ts'
 import { findVm, statusOf } from './wave.rules.ts'
 import type { WaveAction, WaveCancel, WaveSelection, WaveTestStart } from './wave.schema.ts'
 import type { WaveService } from './wave.service.ts'
@@ -54,13 +57,13 @@ export function createWaveActions(
   const isStreaming = async (wave: Wave, member: Member) => statusOf(await states.get(wave, member)) === 'streaming'
 
   const cancel = async (wave: Wave, members: readonly Member[]) => {
-    const cancellable: Member[] = []
-    for (const member of members) if (!(await isStreaming(wave, member))) cancellable.push(member)
-    await runner.stop(cancellable)
-    for (const member of cancellable) {
-      const { request } = await states.get(wave, member)
-      if (request !== null && !(await isStreaming(wave, member))) await states.change(wave, member, { request: null })
-    }
+    const requests = new Map<Member, Request | null>()
+    for (const member of members)
+      if (!(await isStreaming(wave, member))) requests.set(member, (await states.get(wave, member)).request)
+    await runner.stop([...requests.keys()])
+    // Those that were only waiting.
+    for (const [member, request] of requests)
+      if (request !== null) await failRequest(context, wave, member, request.taskId, CANCELLED)
     runner.notify(wave)
   }
 
@@ -79,11 +82,11 @@ export function createWaveActions(
         const activity = runner.activities.get(member.id)
         if (activity?.action === action && !activity.hasBooted) continue
         const state = await states.get(wave, member)
-        if (state.request?.action === action) continue
+        if (state.request?.action === action || isUndoing(state)) continue
         pending.delete(member)
         const failure = state.error ?? (IS_REACHED[action](state, since) ? undefined : 'It was cancelled.')
         const remarks = action === 'test' ? [state.lastTest?.message] : state.notes
-        task.log(`${member.name}: ${failure ?? ['Done.', ...remarks].join(' ')}`)
+        task.log(`${member.name}: ${failure ? [failure, ...state.notes].join(' ') : ['Done.', ...remarks].join(' ')}`)
         if (failure !== undefined) failures.push(`${member.name}: ${failure}`)
       }
       task.progress(members.length - pending.size, members.length)
@@ -132,7 +135,7 @@ export function createWaveActions(
     await noteHandover(subject)
     const { cutover } = subject.state()
     if (cutover?.streamed && cutover.vmId && context.vms.exists(cutover.vmId))
-      await context.vms.discard(cutover.vmId, task)
+      await context.vms.discard(cutover.vmId, { keepVolumes: false }, task)
     await subject.save({
       request: null,
       error: null,
@@ -143,17 +146,35 @@ export function createWaveActions(
   }
 
   return {
-    request(
-      id: string,
-      action: Request['action'],
-      body: WaveSelection & Pick<Request, 'force' | 'start' | 'shutdownSeconds'>,
-      by: Requestor,
-    ) {
+    request(id: string, action: Request['action'], body: WaveSelection & RequestOptions, by: Requestor) {
       const { vms: _, ...options } = body
-      return act(id, action, body, by, (wave, member, at) => {
-        const request = { ...options, action, at, requestor: by.name, taskId: newId() }
-        return states.change(wave, member, { request, error: null, notes: [] })
+      if (options.keepPowerState) context.core.level.require(4, 'Keeping the power state of VMs')
+      return act(id, action, body, by, async (wave, member, at) => {
+        // A return that interrupts a cutover replaces its undo, and has to wait for the guest as that would.
+        const state = await states.get(wave, member)
+        const shutdownSeconds = isUndoing(state) ? state.request?.shutdownSeconds : undefined
+        const request = {
+          shutdownSeconds,
+          ...options,
+          action,
+          at,
+          requestor: by.name,
+          taskId: newId(),
+          mayShutDown: true,
+        }
+        await states.change(wave, member, { request, error: null, notes: [] })
       })
+    },
+
+    async check(id: string, action: 'cut-over' | 'return', { vms, ...options }: WaveSelection & RequestOptions) {
+      const wave = await store.require(id)
+      return await checkWave(
+        context,
+        wave,
+        await select(wave, action, { vms }),
+        { ...options, action },
+        runner.demands(),
+      )
     },
 
     test: (id: string, { vms, ...options }: WaveTestStart, by: Requestor) =>

@@ -1,213 +1,200 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { formatSize } from '../../core/lib/size.ts'
-import { failedWith } from '../sources/source.errors.ts'
-import { addNote, type Job, type Planned, planVm, requireUnchanged, type Subject } from './job.ts'
-import { readAreas, samplesMatch, usedAreas, writeExceptZeros } from './transfer.ts'
-import { beginCopy, matchingCopy } from './volumes.ts'
-import type { CopiedDisk, Copy } from './wave.kind.ts'
+import { failedWith, isTemporary } from '../sources/source.errors.ts'
+import { needsFullCopy } from './check.rules.ts'
+import { fillFromExport, fillFromFiles, fillWithChanges, matchesFiles } from './fill.ts'
+import { addNote, type Job, type Subject, type Surveyed, statusOfSource, surveyVm } from './job.ts'
+import { hasSameContent, hasTellingIds } from './source.rules.ts'
+import { outdateCopy, requireOff, SourceChanged } from './source.ts'
+import { copyOfStamp, matchingCopy } from './volumes.ts'
+import type { Copy } from './wave.kind.ts'
 import { tracksChanges } from './wave.rules.ts'
 
-/** How often the position in a flat file is stored. */
-const CHECKPOINT_MS = 10_000
+/** After this many broken exports, flat files are read instead, because they can be continued within a disk. */
+const MAX_BROKEN_EXPORTS = 3
 
 const snapshotName = ({ member }: Subject) => `LimiQuantix import ${member.id.slice(-12)}`
-const sum = (numbers: readonly number[]) => numbers.reduce((total, each) => total + each, 0)
+const ownSnapshot = async (subject: Subject) =>
+  (await subject.source.snapshots(subject.member.ref, subject.signal)).find(
+    ({ name }) => name === snapshotName(subject),
+  )
 
 /** Ends our export and removes our snapshot, if the source may have one. */
 export async function cleanUpSource(subject: Subject): Promise<void> {
   const { source, member, signal } = subject
   if (!subject.state().needsCleanUp) return
   try {
+    await statusOfSource(subject)
     await source.abortExports(member.ref, signal)
-    const name = snapshotName(subject)
-    if ((await source.snapshots(member.ref, signal)).some(snapshot => snapshot.name === name))
-      await source.removeSnapshots(member.ref, name, signal)
+    if (await ownSnapshot(subject)) await source.removeSnapshots(member.ref, snapshotName(subject), signal)
   } catch (error) {
     if (!failedWith(error, 'missing')) throw error
   }
   await subject.save({ needsCleanUp: false })
 }
 
-interface Position {
-  show(offset: number): void
-  /** All before it has to be flushed. */
-  store(offset: number): Promise<void>
-}
-
-/** Calls `fill` for each disk that is incomplete. */
-async function fillDisks(job: Job, copy: Copy, fill: (disk: CopiedDisk, position: Position) => Promise<void>) {
-  const sizes = copy.disks.map(({ sizeBytes }) => sizeBytes)
-  let { disks } = copy
-  for (const [index, disk] of copy.disks.entries()) {
-    if (disk.doneBytes === disk.sizeBytes) continue
-    job.step(sizes.length === 1 ? 'Copying the disk' : `Copying disk ${index + 1} of ${sizes.length}`)
-    const position: Position = {
-      show: offset => job.task.progress(sum(sizes.slice(0, index)) + offset, sum(sizes), 'bytes'),
-      async store(doneBytes) {
-        disks = disks.with(index, { ...disk, doneBytes })
-        await job.save({ copy: { ...copy, disks } })
-      },
-    }
-    position.show(disk.doneBytes)
-    await fill(disk, position)
-    await position.store(disk.sizeBytes)
-  }
-}
-
-const otherDisks = () => new ApiError('illegal_state', 'The disks of the VM have changed in VMware. Copy it again.')
-
-async function fillFromExport(job: Job, copy: Copy, snapshotId: string | null): Promise<void> {
-  const { source, member, storage, signal } = job
-  await job.save({ needsCleanUp: true })
-  await using lease = await source.exportDisks(member.ref, snapshotId, signal)
-  await fillDisks(job, copy, async ({ key, sizeBytes, volumeId }, position) => {
-    const exported = lease.disks.find(disk => disk.key === key)
-    if (exported?.sizeBytes !== sizeBytes) throw otherDisks()
-    await storage.layers.write(volumeId, signal, async writer => {
-      for await (const chunk of exported.read(job.pace)) {
-        await writeExceptZeros(writer, chunk)
-        position.show(chunk.offset + chunk.data.length)
-      }
-    })
-  })
-}
-
-export async function openFlat({ source, member, signal }: Subject, { key, sizeBytes }: CopiedDisk) {
-  const flat = await source.openFlatDisk(member.ref, key, signal)
-  if (flat.sizeBytes !== sizeBytes) throw otherDisks()
-  return flat
-}
-
-const fillFromFlatFiles = (job: Job, copy: Copy): Promise<void> =>
-  fillDisks(job, copy, async (disk, position) => {
-    const flat = await openFlat(job, disk)
-    await job.storage.layers.write(disk.volumeId, job.signal, async writer => {
-      let storedAt = Number.NEGATIVE_INFINITY
-      for await (const chunk of readAreas(flat, usedAreas(flat, disk.doneBytes))) {
-        const end = chunk.offset + chunk.data.length
-        await job.pace(chunk.data.length)
-        await writeExceptZeros(writer, chunk)
-        position.show(end)
-        if (performance.now() - storedAt < CHECKPOINT_MS) continue
-        await writer.flush()
-        await position.store(end)
-        storedAt = performance.now()
-        job.requireWindow()
-      }
-    })
-  })
-
 async function complete(job: Job, copy: Copy): Promise<Copy> {
-  const disks = copy.disks.map(disk => ({ ...disk, doneBytes: disk.sizeBytes }))
-  const completed = { ...copy, disks, completedAt: new Date().toISOString() }
+  const completed = { ...copy, completedAt: new Date().toISOString() }
   await job.save({ copy: completed })
   return completed
 }
 
-/** Applies what has changed since the snapshot of a warm copy. Returns why that is not possible. */
-async function applyChanges(job: Job, copy: Copy): Promise<string | undefined> {
-  const { source, member, signal } = job
-  // The change IDs stay: what has changed since then includes all that an interrupted attempt has written.
-  await job.save({ copy: { ...copy, stamp: null, completedAt: null } })
+/** The copy, if changes can be applied to it. */
+async function warmCopy(job: Job, surveyed: Surveyed): Promise<Copy | undefined> {
+  const copy = await matchingCopy(job, surveyed)
+  return job.wave.config.method === 'warm' && copy && tracksChanges(copy) ? copy : undefined
+}
+
+/** Returns why the changes of a source that is off cannot be applied. */
+async function applyLastChanges(job: Job, { notFlat, cannot }: Surveyed, warm: Copy): Promise<string | undefined> {
+  const known = notFlat ?? cannot.readChanges
+  if (isTemporary(known)) throw known
+  if (known) return known.message
   try {
-    for (const [index, disk] of copy.disks.entries()) {
-      const areas = await source.changedAreas(member.ref, disk.key, disk.changeId ?? '', signal)
-      const flat = await openFlat(job, disk)
-      const totalBytes = sum(areas.map(({ length }) => length))
-      job.step(`Copying ${formatSize(totalBytes)} of changes to disk ${index + 1}`)
-      let [doneBytes, isEqual] = [0, false]
-      await job.storage.layers.write(disk.volumeId, signal, async writer => {
-        for await (const { offset, data } of readAreas(flat, areas)) {
-          await job.pace(data.length)
-          await writer.write(offset, data)
-          doneBytes += data.length
-          job.task.progress(doneBytes, totalBytes, 'bytes')
-        }
-        await writer.flush()
-        isEqual = await samplesMatch(flat, writer)
-      })
-      if (!isEqual) return `Disk ${index + 1} has changes that VMware did not report.`
-    }
+    await fillWithChanges(job, warm)
     return undefined
   } catch (error) {
-    if (failedWith(error, 'unsupported', 'privilege')) return error.message
-    throw error
+    if (!failedWith(error, 'unsupported', 'privilege')) throw error
+    await requireOff(job)
+    // Otherwise the next check would promise the changes again, and shut the VM down for nothing.
+    const disks = warm.disks.map(disk => ({ ...disk, changeId: null }))
+    await job.save({ copy: { ...(job.state().copy ?? warm), disks } })
+    return error.message
   }
 }
 
-/** The copy, if it was begun from the source as it is now. */
-export async function copyOfStamp(job: Job, planned: Planned, stamp: string | null): Promise<Copy | undefined> {
-  const copy = await matchingCopy(job, planned)
-  return stamp !== null && copy?.stamp === stamp ? copy : undefined
+async function readEverything(job: Job, surveyed: Surveyed): Promise<Copy> {
+  const { status, notFlat, cannot } = surveyed
+  const fromExport = () => fillFromExport(job, surveyed, status.revision, null)
+  const fromFiles = () => fillFromFiles(job, surveyed, status.revision)
+  if (notFlat) return await fromExport()
+  const begun = await copyOfStamp(job, surveyed, status.revision)
+  const isWithinDisk = begun?.disks.some(({ doneBytes, sizeBytes }) => doneBytes > 0 && doneBytes < sizeBytes)
+  const mayPause = job.wave.config.window !== null && job.state().cutover === null
+  const prefersFiles = cannot.export || mayPause || isWithinDisk || job.failures >= MAX_BROKEN_EXPORTS
+  const [first, second] = prefersFiles ? [fromFiles, fromExport] : [fromExport, fromFiles]
+  return await first().catch(error => {
+    if (!failedWith(error, 'licence', 'privilege', 'unsupported')) throw error
+    job.task.log(`${error.message} The disks are read in another way.`)
+    return second()
+  })
 }
 
-/** Makes the copy equal to a source that is off and has this stamp, in the shortest way. */
-export async function copyStopped(job: Job, planned: Planned, stamp: string | null): Promise<Copy> {
-  const { method, window } = job.wave.config
-  const begun = await copyOfStamp(job, planned, stamp)
-  if (begun?.completedAt) {
+/** The complete copy of a source that is off, if every sign says that it is up to date. In doubt, it is not. */
+export async function currentCopy(job: Job, surveyed: Surveyed): Promise<Copy | undefined> {
+  const { status, notFlat } = surveyed
+  const copy = await copyOfStamp(job, surveyed, status.revision)
+  const isTelling = hasTellingIds(status)
+  // A cutover continues an incomplete copy on the same terms, unless it has only just been interrupted.
+  if (!copy?.completedAt && (isTelling || job.failures > 0 || job.state().cutover === null)) return undefined
+  if (copy?.completedAt && isTelling && (notFlat || (await matchesFiles(job, copy)))) {
     job.task.log('The copy is up to date')
-    return await complete(job, begun)
+    return copy
   }
-  const warm = await matchingCopy(job, planned)
-  if (method === 'warm' && warm && tracksChanges(warm)) {
-    const obstacle = await applyChanges(job, warm)
-    await requireUnchanged(job, stamp)
-    if (obstacle === undefined) return await complete(job, { ...warm, stamp })
+  await outdateCopy(job)
+  return undefined
+}
+
+async function update(job: Job, surveyed: Surveyed, mayCopyAll: boolean): Promise<Copy> {
+  const warm = await warmCopy(job, surveyed)
+  if (warm) {
+    const obstacle = await applyLastChanges(job, surveyed, warm)
+    if (obstacle === undefined) return warm
+    if (!mayCopyAll) throw needsFullCopy(obstacle)
     await addNote(job, `${obstacle} Everything is copied again.`)
   }
-
-  const copy = begun ?? (await beginCopy(job, planned, stamp))
-  const [fromExport, fromFiles] = [() => fillFromExport(job, copy, null), () => fillFromFlatFiles(job, copy)]
-  // An export leaves out empty blocks, but only the reading of a flat file can be continued.
-  const mayPause = window !== null && job.state().cutover === null
-  const [first, second] = planned.isFlat && (begun || mayPause) ? [fromFiles, fromExport] : [fromExport, fromFiles]
-  await first().catch(async error => {
-    if (!planned.isFlat || !failedWith(error, 'licence', 'privilege', 'unsupported')) throw error
-    job.task.log(`${error.message} The disks are read in another way.`)
-    await second()
-  })
-  await cleanUpSource(job)
-  await requireUnchanged(job, stamp)
-  return await complete(job, copy)
+  return await readEverything(job, surveyed)
 }
 
-/** Copies a snapshot of a VM that keeps running. */
-async function copyRunning(job: Job, planned: Planned): Promise<void> {
+/** Throws unless the source is still off, with the content that it had when it was surveyed. Returns its revision. */
+export async function requireUnchanged(job: Job, { status, notFlat }: Surveyed, copy: Copy): Promise<string> {
+  const now = await requireOff(job)
+  if (now.revision === status.revision) return now.revision
+  if (hasSameContent(status, now) && (notFlat || (await matchesFiles(job, copy)))) return now.revision
+  await outdateCopy(job)
+  throw new SourceChanged(now)
+}
+
+/** Makes the copy equal to a source that is off, in the shortest way. Call `currentCopy` first. */
+export async function copyStopped(job: Job, surveyed: Surveyed, { mayCopyAll = true } = {}): Promise<Copy> {
+  const copy = await update(job, surveyed, mayCopyAll).catch(async error => {
+    // Another disk may have stored its position, with the stamp, after the change was noticed.
+    if (error instanceof SourceChanged) await outdateCopy(job)
+    throw error
+  })
+  await cleanUpSource(job)
+  return await complete(job, { ...copy, stamp: await requireUnchanged(job, surveyed, copy) })
+}
+
+/** Retries share one snapshot, because taking and removing one stuns the guest. */
+async function takeSnapshot(job: Job, { facts, cannot, notFlat }: Surveyed): Promise<string> {
   const { source, member, signal } = job
-  const independent = planned.facts.disks.find(({ mode }) => mode.includes('independent'))
+  const independent = facts.disks.find(({ mode }) => mode.includes('independent'))
   if (independent !== undefined)
     throw new ApiError(
       'illegal_state',
       `Snapshots leave out ${independent.label}, which is independent. Shut the VM down to copy it.`,
     )
-  const isWarm = job.wave.config.method === 'warm' && planned.isFlat
+  const kept = job.state().needsCleanUp && (await ownSnapshot(job))
+  if (!kept) await outdateCopy(job)
+  const obstacle =
+    cannot.snapshot ??
+    cannot.export ??
+    (isTemporary(cannot.readFiles) && job.wave.config.method === 'warm' && cannot.readFiles)
+  if (obstacle) throw obstacle
+  if (kept) {
+    await source.abortExports(member.ref, signal)
+    return kept.id
+  }
   job.step('Taking a snapshot in VMware')
-  if (isWarm && !planned.facts.tracksChanges) await source.reconfigure(member.ref, { changeTracking: true }, signal)
+  if (job.wave.config.method === 'warm' && !notFlat && !facts.tracksChanges)
+    await source.reconfigure(member.ref, { changeTracking: true }, signal)
   await job.save({ needsCleanUp: true })
   // VMware would finish the snapshot after a cancellation, when we have already looked for it.
-  const snapshot = await source.createSnapshot(member.ref, snapshotName(job), job.core.workers.signal)
-  const changeIds = isWarm ? await source.changeIds(member.ref, snapshot.id, signal) : undefined
-  const empty = await beginCopy(job, planned, null)
-  await fillFromExport(job, empty, snapshot.id)
-  const disks = empty.disks.map(disk => ({ ...disk, changeId: changeIds?.get(disk.key) ?? null }))
-  const copy = await complete(job, { ...empty, disks })
-  if (job.wave.config.method === 'warm' && !tracksChanges(copy)) {
-    const reason = isWarm ? 'VMware does not track its changes' : 'It has snapshots, or is not on VMFS or NFS'
-    await addNote(job, `${reason}, so the cutover copies everything again.`)
+  return (await source.createSnapshot(member.ref, snapshotName(job), job.core.workers.signal)).id
+}
+
+/** Brings a warm copy to the state of the snapshot, if the host serves the base files of a running VM. */
+async function catchUp(job: Job, surveyed: Surveyed, snapshotId: string): Promise<Copy | undefined> {
+  const warm = await warmCopy(job, surveyed)
+  try {
+    if (warm) await fillWithChanges(job, warm, snapshotId)
+    return warm
+  } catch (error) {
+    if (!failedWith(error, 'unsupported', 'privilege', 'busy')) throw error
+    await addNote(job, `${error.message} Everything is copied again.`)
+    return undefined
   }
+}
+
+/** Copies a snapshot of a VM that keeps running. */
+async function copyRunning(job: Job, surveyed: Surveyed): Promise<void> {
+  const { source, member, signal } = job
+  const snapshotId = await takeSnapshot(job, surveyed)
+  const isWarm = job.wave.config.method === 'warm'
+  // Only then do the base files hold the state of our snapshot.
+  const isOnlySnapshot = (await statusOfSource(job)).contentIds.every(files => files.length === 2)
+  const notFlat = isOnlySnapshot ? surveyed.cannot.readFiles?.message : 'It has snapshots, or is a linked clone.'
+  const changeIds = isWarm && !notFlat ? await source.changeIds(member.ref, snapshotId, signal) : undefined
+  const filled =
+    (changeIds && (await catchUp(job, surveyed, snapshotId))) ??
+    (await fillFromExport(job, surveyed, snapshotId, snapshotId))
+  const disks = filled.disks.map(disk => ({ ...disk, changeId: changeIds?.get(disk.key) ?? null }))
+  const copy = await complete(job, { ...filled, disks, stamp: null })
+  if (isWarm && !tracksChanges(copy))
+    await addNote(job, `${notFlat ?? 'VMware does not track its changes.'} The cutover copies everything again.`)
+  job.step('Removing the snapshot in VMware')
+  await cleanUpSource(job)
 }
 
 /** Copies a VM ahead of its cutover, and leaves its power as it is. */
 export async function copyAhead(job: Job, requestedAt: string): Promise<void> {
   // An earlier attempt may only have failed to remove its snapshot.
-  if ((job.state().copy?.completedAt ?? '') > requestedAt) return
+  if ((job.state().copy?.completedAt ?? '') > requestedAt) return await cleanUpSource(job)
   job.requireWindow()
-  const { power, stamp } = await job.source.status(job.member.ref, job.signal)
-  const planned = await planVm(job)
+  if ((await statusOfSource(job)).power === 'off') await cleanUpSource(job)
+  const surveyed = await surveyVm(job)
   await job.save({ hasReturned: false })
-  if (power === 'off') return void (await copyStopped(job, planned, stamp))
-  await copyRunning(job, planned)
-  job.step('Removing the snapshot in VMware')
-  await cleanUpSource(job)
+  if (surveyed.status.power !== 'off') return await copyRunning(job, surveyed)
+  const current = await currentCopy(job, surveyed)
+  await (current ? complete(job, current) : copyStopped(job, surveyed))
 }

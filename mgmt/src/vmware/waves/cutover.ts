@@ -1,192 +1,212 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
-import { pollUntil } from '../../core/lib/retry.ts'
-import { formatSize } from '../../core/lib/size.ts'
-import type { InventoryVm } from '../inventory.schema.ts'
-import { failedWith } from '../sources/source.errors.ts'
-import { copyOfStamp, copyStopped, openFlat } from './copy.ts'
-import { addNote, advance, type Job, type Planned, planVm, requireUnchanged, SourceChanged } from './job.ts'
-import { streamDisks } from './stream.ts'
-import { readRange } from './transfer.ts'
-import { beginCopy, discardCopy, noteHandover } from './volumes.ts'
-import type { Copy, Request } from './wave.kind.ts'
-import { hasSameDisks, withMovedNote, withoutMovedNote } from './wave.rules.ts'
+import { retry } from '../../core/lib/retry.ts'
+import type { SourceAccess } from '../sources/source.driver.ts'
+import { isTemporary, SourceError } from '../sources/source.errors.ts'
+import { needsFullCopy } from './check.rules.ts'
+import { checkCutover, chooseMethod, demandOf, refuseObstacles } from './check.ts'
+import { cleanUpSource, copyStopped, currentCopy, requireUnchanged } from './copy.ts'
+import { addNote, advance, canRetry, type Job, surveyVm, vmHere } from './job.ts'
+import { isUndoing, startsAfter, wasRunning } from './request.rules.ts'
+import { hasSameContent, mayStream } from './source.rules.ts'
+import {
+  awaitOff,
+  NotShutDown,
+  outdateCopy,
+  requireOff,
+  SourceChanged,
+  setSourceConnected,
+  shutDownSource,
+} from './source.ts'
+import { prepareStream, streamDisks } from './stream.ts'
+import { noteHandover } from './volumes.ts'
+import type { Copy, Cutover, Request } from './wave.kind.ts'
 
-/** The cutover and the way back. At no step do the source and the new VM both run (adr/0144). */
+/** The steps of a cutover. One that fails before the guest may have run here is undone by a return (adr/0187). */
 
-const POLLS = { everyMs: 250, maxEveryMs: 2_000 }
-const SECTOR_BYTES = 512
+/** vCenter may report the last writes of a guest late, which looks like a change during the copy. */
+const MAX_COPIES = 3
+/** The VMs after it do not wait longer for the last look at its source. */
+const LAST_LOOK_MS = 10_000
 
-async function shutDownSource(job: Job, { force, shutdownSeconds = 0 }: Request): Promise<void> {
-  const { source, member, signal } = job
-  const isOff = async () => (await source.status(member.ref, signal)).power === 'off'
-  if (await isOff()) return
-  job.step('Shutting down in VMware')
-  let forMs = shutdownSeconds * 1000
-  await source.shutDown(member.ref, signal).catch(error => {
-    if (!failedWith(error, 'no-tools', 'licence')) throw error
-    if (force && error.reason === 'no-tools') forMs = 0
-    else job.step(`Waiting for you to shut the guest down. ${error.message}`)
+function cutoverOf(job: Job): Cutover {
+  const { cutover } = job.state()
+  if (cutover === null) throw new Error('the cutover has not been recorded')
+  return cutover
+}
+
+/** Checks the VM, and uses the one shutdown that its request allows. */
+async function beginDowntime(job: Job, request: Request): Promise<SourceAccess> {
+  await job.awaitTurn('shutdown')
+  job.step('Checking the VM')
+  const surveyed = await surveyVm(job)
+  const { status, facts } = surveyed
+  const isRunning = status.power !== 'off'
+  if (isRunning) await outdateCopy(job)
+  const verdict = await checkCutover(job, surveyed, request, job.otherDemands())
+  refuseObstacles(verdict)
+  job.announce(demandOf(job, surveyed, verdict.willStart))
+  await job.awaitTurn('shutdown')
+
+  const earlier = job.state().cutover
+  const cutover: Cutover = {
+    isTemplate: facts.isTemplate,
+    addresses: earlier?.addresses ?? facts.nics.flatMap(({ addresses }) => addresses),
+    connectedKeys:
+      earlier?.connectedKeys ?? facts.nics.flatMap(({ key, startsConnected }) => (startsConnected ? key : [])),
+    wasRunning: isRunning || (earlier !== null && wasRunning(earlier)),
+    phase: 'preparing',
+    vmId: null,
+    stamp: isRunning ? null : status.revision,
+    streamed: null,
+  }
+  await job.save({ cutover, request: { ...request, mayShutDown: false }, hasReturned: false })
+  if (isRunning) await shutDownSource(job, request, status)
+  return surveyed
+}
+
+/** A source that is on may still be shutting down, or may have been started again. It is left alone in both cases. */
+async function resumeDowntime(job: Job, { shutdownSeconds }: Request): Promise<undefined> {
+  if (cutoverOf(job).stamp !== null) return
+  job.step('Waiting for the guest to shut down in VMware')
+  if (!(await awaitOff(job, shutdownSeconds)))
+    throw new NotShutDown('The cutover was interrupted, and the VM is running in VMware. Cut it over again.')
+}
+
+/** Gets the volumes ready for a source that is off, and disconnects it. */
+async function prepareDisks(job: Job, request: Request, access: SourceAccess | undefined) {
+  await advance(job, { phase: 'preparing', vmId: null, streamed: null, stamp: (await requireOff(job)).revision })
+  const surveyed = await surveyVm(job, access)
+  if (surveyed.status.power !== 'off') throw new SourceChanged(surveyed.status)
+  const starts = startsAfter(request, cutoverOf(job))
+  job.announce(demandOf(job, surveyed, starts))
+  const current = await currentCopy(job, surveyed)
+  const { method, slowedBy } = await chooseMethod(job, surveyed, starts)
+  const mayCopyAll = request.allowFullCopy === true || !wasRunning(cutoverOf(job))
+  if (slowedBy && !mayCopyAll) throw isTemporary(slowedBy) ? slowedBy : needsFullCopy(slowedBy.message)
+
+  if (method === 'stream') {
+    await job.awaitTurn('start')
+    await setSourceConnected(job, false)
+    return { vm: surveyed.vm, ...(await prepareStream(job, surveyed)) }
+  }
+  if (slowedBy && job.wave.config.method === 'instant')
+    await addNote(job, `${slowedBy.message} It is copied before it starts.`)
+  const copy = current ?? (await copyStopped(job, surveyed, { mayCopyAll }))
+  if (starts) await job.awaitTurn('start')
+  await requireUnchanged(job, surveyed, copy)
+  await setSourceConnected(job, false)
+  // Our edit changes the revision, and may be what makes vCenter read the content IDs again.
+  const edited = await requireOff(job)
+  if (!hasSameContent(surveyed.status, edited)) throw new SourceChanged(edited)
+  await job.save({ copy: { ...copy, stamp: edited.revision } })
+  return { vm: surveyed.vm, copy, stamp: edited.revision, streamed: null }
+}
+
+/** From the running source to a VM that is off. Returns the copy whose volumes it has taken. */
+async function createVm(job: Job, request: Request): Promise<Copy> {
+  await cleanUpSource(job)
+  const isResumed = job.state().cutover !== null && !request.mayShutDown
+  const access = await (isResumed ? resumeDowntime(job, request) : beginDowntime(job, request))
+  const { vm, copy, ...prepared } = await retry(() => prepareDisks(job, request, access), {
+    everyMs: 0,
+    attempts: MAX_COPIES,
+    when: error => error instanceof SourceChanged && !error.isRunning,
   })
-  if (await pollUntil(isOff, { ...POLLS, forMs, signal })) return
-  if (!force) {
-    const advice = 'Shut it down yourself, or allow the cutover to power it off.'
-    throw new ApiError('illegal_state', `The guest did not shut down within ${shutdownSeconds} seconds. ${advice}`)
-  }
-  job.step('Powering off in VMware')
-  await source.powerOff(member.ref, signal)
-}
-
-/** Sets the notes of the source, and whether the adapters that were connected before the cutover connect. */
-async function configureSource(job: Job, facts: InventoryVm, notes: string, startConnected: boolean): Promise<void> {
-  const keys = job.state().cutover?.connectedKeys ?? []
-  const adapters = facts.nics
-    .filter(({ key, startsConnected }) => keys.includes(key) && startsConnected !== startConnected)
-    .map(({ key }) => ({ key, startConnected }))
-  if (facts.isTemplate || (adapters.length === 0 && notes === facts.notes)) return
-  await job.source.reconfigure(facts.ref, { notes, adapters }, job.signal)
-}
-
-async function stampWhileOff({ source, member, signal }: Job): Promise<string | null> {
-  const { power, stamp } = await source.status(member.ref, signal)
-  if (power !== 'off') throw new SourceChanged()
-  return stamp
-}
-
-const startsAtOnce = (job: Job, { isFlat, vm }: Planned, { start }: Request) =>
-  job.wave.config.method === 'instant' && isFlat && start === true && !vm.template
-
-/** VMware counts the zeros of a thick disk, so only a copy shows for certain whether it fits. */
-async function requireSpace({ storage }: Job, { facts, disks }: Planned): Promise<void> {
-  for (const [poolId, inPool] of Map.groupBy(disks, disk => disk.poolId)) {
-    const used = facts.disks.filter(({ key }) => inPool.some(disk => disk.key === key))
-    const neededBytes = used.reduce((sum, { usedBytes }) => sum + (usedBytes ?? 0), 0)
-    const spareBytes = await storage.spareBytesIn(poolId)
-    if (neededBytes <= spareBytes) continue
-    const sizes = `Its disks use ${formatSize(neededBytes)} in VMware, and their pool has ${formatSize(spareBytes)} left.`
-    throw new ApiError('no_space', `${sizes} Free up space, or copy the VM first to see whether it fits.`)
-  }
-}
-
-/** Throws what can be known while the source still runs. */
-async function checkCutover(job: Job, planned: Planned, request: Request): Promise<void> {
-  const { copy, cutover } = job.state()
-  if (cutover === null && copy?.completedAt && !hasSameDisks(copy, planned.disks))
-    throw new ApiError('illegal_state', 'Its disks or their pools have changed since it was copied. Copy it again.')
-  if (cutover === null && !copy?.completedAt) await requireSpace(job, planned)
-  if (!startsAtOnce(job, planned, request)) return
-  try {
-    // Only pools that store files have thick volumes.
-    for (const { poolId } of planned.disks) job.storage.requirePool(poolId, 'thick')
-  } catch (cause) {
-    const message = 'Starting at once needs local storage, a Disk pool or an NFS pool. Choose another pool or method.'
-    throw new ApiError('illegal_state', message, { cause })
-  }
-}
-
-/** Empty volumes, for a source whose files have proved to be readable. */
-async function beginStream(job: Job, planned: Planned): Promise<Copy> {
-  const copy = await beginCopy(job, planned, null)
-  for (const disk of copy.disks) await readRange(await openFlat(job, disk), 0, SECTOR_BYTES)
+  const vmId = newId()
+  await advance(job, { ...prepared, vmId })
+  job.step('Creating the VM')
+  const volumeIds = copy.disks.map(({ volumeId }) => volumeId)
+  await job.vms.create(
+    vmId,
+    { ...vm, volumeIds },
+    { isStreamed: prepared.streamed !== null, requestor: request.requestor },
+  )
+  await noteHandover(job)
   return copy
 }
 
-/** From the running source to a VM that is off. */
-async function createVm(job: Job, request: Request): Promise<void> {
-  job.step('Checking the VM')
-  const before = await planVm(job)
-  await checkCutover(job, before, request)
-  const { nics, isTemplate } = before.facts
-  const recorded = job.state().cutover ?? {
-    isTemplate,
-    addresses: nics.flatMap(({ addresses }) => addresses),
-    connectedKeys: nics.flatMap(({ key, startsConnected }) => (startsConnected ? key : [])),
+/** Deletes a VM that has just been created and has never run. Its volumes are a copy again. */
+async function withdraw(job: Job, vmId: string, copy: Copy): Promise<void> {
+  await job.save({ copy: { ...copy, stamp: null }, cutover: { ...cutoverOf(job), phase: 'preparing' } })
+  await job.vms.discard(vmId, { keepVolumes: true }, job.task)
+}
+
+/** After an interruption, the source may have run and been shut down again. */
+async function requireCurrent(job: Job): Promise<void> {
+  const [cutover, status] = [cutoverOf(job), await requireOff(job)]
+  const isCurrent = cutover.streamed
+    ? mayStream(cutover, status)
+    : isUndoing(job.state()) || cutover.stamp === status.revision
+  if (!isCurrent) throw new SourceChanged(status)
+}
+
+/** Starts the VM if it should run, and completes its disks. */
+async function bringUp(job: Job, vmId: string, starts: boolean): Promise<void> {
+  const { vms } = job
+  const { phase, streamed } = cutoverOf(job)
+  let isUntouched = phase === 'created'
+  const onStarted = async () => {
+    isUntouched = false
+    // The source may have been powered on at the same moment. If VMware does not tell, the watch on sources does later.
+    const signal = AbortSignal.any([job.signal, AbortSignal.timeout(LAST_LOOK_MS)])
+    if (starts)
+      await requireOff({ ...job, signal }).catch(error =>
+        error instanceof SourceError || signal.aborted ? undefined : Promise.reject(error),
+      )
+    job.leaveLane()
+    if (streamed) job.step('Copying the disks while the VM runs')
   }
-  await job.save({
-    cutover: { ...recorded, phase: 'preparing', vmId: null, stamp: null, streamed: null },
-    hasReturned: false,
-  })
-  await shutDownSource(job, request)
+  if (isUntouched && (starts || streamed)) await advance(job, { phase: 'started' })
+  if (starts) job.step('Starting the VM')
+  try {
+    if (streamed) await streamDisks(job, vmId, cutoverOf(job), { starts, onStarted })
+    else if (starts) await vms.start(vmId, job.task).then(onStarted)
+  } catch (error) {
+    // The outcome of a start is only known when it was refused.
+    const isRefused = isUntouched && !canRetry(error) && !job.signal.aborted && !(error instanceof SourceChanged)
+    if (isRefused && !(await vms.isRunning(vmId))) await advance(job, { phase: 'created' })
+    throw error
+  }
+}
 
-  const stamp = await stampWhileOff(job)
-  const planned = await planVm(job)
-  const isStreamed = startsAtOnce(job, planned, request) && !(await copyOfStamp(job, planned, stamp))?.completedAt
-  const copy = await (isStreamed ? beginStream(job, planned) : copyStopped(job, planned, stamp))
-  await job.awaitTurn()
-
-  job.step('Disconnecting the VM in VMware')
-  await requireUnchanged(job, stamp)
-  await configureSource(job, planned.facts, withMovedNote(planned.facts.notes), false).catch(error => {
-    if (!failedWith(error, 'licence', 'privilege')) throw error
-    return addNote(job, `Its network adapters in VMware are still connected, so keep it off there. ${error.message}`)
-  })
-  // That may have changed the stamp.
-  const [vmId, finalStamp] = [newId(), await stampWhileOff(job)]
-  if (!isStreamed) await job.save({ copy: { ...copy, stamp: finalStamp } })
-  await advance(job, { vmId, stamp: finalStamp, streamed: isStreamed ? copy.disks : null })
-
-  job.step('Creating the VM')
-  const volumeIds = copy.disks.map(({ volumeId }) => volumeId)
-  await job.vms.create(vmId, { ...planned.vm, volumeIds }, { isStreamed, requestor: request.requestor })
-  await noteHandover(job)
+/** The administrator has chosen the source. The VM here is kept, because its guest may have written something. */
+async function giveWay(job: Job, vmId: string, { isRunning }: SourceChanged): Promise<never> {
+  const { phase, streamed } = cutoverOf(job)
+  await advance(job, { stamp: null })
+  await job.vms.stop(vmId, { force: true }, job.task)
+  if (isRunning) await setSourceConnected(job, true)
+  const advice = streamed
+    ? 'The VM here was stopped. Return it to VMware.'
+    : 'The VM here is off. Return it to VMware, or start it and cut it over again while the source is off.'
+  throw new SourceChanged({ power: isRunning ? 'on' : 'off' }, phase === 'created' && !streamed ? '' : advice)
 }
 
 export async function cutOver(job: Job, request: Request): Promise<void> {
   const { vms, mapping, wave, member } = job
   await noteHandover(job)
-  const earlier = job.state().cutover
-  if (earlier?.phase === 'complete') return
-  if (!earlier?.vmId || !vms.exists(earlier.vmId)) await createVm(job, request)
-  else if (earlier.phase === 'created') await requireUnchanged(job, earlier.stamp)
+  const isUndo = isUndoing(job.state())
+  const exists = vmHere(job, job.state()) !== undefined
+  if (isUndo ? !exists : job.state().cutover?.phase === 'complete') return
+  const copy = exists ? undefined : await createVm(job, request)
+  const { vmId } = cutoverOf(job)
+  if (vmId === null) throw new Error('the cutover has not created its VM')
 
-  const { cutover } = job.state()
-  if (!cutover?.vmId) throw new Error('the cutover has not created its VM')
-  const { vmId, streamed, stamp } = cutover
-  const starts = request.start === true && !cutover.isTemplate
-  if (starts) job.step('Starting the VM')
-  if (streamed !== null) {
-    const onStarted = async () => {
-      await advance(job, { phase: 'started' })
-      job.leaveLane()
-      job.step('Copying the disks while the VM runs')
-    }
-    await streamDisks(job, { vmId, disks: streamed, stamp, starts, onStarted })
-  } else if (starts) await vms.start(vmId, job.task)
+  try {
+    const isRunning = await vms.isRunning(vmId)
+    if (!isRunning) await (exists ? requireCurrent(job) : requireOff(job))
+    else if (cutoverOf(job).phase === 'created') await advance(job, { phase: 'started' })
+    await bringUp(job, vmId, !isRunning && startsAfter(request, cutoverOf(job)))
+  } catch (error) {
+    if (canRetry(error) || job.signal.aborted) throw error
+    if (copy && cutoverOf(job).phase === 'created' && !(await vms.isRunning(vmId))) await withdraw(job, vmId, copy)
+    else if (error instanceof SourceChanged) await giveWay(job, vmId, error)
+    throw error
+  }
+  // A retry of what follows must not start a VM that a user has stopped since.
+  await job.save({ request: { ...request, start: false, mayShutDown: false } })
   // Only now: a rule that keeps VMs apart would refuse the start on this host.
   for (const note of await mapping.arrived(wave.config.vmwareSourceId, member.ref, vmId)) await addNote(job, note)
-  await advance(job, { phase: 'complete', streamed: null })
-}
-
-export async function returnToSource(job: Job, { force = false, start }: Request): Promise<void> {
-  const { vms, source, member, signal } = job
-  await noteHandover(job)
-  const { cutover } = job.state()
-  if (cutover === null) return
-  // Nothing stops here unless the source still exists.
-  const facts = await source.vm(member.ref, signal)
-  const { vmId, streamed } = cutover
-  if (vmId !== null && vms.exists(vmId)) {
-    job.step(force ? 'Stopping the VM here' : 'Shutting down the VM here')
-    // Without the rest of its disks, it could never run again.
-    if (streamed !== null) await vms.discard(vmId, job.task)
-    else {
-      await vms.retire(vmId, { force }, job.task)
-      await addNote(
-        job,
-        'What the guest wrote after the cutover stays in the VM here. Delete that before another cutover.',
-      )
-    }
-  }
-  if (streamed !== null) await discardCopy(job)
-  job.step('Reconnecting the VM in VMware')
-  await configureSource(job, facts, withoutMovedNote(facts.notes), true)
-  if (start && !facts.isTemplate) {
-    job.step('Powering on in VMware')
-    await source.powerOn(member.ref, signal).catch(error => {
-      if (!failedWith(error, 'licence')) throw error
-      return addNote(job, `Power it on in VMware yourself. ${error.message}`)
-    })
-  }
-  const { copy } = job.state()
-  await job.save({ cutover: null, hasReturned: true, copy: copy && { ...copy, stamp: null } })
+  await advance(job, { phase: 'complete', streamed: null, content: undefined })
+  // In both cases, the source has been reconnected since.
+  if (isUndo || cutoverOf(job).stamp === null) await setSourceConnected(job, false)
 }

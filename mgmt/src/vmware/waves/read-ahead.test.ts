@@ -14,8 +14,7 @@ it('returns any range, and fetches each block once', async () => {
     const expected = content.subarray(offset, offset + 1_500_000)
     expect((await readRange(disk, offset, expected.length)).equals(expected)).toBe(true)
   }
-  expect(fetch).toHaveBeenCalledTimes(6)
-  expect(fetch).toHaveBeenLastCalledWith(5 * MIB, 512)
+  expect(fetch.mock.calls.reduce((sum, [, length]) => sum + length, 0)).toBe(content.length)
 })
 
 it('reads ahead only of a reader that goes forward, and does not keep a failure', async () => {
@@ -23,5 +22,12 @@ it('reads ahead only of a reader that goes forward, and does not keep a failure'
   const disk = withReadAhead(content.length, fetch)
   await expect(readRange(disk, 0, 512)).rejects.toThrow('no response')
   for (const offset of [0, MIB]) await readRange(disk, offset, 512)
-  expect(fetch.mock.calls.map(([offset]) => offset / MIB)).toEqual([0, 0, 1, 2, 3])
+  expect(fetch.mock.calls.map(([offset]) => offset / MIB)).toEqual([0, 0, 1, 2])
+})
+
+it('needs one request for every 8 MiB of a long copy', async () => {
+  const fetch = vi.fn(async (_offset: number, length: number) => Buffer.alloc(length))
+  const disk = withReadAhead(256 * MIB, fetch)
+  for (let offset = 0; offset < disk.sizeBytes; offset += MIB / 2) await readRange(disk, offset, 512)
+  expect(fetch.mock.calls.length).toBeLessThanOrEqual(256 / 8 + 4)
 })

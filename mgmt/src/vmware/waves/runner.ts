@@ -1,51 +1,26 @@
 import { EventEmitter, once } from 'node:events'
 import { ApiError } from '../../core/api/errors.ts'
 import { createPace, type Pace } from '../../core/lib/pace.ts'
-import { retry } from '../../core/lib/retry.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext, type TaskSpec } from '../../core/tasks/task-engine.ts'
-import { isTemporary } from '../sources/source.errors.ts'
-import { cleanUpSource, copyAhead } from './copy.ts'
-import { cutOver, returnToSource } from './cutover.ts'
-import { type Job, openSubject, type WaveContext, WindowClosed } from './job.ts'
-import { createMeter, type Meter } from './meter.ts'
+import { type Activity, remainingDemand } from './activity.ts'
+import { carryOut, messageOf } from './attempts.ts'
+import { cleanUpSource } from './copy.ts'
+import { type JobControl, openSubject, type WaveContext, WindowClosed } from './job.ts'
+import { createMeter } from './meter.ts'
+import { predecessorOf } from './order.ts'
 import { type TestRequest, testCopy } from './test-start.ts'
 import type { Member, Request, Wave } from './wave.kind.ts'
-import { type Lane, statusOf, waveRef, windowAt } from './wave.rules.ts'
-import type { WaveAction } from './wave.schema.ts'
+import { type Lane, waveRef, windowAt } from './wave.rules.ts'
 
-const RETRIES = { everyMs: 500, maxEveryMs: 60_000 }
-const MAX_MESSAGE = 1_000
 /** Failed tasks of the service raise an alert, and these run long after the user has left. */
 const REQUESTOR = 'system'
 
-const WORK: Record<Request['action'], { title(name: string): string; run(job: Job, request: Request): Promise<void> }> =
-  {
-    copy: { title: name => `Copy ${name} from VMware`, run: (job, { at }) => copyAhead(job, at) },
-    'cut-over': { title: name => `Cut over ${name}`, run: cutOver },
-    return: { title: name => `Return ${name} to VMware`, run: returnToSource },
-  }
-
-/** What this host is doing with a VM. There is one at a time. */
-export interface Activity {
-  /** Null while it only cleans up. */
-  readonly action: WaveAction | null
-  readonly meter: Meter
-  readonly stop: AbortController
-  lane?: Lane | undefined
-  step?: string
-  problem?: string | null
-  taskId?: string
-  testVmId?: string
-  hasBooted?: true
+const TITLES: Record<Request['action'], (name: string) => string> = {
+  copy: name => `Copy ${name} from VMware`,
+  'cut-over': name => `Cut over ${name}`,
+  return: name => `Return ${name} to VMware`,
 }
-
-const messageOf = (error: unknown) =>
-  error instanceof ApiError
-    ? error.message.slice(0, MAX_MESSAGE)
-    : 'An unexpected error occurred. See the logs of the host.'
-/** Also of a pool, the hypervisor or the store. */
-const canRetry = (error: unknown) => isTemporary(error) || (error instanceof ApiError && error.code === 'unavailable')
 
 export type Runner = ReturnType<typeof createRunner>
 
@@ -103,7 +78,10 @@ export function createRunner(context: WaveContext, waves: ReadonlyMap<string, Wa
       }),
     )
 
-  const openJob = async (wave: Wave, member: Member, activity: Activity, task: TaskContext): Promise<Job> => {
+  const demands = (except?: Activity) =>
+    [...activities.values()].filter(each => each !== except).flatMap(remainingDemand)
+
+  const controlOf = (wave: Wave, member: Member, request: Request, activity: Activity, task: TaskContext) => {
     const limit =
       paces.get(wave.id) ?? createPace(() => (current(wave).config.bandwidthMiBps ?? 0) * 1024 ** 2, closing)
     paces.set(wave.id, limit)
@@ -111,19 +89,28 @@ export function createRunner(context: WaveContext, waves: ReadonlyMap<string, Wa
       if (unit === 'bytes') activity.meter.reached(done, total)
       task.progress(done, total, unit)
     }
-    const job: Job = {
-      ...(await openSubject(context, current(wave), member, task.signal)),
+    const steps = new Set<string>()
+    const job: JobControl = {
       task: { ...task, progress },
       step(text) {
         task.log(text)
-        Object.assign(activity, { step: text, problem: null })
+        // Each attempt repeats the steps before the one that fails.
+        if (!steps.has(text)) activity.retrying = undefined
+        steps.add(text)
+        activity.step = text
         activity.meter.reset()
         notify(wave)
       },
-      retrying: message => noteRetry(wave, activity, task, message),
+      retrying(message) {
+        if (message !== activity.retrying?.message) task.log(`Retrying: ${message}`)
+        activity.retrying = { message, since: activity.retrying?.since ?? performance.now() }
+        notify(wave)
+      },
       received(bytes) {
-        activity.problem = null
         activity.meter.received(bytes)
+        if (activity.retrying === undefined) return
+        activity.retrying = undefined
+        notify(wave)
       },
       async pace(bytes) {
         await limit(bytes)
@@ -134,58 +121,28 @@ export function createRunner(context: WaveContext, waves: ReadonlyMap<string, Wa
         if (activity.action === 'copy' && !windowAt(current(wave).config.window, Date.now()).isOpen)
           throw new WindowClosed()
       },
-      async awaitTurn() {
-        const earlier = () => {
-          const { vms: all } = current(wave).config
-          const before = all.slice(
-            0,
-            all.findIndex(({ id }) => id === member.id),
-          )
-          return before.findLast(({ id }) => activities.get(id)?.lane?.action === 'cut-over')
-        }
-        if (earlier()) job.step(`Waiting for ${earlier()?.name} to start`)
-        await until(() => earlier() === undefined, task.signal)
+      async awaitTurn(step) {
+        // Its disks are in their pools by now.
+        if (step === 'start' && activity.demand && activity.meter.read()) activity.demand.disks = []
+        await until(async () => {
+          const earlier = await predecessorOf({ states, activities }, { wave: current(wave), member, request }, step)
+          const text = `Waiting for ${earlier?.name}${step === 'start' ? ' to start' : ''}`
+          if (earlier && activity.step !== text) job.step(text)
+          return earlier === undefined
+        }, task.signal)
+      },
+      otherDemands: () => demands(activity),
+      announce(demand) {
+        activity.demand = demand
+        notify(wave)
       },
       leaveLane() {
+        activity.demand &&= { ...activity.demand, startedVm: undefined }
         activity.lane = undefined
         notify(wave)
       },
     }
     return job
-  }
-
-  const noteRetry = (wave: Wave, activity: Activity, task: TaskContext, message: string) => {
-    if (message === activity.problem) return
-    task.log(`Retrying: ${message}`)
-    activity.problem = message
-    notify(wave)
-  }
-
-  const perform = async (wave: Wave, member: Member, request: Request, activity: Activity, task: TaskContext) => {
-    const attempt = async () => {
-      await vms.whenRecovered()
-      const job = await openJob(wave, member, activity, task)
-      await cleanUpSource(job)
-      await WORK[request.action].run(job, request)
-    }
-    const when = (error: unknown) => {
-      if (task.signal.aborted || closing.aborted || !canRetry(error)) return false
-      noteRetry(wave, activity, task, messageOf(error))
-      return true
-    }
-    const end = (error: string | null) =>
-      retry(() => states.change(wave, member, { request: null, error }), { ...RETRIES, signal: closing })
-    try {
-      await retry(attempt, { ...RETRIES, signal: task.signal, when })
-    } catch (error) {
-      if (error instanceof WindowClosed) return task.log('The window has closed. The copy continues in the next one.')
-      if (!task.signal.aborted && !closing.aborted) await end(messageOf(error))
-      // A running guest depends on its stream, so the request stays, and the scheduler continues it.
-      else if (task.signal.reason === CANCELLED && statusOf(await states.get(wave, member)) !== 'streaming')
-        await end(null)
-      throw error
-    }
-    await end(null)
   }
 
   const logFailure = (err: unknown) =>
@@ -194,15 +151,18 @@ export function createRunner(context: WaveContext, waves: ReadonlyMap<string, Wa
   return {
     activities: activities as ReadonlyMap<string, Activity>,
     changes,
+    demands,
     notify,
     until,
     startTask,
 
     run(wave: Wave, member: Member, request: Request, lane: Lane): void {
       const { action, taskId } = request
-      const spec = { kind: `import-wave.${action}-vm`, title: WORK[action].title(member.name), requestor: REQUESTOR }
+      const spec = { kind: `import-wave.${action}-vm`, title: TITLES[action](member.name), requestor: REQUESTOR }
       occupy(wave, member, { action, lane }, async activity => {
-        await startTask(wave, { ...spec, continues: taskId }, task => perform(wave, member, request, activity, task))
+        await startTask(wave, { ...spec, continues: taskId }, task =>
+          carryOut(context, () => current(wave), member, controlOf(wave, member, request, activity, task)),
+        )
         activity.taskId = taskId
         // The wait ends early when the activity is stopped.
         await core.tasks.wait(taskId, activity.stop.signal).catch(() => core.tasks.cancel(taskId))

@@ -1,6 +1,7 @@
 import { followKind } from '../../core/kinds/kind-reader.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import type { WaveContext } from './job.ts'
+import { isUndoing } from './request.rules.ts'
 import { createRunner } from './runner.ts'
 import { type Wave, waveKind } from './wave.kind.ts'
 import { hasFreeLane, statusOf, windowAt } from './wave.rules.ts'
@@ -58,7 +59,7 @@ export function createScheduler(context: WaveContext) {
         const taken = [...activities.values()].flatMap(activity => activity.lane ?? [])
         const isCutover = request.action === 'cut-over'
         const isNext = hasFreeLane(lane, taken, concurrency) && !(isCutover && isCutoverWaiting)
-        if (isNext || statusOf(state) === 'streaming') runner.run(wave, member, request, lane)
+        if (isNext || statusOf(state) === 'streaming' || isUndoing(state)) runner.run(wave, member, request, lane)
         else isCutoverWaiting ||= isCutover
       }
       if (!state.needsCleanUp || activities.has(member.id) || uncleaned.has(member.id)) continue
@@ -87,6 +88,7 @@ export function createScheduler(context: WaveContext) {
   }
 
   return {
+    waves: waves as ReadonlyMap<string, Wave>,
     runner,
     inTurn,
     async start(): Promise<void> {

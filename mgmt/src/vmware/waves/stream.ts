@@ -1,66 +1,80 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { retry } from '../../core/lib/retry.ts'
+import { together } from '../../core/lib/together.ts'
 import type { ReadOnlyDisk } from '../../system/nbd/server.ts'
 import { failedWith } from '../sources/source.errors.ts'
-import { openFlat } from './copy.ts'
-import { advance, type Job, requireUnchanged, SourceChanged } from './job.ts'
+import { openFile } from './fill.ts'
+import { type Job, type Planned, statusOfSource } from './job.ts'
 import { withReadAhead } from './read-ahead.ts'
-import { readRange } from './transfer.ts'
-import type { CopiedDisk } from './wave.kind.ts'
+import { baseIdsOf, hasSameContent, hasSnapshots, mayStream } from './source.rules.ts'
+import { awaitNewPassword, requireOff, SourceChanged } from './source.ts'
+import { digestOfSamples, readRange } from './transfer.ts'
+import { beginCopy } from './volumes.ts'
+import type { CopiedDisk, Cutover } from './wave.kind.ts'
 
-const RETRIES = { everyMs: 500, maxEveryMs: 10_000 }
+const MAX_PAUSE_MS = 10_000
 
-interface Streamed {
-  vmId: string
-  disks: readonly CopiedDisk[]
-  stamp: string | null
-  starts: boolean
-  onStarted(): Promise<void>
+/** Creates empty volumes for a source whose files have proved to be readable, and notes what these files hold. */
+export async function prepareStream(job: Job, planned: Planned) {
+  const digests = await together(planned.disks.map(async disk => digestOfSamples(await openFile(job, disk, 'base'))))
+  const status = await requireOff(job)
+  // The base files lack what has been written since a snapshot.
+  if (hasSnapshots(status) && !hasSameContent(planned.status, status)) throw new SourceChanged(status)
+  const copy = await beginCopy(job, planned, null)
+  return { copy, streamed: copy.disks, stamp: status.baseStamp, content: { ids: baseIdsOf(status), digests } }
 }
 
-/** Runs a VM from the flat files of its source while they are copied. Its reads wait while the source does not respond. */
-export async function streamDisks(job: Job, { vmId, disks, stamp, ...options }: Streamed): Promise<void> {
+/**
+ * Runs a VM from the base files of its source while they are copied. Its reads wait while the source does not respond.
+ * Data is only passed on if the source is still off after it was read, so complete disks need no further proof.
+ */
+export async function streamDisks(
+  job: Job,
+  vmId: string,
+  cutover: Cutover,
+  options: { starts: boolean; onStarted(): Promise<void> },
+): Promise<void> {
   const ended = new AbortController()
   const signal = AbortSignal.any([job.signal, ended.signal])
-  const when = (error: unknown) => {
-    // Further logins with a wrong password would lock the account.
-    if (error instanceof SourceChanged || failedWith(error, 'login')) ended.abort(error)
-    else if (error instanceof Error && !signal.aborted) job.retrying(error.message)
-    return !signal.aborted
-  }
-  /** An administrator may have corrected the source meanwhile. */
-  const reconnect = async () => {
-    const subject = { ...job, signal, source: await job.sources.connection(job.wave.config.vmwareSourceId) }
-    await requireUnchanged(subject, stamp)
-    return subject
+  const requireSame = async (subject: Job) => {
+    const status = await statusOfSource(subject)
+    if (!mayStream(cutover, status)) throw new SourceChanged(status)
   }
 
-  const served = disks.map(disk => {
-    let flat: Promise<ReadOnlyDisk> | undefined
+  const serve = (disk: CopiedDisk, index: number) => {
+    let file: Promise<ReadOnlyDisk> | undefined
+    const open = async (subject: Job) => {
+      await requireSame(subject)
+      const opened = await openFile(subject, disk, 'base')
+      // The source may have run during an interruption, without a new content ID.
+      const digest = cutover.content?.digests[index]
+      if (digest && digest !== (await digestOfSamples(opened))) throw new SourceChanged(await statusOfSource(subject))
+      return opened
+    }
     const read = async (offset: number, length: number) => {
+      // An administrator may have corrected the source meanwhile.
+      const subject = { ...job, signal, source: await job.sources.connection(job.wave.config.vmwareSourceId) }
       try {
-        flat ??= reconnect().then(subject => openFlat(subject, disk))
-        const data = await readRange(await flat, offset, length)
+        file ??= open(subject)
+        const data = await readRange(await file, offset, length)
+        await requireSame(subject)
         job.received(length)
         return data
       } catch (error) {
-        flat = undefined
+        file = undefined
+        if (error instanceof SourceChanged) ended.abort(error)
+        else if (error instanceof Error && !signal.aborted) job.retrying(error.message)
+        if (failedWith(error, 'login')) await awaitNewPassword(subject)
         throw error
       }
     }
-    return withReadAhead(disk.sizeBytes, (...range) => retry(() => read(...range), { ...RETRIES, signal, when }))
-  })
+    const patiently = { ...job.retries, maxEveryMs: MAX_PAUSE_MS, signal }
+    return withReadAhead(disk.sizeBytes, (...range) => retry(() => read(...range), patiently))
+  }
 
   try {
-    await job.vms.stream(vmId, served, options, { ...job.task, signal })
-    await retry(reconnect, { ...RETRIES, signal, when })
+    await job.vms.stream(vmId, cutover.streamed?.map(serve) ?? [], options, { ...job.task, signal })
   } catch (error) {
-    const cause: unknown = ended.signal.reason ?? error
-    if (!(cause instanceof SourceChanged)) throw cause
-    await job.vms.retire(vmId, { force: true }, job.task)
-    // From this phase, nothing starts without a look at the source.
-    await advance(job, { phase: 'created' })
-    throw new ApiError('illegal_state', `${cause.message} The VM here was stopped. Return it to VMware.`, { cause })
+    throw ended.signal.reason ?? error
   } finally {
     ended.abort()
   }

@@ -1,4 +1,4 @@
-import { randomInt } from 'node:crypto'
+import { createHash, randomInt } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
 import type { VolumeWriter } from '../../storage/volumes/layer.port.ts'
 import type { ReadOnlyDisk } from '../../system/nbd/server.ts'
@@ -11,6 +11,9 @@ const ZEROS = Buffer.alloc(BLOCK_BYTES)
 const RANGE_BYTES = 4 * 1024 ** 2
 const RANGES_AT_ONCE = 2
 const SAMPLES = 64
+const DIGEST_SAMPLES = 8
+/** Has the partition table and the first superblock, which mounting a file system usually changes. */
+const HEAD_BYTES = 2 * 1024 ** 2
 
 export async function readRange(disk: ReadOnlyDisk, offset: number, length: number): Promise<Buffer> {
   using request = new DisposableStack()
@@ -51,11 +54,26 @@ export async function writeExceptZeros(writer: VolumeWriter, { offset, data }: D
   }
 }
 
-/** Compares the first block and some random ones. That finds change tracking that is broken, not one missing block. */
+const sampleAreas = (blocks: number[]): DiskArea[] => [
+  { offset: 0, length: HEAD_BYTES },
+  ...[...new Set(blocks)]
+    .map(block => ({ offset: block * BLOCK_BYTES, length: BLOCK_BYTES }))
+    .filter(({ offset }) => offset >= HEAD_BYTES),
+]
+
+/** Covers the beginning of a disk, and always the same few blocks. */
+export async function digestOfSamples(disk: ReadOnlyDisk): Promise<string> {
+  const stride = Math.floor(disk.sizeBytes / BLOCK_BYTES / DIGEST_SAMPLES)
+  const areas = sampleAreas(Array.from({ length: DIGEST_SAMPLES }, (_, index) => index * stride))
+  const digest = createHash('sha256')
+  for await (const { data } of readAreas(disk, areas)) digest.update(data)
+  return digest.digest('hex')
+}
+
+/** Compares the beginning and some random blocks. That finds change tracking that is broken, not one missing block. */
 export async function samplesMatch(disk: ReadOnlyDisk, volume: VolumeWriter): Promise<boolean> {
   const blocks = Math.ceil(disk.sizeBytes / BLOCK_BYTES)
-  const chosen = new Set([0, ...Array.from({ length: SAMPLES }, () => randomInt(blocks))])
-  const areas = [...chosen].map(block => ({ offset: block * BLOCK_BYTES, length: BLOCK_BYTES }))
+  const areas = sampleAreas(Array.from({ length: SAMPLES }, () => randomInt(blocks)))
   for await (const { offset, data } of readAreas(disk, areas))
     if (!data.equals(await volume.read(offset, data.length))) return false
   return true

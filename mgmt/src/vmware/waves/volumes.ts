@@ -1,6 +1,6 @@
 import { newId } from '../../core/lib/id.ts'
 import { withFreeName } from '../../core/store/own.ts'
-import type { Job, Planned, Subject } from './job.ts'
+import type { Job, Observed, Planned, Subject } from './job.ts'
 import type { Copy } from './wave.kind.ts'
 import { hasSameDisks, waveRef } from './wave.rules.ts'
 
@@ -41,7 +41,7 @@ export async function beginCopy(job: Job, planned: Planned, stamp: string | null
 }
 
 /** The copy, if it is of these disks and its files exist. */
-export async function matchingCopy({ state, storage }: Subject, planned: Planned): Promise<Copy | undefined> {
+export async function matchingCopy({ state, storage }: Observed, planned: Planned): Promise<Copy | undefined> {
   const { copy } = state()
   if (copy === null || !hasSameDisks(copy, planned.disks)) return undefined
   for (const { volumeId } of copy.disks) {
@@ -49,4 +49,10 @@ export async function matchingCopy({ state, storage }: Subject, planned: Planned
     if (!(await storage.layers.list(volumeId)).some(layer => layer.volumeId === volumeId)) return undefined
   }
   return copy
+}
+
+/** The copy, if it was begun from that state of the source. */
+export async function copyOfStamp(subject: Observed, planned: Planned, stamp: string): Promise<Copy | undefined> {
+  const copy = await matchingCopy(subject, planned)
+  return copy?.stamp === stamp ? copy : undefined
 }

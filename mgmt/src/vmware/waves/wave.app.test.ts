@@ -22,6 +22,14 @@ function takeStopped() {
 function unavailable(): never {
   throw new SourceError('unavailable', 'vCenter is restarting.')
 }
+/** From the first read of a VM's disk on, all calls about that VM fail. */
+function failFromFirstRead(only?: string): string[] {
+  const failing = new Set<string | undefined>()
+  return watchCalls((call, vmId) => {
+    if (call === 'read' && vmId === (only ?? vmId)) failing.add(vmId)
+    if (failing.has(vmId)) unavailable()
+  })
+}
 
 beforeAll(async () => {
   t = await waveSite(30)
@@ -47,6 +55,8 @@ it('copies running VMs, tests them, cuts them over with their changes, and retur
 
   for (const vm of [db, web]) guestWrites(vm)
   const calls = watchCalls()
+  const check = { method: 'changes', willStart: true, obstacles: [] }
+  expect(await wave.ask('check-cutover')).toMatchObject({ vms: [check, check] })
   await wave.done('cut-over')
   for (const vm of [db, web]) await t.expectCutOver(vm)
   expect(calls).not.toContain('exportDisks')
@@ -68,10 +78,10 @@ it('uses the copy of a VM that has stayed off, and never one that is out of date
   await wave.done('copy')
   guestWrites(used)
   const read = new Set<string | undefined>()
-  watchCalls((call, vmId) => call === 'read' && read.add(vmId) && guestWrites(used))
+  watchCalls((call, vmId) => call === 'exportDisks' && read.add(vmId) && guestWrites(used))
   expect(await wave.failure('cut-over', { start: false })).toMatch(/1 of 2 VMs.*powered on or changed in VMware/)
   expect([...read]).toEqual([used.facts.ref])
-  expect((await t.send('DELETE', wave.path)).message).toMatch(/unfinished cutover/)
+  expect([used.facts.power, (await wave.vms())[1]?.status]).toEqual(['off', 'planned'])
   watchCalls()
   await wave.done('cut-over', { start: false })
   for (const vm of [idle, used]) await t.expectCutOver(vm, 'off')
@@ -85,7 +95,7 @@ it('copies everything again when change tracking was reset, or has missed a chan
   reset.facts.tracksChanges = false
   diskOf(lying).version = 0
   diskOf(lying).write(0, Buffer.from('not reported'))
-  await wave.done('cut-over', { start: false })
+  await wave.done('cut-over', { start: false, allowFullCopy: true })
   for (const vm of [reset, lying]) await t.expectCutOver(vm, 'off')
   expect(await wave.vms()).toMatchObject(Array(2).fill({ notes: [expect.stringMatching(/copied again/)] }))
 })
@@ -96,7 +106,9 @@ it('leaves a VM running whose disks have changed, or whose guest cannot be asked
   await wave.done('copy')
   for (const disk of grown.facts.disks) disk.sizeBytes += MIB
   deaf.facts.areToolsRunning = false
-  expect(await wave.failure('cut-over', { shutdownSeconds: 1 })).toMatch(/Copy it again.*did not shut down/)
+  expect(await wave.failure('cut-over', { shutdownSeconds: 1, continueOnFailure: true })).toMatch(
+    /Copy it again.*did not shut down/,
+  )
   expect([grown.facts.power, deaf.facts.power]).toEqual(['on', 'on'])
   await wave.done('cut-over', { vms: [deaf.facts.ref], force: true, start: false })
   await t.expectCutOver(deaf, 'off')
@@ -126,7 +138,7 @@ it('waits for the window, takes two VMs of an ESXi host at a time, and cleans up
   const vms = [t.take(), t.take(), t.take()]
   const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 16)
   const wave = await t.createWave(vms, { window: { from: inHours(1), to: inHours(2) } })
-  const calls = watchCalls(call => call === 'read' && unavailable())
+  const calls = failFromFirstRead()
   const { taskId } = await wave.ask('copy')
   await t.deps().core.workers.idle()
   expect([calls, await wave.vms()]).toMatchObject([[], Array(3).fill({ step: 'Waiting for the window' })])
@@ -134,6 +146,7 @@ it('waits for the window, takes two VMs of an ESXi host at a time, and cleans up
   const retrying = { action: 'copy', problem: 'vCenter is restarting.' }
   await expect.poll(wave.vms, SOON).toMatchObject([retrying, retrying, { step: 'Waiting for its turn' }])
   await wave.done('cancel')
+  watchCalls()
   expect((await t.deps().core.tasks.wait(taskId)).error?.message).toMatch(/3 of 3 VMs.*cancelled/)
   await expect.poll(wave.vms, SOON).toMatchObject(Array(3).fill({ status: 'planned', action: null, step: null }))
   expect(vms.flatMap(({ snapshots, leases }) => [...snapshots, ...leases])).toEqual([])
@@ -152,7 +165,7 @@ it('stops a VM that was started at once when its source is powered on, and delet
   const vm = t.take()
   const wave = await t.createWave([vm], { method: 'instant' })
   watchCalls(async () => {
-    if ((await wave.vms())[0]?.status === 'streaming') vm.facts.power = 'on'
+    if ((await wave.vms())[0]?.step?.includes('while the VM runs')) vm.facts.power = 'on'
   })
   expect(await wave.failure('cut-over')).toMatch(/The VM here was stopped/)
   expect((await t.vmOf(vm)).state.power).toBe('off')
@@ -176,9 +189,10 @@ it('refuses a VM that is unknown, listed twice, or in another wave', async () =>
 it('abandons a cutover whose source is gone, so that the wave can be deleted', async () => {
   const vm = t.take()
   const wave = await t.createWave([vm])
-  const calls = watchCalls(() => calls.includes('read') && unavailable())
+  failFromFirstRead()
   await wave.ask('cut-over')
   await expect.poll(wave.vms, SOON).toMatchObject([{ problem: 'vCenter is restarting.' }])
+  expect((await t.send('DELETE', wave.path)).message).toMatch(/is being cut over/)
   await wave.done('cancel', { vms: [vm.facts.ref], abandon: true })
   expect(await t.send('DELETE', wave.path)).toBe('')
 })
@@ -186,8 +200,8 @@ it('abandons a cutover whose source is gone, so that the wave can be deleted', a
 it('starts VMs in their order, also after VMware and the service have restarted', async () => {
   const [db, web] = [t.take(), t.take()]
   const wave = await t.createWave([db, web])
-  watchCalls((call, vmId) => call === 'read' && vmId === db.facts.ref && unavailable())
-  await wave.ask('cut-over')
+  failFromFirstRead(db.facts.ref)
+  await wave.ask('cut-over', { continueOnFailure: true })
   const waiting = [{ problem: 'vCenter is restarting.' }, { step: `Waiting for ${db.facts.name} to start`, vmId: null }]
   await expect.poll(wave.vms, SOON).toMatchObject(waiting)
   await t.restart()

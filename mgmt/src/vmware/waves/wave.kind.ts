@@ -10,6 +10,8 @@ const Member = z.strictObject({
   listedAs: z.string(),
   ref: z.string(),
   name: z.string(),
+  /** Since level 4. VMware gives the `ref` of a VM that is gone to another one. */
+  instanceUuid: z.string().optional(),
   hostRef: z.string().nullable(),
   sizeBytes: z.number(),
   /** Its datastores keep disks as files, of which any range can be read. */
@@ -48,7 +50,7 @@ export type CopiedDisk = z.infer<typeof CopiedDisk>
 
 const Copy = z.strictObject({
   disks: z.array(CopiedDisk),
-  /** Of the source, which was off. Null for the copy of a snapshot, which is out of date from the start. */
+  /** The revision of the source, which was off, or the snapshot that is being copied. Null once it is out of date. */
   stamp: z.string().nullable(),
   /** Null unless the volumes hold one complete state of the source. */
   completedAt: Timestamp.nullable(),
@@ -61,13 +63,20 @@ const Cutover = z.strictObject({
   /** The keys of the source's adapters that were set to connect. */
   connectedKeys: z.array(z.number()),
   isTemplate: z.boolean(),
-  /** Stored before the VM is created, with the stamp that the source had then. */
+  /** Stored before the VM is created. */
   vmId: Id.nullable(),
+  /**
+   * The revision of the source, or with `streamed` its base stamp. Null until the source has been seen off, and again
+   * when it has run since the VM was created.
+   */
   stamp: z.string().nullable(),
-  /** `created`: the VM has the volumes, so they are no longer ours to delete. */
+  /** `created`: the VM has the volumes, so they are no longer ours to delete. `started`: its guest may have run. */
   phase: z.enum(['preparing', 'created', 'started', 'complete']),
   /** The disks that the VM still reads from its source, in its order. */
   streamed: z.array(CopiedDisk).nullable(),
+  wasRunning: z.boolean().optional(),
+  /** What the base files of the streamed disks had: their IDs, and for each disk a digest of some of its blocks. */
+  content: z.strictObject({ ids: z.array(z.string()), digests: z.array(z.string()) }).optional(),
 })
 export type Cutover = z.infer<typeof Cutover>
 
@@ -80,13 +89,25 @@ const Request = z.strictObject({
   force: z.boolean().optional(),
   start: z.boolean().optional(),
   shutdownSeconds: z.number().optional(),
+  keepPowerState: z.boolean().optional(),
+  allowFullCopy: z.boolean().optional(),
+  continueOnFailure: z.boolean().optional(),
+  /** A request allows one shutdown, so that no repetition undoes what an administrator has done since. */
+  mayShutDown: z.boolean().optional(),
+  /** Whether the VM was running here when its return began. */
+  wasRunning: z.boolean().optional(),
 })
 export type Request = z.infer<typeof Request>
+
+export type RequestOptions = Omit<Request, 'action' | 'requestor' | 'at' | 'taskId' | 'mayShutDown' | 'wasRunning'>
 
 const MemberState = z.strictObject({
   waveName: z.string(),
   request: Request.nullable(),
+  /** Why the last request has failed. A request that is stored with an error undoes the failed one. */
   error: z.string().nullable(),
+  /** The `at` of that request, which all its VMs share. */
+  failedRequest: Timestamp.optional(),
   notes: z.array(z.string()),
   /** The source may have a snapshot or an export lease of ours. Set before either is requested. */
   needsCleanUp: z.boolean(),
@@ -96,6 +117,21 @@ const MemberState = z.strictObject({
   hasReturned: z.boolean(),
 })
 export type MemberState = z.infer<typeof MemberState>
+
+/** The state without the fields of feature level 4. Where one is absent, the code takes the cautious way. */
+export function atLevel3({ failedRequest: _, request, cutover, ...state }: MemberState): MemberState {
+  return { ...state, request: RequestAtLevel3.parse(request), cutover: CutoverAtLevel3.parse(cutover) }
+}
+const RequestAtLevel3 = Request.omit({
+  keepPowerState: true,
+  allowFullCopy: true,
+  continueOnFailure: true,
+  mayShutDown: true,
+  wasRunning: true,
+})
+  .strip()
+  .nullable()
+const CutoverAtLevel3 = Cutover.omit({ wasRunning: true, content: true }).strip().nullable()
 
 /** By the ids of the wave and the member. A VM that is only planned has none. */
 export const memberStateRecord = defineRecord({

@@ -10,6 +10,7 @@ import {
   ImportWaveCreate,
   ImportWaveUpdate,
   WaveCancel,
+  WaveCheck,
   WaveCutover,
   WaveReturn,
   WaveScreenshotQuery,
@@ -24,6 +25,11 @@ const action = <Body extends z.ZodType>(verb: string, operationId: string, summa
   schema: { operationId, summary, tags: [TAG], params: IdParams, body, response: { 202: TaskAccepted } },
   config: { permission: 'settings:write', audit: `import-wave.${verb}` } as const,
 })
+
+const check = <Body extends z.ZodType>(...described: Parameters<typeof action<Body>>) => {
+  const { schema, config } = action(...described)
+  return { schema: { ...schema, response: { 200: WaveCheck } }, config }
+}
 
 export function waveRoutes(waves: WaveService, actions: WaveActions): Routes {
   const resources = resourceRoutes(waves, {
@@ -76,6 +82,26 @@ export function waveRoutes(waves: WaveService, actions: WaveActions): Routes {
       ),
       async (request, reply) =>
         accepted(reply, await actions.request(request.params.id, 'return', request.body, requestorOf(request))),
+    )
+    api.post(
+      '/import-waves/:id/actions/check-cutover',
+      check(
+        'check-cutover',
+        'checkImportWaveCutover',
+        'Show the method, downtime and obstacles of a cutover, and change nothing',
+        WaveCutover,
+      ),
+      request => actions.check(request.params.id, 'cut-over', request.body),
+    )
+    api.post(
+      '/import-waves/:id/actions/check-return',
+      check(
+        'check-return',
+        'checkImportWaveReturn',
+        'Show what is in the way of a return to VMware, and change nothing',
+        WaveReturn,
+      ),
+      request => actions.check(request.params.id, 'return', request.body),
     )
     api.post(
       '/import-waves/:id/actions/cancel',

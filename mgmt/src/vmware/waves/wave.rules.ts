@@ -24,6 +24,10 @@ export function findVm<V extends { ref: string; name: string }>(vms: readonly V[
   throw new ApiError('invalid_request', message, { details: { field: 'vms' } })
 }
 
+/** A VM that was added below feature level 4 is only known by its name. */
+export const isSameVm = (member: Member, found: Pick<Member, 'name' | 'instanceUuid'>): boolean =>
+  member.instanceUuid ? member.instanceUuid === found.instanceUuid : member.name === found.name
+
 /** Whether copies may run at `now`, and when that changes. */
 export function windowAt(window: WaveConfig['window'], now: number): { isOpen: boolean; until: number } {
   if (window === null) return { isOpen: true, until: Number.POSITIVE_INFINITY }
@@ -67,8 +71,15 @@ export function statusOf({ cutover, copy, lastTest, hasReturned }: MemberState):
   return lastTest && lastTest.status !== 'failed' ? 'tested' : 'copied'
 }
 
-export function atCutover({ method }: WaveConfig, member: Member, { copy }: MemberState): WaveVm['atCutover'] {
+/** The forecast from what is stored. The check before a cutover asks VMware. */
+export function atCutover(
+  { method }: WaveConfig,
+  member: Member,
+  { copy }: MemberState,
+  hasSnapshots: boolean,
+): WaveVm['atCutover'] {
   if (copy?.completedAt && copy.stamp !== null) return 'nothing'
+  if (hasSnapshots) return 'everything'
   if (method === 'warm' && copy && tracksChanges(copy)) return 'changes'
   return method === 'instant' && member.hasFlatFiles ? 'stream' : 'everything'
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { clockFields } from '../../core/lib/schedule.schema.ts'
+import { DiskBus } from '../../vms/devices/devices.schema.ts'
 
 export const MAX_VMS_IN_WAVE = 200
 
@@ -15,6 +16,11 @@ export const ImportWaveConfig = z.strictObject({
     .array(z.strictObject({ vm: VmOfSource, name: Name }))
     .max(MAX_VMS_IN_WAVE)
     .meta({ description: 'other names for single VMs' }),
+  diskBuses: z
+    .array(z.strictObject({ vm: VmOfSource, bus: DiskBus }))
+    .max(MAX_VMS_IN_WAVE)
+    .optional()
+    .meta({ description: 'the bus for all disks of single VMs, instead of the one that suits the guest OS' }),
   method: z.enum(['cold', 'instant', 'warm']).meta({
     description:
       'what a cutover does without a current copy. cold: copies everything; instant: starts the VM at once; warm (preview): copies the changed blocks',
@@ -38,6 +44,7 @@ export const ImportWaveCreate = z.strictObject({
   vmwareSourceId: Id,
   vms: shape.vms,
   renames: shape.renames.default([]),
+  diskBuses: shape.diskBuses,
   method: shape.method.default('cold'),
   window: shape.window.default(null),
   bandwidthMiBps: shape.bandwidthMiBps.default(null),
@@ -63,6 +70,7 @@ export const WaveVm = z.strictObject({
     description: 'cutting-over: the source may be off; streaming: it runs here, and still reads from its source',
   }),
   action: WaveAction.nullable().meta({ description: 'what is running or waiting' }),
+  isUndoing: z.boolean().meta({ description: 'the action undoes a cutover or a return that has failed' }),
   step: z.string().nullable(),
   progress: z
     .strictObject({
@@ -114,6 +122,10 @@ export const WaveTestStart = WaveSelection.extend({
 })
 export type WaveTestStart = z.infer<typeof WaveTestStart>
 
+const keepPowerState = z.boolean().default(false).meta({
+  description: 'starts only the VMs that were running in VMware before their cutover',
+})
+
 export const WaveCutover = WaveSelection.extend({
   shutdownSeconds: z.number().int().min(1).max(86_400).default(600).meta({ description: 'for each guest' }),
   force: z
@@ -121,6 +133,13 @@ export const WaveCutover = WaveSelection.extend({
     .default(false)
     .meta({ description: 'powers off a guest that has no VMware Tools, or is too slow' }),
   start: z.boolean().default(true),
+  keepPowerState,
+  allowFullCopy: z.boolean().default(false).meta({
+    description: 'copies everything while a VM is down if the faster method of the wave turns out to be impossible',
+  }),
+  continueOnFailure: z.boolean().default(false).meta({
+    description: 'cuts over later VMs even while an earlier one is being retried or has failed',
+  }),
 })
 
 export const WaveReturn = WaveSelection.extend({
@@ -128,7 +147,21 @@ export const WaveReturn = WaveSelection.extend({
     description: 'stops the VM here without asking its guest; deletes one whose disks are still being copied',
   }),
   start: z.boolean().default(true).meta({ description: 'powers on the VM in VMware' }),
+  keepPowerState,
 })
+
+export const WaveVmCheck = WaveVm.pick({ ref: true, name: true }).extend({
+  method: WaveVm.shape.atCutover.nullable().meta({ description: 'what is copied while it is down; null if unknown' }),
+  copySeconds: z.number().nullable().meta({ description: 'for that copy, at an assumed speed; null if unknown' }),
+  downtime: z.string().meta({ description: 'what to expect, in words' }),
+  willStart: z.boolean(),
+  obstacles: z.array(z.string()).meta({ description: 'with any of these, it is refused before it is shut down' }),
+  warnings: z.array(z.string()),
+})
+export type WaveVmCheck = z.infer<typeof WaveVmCheck>
+
+export const WaveCheck = z.strictObject({ vms: z.array(WaveVmCheck) })
+export type WaveCheck = z.infer<typeof WaveCheck>
 
 export const WaveCancel = WaveSelection.extend({
   abandon: z.boolean().default(false).meta({

@@ -9,11 +9,12 @@ import { openSubject, type WaveContext } from './job.ts'
 import type { Scheduler } from './scheduler.ts'
 import { discardCopy } from './volumes.ts'
 import { type Member, type Wave, type WaveConfig, waveKind } from './wave.kind.ts'
-import { findVm } from './wave.rules.ts'
+import { findVm, isSameVm } from './wave.rules.ts'
 import type { ImportWave, ImportWaveConfig } from './wave.schema.ts'
 import type { WaveViews } from './wave.view.ts'
 
 const INVENTORY_MS = 120_000
+const CHOOSING_BUS = 'Choosing the disk bus of a VM in a wave'
 
 export interface WaveService extends ResourceService<WaveConfig, Wave, ImportWave, ImportWaveConfig> {
   /** Deletes its copies too. VMs that have been cut over stay, and so do all sources. */
@@ -24,19 +25,23 @@ export interface WaveService extends ResourceService<WaveConfig, Wave, ImportWav
 const invalid = (message: string) => new ApiError('invalid_request', message, { details: { field: 'vms' } })
 
 function newMember({ vms, datastores }: Inventory, listedAs: string): Member {
-  const { ref, name, hostRef, disks } = findVm(vms, listedAs, 'VMware')
+  const { ref, name, instanceUuid, hostRef, disks } = findVm(vms, listedAs, 'VMware')
   const typeOf = (datastoreRef: string) => datastores.find(each => each.ref === datastoreRef)?.type ?? null
-  const hasFlatFiles = disks.every(disk => whyNotFlat(disk, typeOf(disk.datastoreRef)) === undefined)
+  const hasFlatFiles = disks.every(
+    disk => whyNotFlat({ ...disk, hasParent: false }, typeOf(disk.datastoreRef)) === undefined,
+  )
   const sizeBytes = disks.reduce((sum, disk) => sum + disk.sizeBytes, 0)
-  return { id: newId(), listedAs, ref, name, hostRef, sizeBytes, hasFlatFiles }
+  return { id: newId(), listedAs, ref, name, instanceUuid, hostRef, sizeBytes, hasFlatFiles }
 }
 
 /** Which VMs a wave has. */
 export function createWaveService(context: WaveContext, { inTurn }: Scheduler, views: WaveViews): WaveService {
   const { core, states, sources, screenshots } = context
 
-  const check = async (id: string, { vms, renames, vmwareSourceId }: WaveConfig) => {
-    for (const { vm } of renames) findVm(vms, vm, 'the wave')
+  const check = async (id: string, { vms, renames, diskBuses, vmwareSourceId }: WaveConfig) => {
+    if (diskBuses) core.level.require(4, CHOOSING_BUS)
+    if (vms.some(vm => vm.instanceUuid)) core.level.require(4, 'Identifying a VM by its instance UUID')
+    for (const { vm } of [...renames, ...(diskBuses ?? [])]) findVm(vms, vm, 'the wave')
     const others: Wave[] = (await store.list()).filter(
       wave => wave.id !== id && wave.config.vmwareSourceId === vmwareSourceId,
     )
@@ -62,7 +67,8 @@ export function createWaveService(context: WaveContext, { inTurn }: Scheduler, v
       if (member === undefined) {
         inventory ??= await (await sources.connection(sourceId)).inventory(AbortSignal.timeout(INVENTORY_MS))
         const found = newMember(inventory, listedAs)
-        member = known.find(({ ref }) => ref === found.ref) ?? found
+        if (core.level.current() < 4) delete found.instanceUuid
+        member = known.find(each => each.ref === found.ref && isSameVm(each, found)) ?? found
       }
       members.push({ ...member, listedAs })
     }
@@ -93,6 +99,7 @@ export function createWaveService(context: WaveContext, { inTurn }: Scheduler, v
     ...resources,
     async create(body, hostId) {
       core.level.require(3, 'Creating an import wave')
+      if (body.diskBuses) core.level.check(4, CHOOSING_BUS)
       return await resources.create({ ...body, vms: await resolve(body.vmwareSourceId, body.vms, []) }, hostId)
     },
 
@@ -100,17 +107,19 @@ export function createWaveService(context: WaveContext, { inTurn }: Scheduler, v
       const { config } = before
       const vms = listed === undefined ? config.vms : await resolve(config.vmwareSourceId, listed, config.vms)
       const stays = ({ id }: Member) => vms.some(each => each.id === id)
-      const renames = body.renames ?? config.renames.filter(({ vm }) => stays(findVm(config.vms, vm, 'the wave')))
+      const isKept = ({ vm }: { vm: string }) => stays(findVm(config.vms, vm, 'the wave'))
+      const renames = body.renames ?? config.renames.filter(isKept)
+      const diskBuses = body.diskBuses ?? config.diskBuses?.filter(isKept)
       return await inTurn(before.id, async () => {
         // A request that is refused must not have deleted a copy.
         if ((await store.require(before.id)).revision !== before.revision) throw changedMeanwhile()
-        await check(before.id, { ...config, vms, renames })
+        await check(before.id, { ...config, vms, renames, diskBuses })
         const renamed = await resources.update(before, { name: body.name })
         await release(
           renamed,
           config.vms.filter(member => !stays(member)),
         )
-        return await resources.update(renamed, { ...body, vms, renames })
+        return await resources.update(renamed, { ...body, vms, renames, diskBuses })
       })
     },
 

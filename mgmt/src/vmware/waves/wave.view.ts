@@ -1,12 +1,14 @@
 import type { WaveContext } from './job.ts'
+import { isUndoing } from './request.rules.ts'
 import type { Runner } from './runner.ts'
+import type { SourceWatch } from './watch.ts'
 import type { Member, MemberState, Wave } from './wave.kind.ts'
 import { atCutover, statusOf, statusOfWave, windowAt } from './wave.rules.ts'
 import type { ImportWave, WaveVm } from './wave.schema.ts'
 
 export type WaveViews = ReturnType<typeof waveViews>
 
-export function waveViews({ states, vms }: WaveContext, { activities }: Runner) {
+export function waveViews({ states, vms }: WaveContext, { activities }: Runner, watch: SourceWatch) {
   const viewOf = (wave: Wave, member: Member, state: MemberState, isWindowOpen: boolean): WaveVm => {
     const { request, cutover } = state
     const activity = activities.get(member.id)
@@ -21,10 +23,11 @@ export function waveViews({ states, vms }: WaveContext, { activities }: Runner) 
       sizeBytes: member.sizeBytes,
       status: statusOf(state),
       action: activity?.action ?? request?.action ?? null,
+      isUndoing: isUndoing(state),
       step: activity?.step ?? waitingFor(),
       progress: activity?.meter.read() ?? null,
-      problem: activity?.problem ?? state.error,
-      atCutover: atCutover(wave.config, member, state),
+      problem: activity?.retrying?.message ?? state.error,
+      atCutover: atCutover(wave.config, member, state, watch.hasSnapshots(member.id)),
       copiedAt: state.copy?.completedAt ?? null,
       lastTest: state.lastTest,
       addresses: cutover?.addresses ?? [],
