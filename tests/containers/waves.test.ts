@@ -67,6 +67,13 @@ function wavesStage(context: StageContext): void {
   })
 
   it('tests them in a network in which they reach each other, and neither the gateway nor the host', async () => {
+    await choose('app', 'Choose disk bus…')
+    await page().getByLabel('Disk bus').selectOption({ label: 'VirtIO' })
+    await click('Save')
+    await page()
+      .getByRole('table')
+      .getByText(/, VirtIO/)
+      .waitFor()
     await click('Test…')
     await page().getByLabel('Screenshot after').fill('5')
     await click('Start test')
@@ -86,6 +93,7 @@ function wavesStage(context: StageContext): void {
 
   it('cuts them over to guests with their addresses, and with all that they wrote in VMware', async () => {
     await click('Cut over…')
+    await page().getByText('Will start').nth(2).waitFor()
     await context.visitor.screenshot('wave cutover')
     await click('Shut down and cut over 3 VMs')
     await allShow('Cut over')
@@ -122,6 +130,7 @@ function wavesStage(context: StageContext): void {
     const lqx = (command: string) => user.run(`lqx import-wave ${command}`, variables)
     await lqx(`create old --vmware-source vc --vms 'Old Wiki'`)
     await lqx('copy old')
+    expect(await lqx('check-cutover old --keep-power-state')).toMatch(/Old Wiki +passed +nothing +no /)
     await lqx('cut-over old --no-start --yes')
     expect(await lqx('list')).toContain('old\tcomplete\tcold\tOld Wiki')
     await expectCutOver(context, peer, { ...vm, name: 'Old-Wiki' })

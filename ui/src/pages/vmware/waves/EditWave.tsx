@@ -12,7 +12,7 @@ import { WAVE_KEYS } from './wave-queries.ts'
 type Props = { wave: ImportWave; onClose: () => void }
 
 function draftOf({ name, config, state }: ImportWave): WaveDraft {
-  const { vmwareSourceId: _source, renames: _renames, ...settings } = config
+  const { vmwareSourceId: _source, renames: _renames, diskBuses: _buses, ...settings } = config
   return { ...settings, name, vms: state.vms.map(({ ref }) => ref) }
 }
 

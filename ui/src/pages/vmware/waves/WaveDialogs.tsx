@@ -5,9 +5,9 @@ import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
-import { formatBytes, plural } from '../../../util/units.ts'
+import { plural } from '../../../util/units.ts'
 import { NumberField } from '../../backups/FormDialog.tsx'
-import { AT_CUTOVER } from './wave-labels.ts'
+import { useDowntimeCheck, useStartChoice } from './DowntimeCheck.tsx'
 import { WAVE_KEYS } from './wave-queries.ts'
 
 type Props = { id: string; vms: readonly WaveVm[]; onClose: () => void }
@@ -50,34 +50,33 @@ export function TestDialog({ id, vms, onClose }: Props) {
 }
 
 export function CutOverDialog({ id, vms, onClose }: Props) {
-  const [options, setOptions] = useState({ force: false, start: true })
+  const [options, setOptions] = useState({ force: false, allowFullCopy: false })
+  const [continueOnFailure, setContinues] = useState(false)
+  const start = useStartChoice()
   const title = `Cut over ${nounOf(vms)}`
-  const body = { vms: refsOf(vms), ...options }
+  const body = { vms: refsOf(vms), ...options, ...start.body }
+  const check = useDowntimeCheck(id, 'check-cutover', body)
   const submit = useRequest(title, onClose, () =>
-    api('POST', '/import-waves/{id}/actions/cut-over', { params: { id }, body }),
+    api('POST', '/import-waves/{id}/actions/cut-over', { params: { id }, body: { ...body, continueOnFailure } }),
   )
   const untested = vms.filter(({ lastTest, action }) => (lastTest ? lastTest.status === 'failed' : action !== 'test'))
   return (
     <FormDialog
       title={title}
-      description="Each VM is shut down in VMware, its copy is completed, and it starts here. It stays in VMware, off and disconnected, as your way back."
+      description="Each VM is shut down in VMware, its copy is completed, and it starts here. It stays in VMware, off and disconnected, as your way back. If its cutover fails, it is powered on there again."
       action={`Shut down and cut over ${nounOf(vms)}`}
+      reason={check.whyRefused(continueOnFailure)}
+      secondary={check.again}
       submit={submit}
       onClose={onClose}
     >
-      <ol aria-label="Order of the cutover" className="flex list-decimal flex-col gap-1 pl-6">
-        {vms.map(({ ref, name, sizeBytes, atCutover }) => (
-          <li key={ref}>
-            <span className="font-medium">{name}</span>, {formatBytes(sizeBytes)}
-            <span className="block text-xs text-ink-2">{AT_CUTOVER[atCutover]}</span>
-          </li>
-        ))}
-      </ol>
+      {check.view}
       {untested.length > 0 && (
         <Notice tone="warn" title="Not tested">
           No test has shown that these boot here: {namesOf(untested)}.
         </Notice>
       )}
+      {start.field}
       <Checkbox
         label="Power off guests that do not shut down"
         hint="After 10 minutes, or at once without VMware Tools. They lose what they have not saved."
@@ -85,18 +84,29 @@ export function CutOverDialog({ id, vms, onClose }: Props) {
         onChange={force => setOptions({ ...options, force })}
       />
       <Checkbox
-        label="Start the VMs here"
-        checked={options.start}
-        onChange={start => setOptions({ ...options, start })}
+        label="Allow a full copy"
+        hint="If the faster method of the wave is not possible, everything is copied while the VM is down."
+        checked={options.allowFullCopy}
+        onChange={allowFullCopy => setOptions({ ...options, allowFullCopy })}
       />
+      {vms.length > 1 && (
+        <Checkbox
+          label="Continue after a failure"
+          hint="Otherwise the VMs after a failed one stay in VMware."
+          checked={continueOnFailure}
+          onChange={setContinues}
+        />
+      )}
     </FormDialog>
   )
 }
 
 export function ReturnDialog({ id, vms, onClose }: Props) {
-  const [options, setOptions] = useState({ force: false, start: true })
+  const [options, setOptions] = useState({ force: false })
+  const start = useStartChoice()
   const title = `Return ${nounOf(vms)} to VMware`
-  const body = { vms: refsOf(vms), ...options }
+  const body = { vms: refsOf(vms), ...options, ...start.body }
+  const check = useDowntimeCheck(id, 'check-return', body)
   const submit = useRequest(title, onClose, () =>
     api('POST', '/import-waves/{id}/actions/return', { params: { id }, body }),
   )
@@ -107,6 +117,8 @@ export function ReturnDialog({ id, vms, onClose }: Props) {
       description={namesOf(vms)}
       action="Shut down and return"
       danger
+      reason={check.whyRefused(false)}
+      secondary={check.again}
       submit={submit}
       onClose={onClose}
     >
@@ -119,16 +131,13 @@ export function ReturnDialog({ id, vms, onClose }: Props) {
           A VM whose disks are incomplete cannot be kept, so its return has to be forced.
         </Notice>
       )}
+      {check.view}
+      {start.field}
       <Checkbox
         label="Force"
         hint="Stops the VMs here without asking their guests."
         checked={options.force}
         onChange={force => setOptions({ ...options, force })}
-      />
-      <Checkbox
-        label="Power on in VMware"
-        checked={options.start}
-        onChange={start => setOptions({ ...options, start })}
       />
     </FormDialog>
   )

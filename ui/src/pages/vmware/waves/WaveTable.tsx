@@ -2,6 +2,7 @@ import { Ellipsis } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
 import { formatDuration } from '../../../../../automation/commands/text.ts'
 import type { ImportWave, WaveVm } from '../../../../../mgmt/api-types.ts'
+import { BUSES } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
 import { apiUrl } from '../../../api/client.ts'
 import { Ago } from '../../../components/Ago.tsx'
 import { TextLink } from '../../../components/Link.tsx'
@@ -13,6 +14,7 @@ import { SimpleTable } from '../../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../../ui/StateBadge.tsx'
 import { paths } from '../../../util/paths.ts'
 import { formatBytes, formatRate } from '../../../util/units.ts'
+import { ChooseDiskBus, diskBusOf } from './ChooseDiskBus.tsx'
 import { RenameVm, renameOf } from './EditWave.tsx'
 import { VERBS, type WaveActions } from './useWaveActions.tsx'
 import { AT_CUTOVER, statusOf } from './wave-labels.ts'
@@ -27,13 +29,19 @@ const Note = ({ children }: { children: ReactNode }) => (
 
 function Name({ wave, vm }: Props) {
   const rename = renameOf(wave, vm)
+  const bus = diskBusOf(wave, vm)?.bus
   return (
     <span className="flex max-w-52 flex-col gap-0.5 py-2 whitespace-normal">
       <span className="font-medium break-words">
         {vm.vmId ? <TextLink href={paths.vm(vm.vmId)}>{vm.name}</TextLink> : vm.name}
       </span>
       <Note>
-        {[rename && `as ${rename.name}`, formatBytes(vm.sizeBytes), ...vm.addresses.slice(0, 2)]
+        {[
+          rename && `as ${rename.name}`,
+          formatBytes(vm.sizeBytes),
+          bus && BUSES[bus].label,
+          ...vm.addresses.slice(0, 2),
+        ]
           .filter(Boolean)
           .join(', ')}
       </Note>
@@ -63,7 +71,9 @@ function Step({ vm }: Pick<Props, 'vm'>) {
         </>
       )}
       {problem && (
-        <span className={action ? 'text-warn' : 'text-bad'}>{action ? `Retrying: ${problem}` : problem}</span>
+        <span className={action ? 'text-warn' : 'text-bad'}>
+          {action && !vm.isUndoing ? `Retrying: ${problem}` : problem}
+        </span>
       )}
       {action === null && status !== 'cut-over' && (
         <Note>
@@ -110,6 +120,7 @@ function LastTest({ wave, vm: { ref, name, lastTest, testVmId } }: Props) {
 
 export function WaveTable({ wave, actions }: { wave: ImportWave; actions: WaveActions }) {
   const [renamed, setRenamed] = useState<WaveVm>()
+  const [choosingBus, setChoosingBus] = useState<WaveVm>()
   const cellsOf = (vm: WaveVm) => [
     <Name key="name" wave={wave} vm={vm} />,
     <StateBadge key="status" {...statusOf(vm)} />,
@@ -127,6 +138,12 @@ export function WaveTable({ wave, actions }: { wave: ImportWave; actions: WaveAc
       >
         Rename…
       </MenuItem>
+      <MenuItem
+        disabledReason={actions.denied ?? (vm.vmId && 'Change its disks on its own page')}
+        onSelect={() => setChoosingBus(vm)}
+      >
+        Choose disk bus…
+      </MenuItem>
     </Menu>,
   ]
   return (
@@ -137,6 +154,7 @@ export function WaveTable({ wave, actions }: { wave: ImportWave; actions: WaveAc
         empty="No VMs."
         rows={wave.state.vms.map(vm => ({ key: vm.ref, cells: cellsOf(vm) }))}
       />
+      {choosingBus && <ChooseDiskBus wave={wave} vm={choosingBus} onClose={() => setChoosingBus(undefined)} />}
       {renamed && <RenameVm wave={wave} vm={renamed} onClose={() => setRenamed(undefined)} />}
     </>
   )

@@ -25,11 +25,15 @@ type Direct = Exclude<Verb, keyof typeof DIALOGS>
 /** What to confirm first, if anything. */
 function questionFor(verb: Direct, vms: readonly WaveVm[]) {
   if (verb === 'cancel' && vms.some(({ status }) => status === 'cutting-over')) {
-    const message = 'A VM that has been shut down stays off until you cut it over or return it to VMware.'
+    const message = 'A VM that has been shut down is powered on again in VMware, unless it may have run here.'
     return { title: 'Interrupt the cutover?', message, action: 'Interrupt' }
   }
   if (verb === 'copy' && vms.some(({ copiedAt }) => copiedAt !== null))
-    return { title: 'Copy again?', message: 'Copies that are out of date are replaced.', action: 'Copy' }
+    return {
+      title: 'Copy again?',
+      message: 'Copies that are out of date are replaced. Warm copies only catch up.',
+      action: 'Copy',
+    }
   return undefined
 }
 

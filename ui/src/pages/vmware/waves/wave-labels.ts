@@ -22,7 +22,8 @@ const VM_STATUS: Record<WaveVm['status'], Shown> = {
 }
 const ACTIONS = { copy: 'Copying', test: 'Testing', 'cut-over': 'Cutting over', return: 'Returning' }
 
-export function statusOf({ status, action }: WaveVm): Shown {
+export function statusOf({ status, action, isUndoing }: WaveVm): Shown {
+  if (isUndoing) return { tone: 'warn', busy: true, label: 'Undoing' }
   if (action === null) return VM_STATUS[status]
   return {
     tone: 'info',
