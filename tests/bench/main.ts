@@ -23,6 +23,7 @@ import { benchNetworks } from './networks.ts'
 import { benchNotifications } from './notifications.ts'
 import { benchOperations } from './operations.ts'
 import { benchPairs } from './pairs.ts'
+import { benchParallelDisks } from './parallel-disks.ts'
 import { benchPermissions } from './permissions.ts'
 import { writeMeasurement } from './readme.ts'
 import { benchReplicaKills, benchReplication } from './replication.ts'
@@ -66,6 +67,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   'replica-kills': benchReplicaKills,
   vsphere: benchVsphere,
   cutover: benchStartAtOnce,
+  'parallel-disks': benchParallelDisks,
   ceph: benchCeph,
   'two-hosts': benchTwoHosts,
   lifecycle: benchLifecycle,
