@@ -6,7 +6,15 @@ import type { Container } from './lab/container.ts'
 import { KILLED_SERVICE } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 import { Gate, type Moment } from './switchover/gate.ts'
-import { installRelease, often, type Pair, run, startPair, updateFirstHost } from './switchover/pair.ts'
+import {
+  installRelease,
+  often,
+  type Pair,
+  rollBackFirstHost,
+  run,
+  startPair,
+  updateFirstHost,
+} from './switchover/pair.ts'
 
 const FULL = process.env.FULL === '1'
 /** What libvirt reports depends on the moment of the fault. */
@@ -68,7 +76,13 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
   it('goes from a host of feature level 2 to an updated one, and back', async () => {
     // The last release in which the source host resumes the guest.
     await installRelease(hosts, 'e51e611c')
+    // That release is too old to admit a host of this version.
+    await updateFirstHost(hosts)
+    await until('it responds', () => hosts.cluster(), often)
     await hosts.bootAndJoin(BRAVO)
+    await rollBackFirstHost(hosts)
+    await until('it can write', async () => (await hosts.cluster()).readOnlyReason === null, often)
+    await hosts.allOnline()
     expect((await hosts.cluster()).level.current).toBe(2)
     pair = await startPair(hosts)
     await pair.expectToMigrate()
