@@ -5,6 +5,7 @@ import type { Entry, Operation, Store } from '../../core/store/store.ts'
 import type { RecordPlan } from '../join/join.plan.ts'
 import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
 import { commitInBatches } from '../records/batches.ts'
+import { notePresent } from '../records/bring-records.ts'
 import { becomeMember, openCurrentCopy } from '../records/current-copy.ts'
 import { endDisputes } from '../records/disputed-vms.ts'
 import { heirOf, inventoryOf, isForAll, withOwner, withoutKnown } from '../records/shared-records.ts'
@@ -89,6 +90,7 @@ export async function enterCluster(
           if (attempt === ATTEMPTS) throw new ApiError('unavailable', 'The cluster is changing too fast. Try again.')
           done = await bring(copy, own)
         }
+        await notePresent(copy, hostId)
         await becomeMember(local, membership, copy)
       } catch (error) {
         await removeRecordsOf(copy, hostId).catch(cause => local.log.warn({ err: cause }, 'records are left behind'))

@@ -39,9 +39,12 @@ function recordsToWrite(plan: ReturnPlan, host: Host, atHome: readonly RawRecord
 
 const put = (key: string, value: unknown): Operation => ({ op: 'put', key, value })
 
-const notePresent = (store: Store, hostId: string) =>
-  openSingleton(store, forcedQuorumRecord).change(
-    found => found && { ...found.value, absentIds: found.value.absentIds.filter(id => id !== hostId) },
+/** Records that a host takes part in the current generation, so that others no longer wait for its records. */
+export const notePresent = (store: Store, hostId: string): Promise<void> =>
+  openSingleton(store, forcedQuorumRecord).change(found =>
+    found?.value.absentIds.includes(hostId)
+      ? { ...found.value, absentIds: found.value.absentIds.filter(id => id !== hostId) }
+      : undefined,
   )
 
 /**
