@@ -94,7 +94,9 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
   const membership = await readOwn()
   if (membership !== undefined) {
     await restorePemFiles(files).catch(error => log.error({ err: error }, 'the cluster keys cannot be written'))
-    const known = async () => await encryptedForCluster(await readShared(options.hostStore), keyring)
+    // A host that has left a cluster before has higher revisions than its cluster, and watches would wait for those.
+    const known = async () =>
+      await encryptedForCluster({ ...(await readShared(options.hostStore)), revision: 0 }, keyring)
     if (await repairCopy(files.copy(membership.generation), known))
       log.error('the copy of the cluster was damaged or missing, and is recreated')
     const copy = openCopy(membership)
