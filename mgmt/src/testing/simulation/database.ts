@@ -10,7 +10,8 @@ function contentOf(path: string, migrations: readonly Migration[]): SqlDatabase 
   const known = contents.get(path)
   if (known !== undefined && existsSync(path)) return known
   known?.close()
-  writeFileSync(path, '')
+  // An empty file counts as damaged.
+  writeFileSync(path, 'in memory')
   const made = open(':memory:', migrations)
   contents.set(path, made)
   return made
