@@ -77,7 +77,11 @@ export class Container extends ContainerHost implements Machine {
 
   /** A console with the host's menu. It ends with the host. */
   terminal(): Terminal {
-    const { stdin, stdout } = this.spawnInside('script', '-qc', '/usr/lib/limiquantix/console-menu tty1', '/dev/null')
+    const nsenter = this.spawnInside('script', '-qc', '/usr/lib/limiquantix/console-menu tty1', '/dev/null')
+    const { stdin, stdout } = nsenter
+    // A shutdown stops all processes for a moment. nsenter then stops itself, and would keep the host from ending.
+    const resume = setInterval(() => nsenter.kill('SIGCONT'), 1_000).unref()
+    nsenter.on('exit', () => clearInterval(resume))
     let shown = ''
     stdout.setEncoding('utf8').on('data', chunk => {
       shown += chunk.replaceAll('\r', '')
@@ -126,6 +130,13 @@ export class Container extends ContainerHost implements Machine {
       // A boot replaces the cable, and then reads the mark.
       if (status !== 0 && !/Cannot find device|No such device/.test(stderr)) throw new Error(stderr)
     }
+  }
+
+  /** Moves the state partition of a host that is off to a file system of its own, which a test can fill. */
+  limitStatePartition(size: string): void {
+    const target = join(this.directory, 'var')
+    execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', target])
+    execFileSync('cp', ['--archive', '--no-target-directory', join(this.directory, 'disks/var'), target])
   }
 
   async isRunning(): Promise<boolean> {
