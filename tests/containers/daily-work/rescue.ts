@@ -9,7 +9,7 @@ import { hasMenuBar } from '../../system/stages/grub.ts'
 
 const SOON = { timeout: GUEST_MS, interval: 1000 }
 /** Firmware and GRUB only look at the start of a drive, and a kernel has several megabytes. */
-const KERNEL_BYTES = 4 * 2 ** 20
+export const KERNEL_BYTES = 4 * 2 ** 20
 
 export function rescueStage(context: StageContext): void {
   let vm: Vm
