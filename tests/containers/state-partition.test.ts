@@ -58,19 +58,20 @@ function stage(context: StageContext): void {
     await runOnce(id)
   })
 
-  it('starts with the beginning of all files but its configuration overwritten, and raises alerts', LONG, async () => {
+  it('starts with the beginning of every file overwritten, and raises alerts', LONG, async () => {
     tolerate(/a damaged file was/)
     const optional =
       'firewall.json management-network.json overlay-key.json guest-shutdown update-feed.json withdrawn.pub'
     await context.run(
       `systemctl stop limiquantixd && cd ${STATE} && touch ${optional} &&
-      find . -type f ! -name 'state.db*' -exec dd if=/dev/urandom of={} bs=4k count=1 conv=notrunc status=none ';' &&
+      find . -type f -exec dd if=/dev/urandom of={} bs=4k count=1 conv=notrunc status=none ';' &&
       systemctl start limiquantixd`,
       SLOWLY.deadlineMs,
     )
     await logIn()
     expect((await context.vm('sealed')).config.disks).toMatchObject([{ volumeId }])
-    for (const name of ['host.db', 'metrics.db', 'tls/server.pem', ...optional.split(' ')]) await alert(name)
+    for (const name of ['state.db', 'host.db', 'metrics.db', 'tls/server.pem', ...optional.split(' ')])
+      await alert(name)
   })
 
   it('keeps the TPM state and the UEFI variables in a factory reset', LONG, async () => {

@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { isSoundDatabase } from './damage.ts'
+import { openDatabase } from './database.ts'
 import { salvageStore } from './salvage.ts'
 import { openSqliteStore } from './sqlite.ts'
 
 const PAGE = 4096
 
-it('whichever page is lost, a store is rebuilt with all of its records or left as it is', async () => {
+it.each(['new', 'vacuumed'])('whichever page a %s store loses, it is rebuilt whole or left as it is', async layout => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'lqx-salvage-'))
   const path = join(directory.path, 'state.db')
   const store = openSqliteStore(path)
@@ -17,6 +18,7 @@ it('whichever page is lost, a store is rebuilt with all of its records or left a
   )
   const records = await store.list('/')
   await store.close()
+  if (layout === 'vacuumed') openDatabase(path, []).exec('VACUUM').close()
   const intact = readFileSync(path)
 
   const outcomes = []

@@ -6,6 +6,8 @@ import { STATE_MIGRATIONS } from './sqlite.migrations.ts'
 
 /** The rest of the file is the history of changes, which only running watchers read. */
 const TABLES = ['kv', 'lease', 'meta']
+/** The tables begin on other pages once a store has been vacuumed. */
+const LAYOUTS = ['vacuumed', 'new'] as const
 const PAGE_BYTES = 4096
 /** Where SQLite's header has the number of pages. Zero stands for the size of the file. */
 const PAGE_COUNT = [28, 32] as const
@@ -17,6 +19,7 @@ function copyTables(from: string, to: string): boolean {
   try {
     db.prepare('ATTACH ? AS damaged').run(from)
     if (TABLES.some(table => db.pragma(`damaged.integrity_check(${table})`, { simple: true }) !== 'ok')) return false
+    if (db.prepare("SELECT 1 FROM damaged.meta WHERE name = 'revision'").get() === undefined) return false
     for (const table of TABLES) db.exec(`INSERT OR REPLACE INTO ${table} SELECT * FROM damaged.${table}`)
     db.exec("UPDATE meta SET value = (SELECT value FROM meta WHERE name = 'revision') WHERE name = 'compacted'")
     return db.prepare('SELECT 1 FROM kv WHERE NOT json_valid(value)').get() === undefined
@@ -32,16 +35,17 @@ export function finishSalvage(path: string): void {
   renameSync(salvagedCopyOf(path), path)
 }
 
-/** Rebuilds a damaged store if every record in it is intact. Otherwise it returns false, and changes nothing. */
-export function salvageStore(path: string): boolean {
+function salvageAs(layout: (typeof LAYOUTS)[number], path: string): boolean {
   const scratch = `${path}.scratch`
   const [source, target] = [join(scratch, 'source'), join(scratch, 'target')]
   rmSync(scratch, { recursive: true, force: true })
   mkdirSync(scratch, { mode: 0o700 })
   try {
-    openDatabase(target, STATE_MIGRATIONS).close()
+    const empty = openDatabase(target, STATE_MIGRATIONS)
+    if (layout === 'vacuumed') empty.exec('VACUUM')
+    empty.close()
     for (const end of ['', '-wal']) if (existsSync(`${path}${end}`)) copyFileSync(`${path}${end}`, `${source}${end}`)
-    // The first page holds no records, only the header and the list of tables, which are the same in every store.
+    // The first page holds no records, only the header and the list of tables, so that of an empty store fits.
     const firstPage = readFileSync(target).subarray(0, PAGE_BYTES)
     writeFileSync(source, firstPage.fill(0, ...PAGE_COUNT), { flag: 'r+' })
     if (!copyTables(source, target)) return false
@@ -55,3 +59,6 @@ export function salvageStore(path: string): boolean {
   finishSalvage(path)
   return true
 }
+
+/** Rebuilds a damaged store if every record in it is intact. Otherwise it returns false, and changes nothing. */
+export const salvageStore = (path: string): boolean => LAYOUTS.some(layout => salvageAs(layout, path))
