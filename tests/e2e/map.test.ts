@@ -4,6 +4,7 @@ import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { Visitor } from '../lib/browser.ts'
 import { confirmInBrowser } from '../lib/flows.ts'
 import { PASSWORD, SimService } from '../lib/service.ts'
+import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
 
@@ -31,7 +32,7 @@ beforeAll(async () => {
     ['archive', bravoId, 12, { disks: [{ sizeGiB: 1 }] }],
   ] as const) {
     const vm = { name, hostId, memoryMiB: memoryGiB * 1024, disks: [], nics: [], start: true }
-    await at.api.post('/api/v1/vms', { ...vm, ...more })
+    await taskDone(at.api, await at.api.post('/api/v1/vms', { ...vm, ...more }))
   }
   const isReady = ({ state }: Vm) => state.power === 'running' && state.taskId === null && state.highAvailability
   await until('all run', async () => (await vms()).filter(isReady).length === 4)

@@ -9,3 +9,9 @@ const pagesWith = (pattern: RegExp) => pages.filter(file => pattern.test(textOf(
 it('no page handles an ETag itself: useForm and withCurrent pair it with the values that it belongs to', () => {
   expect(pagesWith(/\betag\b/)).toEqual([])
 })
+
+it('only forms that store nothing do without the protection of their input', () => {
+  const storesNothing = /\/login\/|\/(TestCard|LdapLookup|TracePage)\.tsx$/
+  const unprotected = pagesWith(/<form[\s>]/).filter(file => !textOf(file).includes('useUnsaved('))
+  expect(unprotected.filter(file => !storesNothing.test(file))).toEqual([])
+})
