@@ -31,8 +31,12 @@ beforeAll(async () => {
     ['erp', bravoId, 24, { startOrder: { position: 2 } }],
     ['archive', bravoId, 12, { disks: [{ sizeGiB: 1 }] }],
   ] as const) {
-    const vm = { name, hostId, memoryMiB: memoryGiB * 1024, disks: [], nics: [], start: true }
+    const vm = { name, hostId, memoryMiB: memoryGiB * 1024, disks: [], nics: [] }
     await taskDone(at.api, await at.api.post('/api/v1/vms', { ...vm, ...more }))
+    // A host starts protected VMs once it has its lease, a moment after high availability was enabled.
+    const start = `/api/v1/vms/${name}/actions/start`
+    await until(`${name} may start`, async () => (await at.api.call('POST', `${start}?dryRun=true`)).status === 200)
+    await taskDone(at.api, await at.api.post(start))
   }
   const isReady = ({ state }: Vm) => state.power === 'running' && state.taskId === null && state.highAvailability
   await until('all run', async () => (await vms()).filter(isReady).length === 4)
