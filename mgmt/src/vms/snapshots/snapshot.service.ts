@@ -281,10 +281,12 @@ export function createSnapshotService(
       await checkRevert(context, vm, revert)
       if (saveAs !== undefined) checkTake(vm)
       const run = async (task: Work) => {
+        // An arrival that is completed later would overwrite the firmware state of the snapshot.
+        await vms.finishArrival(vmId)
         if (saveAs !== undefined) {
           const canSave = vms.view(vm).state.power === 'running' && whyNoMemoryOf(vm) === undefined
           const memory = canSave && revert.memory
-          await take(vm, { name: saveAs, description: '', memory, quiesce: false }, task)
+          await take(vms.require(vmId), { name: saveAs, description: '', memory, quiesce: false }, task)
         }
         await revertTo(context, vms.require(vmId), { ...revert, snapshot: findReady(vmId, id) }, task)
       }

@@ -1,9 +1,14 @@
+import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { allSteps } from '../../core/lib/together.ts'
 import { vmKind } from '../vm.kind.ts'
 import { devicesOf } from './saved-settings.rules.ts'
 import type { SnapshotContext } from './snapshot.context.ts'
 import { PORTABLE_LEVEL, snapshotKind } from './snapshot.kind.ts'
+
+/** A pool that is offline has an alert of its own. */
+const noneIfOffline = (error: unknown) =>
+  error instanceof ApiError && error.code === 'unavailable' ? [] : Promise.reject(error)
 
 /** Looks after the parts of snapshots that are not on their disks, while VMs come and go. */
 export function startUpkeep(context: SnapshotContext): void {
@@ -14,7 +19,7 @@ export function startUpkeep(context: SnapshotContext): void {
 
   /** Memory stays here when its VM leaves, and another host may delete the snapshot. */
   const removeUnusedMemory = async () => {
-    for (const id of await storage.layers.listStates('memory')) {
+    for (const id of await storage.layers.listStates('memory').catch(noneIfOffline)) {
       if (!(await readKind(core.store, snapshotKind).has(id))) await storage.layers.removeState(id)
       else if (snapshots.find(id)?.config.memory === false) await storage.layers.removeState(id, ['memory'])
     }
