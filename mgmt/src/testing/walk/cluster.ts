@@ -60,6 +60,9 @@ export class WalkCluster {
     return cluster
   }
 
+  /** The tasks of the services that are running. */
+  tasks = () => this.hosts.flatMap(host => (host.isUp ? host.running.core.tasks.list({ limit: 100 }).items : []))
+
   /** Waits for the background work of a host, and returns what is still to do. */
   private async workOf(host: WalkHost): Promise<string[]> {
     const { core, service } = host.running

@@ -132,9 +132,9 @@ export class WalkHost {
     this.isUp = true
   }
 
-  /** One round of the work that replicates the state of VMs, restarts crashed ones, and cleans up after failovers. */
+  /** One round of the work that starts waiting and crashed VMs, replicates their state, and cleans up after failovers. */
   async watchVms(): Promise<void> {
-    await this.workers.get('protected-vms')?.run()
+    for (const name of ['waiting-vms', 'protected-vms']) await this.workers.get(name)?.run()
   }
 
   /** With the real verdict. */

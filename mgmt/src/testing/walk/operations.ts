@@ -1,4 +1,5 @@
 import { expect } from 'vitest'
+import { CANCELLED } from '../../core/tasks/task-engine.ts'
 import type { BackupRef } from '../../vms/backup/backup.port.ts'
 import { VmRestore } from '../../vms/backup/restore.schema.ts'
 import { NewDisk } from '../../vms/devices/device-config.schema.ts'
@@ -48,10 +49,8 @@ async function backUp(vm: WalkVm) {
 }
 
 /** Waits for a task that the service starts by itself. */
-async function automatic({ host }: WalkVm, kind: string) {
-  const { tasks } = host.running.core
-  const isOver = () =>
-    !host.isUp || tasks.list({ limit: 10, status: 'succeeded' }).items.some(task => task.kind === kind)
+async function automatic({ host, cluster }: WalkVm, kind: string) {
+  const isOver = () => !host.isUp || cluster.tasks().some(task => task.kind === kind && task.status === 'succeeded')
   await expect.poll(isOver, SOON).toBe(true)
 }
 
@@ -62,13 +61,13 @@ export const OPERATIONS = {
   'take a snapshot while off': { kinds: ['vm.snapshot'], power: 'off', run: vm => takeAnother(vm) },
   'take a scheduled snapshot': {
     kinds: ['vm.scheduled-snapshot'],
-    async run(vm) {
+    async begin(vm) {
       // Far from now, so that it is due only once.
       const time = new Date(Date.now() + 12 * 3_600_000).toISOString().slice(11, 16)
       const schedule = SnapshotSchedule.parse({ every: 'day', time, timeZone: 'UTC', keep: 1 })
       await vm.service.schedules.adopt(vm.id, { schedule, scheduleDoneAt: 0 })
-      await automatic(vm, 'vm.scheduled-snapshot')
     },
+    run: vm => automatic(vm, 'vm.scheduled-snapshot'),
   },
   revert: {
     kinds: ['vm.revert'],
@@ -92,7 +91,8 @@ export const OPERATIONS = {
     kinds: ['vm.repair', 'vm.arrive'],
     power: 'restarts',
     begin: async vm => await vm.cluster.takeOver(await vm.cutPowerAt('lead', () => vm.revert('base'))),
-    run: vm => automatic(vm, 'vm.arrive'),
+    run: async ({ host, service }) =>
+      await expect.poll(() => (host.isUp ? service.failover.arriving() : []), SOON).toEqual([]),
     after: reverted,
   },
   'delete a snapshot': { kinds: ['vm.delete-snapshot'], run: vm => vm.deleteSnapshot('base') },
@@ -177,7 +177,11 @@ export const OPERATIONS = {
     run: vm => vm.done(vm.storage.exports.volume(secondDisk(vm).volumeId, BY)),
   },
 
-  'back up': { kinds: ['vm.backup'], run: backUp },
+  'back up': {
+    kinds: ['vm.backup'],
+    // An evacuation cancels it.
+    run: vm => backUp(vm).catch(error => expect(error).toBe(CANCELLED)),
+  },
   'restore in place': prepared({
     kinds: ['vm.restore'],
     power: 'off',

@@ -78,7 +78,10 @@ async function runUntil(vm: WalkVm, { step, interruption }: Round, steps: string
   host.beforeStep = undefined
   await host.renewLease()
   const { ended } = await interrupt(vm, host, interruption).finally(met.resolve)
-  if (host.isUp) await Promise.all([running, ended])
+  // An evacuation may take the VM away before the request has locked it.
+  const unlessTooLate = (error: unknown) =>
+    error instanceof ApiError && error.message.includes('belongs to another host') ? undefined : Promise.reject(error)
+  if (host.isUp) await Promise.all([running.catch(unlessTooLate), ended])
 }
 
 /** Compares the snapshots of a VM with those from `before` an operation. One that is new has the content of that time. */
@@ -114,10 +117,11 @@ async function play(cluster: WalkCluster, round: Round, steps: string[]) {
   const operation: Operation = OPERATIONS[round.operation]
   const { run, after, snapshots } = await prepare(vm, operation)
   const { host, content: before, shown } = vm
-  await runUntil(vm, round, steps, run)
+  await runUntil(vm, round, steps, async () => {
+    await run()
+    if (host.isUp) expect(cluster.tasks().map(({ kind }) => kind)).toEqual(expect.arrayContaining([...operation.kinds]))
+  })
   const isComplete = host.isUp || steps.length < round.step
-  const kinds = host.running.core.tasks.list({ limit: 100 }).items.map(({ kind }) => kind)
-  if (isComplete) expect(kinds).toEqual(expect.arrayContaining([...operation.kinds]))
   const losesPower = interruption === 'power cut' || interruption === 'failover'
   const promised = losesPower ? host.lease : []
 
@@ -160,7 +164,9 @@ async function play(cluster: WalkCluster, round: Round, steps: string[]) {
 
   for (const other of othersOf(vm)) {
     await other.setPower('running')
-    if (other.shown.name === 'clone') expect(await other.read(), 'the clone').toEqual(before)
+    // The UEFI variables of a new VM are only replicated in the next round.
+    const cloned = other.host === host ? before : { disks: before.disks }
+    if (other.shown.name === 'clone') expect(await other.read(), 'the clone').toMatchObject(cloned)
     await deleteVm(other)
   }
   await cluster.settle()
@@ -175,9 +181,7 @@ export async function playRound(round: Round): Promise<number> {
   try {
     await play(cluster, round, steps)
   } catch (error) {
-    const failures = cluster.hosts
-      .flatMap(host => (host.isUp ? host.running.core.tasks.list({ limit: 3, status: 'failed' }).items : []))
-      .map(task => `\n${task.title}: ${task.error?.message}`)
+    const failures = cluster.tasks().flatMap(task => (task.error ? `\n${task.title}: ${task.error.message}` : []))
     if (error instanceof Error)
       error.message += `\nin ${JSON.stringify(round)}, with the steps ${steps.join(' ')}${failures.join('')}`
     throw error
