@@ -100,3 +100,22 @@ it('the snapshots of all VMs are listed, and lead to their VM', async () => {
   await page.getByRole('link', { name: 'before the update', exact: true }).click()
   await page.getByText(/^Current state/).waitFor()
 })
+
+it('a snapshot with memory is reverted to without it, which leaves a stopped VM off', async () => {
+  const { page } = at.visitor
+  const wanted = { name: 'warm', disks: [{ sizeGiB: 1 }], start: true }
+  await taskDone(at.api, await at.api.post('/api/v1/vms', wanted))
+  await taskDone(at.api, await at.api.post('/api/v1/vms/warm/snapshots', { name: 'running', memory: true }))
+  await taskDone(at.api, await at.api.post('/api/v1/vms/warm/actions/stop'))
+  const { id } = await at.api.get<Vm>('/api/v1/vms/warm')
+  await page.goto(`/vms/${id}?tab=snapshots`)
+  await page.getByRole('button', { name: 'Revert to running' }).click()
+  const dialog = page.getByRole('alertdialog')
+  await dialog.getByLabel('Restore the memory').uncheck()
+  await dialog.getByText('The VM stays off.').waitFor()
+  await at.visitor.screenshot('revert without memory')
+  const response = page.waitForResponse(/actions\/revert$/)
+  await dialog.getByRole('button', { name: 'Revert without memory' }).click()
+  await taskDone(at.api, await (await response).json())
+  expect((await at.api.get<Vm>('/api/v1/vms/warm')).state.power).toBe('off')
+})
