@@ -63,7 +63,7 @@ export async function checkRevert(
   if (memory && keepsRestrictions(vm, by)) refuseWithdrawnHardware(snapshot.config.vm, vm.config)
   const config = configAfter(vm.config, (await settingsOf(context, snapshot, by)).config)
   if (config.pinnedCpus !== snapshot.config.vm.pinnedCpus) vms.checks.cpuLayout(config, vm.hostId)
-  await vms.tools.specOf({ ...vm, config })
+  await vms.tools.checkReferences({ ...vm, config })
   // The current files are about to be replaced, and may be the reason for the revert.
   if (memory || isOn(vms.observer.get(vm.id)))
     await checkStart(vms, { ...vm, config }, { reason: 'revert' }, { files: true })
