@@ -23,7 +23,9 @@ function kindsIn(text: string): string[] {
   ]
   return patterns
     .flatMap(pattern => [...text.matchAll(pattern)])
-    .flatMap(([, kind = '']) => (kind.endsWith('{action}') ? VmAction.options.map(action => `vm.${action}`) : kind))
+    .flatMap(([, kind = '']) =>
+      /\{(action|verb)}$/.test(kind) ? VmAction.options.map(action => `vm.${action}`) : kind,
+    )
 }
 
 test('each kind of task that locks a VM has an operation in mgmt/src/testing/walk/operations.ts', () => {
