@@ -21,6 +21,7 @@ export const VM_OPERATIONS: Record<string, Operation> = {
   stopVm: () => [['stop']],
   rebootVm: () => [['reboot']],
   resetVm: () => [['reset']],
+  bootVmOnce: ({ isOn }) => [isOn ? ['reset', 'start'] : ['start'], { from: 'network' }],
   pauseVm: () => [['pause']],
   resumeVm: () => [['resume']],
   deleteVm: () => [['delete']],

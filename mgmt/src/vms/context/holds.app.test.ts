@@ -134,7 +134,9 @@ describe.each(HOLDS)('%s', (_, hold) => {
         const ids = unchanged.get(needs) ?? (await heldVm(hold, isOn, needs))
         unchanged.set(needs, ids)
         const [verbs, body] = operation({ isOn, options, ids })
-        const isAllowed = verbs.every(allows)
+        const deletesVolumes = name === 'deleteVm' && query !== '?deleteVolumes=false'
+        // A disputed VM can be deleted, but its volumes may be another cluster's.
+        const isAllowed = verbs.every(allows) && !(hold === locks.DISPUTED && deletesVolumes)
         // Each accepted request uses up a VM.
         if (isAllowed && Object.keys(options).length > 0 && process.env.FULL !== '1') continue
         const id = path.startsWith('/vms') ? ids.vm : path.startsWith('/volumes') ? ids.volume : 'vault'
