@@ -34,7 +34,7 @@ export function adviceWithoutQuorum(view: View & { readonly readOnlyReason: stri
   const some = needed === 1 ? namesOf(missing, 'or') : `${needed} of ${namesOf(missing)}`
   return [
     describeContact(view),
-    'Its VMs keep running, except that high availability pauses those that it protects.',
+    'VMs on this host keep running, except that high availability pauses those that it protects.',
     `To restore quorum without any loss, boot or reconnect ${needed === missing.length ? namesOf(missing) : some}.`,
     'If that is impossible, force quorum.',
   ].join(' ')
