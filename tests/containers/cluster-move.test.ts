@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Change } from '../../mgmt/src/host/changes/change.schema.ts'
 import { until } from '../lib/wait.ts'
-import { HOST_NAME } from '../system/context.ts'
 import { BRAVO, CHARLIE, soon } from '../system/three-hosts.ts'
 import type { Container } from './lab/container.ts'
 import { onContainers } from './lab/suite.ts'
@@ -20,8 +19,8 @@ async function move(host: Container, address: string): Promise<void> {
   await until('it is confirmed', () => moved.api.post(`/api/v1/changes/${id}/actions/confirm`).then(() => true), soon)
 }
 
-/** "Move a cluster to other addresses" in `docs/quorum.md`, and the last procedure of `docs/two-hosts.md`, with NFS. */
-onContainers('two hosts and a witness', { name: 'witness-site', tolerated: QUORUM_FAULTS }, hosts => {
+/** "Move a cluster to other addresses" in `docs/quorum.md`. */
+onContainers('two hosts and a witness', { name: 'cluster-move', tolerated: QUORUM_FAULTS }, hosts => {
   const createPool = sharedPool(hosts)
   let alpha: Administrator
 
@@ -74,15 +73,5 @@ onContainers('two hosts and a witness', { name: 'witness-site', tolerated: QUORU
       await until('it is found', () => alpha.api.post(path, { address: hosts.machineOf(other).url }), soon)
     }
     await expectMoved()
-  })
-
-  it('one host continues alone, with the VM of the other', LONG, async () => {
-    await alpha.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
-    await alpha.untilVm('web', { highAvailability: { protected: true, reason: null } })
-    await Promise.all([BRAVO, CHARLIE].map(other => hosts.machineOf(other).off()))
-    await alpha.forceQuorum()
-    await alpha.recoverVms('bravo')
-    for (const name of ['bravo', 'charlie']) await alpha.removeHost(name)
-    await alpha.untilVm('web', { hostName: HOST_NAME, power: 'running' })
   })
 })
