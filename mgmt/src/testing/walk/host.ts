@@ -68,7 +68,8 @@ export class WalkHost {
 
   private notingWorkers(group: Workers): Workers {
     const add: Workers['add'] = (name, spec) => {
-      const worker = group.add(name, spec)
+      // The walk waits until workers are idle, which a pause would delay each time.
+      const worker = group.add(name, { ...spec, pauseMs: undefined })
       this.workers.set(name, worker)
       return worker
     }
