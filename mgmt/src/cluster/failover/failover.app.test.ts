@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simulated-hosts.ts'
@@ -70,6 +71,8 @@ test('each VM says whether others start it when its host fails', async () => {
   }
   expect((await find('shared')).state.highAvailability).toBeUndefined()
   expect(await alpha.api('PATCH', PATH, { enabled: true })).toMatchObject({ status: 200, body: { enabled: true } })
+  // The host has no lease yet.
+  expect(await alpha.deps.features.failover.service.whyNotHere(newId())).toBeUndefined()
   const { id } = await find('stays')
   const current = (await alpha.api('GET', `/vms/${id}`)).body as Vm
   expect(current.config.restartElsewhere).toBe(true)

@@ -36,6 +36,8 @@ const SHUTDOWN_MS = 15_000
 /** VMs change several times when they start. */
 const SOON_MS = 500
 const POLL_MS = 100
+/** How long after high availability was enabled a start waits for the first lease, instead of being refused. */
+const FIRST_LEASE_MS = 15_000
 
 export interface FailoverService extends Service, ProtectionPort, RegistrationPort {
   get(): Promise<FailoverState>
@@ -99,6 +101,7 @@ export function createFailoverService(
 
   /** Undefined until it was read. */
   let enabled: boolean | undefined
+  let enabledAt = Number.NEGATIVE_INFINITY
   let response: FailoverSettings['lostStorage']
   const isOn = () => enabled !== false && isMember()
   /** Otherwise the workers wait until a setting changes. */
@@ -260,6 +263,8 @@ export function createFailoverService(
         return 'Its host has lost access to its storage, so high availability is restarting it on another host.'
       const isOnlyHere = typeof protections.of(vmId) === 'string'
       if (!isOn() || (isOnlyHere && !(await fencing.covers(vmId)))) return undefined
+      const forMs = enabledAt + FIRST_LEASE_MS - guard.now()
+      if (forMs > 0) await pollUntil(fencing.holdsLease, { everyMs: POLL_MS, forMs, signal })
       if (!fencing.holdsLease())
         return 'It is protected by high availability, and may have been restarted on another host. It can start here when quorum is restored.'
       const hostId = (await readKind(core.store, vmKind).header(vmId))?.hostId
@@ -269,6 +274,7 @@ export function createFailoverService(
 
     async start() {
       const note = (settings: FailoverSettings) => {
+        if (enabled === false && settings.enabled) enabledAt = guard.now()
         enabled = settings.enabled
         response = settings.lostStorage
         ticker?.wake()
