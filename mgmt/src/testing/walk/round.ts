@@ -73,7 +73,8 @@ async function runUntil(vm: WalkVm, { step, interruption }: Round, steps: string
     reached.resolve()
     await met.promise
   }
-  const running = run()
+  // A step may belong to background work, which an evacuation would wait for.
+  const running = run().finally(met.resolve)
   await Promise.race([reached.promise, running])
   host.beforeStep = undefined
   await host.renewLease()
@@ -147,6 +148,8 @@ async function play(cluster: WalkCluster, round: Round, steps: string[]) {
     if (interruption === 'evacuation' && vm.isOnSharedStorage && host.peer.isUp)
       expect(vm.host.name, 'its host after an evacuation').toBe(host.peer.name)
   }
+  // A known limit: a disk whose hot plug or removal was interrupted only comes or goes at the next start.
+  if (!isComplete && after?.disks.length !== before.disks.length) await vm.setPower('off')
   await vm.setPower('running')
   expect(await vm.read(), 'neither done nor undone').toBeOneOf(isComplete ? [after] : [before, after])
   await noteSnapshots(vm, snapshots)
