@@ -16,6 +16,8 @@ import { LOADER_RUNS, uefiDisk } from './lab/uefi-disk.ts'
 import { createWave, MIB, startMappedSource } from './lab/waves.ts'
 
 const LONG = { timeout: 900_000 }
+/** Emulated UEFI firmware needs a minute of CPU time. */
+const FIRMWARE_MS = 600_000
 const WAVE = '/api/v1/import-waves/shop'
 
 onContainers('a cluster with shared storage that imports from VMware', { name: 'wave-cluster' }, hosts => {
@@ -89,7 +91,7 @@ onContainers('a cluster with shared storage that imports from VMware', { name: '
     }
     const { id } = await context.vm('debian')
     await expect
-      .poll(() => context.run(`cat /var/lib/limiquantix/serial/${id}.log`), { timeout: BUSY_MS, interval: 2_000 })
+      .poll(() => context.run(`cat /var/lib/limiquantix/serial/${id}.log`), { timeout: FIRMWARE_MS, interval: 2_000 })
       .toContain(LOADER_RUNS)
     await context.act(id, 'stop')
     await peer.setPower(shop.db, 'on')
