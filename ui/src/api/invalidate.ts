@@ -24,6 +24,7 @@ const PAUSE_MS_PER_ROW = 0.2
 const TIMELINE_PAUSE_MS = 2000
 /** Tasks that can leave or wait for a pending change, which the banner shows on every page. */
 const MAY_NEED_CONFIRMATION = ['certificate.order', 'backup-target.restore-settings']
+const PENDING_CHANGES = ['hosts', 'changes']
 
 type Listed = { id: string }
 
@@ -69,6 +70,8 @@ export function createInvalidator(client: QueryClient) {
 
   const applyResources = (kind: string, changed: ReadonlyMap<string, Change>) => {
     for (const id of changed.keys()) mark([kind, 'one', id])
+    // A pending change, whoever has made it, is announced as an update of its host.
+    if (kind === 'hosts') mark(PENDING_CHANGES)
     for (const counting of countingKinds(kind, changed)) mark([counting])
     const list = client.getQueryData<Listed[]>([kind, 'list'])
     if (isPatchable(kind, list?.length, changed.size)) patch(kind, changed).catch(() => mark([kind, 'list']))
@@ -87,7 +90,7 @@ export function createInvalidator(client: QueryClient) {
       if (!shown.has(task.id) || !isOpen(task)) mark(['tasks', 'list'])
       // Snapshots have no events of their own.
       if (task.kind.endsWith('snapshot') && !isOpen(task)) mark(['snapshots'])
-      if (MAY_NEED_CONFIRMATION.includes(task.kind)) mark(['hosts', 'changes'])
+      if (MAY_NEED_CONFIRMATION.includes(task.kind)) mark(PENDING_CHANGES)
     }
   }
 
@@ -125,6 +128,7 @@ export function createInvalidator(client: QueryClient) {
     catchUp(): void {
       for (const { queryKey } of client.getQueryCache().getAll())
         if (queryKey[1] === 'list' || queryKey[1] === 'one') mark(queryKey.slice(0, 2))
+      if (client.getQueryState(PENDING_CHANGES)) mark(PENDING_CHANGES)
     },
     /** Refreshes everything after missed events. */
     refreshAll(): void {
