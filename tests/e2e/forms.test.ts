@@ -1,63 +1,21 @@
-import { beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { SecurityGroup, Vm } from '../../mgmt/api-types.ts'
 import { controlsOf } from '../lib/controls.ts'
-import { createEdited, EDIT_FORMS, type EditForm } from '../lib/edit-forms.ts'
-import { confirmInBrowser, navigate, searchInBrowser } from '../lib/flows.ts'
+import { createEdited } from '../lib/edit-forms/edited.ts'
+import type { EditForm } from '../lib/edit-forms/row.ts'
+import { EDIT_FORMS } from '../lib/edit-forms/table.ts'
+import { confirmInBrowser, searchInBrowser } from '../lib/flows.ts'
 import { PASSWORD } from '../lib/service.ts'
+import { openForm, testEditForms } from './edit-forms.ts'
 import { fixture } from './fixture.ts'
 
 const at = fixture({ setUp: true, seed: 0, host: 'alpha' })
 const { click, field, fill } = controlsOf(at)
 const web = () => at.api.get<Vm>('/api/v1/vms/web')
 const closed = () => at.visitor.page.getByRole('dialog').waitFor({ state: 'detached' })
-let hostId = ''
+const open = (...steps: EditForm['open']) => openForm(at.visitor.page, steps)
 
-async function open(...[url, ...controls]: EditForm['open']) {
-  const { page } = at.visitor
-  await page.goto(url.replace('{host}', hostId))
-  for (const name of controls) {
-    const named = { name, exact: true }
-    await page.getByRole('button', named).or(page.getByRole('menuitem', named)).click()
-  }
-}
-
-beforeAll(async () => {
-  await createEdited(at.api)
-  hostId = (await at.hostNamed('alpha')).id
-  await at.visitor.page.setViewportSize({ width: 1280, height: 720 })
-})
-
-it.each(Object.entries(EDIT_FORMS))(
-  'the form for %s keeps its input, and the change of a colleague',
-  async (_, form) => {
-    const { page } = at.visitor
-    const [[label, text, stored], [method, path, body]] = [form.mine, form.theirs]
-    await open(...form.open)
-    const input = page.locator('form').getByLabel(label, { exact: true })
-    await input.fill(text)
-    if (await page.getByRole('dialog').isVisible()) {
-      await page.mouse.click(5, 5)
-      await input.press('Escape')
-    } else await navigate(page, 'Dashboard')
-    await confirmInBrowser(page, 'Keep editing')
-
-    const url = `/api/v1${path.replace('{host}', hostId)}`
-    await at.api.change(method, url, body)
-    await page
-      .locator('[role=dialog], main form')
-      .filter({ has: field(label) })
-      .locator('[type=submit]')
-      .click()
-    const current = async () => {
-      const { body: found } = await at.api.call<{ config?: object }>(
-        'GET',
-        'name' in stored ? url.replace(/[^/]+$/, text) : url,
-      )
-      return { ...found, ...found.config }
-    }
-    await expect.poll(current, { timeout: 15_000 }).toMatchObject({ ...body, ...stored })
-  },
-)
+testEditForms(at, EDIT_FORMS.resources, () => createEdited(at.api))
 
 describe('an entry of a list', () => {
   it('keeps the network that a colleague gave to an adapter', async () => {

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import type { Vm } from '../../mgmt/api-types.ts'
 import { withVms } from '../bench/stored-vms.ts'
 import { controlsOf } from '../lib/controls.ts'
-import { createEdited } from '../lib/edit-forms.ts'
+import { createResources } from '../lib/edit-forms/edited.ts'
 import { confirmInBrowser, navigate, searchInBrowser } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { fixture } from './fixture.ts'
@@ -22,7 +22,7 @@ describe('a small installation', () => {
   }
 
   beforeAll(async () => {
-    await createEdited(at.api)
+    await createResources(at.api)
     for (let number = 1; number <= 8; number++) {
       const body = {
         name: `till-${number}`,

@@ -1,0 +1,123 @@
+import type { Locator, Page } from 'playwright-core'
+import { beforeAll, expect, it } from 'vitest'
+import type { Change } from '../../mgmt/api-types.ts'
+import type { ApiClient } from '../lib/api.ts'
+import type { ApiRequest, EditForm } from '../lib/edit-forms/row.ts'
+import { confirmInBrowser, navigate } from '../lib/flows.ts'
+import { taskDone } from '../lib/tasks.ts'
+import { until } from '../lib/wait.ts'
+import type { Fixture } from './fixture.ts'
+
+/** What the words in braces stand for. */
+type Values = Record<string, string | number | undefined>
+
+function withValues<T>(template: T, values: Values): T {
+  return JSON.parse(JSON.stringify(template), (_, item) => {
+    if (typeof item !== 'string') return item
+    if (/^\{\w+\}$/.test(item)) return values[item.slice(1, -1)]
+    return item.replace(/\{(\w+)\}/g, (_, word) => String(values[word]))
+  })
+}
+
+export async function openForm(page: Page, [url, ...controls]: EditForm['open']) {
+  await page.goto(url)
+  for (const name of controls) {
+    const named = { name, exact: true }
+    const control = page.getByRole('button', named).or(page.getByRole('menuitem', named))
+    // The tree shows a menu only for the entry that has the pointer or the focus.
+    await control.focus()
+    await control.click()
+  }
+}
+
+async function enter(field: Locator, input: string | true) {
+  if (input === true) await field.check()
+  else if (await field.evaluate(element => element.tagName === 'SELECT')) await field.selectOption(input)
+  else {
+    await field.fill(input)
+    if ((await field.getAttribute('role')) === 'combobox')
+      await field.page().getByRole('option', { name: input, exact: true }).click()
+  }
+}
+
+async function send(api: ApiClient, [method, path, body]: ApiRequest) {
+  const sent = await api.ok<{ taskId?: string } | undefined>(method, `/api/v1${path}`, {
+    body,
+    headers: { 'if-match': '*' },
+  })
+  if (sent.body?.taskId) await taskDone(api, { taskId: sent.body.taskId })
+}
+
+async function pendingChanges(api: ApiClient) {
+  const { items } = await api.get<{ items: Change[] }>('/api/v1/changes')
+  return items.filter(({ status }) => status !== 'confirmed' && status !== 'reverted')
+}
+
+const confirmChanges = (api: ApiClient) =>
+  until('no change of a host is pending', async () => {
+    const pending = await pendingChanges(api)
+    for (const { id, status } of pending)
+      if (status === 'waiting') await api.post(`/api/v1/changes/${id}/actions/confirm`)
+    return pending.length === 0
+  })
+
+/** A pending change blocks the host's forms, so the page must have seen it come and go before the user saves. */
+async function sendAsColleague({ api, visitor }: Fixture, request: ApiRequest) {
+  await send(api, request)
+  if ((await pendingChanges(api)).length === 0) return
+  const banner = visitor.page.getByText('Confirm change', { exact: true })
+  await banner.waitFor()
+  await confirmChanges(api)
+  await banner.waitFor({ state: 'detached' })
+}
+
+/** A test for each of these rows. `prepare` sets up what they share. */
+export function testEditForms(at: Fixture, forms: Record<string, EditForm>, prepare: () => Promise<Values>) {
+  let values: Values
+  beforeAll(async () => {
+    values = await prepare()
+    await at.visitor.page.setViewportSize({ width: 1280, height: 720 })
+  })
+
+  it.each(Object.entries(forms))('the form for %s keeps its input, and the change of a colleague', async (_, form) => {
+    const {
+      api,
+      visitor: { page },
+    } = at
+    const [[url, ...controls], [label, input, stored]] = [form.open, form.mine]
+    const { needs = [], theirs, read } = withValues(form, values)
+    for (const request of needs) await send(api, request)
+    await confirmChanges(api)
+
+    await openForm(page, [withValues(url, values), ...controls])
+    const labelled =
+      input === true
+        ? page.getByRole('checkbox', { name: label }).or(page.getByRole('switch', { name: label }))
+        : page.getByLabel(label, { exact: true })
+    const field = page.locator('form').locator(labelled)
+    await enter(field, input)
+    if (await page.getByRole('dialog').isVisible()) {
+      await page.mouse.click(5, 5)
+      await field.press('Escape')
+    } else await navigate(page, 'Dashboard')
+    await confirmInBrowser(page, 'Keep editing')
+
+    await sendAsColleague(at, theirs)
+    const save = page.locator('[role=dialog], main form').filter({ has: labelled }).locator('[type=submit]')
+    await save.click()
+    if (form.conflicts) {
+      await page.getByText('Nothing was saved. Save again to use yours.').waitFor()
+      await save.click()
+    }
+
+    const [, path, body] = theirs
+    const result = read ?? ('name' in stored ? path.replace(/[^/]+$/, String(stored.name)) : path)
+    const current = async () => {
+      await confirmChanges(api)
+      const { body: found } = await api.call<{ config?: object }>('GET', `/api/v1${result}`)
+      return { ...found, ...found.config }
+    }
+    await expect.poll(current, { timeout: 30_000, interval: 200 }).toMatchObject(read ? stored : { ...body, ...stored })
+    await confirmChanges(api)
+  })
+}

@@ -1,0 +1,106 @@
+import { SCHEDULE } from './edited.ts'
+import { DESCRIPTION, type EditForm, NAME } from './row.ts'
+
+export const VM_FORMS: Record<string, EditForm> = {
+  'the settings of a VM': {
+    source: 'vms/tabs/SettingsTab',
+    open: ['/vms/web?tab=settings'],
+    mine: DESCRIPTION,
+    theirs: ['PATCH', '/vms/web', { tags: ['theirs'] }],
+  },
+  'the memory of a VM': {
+    source: 'vms/hardware/SettingRow',
+    open: ['/vms/web?tab=hardware', 'Edit Memory'],
+    mine: ['Maximum', '8', { maxMemoryMiB: 8192 }],
+    theirs: ['PATCH', '/vms/web', { memoryMiB: 2048 }],
+  },
+  'cloud-init': {
+    source: 'vms/cloud-init/EditCloudInit',
+    open: ['/vms/web?tab=guest', /^(Edit|Change)/],
+    mine: ['Password', 'a guest password', { cloudInit: { hasPassword: true, packages: ['git'] } }],
+    theirs: ['PATCH', '/vms/web', { cloudInit: { packages: ['git'] } }],
+  },
+  'a snapshot schedule': {
+    source: 'vms/snapshots/EditSchedule',
+    open: ['/vms/web?tab=snapshots', 'Edit schedule'],
+    mine: ['Snapshots to keep', '30', { keep: 30 }],
+    theirs: ['PUT', '/vms/web/snapshot-schedule', { ...SCHEDULE, time: '04:00' }],
+  },
+  'the bus of a disk': {
+    source: 'vms/hardware/ChangeBus',
+    open: ['/vms/mail?tab=hardware', /^Change the bus of/],
+    mine: ['Bus', 'sata', { disks: [{ bus: 'sata' }] }],
+    theirs: ['PATCH', '/vms/mail/disks/{disk}', { bus: 'scsi' }],
+    read: '/vms/mail',
+    conflicts: true,
+  },
+  'the limits of a disk': {
+    source: 'vms/hardware/LimitDisk',
+    open: ['/vms/mail?tab=hardware', /^Limit /],
+    mine: ['Operations', '500', { disks: [{ limits: { iops: 500, mibPerSecond: 80 } }] }],
+    theirs: ['PATCH', '/vms/mail/disks/{disk}', { limits: { mibPerSecond: 80 } }],
+    read: '/vms/mail',
+  },
+  'the addresses of an adapter': {
+    source: 'security-groups/AddressesDialog',
+    needs: [['POST', '/security-groups', { name: 'mail', vmIds: ['mail'] }]],
+    open: ['/vms/mail?tab=hardware', /^Declare addresses/],
+    mine: ['IPv4 and IPv6 addresses', '10.90.0.9', { nics: [{ addresses: ['10.90.0.9'], fixedAddress: '10.90.0.8' }] }],
+    theirs: ['PATCH', '/vms/mail/nics/{nic}', { fixedAddress: '10.90.0.8' }],
+    read: '/vms/mail',
+  },
+  'an adapter': {
+    source: 'vms/hardware/EditNic',
+    open: ['/vms/mail?tab=hardware', /^Edit the adapter/],
+    mine: ['Model', 'e1000e', { nics: [{ model: 'e1000e', connected: false }] }],
+    theirs: ['PATCH', '/vms/mail/nics/{nic}', { connected: false }],
+    read: '/vms/mail',
+  },
+  'a snapshot': {
+    source: 'vms/snapshots/EditSnapshot',
+    open: ['/vms/redis?tab=snapshots', 'Edit before'],
+    mine: ['Notes', 'mine', { items: [{ name: 'theirs', config: { description: 'mine' } }] }],
+    theirs: ['PATCH', '/vms/redis/snapshots/{snapshot}', { name: 'theirs' }],
+    read: '/vms/redis/snapshots',
+  },
+  'a folder': {
+    source: 'vms/folders/FolderDialogs',
+    needs: [['POST', '/folders', { name: 'sales' }]],
+    open: ['/vms?tree=folder', 'Actions for sales', 'Rename…'],
+    mine: ['Name', 'mine', { items: [{ name: 'mine' }] }],
+    theirs: ['PATCH', '/folders/sales', { name: 'theirs' }],
+    read: '/folders',
+    conflicts: true,
+  },
+  'a schedule': {
+    source: 'schedules/ScheduleDialog',
+    needs: [['POST', '/schedules', { name: 'evening', action: 'snapshot', schedule: { every: 'day' }, tags: ['lab'] }]],
+    open: ['/schedules', 'Edit evening'],
+    mine: NAME,
+    theirs: ['PATCH', '/schedules/evening', { keep: 12 }],
+  },
+  'the name of a VM in a wave': {
+    source: 'vmware/waves/EditWave',
+    open: ['/vmware/waves/first', 'Actions for shop-web-01', 'Rename…'],
+    mine: ['Name after the cutover', 'mine', { renames: [{ name: 'theirs' }, { name: 'mine' }] }],
+    theirs: ['PATCH', '/import-waves/first', { renames: [{ vm: 'shop-web-02', name: 'theirs' }] }],
+  },
+  'the disk bus of a VM in a wave': {
+    source: 'vmware/waves/ChooseDiskBus',
+    open: ['/vmware/waves/first', 'Actions for shop-web-01', 'Choose disk bus…'],
+    mine: ['Disk bus', 'sata', { diskBuses: [{ bus: 'scsi' }, { bus: 'sata' }] }],
+    theirs: ['PATCH', '/import-waves/first', { diskBuses: [{ vm: 'shop-web-02', bus: 'scsi' }] }],
+  },
+  'a wave': {
+    source: 'vmware/waves/EditWave',
+    open: ['/vmware/waves/first', 'More actions', 'Edit…'],
+    mine: NAME,
+    theirs: ['PATCH', '/import-waves/first', { bandwidthMiBps: 40 }],
+  },
+  'a VMware source': {
+    source: 'vmware/source/SourceDialog',
+    open: ['/vmware/vcenter', 'Edit'],
+    mine: NAME,
+    theirs: ['PATCH', '/vmware-sources/vcenter', { user: 'theirs' }],
+  },
+}
