@@ -125,8 +125,10 @@ test.each(OPERATIONS)(
       await using t = await testVms(death.options)
       const { id, ids } = await history(t, power === 'on')
       death.killAt(moment)
-      await operate(t.service, id, ids)
-      const ended = expect.poll(() => t.service.get(id).vm.state.taskId).toBeNull()
+      // The first steps are the checks of the request, which then never returns.
+      const ended = operate(t.service, id, ids).then(async () => {
+        await expect.poll(() => t.service.get(id).vm.state.taskId).toBeNull()
+      })
       const isDead = await Promise.race([death.died.then(() => true), ended.then(() => false)])
       ended.catch(() => {})
       death.state.dies = 0
