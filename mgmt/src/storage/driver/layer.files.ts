@@ -151,7 +151,11 @@ export function createLayerFiles(
       return names.filter(name => name.endsWith(`.${what}`)).map(name => basename(name, `.${what}`))
     },
     async removeState(snapshotId, parts = STATES) {
-      for (const what of parts) await files.remove(statePath(snapshotId, what))
+      for (const path of parts.map(what => statePath(snapshotId, what))) {
+        // An interrupted atomic write leaves its temporary file.
+        await files.remove(`${path}.new`)
+        await files.remove(path)
+      }
     },
   }
 }
