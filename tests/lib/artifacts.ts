@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import type { RunnerTestSuite } from 'vitest'
 import { inRepo } from './paths.ts'
 
-/** Directory for screenshots, logs and journals of failed tests. */
+/** Directory for screenshots, logs and journals of failed tests. In the rotation, each file has its own. */
 export function artifactPath(name: string): string {
-  const directory = inRepo('build/test-artifacts')
+  const directory = join(inRepo('build/test-artifacts'), process.env.TEST_ARTIFACTS ?? '')
   mkdirSync(directory, { recursive: true })
   return join(directory, name.replaceAll(/[^A-Za-z0-9._-]+/g, '-'))
 }

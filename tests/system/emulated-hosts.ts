@@ -1,14 +1,13 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sharedSegment } from '../../image/qemu/arguments.ts'
-import { inRepo } from '../lib/paths.ts'
 import { NfsServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from './context.ts'
 import { watchedMachines } from './denials.ts'
 import { blankDisk } from './disks.ts'
 import { BOOT_MS, CPUS_BESIDE, EmulatedMachine, type ResumeOptions } from './emulated-machine.ts'
-import { freePorts, machineDirectory } from './machine.ts'
+import { freePorts, machineDirectory, pathOfMachine } from './machine.ts'
 import { plugAdapter, resumeHost, setUp, TO_BE_SAVED } from './saved-host.ts'
 import { SlowClock } from './slow-clock.ts'
 import { KEEP } from './suite.ts'
@@ -129,7 +128,7 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
   private async attach(): Promise<boolean> {
     this.machine = await EmulatedMachine.attach('three-alpha')
     if (this.machine === undefined) return false
-    this.disks = inRepo('build/machines/three-disks')
+    this.disks = pathOfMachine('three-disks')
     const { port, since } = JSON.parse(await readFile(join(this.disks, 'segment.json'), 'utf8'))
     this.segment = port
     await this.startClock(since)

@@ -11,7 +11,7 @@ import { inRepo } from '../lib/paths.ts'
 import { raisePriority } from '../lib/priority.ts'
 import { until } from '../lib/wait.ts'
 import { watchedMachines } from './denials.ts'
-import { freePorts, type Machine, machineDirectory, type ShellAnswer } from './machine.ts'
+import { freePorts, type Machine, machineDirectory, pathOfMachine, type ShellAnswer } from './machine.ts'
 import { screenTerminal, serialTerminal, type Terminal } from './terminal.ts'
 
 const IMAGE = inRepo('build/image/limiquantix.raw')
@@ -120,7 +120,7 @@ export class EmulatedMachine implements Machine {
 
   /** The machine with this name that an earlier run left running and set up, if there is one. */
   static async attach(name: string): Promise<EmulatedMachine | undefined> {
-    const appliance = await Appliance.attach(inRepo(`build/machines/${name}`)).catch(() => undefined)
+    const appliance = await Appliance.attach(pathOfMachine(name)).catch(() => undefined)
     if (appliance === undefined) return undefined
     const { fingerprint = '' } = consoleFacts(await appliance.console())
     return new EmulatedMachine(name, appliance, { accelerator: 'TCG', bootMs: 0, fingerprint, setupCode: '' })
@@ -226,7 +226,7 @@ export class EmulatedMachine implements Machine {
 
   /** Its disk, unless it was booted with one of the caller. */
   get disk(): string {
-    return inRepo(`build/machines/${this.name}/disk.qcow2`)
+    return join(pathOfMachine(this.name), 'disk.qcow2')
   }
 
   get url(): string {

@@ -36,9 +36,12 @@ export interface Machine {
 /** Directories of the machines that this test file created. Others may belong to a failed file, and are kept. */
 export const machineDirectories = new Set<string>()
 
+/** Where a machine has its files. Names repeat between test files, so each lane of the rotation has its own. */
+export const pathOfMachine = (name: string) => inRepo(`build/machines${process.env.TEST_LANE ?? ''}/${name}`)
+
 /** The empty directory of a machine: an earlier one with this name is stopped and deleted. */
 export async function machineDirectory(name: string): Promise<string> {
-  const dir = inRepo(`build/machines/${name}`)
+  const dir = pathOfMachine(name)
   await (await Appliance.attach(dir).catch(() => undefined))?.off()
   await rm(dir, { recursive: true, force: true })
   await mkdir(dir, { recursive: true })

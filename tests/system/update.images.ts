@@ -65,7 +65,8 @@ async function bundle(
   name: string,
   options: Omit<Parameters<typeof writeBundle>[0], 'output' | 'key'>,
 ): Promise<string> {
-  const output = inRepo(`build/${name}.lqxupdate`)
+  // Another lane of the rotation may be reading its own.
+  const output = inRepo(`build/${name}${process.env.TEST_LANE ?? ''}.lqxupdate`)
   await writeBundle({ ...options, key: updateSigner(), output })
   return output
 }

@@ -3,7 +3,8 @@ import { importsBelow, wayTo } from '../../repo/import-graph.ts'
 import { integrationFiles } from '../integration-files.ts'
 import { inRepo } from '../paths.ts'
 import { readRuns } from './run-log.ts'
-import { schedule } from './schedule.ts'
+import { type Entry, schedule } from './schedule.ts'
+import type { Job } from './side-by-side.ts'
 
 /** `x` for tests/system/x.test.ts, `containers/x` for tests/containers/x.test.ts, `mgmt/x` for mgmt/x.test.ts. */
 export const nameOf = (path: string) => path.replace(/^tests\/(system\/)?|\.test\.ts$/g, '')
@@ -14,7 +15,8 @@ export function sourceOf(name: string): { project: string; path: string } {
   return { project: 'system', path: `tests/system/${name}.test.ts` }
 }
 
-const readsFull = (path: string) => readFileSync(inRepo(path), 'utf8').includes('process.env.FULL')
+const textOf = (path: string) => readFileSync(inRepo(path), 'utf8')
+const readsFull = (path: string) => textOf(path).includes('process.env.FULL')
 
 /** The emulated tests, and the files with long variants, which neither `make test` nor `make test-more` runs. */
 export function filesInRotation(): string[] {
@@ -25,5 +27,14 @@ export function filesInRotation(): string[] {
   return [...filesIn('system'), ...containers, ...integrationFiles().filter(readsFull)].map(nameOf)
 }
 
-export const entriesOf = (files: readonly string[]) => schedule(files, readRuns())
+/** Joins a second host, boots one from another, or boots several disks at once. */
+const SEVERAL_HOSTS = /\b(bootAndJoin|formCluster)\(|'netboot-next'|\bpowercutStage\b/
+
+function jobOf(entry: Entry): Job {
+  const { project, path } = sourceOf(entry.file)
+  const isEmulated = project === 'system'
+  return { ...entry, isEmulated, cores: isEmulated && SEVERAL_HOSTS.test(textOf(path)) ? 2 : 1 }
+}
+
+export const entriesOf = (files: readonly string[]): Job[] => schedule(files, readRuns()).map(jobOf)
 export const due = () => entriesOf(filesInRotation())

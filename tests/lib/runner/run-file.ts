@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, rmSync } from 'node:fs'
+import { createInterface } from 'node:readline'
 import { inRepo } from '../paths.ts'
 import { type Counts, countsOf, readReport } from '../report.ts'
 import { sourceOf } from './rotation.ts'
@@ -15,8 +16,13 @@ export function resultOf(exitCode: number, { passed, failed, skipped }: Counts):
 /** vitest exits with 128 plus the number of the signal that interrupted it. */
 const INTERRUPTED = [130, 143]
 
-/** Runs a whole file, with all its variants. Returns undefined when it was interrupted. */
-export async function runFile(file: string): Promise<Pick<Run, 'result' | 'tests' | 'seconds'> | undefined> {
+type Outcome = Pick<Run, 'result' | 'tests' | 'seconds'>
+
+/**
+ * Runs a whole file, with all its variants. Files that run at the same time need different lanes. Returns undefined
+ * when it was interrupted.
+ */
+export async function runFile(file: string, lane: number): Promise<Outcome | undefined> {
   const reportPath = inRepo(`build/system-reports/${file}.json`)
   rmSync(reportPath, { force: true })
   const tree = inRepo('build/tree')
@@ -25,6 +31,8 @@ export async function runFile(file: string): Promise<Pick<Run, 'result' | 'tests
   const env = {
     ...process.env,
     FULL: '1',
+    TEST_LANE: String(lane),
+    TEST_ARTIFACTS: file,
     KEEP: undefined,
     QUICK: undefined,
     PACKED: existsSync(tree) ? tree : undefined,
@@ -33,7 +41,9 @@ export async function runFile(file: string): Promise<Pick<Run, 'result' | 'tests
   const { project, path } = sourceOf(file)
   const args = ['run', '--project', project, ...reporters, path]
   const began = performance.now()
-  const vitest = spawn(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), env, stdio: 'inherit' })
+  const vitest = spawn(inRepo('node_modules/.bin/vitest'), args, { cwd: inRepo('.'), env })
+  for (const input of [vitest.stdout, vitest.stderr])
+    createInterface({ input }).on('line', line => console.log(`${file} | ${line}`))
   const [exitCode] = (await once(vitest, 'exit')) as [number | null]
   if (exitCode === null || INTERRUPTED.includes(exitCode)) return undefined
   const counts = countsOf(readReport(reportPath) ?? { testResults: [] })

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { filesInRotation, nameOf, sourceOf } from './rotation.ts'
+import { entriesOf, filesInRotation, nameOf, sourceOf } from './rotation.ts'
 import { resultOf } from './run-file.ts'
 import { dateOf, lineOf, parseRuns, type Run, readRuns } from './run-log.ts'
-import { asManyAsFit, dueLines, dueTable, schedule } from './schedule.ts'
+import { dueLines, dueTable, schedule } from './schedule.ts'
+import { nextToStart, packed, secondsOf } from './side-by-side.ts'
 
 const runs = parseRuns(`# a comment
 recent 0123abcd 2026-03-01T10:00Z passed 4 60
@@ -58,21 +59,6 @@ describe('the schedule', () => {
     expect(entries.map(({ seconds }) => seconds)).toEqual([900, 1000, 600, 1200, 300, 60])
   })
 
-  it('fills the time with what fits, by the time that runs really took', () => {
-    const chosen = (seconds: number, slowness: number) => {
-      let left = seconds
-      const files: string[] = []
-      for (const entry of asManyAsFit(entries, () => left)) {
-        files.push(entry.file)
-        left -= entry.seconds * slowness
-      }
-      return files
-    }
-    expect(chosen(1600, 1)).toEqual(['new', 'broken', 'recent'])
-    expect(chosen(1600, 2)).toEqual(['new'])
-    expect(chosen(59, 1)).toEqual([])
-  })
-
   it('is printed with the last run of each file', () => {
     expect(dueTable(entries)).toContain('| new | never run | ? |')
     expect(dueTable(entries)).toContain('| broken | failed on 2026-03-02 at 4567abcd+ | 10 |')
@@ -80,6 +66,46 @@ describe('the schedule', () => {
       'never run: new',
       'failed or incomplete: skipping (2026-02-01), broken (2026-03-02)',
     ])
+  })
+})
+
+describe('files side by side', () => {
+  const job = (file: string, seconds: number, cores = 1, isEmulated = true) => ({
+    file,
+    seconds,
+    cores,
+    isEmulated,
+    last: undefined,
+  })
+  const [long, short, pair, lab] = [job('long', 900), job('short', 100), job('pair', 500, 2), job('lab', 50, 1, false)]
+  const beside = (secondsLeft: number) => [{ job: job('running', 1000), secondsLeft }]
+
+  it('are the most urgent ones that end in time', () => {
+    expect(nextToStart([long, short], beside(10), 2, 900)).toBe(long)
+    expect(nextToStart([long, short], beside(10), 2, 899)).toBe(short)
+    expect(nextToStart([long, short], [], 2, 99)).toBeUndefined()
+  })
+
+  it('do not delay one that waits for both processors', () => {
+    expect(nextToStart([pair, long, short], beside(200), 2, Infinity)).toBe(short)
+    expect(nextToStart([pair, long, short], beside(99), 2, Infinity)).toBeUndefined()
+    expect(nextToStart([pair], beside(99), 3, Infinity)).toBe(pair)
+    expect(nextToStart([pair], [], 1, Infinity)).toBe(pair)
+  })
+
+  it('are never an emulated host and another suite', () => {
+    expect(nextToStart([lab], beside(200), 8, Infinity)).toBeUndefined()
+  })
+
+  it('take less time in a whole round when they are packed', () => {
+    const jobs = [job('first', 800), pair, lab, long, short]
+    expect([secondsOf(jobs, 1), secondsOf(jobs, 2), secondsOf(packed(jobs), 2)]).toEqual([2350, 2250, 1450])
+  })
+
+  it('get a second processor for a second host', () => {
+    const cores = (file: string) => entriesOf([file])[0]?.cores
+    expect(['guests', 'release', 'containers/overlay'].map(cores)).toEqual([1, 1, 1])
+    expect(['overlay', 'backups-lvm-hosts', 'netboot-host', 'update'].map(cores)).toEqual([2, 2, 2, 2])
   })
 })
 

@@ -33,17 +33,6 @@ export function schedule(files: readonly string[], runs: readonly Run[]): Entry[
   )
 }
 
-/** Yields the most urgent file that fits, again and again. The time that is left is read anew after each run. */
-export function* asManyAsFit(entries: readonly Entry[], secondsLeft: () => number): Generator<Entry> {
-  const waiting = [...entries]
-  for (;;) {
-    const left = secondsLeft()
-    const index = waiting.findIndex(({ seconds }) => seconds <= left)
-    if (index < 0) return
-    yield* waiting.splice(index, 1)
-  }
-}
-
 export const minutesOf = (seconds: number) => Math.ceil(seconds / 60)
 
 /** What is due, as a Markdown table. */
