@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help run stop power-off power-on image extensions iso pxe keys update-bundle release feed audit test test-more test-due test-full tested check powercut dev screenshots bench clean
-export PORT MEMORY CPUS DISK_SIZE FRESH RUN_IN EMULATED_KVM PXE_URL FEED_URL SHIM UPDATE_KEY UPDATE_SIGNER SECURE_BOOT_KEY
+export PORT MEMORY CPUS DISK_SIZE FRESH RUN_IN EMULATED_KVM PXE_URL FEED_URL SHIM UPDATE_KEY UPDATE_SIGNER SECURE_BOOT_KEY NEW_KEYS CORES
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -37,7 +37,7 @@ keys: ## Make the keys that updates, boot loader and kernel are signed with, onc
 update-bundle: ## Build build/limiquantix-VERSION.lqxupdate, which brings a host to this version
 	@scripts/node.sh image/update-bundle.ts
 
-release: ## Build dist/VERSION, everything that is published of a tagged version (FEED_URL=; see docs/releasing.md)
+release: ## Build dist/VERSION, everything that is published of a version (FEED_URL=; see docs/releasing.md)
 	@scripts/node.sh image/release/main.ts
 
 feed: ## Sign the update feed in dist/ again, before it expires

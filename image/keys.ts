@@ -3,11 +3,13 @@
  * image only accepts those two. The third signs everything that firmware boots with Secure Boot. A build needs only
  * the public halves in keys/; docs/releasing.md says where the private ones can be.
  */
-import { generateKeyPairSync } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { createHash, generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { publicKeysIn } from '../mgmt/src/core/lib/signatures.ts'
 import {
+  BUILD_KEYS_MARK,
   SECURE_BOOT_CERTIFICATE,
   SECURE_BOOT_KEY,
   SPARE_KEY,
@@ -15,8 +17,10 @@ import {
   shown,
   UPDATE_KEY,
   UPDATE_PUBLIC_KEY,
+  WITHDRAWN_KEYS,
 } from './paths.ts'
 import { program } from './qemu/program.ts'
+import type { Fingerprints } from './release/releases.ts'
 
 const KEYS = dirname(UPDATE_KEY)
 /** Firmware ignores the dates, but other tools check them. */
@@ -44,12 +48,24 @@ const PAIRS = [
 ]
 
 /** The pairs whose public half is missing. A private key may be missing, because it can be kept elsewhere. */
-export const missingKeys = () => PAIRS.filter(({ open }) => !existsSync(open))
+const missingKeys = () => PAIRS.filter(({ open }) => !existsSync(open))
+
+/** Undefined while a public key is missing. */
+export function fingerprints(): Fingerprints | undefined {
+  const sha256 = (bytes: Buffer) => createHash('sha256').update(bytes).digest('hex')
+  const ofKey = (key: KeyObject) => sha256(key.export({ type: 'spki', format: 'der' }))
+  const inFile = (path: string) => (existsSync(path) ? publicKeysIn(readFileSync(path, 'utf8')).map(ofKey) : [])
+  const [[update], [spare]] = [inFile(UPDATE_PUBLIC_KEY), inFile(SPARE_PUBLIC_KEY)]
+  if (update === undefined || spare === undefined || !existsSync(SECURE_BOOT_CERTIFICATE)) return undefined
+  const secureBoot = sha256(new X509Certificate(readFileSync(SECURE_BOOT_CERTIFICATE)).raw)
+  return { update, spare, secureBoot, withdrawn: inFile(WITHDRAWN_KEYS) }
+}
 
 /** Creates missing keys. Returns whether there were any. */
 export async function ensureKeys(): Promise<boolean> {
   const missing = missingKeys()
   await mkdir(KEYS, { recursive: true, mode: 0o700 })
+  if (missing.length > 0) await writeFile(BUILD_KEYS_MARK, 'To release with these keys, run make keys.\n')
   for (const { secret, open, make } of missing) {
     if (existsSync(secret)) throw new Error(`${shown(open)} is missing; restore it, or remove ${shown(secret)}`)
     await rm(`${secret}.new`, { force: true })
@@ -61,5 +77,6 @@ export async function ensureKeys(): Promise<boolean> {
 
 if (import.meta.main) {
   const made = await ensureKeys()
-  console.log(`==> ${made ? 'created' : 'found'} keys in ${KEYS}, for signing updates and boot images`)
+  await rm(BUILD_KEYS_MARK, { force: true })
+  console.log(`==> ${made ? 'created' : 'found'} keys in ${KEYS}, for signing updates and boot images; back them up`)
 }

@@ -27,6 +27,8 @@ export const WITHDRAWN_KEYS = join(ROOT, 'keys/withdrawn.pub')
 /** The key that signs boot loader and kernel images, and the certificate that firmware has to trust for them. */
 export const SECURE_BOOT_KEY = join(ROOT, 'keys/secure-boot.key')
 export const SECURE_BOOT_CERTIFICATE = join(ROOT, 'keys/secure-boot.crt')
+/** Exists while the keys are those that a build has made for itself, which nobody has decided to keep. */
+export const BUILD_KEYS_MARK = join(ROOT, 'keys/made-by-a-build')
 export const KVM_CACHE = join(ROOT, 'build/kvm-probe')
 /** QEMU for machines that have to be emulated. */
 export const EMULATOR = join(ROOT, 'scripts/emulator.sh')

@@ -1,5 +1,5 @@
-/** `make release`: builds everything that is published of a tagged version, into dist/VERSION (docs/releasing.md). */
-import { execFileSync } from 'node:child_process'
+/** `make release`: builds everything that is published of a version, into dist/VERSION (docs/releasing.md). */
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { copyFile, mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
@@ -7,21 +7,23 @@ import { COLLECTION_FILE } from '../../automation/ansible/package.ts'
 import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
 import { pemOf } from '../../mgmt/src/core/lib/signatures.ts'
 import { ensureTree } from '../../pxe/tree.ts'
-import { due } from '../../tests/lib/runner/rotation.ts'
 import { sha256 } from '../disk-image.ts'
 import { ensureExtension } from '../extensions.ts'
 import { ensureIso, projectVersion } from '../iso.ts'
-import { missingKeys } from '../keys.ts'
-import { DIST, IMAGE, IMAGE_UKI, ROOT, SECURE_BOOT_CERTIFICATE, SPARE_KEY, shown } from '../paths.ts'
+import { fingerprints } from '../keys.ts'
+import { BUILD_KEYS_MARK, DIST, IMAGE, IMAGE_UKI, ROOT, SECURE_BOOT_CERTIFICATE, SPARE_KEY, shown } from '../paths.ts'
 import { program } from '../qemu/program.ts'
 import { command } from '../report.ts'
 import { imageKeys, requireKeys, updateSigner } from '../signing.ts'
 import { writeBundle } from '../update-bundle.ts'
 import { builtComponents } from './components.ts'
 import { FEED, publishedReleases, signFeed } from './feed.ts'
-import { type Changes, type Checkout, changesOf, earlierVersions, whyNotRelease } from './preconditions.rules.ts'
+import { unprovenSince } from './passes.ts'
+import { type Changes, type Checkout, changesOf, whyNotRelease } from './preconditions.rules.ts'
+import { lastRelease, RELEASES_FILE, readReleases, recordRelease } from './releases.ts'
 import { sbomOf, sourcesOf } from './sbom.rules.ts'
 
+const { FEED_URL, NEW_KEYS = '' } = process.env
 const ARCHIVE_MS = 600_000
 /** The UI as it is in the image, with the packages that hosts offer for download. */
 const PACKED_UI = join(ROOT, 'build/tree/usr/share/limiquantix/ui')
@@ -34,14 +36,21 @@ const git = (...args: string[]) =>
 
 function readCheckout(): Checkout {
   const manifests = ['package.json', 'mgmt/package.json', 'ui/package.json']
+  const previous = lastRelease()
+  const hasHead = (branch: string) =>
+    spawnSync('git', ['merge-base', '--is-ancestor', 'HEAD', branch], { cwd: ROOT }).status === 0
   return {
     versions: Object.fromEntries(manifests.map(path => [path, JSON.parse(textOf(path)).version])),
     changes: git('status', '--porcelain', '--untracked-files=normal'),
-    tagsOfHead: git('tag', '--points-at', 'HEAD'),
-    tags: git('tag', '--merged', 'HEAD'),
-    failedTests: due().flatMap(({ file, last }) => (last?.result === 'failed' ? file : [])),
+    isOnMain: ['main', 'origin/main'].some(hasHead),
+    previous,
+    unprovenTests: unprovenSince(previous.commit),
     changelog: textOf('CHANGELOG.md'),
-    missingKeys: missingKeys().map(({ open }) => shown(open)),
+    securityPolicy: textOf('SECURITY.md'),
+    feedUrl: FEED_URL,
+    keys: fingerprints(),
+    hasBuildKeys: existsSync(BUILD_KEYS_MARK),
+    newKeys: NEW_KEYS.split(','),
   }
 }
 
@@ -55,18 +64,14 @@ function requireReleasable(version: string): Changes {
   return changes
 }
 
-function warnings(version: string): string[] {
-  const unproven = due().flatMap(({ file, last }) => (last?.result === 'passed' ? [] : file))
+function warnings(): string[] {
   const listed = publishedReleases().map(each => each.version)
-  const unlisted = earlierVersions(git('tag', '--merged', 'HEAD'), version).filter(
-    earlier => !listed.some(each => each.startsWith(`${earlier}.`)),
+  const unlisted = readReleases().flatMap(({ version, keys }) =>
+    keys === undefined || listed.some(each => each.startsWith(`${version}.`)) ? [] : version,
   )
   return [
-    unproven.length > 0 && `these tests in rotation have no complete run: ${unproven.join(', ')}`,
     unlisted.length > 0 && `the feed lacks ${unlisted.join(', ')}; was the published one copied to ${shown(FEED)}?`,
-    textOf('SECURITY.md').includes('PUBLISHER:') && 'SECURITY.md does not say yet where to report a vulnerability',
     existsSync(SPARE_KEY) && `${shown(SPARE_KEY)} is on this machine; keep it offline`,
-    !process.env.FEED_URL && 'without FEED_URL, hosts follow no feed until their administrator enters one',
   ].filter(warning => warning !== false)
 }
 
@@ -129,6 +134,7 @@ await command(async () => {
   const [commit = '', seconds] = git('show', '--no-patch', '--format=%H%n%ct', 'HEAD')
   const releasedAt = new Date(Number(seconds) * 1000).toISOString()
   process.env.LQX_RELEASE = commit
+  if (FEED_URL === 'none') delete process.env.FEED_URL
   const fresh = `${directory}.new`
   await rm(fresh, { recursive: true, force: true })
   await mkdir(fresh, { recursive: true })
@@ -150,6 +156,7 @@ await command(async () => {
   const writeFeed = signFeed([...earlier.filter(({ file }) => file !== release.file), release])
   await rename(fresh, directory)
   writeFeed()
-  console.log(`==> release ${version}: ${shown(directory)}`)
-  for (const warning of warnings(version)) console.warn(`warning: ${warning}`)
+  recordRelease({ version, commit: commit.slice(0, 8), level: SUPPORTED_LEVEL, keys: fingerprints() })
+  console.log(`==> release ${version}: ${shown(directory)}; commit ${shown(RELEASES_FILE)} before you publish it`)
+  for (const warning of warnings()) console.warn(`warning: ${warning}`)
 })

@@ -1,4 +1,6 @@
 import { compareVersions } from '../../mgmt/src/host/updates/version.rules.ts'
+import { whyNotKeys } from './keys.rules.ts'
+import type { Fingerprints, Released } from './releases.ts'
 
 /** Whether a checkout may be released. Pure. */
 
@@ -7,18 +9,25 @@ export interface Checkout {
   versions: Record<string, string>
   /** Lines of `git status --porcelain`. */
   changes: string[]
-  tagsOfHead: string[]
-  /** The tags of HEAD and its ancestors. */
-  tags: string[]
-  /** The files in rotation whose last run has failed. */
-  failedTests: string[]
+  /** Whether `main` has this commit. */
+  isOnMain: boolean
+  previous: Released
+  /** The files in rotation that lack a pass (passes.rules.ts). */
+  unprovenTests: string[]
   changelog: string
-  missingKeys: string[]
+  securityPolicy: string
+  feedUrl: string | undefined
+  /** Undefined unless keys/ has all three public keys. */
+  keys: Fingerprints | undefined
+  /** Whether a build has made the keys, and no publisher has adopted them. */
+  hasBuildKeys: boolean
+  /** The pairs that are replaced on purpose. */
+  newKeys: string[]
 }
 
 const NUMBER = String.raw`(?:0|[1-9]\d*)`
 const PLAIN_VERSION = new RegExp(`^${NUMBER}\\.${NUMBER}\\.${NUMBER}$`)
-/** Builds before the first tag gave the Terraform provider the version 0.1 with a checksum as its third number. */
+/** Builds of version 0.1.0 gave the Terraform provider the version 0.1 with a checksum as its third number. */
 const FIRST_VERSION = '0.2.0'
 
 export interface Changes {
@@ -35,33 +44,36 @@ export function changesOf(changelog: string, version: string): Changes | undefin
   return { summary: summary.replaceAll(/\s+/g, ' '), hasSecurityFixes: /^### Security\b/im.test(section) }
 }
 
-export const earlierVersions = (tags: readonly string[], version: string): string[] =>
-  tags.flatMap(tag =>
-    tag.startsWith('v') && PLAIN_VERSION.test(tag.slice(1)) && tag !== `v${version}` ? tag.slice(1) : [],
-  )
-
-function whyNotVersion(version: string, { versions, tags }: Checkout): string[] {
+function whyNotVersion(version: string, { versions, previous }: Checkout): string[] {
   if (!PLAIN_VERSION.test(version)) return [`The version must be three numbers, such as 1.2.0, not "${version}".`]
   const differing = Object.keys(versions).filter(path => versions[path] !== version)
-  const higher = earlierVersions(tags, version).find(earlier => compareVersions(earlier, version) > 0)
-  return [
-    ...differing.map(path => `${path} has the version ${versions[path]}, not ${version}.`),
-    ...(higher === undefined ? [] : [`Version ${version} is lower than ${higher}, which is released.`]),
-    ...(compareVersions(version, FIRST_VERSION) < 0 ? [`The version must be ${FIRST_VERSION} or higher.`] : []),
-  ]
+  const reasons = differing.map(path => `${path} has the version ${versions[path]}, not ${version}.`)
+  if (compareVersions(version, FIRST_VERSION) < 0)
+    return [...reasons, `The version must be ${FIRST_VERSION} or higher.`]
+  if (compareVersions(version, previous.version) > 0) return reasons
+  return [...reasons, `The version must be higher than ${previous.version}, which is released as ${previous.commit}.`]
 }
 
-/** All reasons at once, so that the publisher moves the tag only once. */
+function whyNotSigned({ keys, previous, hasBuildKeys, newKeys }: Checkout): string[] {
+  if (previous.keys === undefined && (keys === undefined || hasBuildKeys))
+    return ['The publisher has no keys yet. Run make keys, and back up keys/: every later release needs them.']
+  if (keys === undefined) return [`Public keys are missing in keys/. Restore those of version ${previous.version}.`]
+  return whyNotKeys(keys, previous, newKeys)
+}
+
+/** All reasons at once: first those of the source code, then what only the publisher can supply. */
 export function whyNotRelease(version: string, checkout: Checkout): string[] {
-  const { changes, tagsOfHead, failedTests, changelog, missingKeys } = checkout
+  const { changes, isOnMain, unprovenTests, changelog, securityPolicy, feedUrl } = checkout
   return [
     changes.length > 0 && `The work tree has changes: ${changes.map(line => line.slice(3)).join(', ')}.`,
-    !tagsOfHead.includes(`v${version}`) && `This commit does not have the tag v${version}.`,
+    !isOnMain && 'This commit is not on the branch main.',
     ...whyNotVersion(version, checkout),
-    failedTests.length > 0 && `Tests have failed at their last run. Run: make test-due FILES=${failedTests.join(',')}`,
     changesOf(changelog, version) === undefined &&
       `CHANGELOG.md needs a section "## ${version}" that begins with a paragraph of summary.`,
-    missingKeys.length > 0 &&
-      `Keys are missing: ${missingKeys.join(', ')}. Restore them, or run make keys before the first release.`,
+    unprovenTests.length > 0 &&
+      `Tests have not passed since the previous release, or since the boot chain changed. Run: make test-due FILES=${unprovenTests.join(',')}`,
+    ...whyNotSigned(checkout),
+    securityPolicy.includes('PUBLISHER:') && 'SECURITY.md does not say where to report a vulnerability.',
+    !feedUrl && 'Set FEED_URL to the address at which the feed is published, or to "none".',
   ].filter(reason => reason !== false)
 }

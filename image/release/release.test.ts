@@ -1,6 +1,13 @@
+import { globSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { filesInRotation } from '../../tests/lib/runner/rotation.ts'
+import { parseRuns } from '../../tests/lib/runner/run-log.ts'
+import { schedule } from '../../tests/lib/runner/schedule.ts'
+import { ROOT } from '../paths.ts'
 import { findingsOf, needsRelease, reportOf } from './audit.rules.ts'
 import { isOlderInDebian } from './audit.ts'
+import { BOOT_GROUP, unprovenFiles } from './passes.rules.ts'
+import { BOOT_CHAIN } from './passes.ts'
 import { type Checkout, changesOf, whyNotRelease } from './preconditions.rules.ts'
 import { type DebianPackage, sbomOf, sourcesOf } from './sbom.rules.ts'
 
@@ -33,28 +40,48 @@ describe('the changelog', () => {
 })
 
 describe('a release', () => {
+  const keys = { update: 'first', spare: 'second', secureBoot: 'certificate', withdrawn: ['stolen'] }
+  const unsigned = { version: '0.1.0', commit: '0123abcd', level: 3 }
   const ready: Checkout = {
     versions: { 'package.json': '1.10.0' },
     changes: [],
-    tagsOfHead: ['v1.10.0'],
-    tags: ['v1.9.0', 'v1.10.0', 'various'],
-    failedTests: [],
+    isOnMain: true,
+    previous: { ...unsigned, version: '1.9.0', keys },
+    unprovenTests: [],
     changelog: CHANGELOG,
-    missingKeys: [],
+    securityPolicy: 'Write to security@example.org.',
+    feedUrl: 'none',
+    keys,
+    hasBuildKeys: false,
+    newKeys: [],
   }
 
-  it('is made of a clean, tagged checkout', () => {
-    expect(whyNotRelease('1.10.0', ready)).toEqual([])
+  it.each<[string, Partial<Checkout>]>([
+    ['the keys of the previous one', {}],
+    ['any keys of the publisher, if it is the first', { previous: unsigned }],
+    ['the spare as its update key', { keys: { ...keys, update: 'second', spare: 'third' } }],
+    ['a spare that was replaced on purpose', { keys: { ...keys, spare: 'third' }, newKeys: ['spare'] }],
+    ['a certificate that was replaced on purpose', { keys: { ...keys, secureBoot: 'new' }, newKeys: ['secure-boot'] }],
+  ])('is made of a clean checkout with %s', (_, change) => {
+    expect(whyNotRelease('1.10.0', { ...ready, ...change })).toEqual([])
   })
 
   it.each<[Partial<Checkout>, string]>([
     [{ changes: [' M Makefile', '?? notes'] }, 'has changes: Makefile, notes.'],
-    [{ tagsOfHead: ['v1.9.0'] }, 'does not have the tag v1.10.0'],
-    [{ tags: ['v2.0.0'] }, 'lower than 2.0.0'],
+    [{ isOnMain: false }, 'not on the branch main'],
+    [{ previous: { ...unsigned, version: '1.10.0' } }, 'higher than 1.10.0, which is released as 0123abcd'],
     [{ versions: { 'ui/package.json': '1.9.0' } }, 'ui/package.json has the version 1.9.0'],
-    [{ failedTests: ['bios', 'update'] }, 'make test-due FILES=bios,update'],
+    [{ unprovenTests: ['bios', 'update'] }, 'make test-due FILES=bios,update'],
     [{ changelog: '## Unreleased\nText.' }, 'needs a section "## 1.10.0"'],
-    [{ missingKeys: ['keys/update.pub'] }, 'Keys are missing: keys/update.pub'],
+    [{ securityPolicy: '> **PUBLISHER: replace this' }, 'where to report'],
+    [{ feedUrl: undefined }, 'Set FEED_URL'],
+    [{ keys: undefined }, 'Restore those of version 1.9.0'],
+    [{ keys: undefined, previous: unsigned }, 'Run make keys'],
+    [{ hasBuildKeys: true, previous: unsigned }, 'Run make keys'],
+    [{ keys: { ...keys, update: 'fresh' }, newKeys: ['update'] }, 'no installed host trusts'],
+    [{ keys: { ...keys, spare: 'fresh' } }, 'NEW_KEYS=spare'],
+    [{ keys: { ...keys, secureBoot: 'fresh' } }, 'would not boot'],
+    [{ keys: { ...keys, withdrawn: [] } }, 'trust a withdrawn key again'],
   ])('is refused with %j', (change, reason) => {
     expect(whyNotRelease('1.10.0', { ...ready, ...change })).toEqual([expect.stringContaining(reason)])
   })
@@ -64,6 +91,35 @@ describe('a release', () => {
     ['1.0.0-rc1', 'three numbers'],
   ])('cannot have the version %s', (version, reason) => {
     expect(whyNotRelease(version, ready)).toContainEqual(expect.stringContaining(reason))
+  })
+})
+
+describe('the passes that a release needs', () => {
+  const runs = parseRuns(`guests aaaaaaaa 2027-01-01T10:00Z passed 1 60
+bios aaaaaaaa 2027-01-01T10:00Z passed 1 60
+update bbbbbbbb 2027-01-02T10:00Z passed 1 60
+old 99999999 2026-01-01T10:00Z passed 1 60
+edited bbbbbbbb+ 2027-01-02T10:00Z passed 1 60
+broken aaaaaaaa 2027-01-01T10:00Z passed 1 60
+broken bbbbbbbb 2027-01-02T10:00Z failed 0 60
+partial bbbbbbbb 2027-01-02T10:00Z incomplete 1 60`)
+
+  it('are of commits after the previous release, and for the boot group after its last change', () => {
+    const entries = schedule([...new Set(runs.map(({ file }) => file)), 'new'], runs)
+    const history = {
+      commits: ['b'.repeat(40), 'a'.repeat(40)],
+      isBootChangedSince: (commit: string) => commit === 'aaaaaaaa',
+    }
+    expect(unprovenFiles(entries, history).sort()).toEqual(['bios', 'broken', 'edited', 'new', 'old', 'partial'])
+  })
+
+  it('refer to tests and sources that exist', () => {
+    expect(filesInRotation()).toEqual(expect.arrayContaining(BOOT_GROUP))
+    const expanded = BOOT_CHAIN.flatMap(pattern => {
+      const [braces, names] = /\{(.*)\}/.exec(pattern) ?? []
+      return braces === undefined ? pattern : (names?.split(',') ?? []).map(name => pattern.replace(braces, name))
+    })
+    expect(expanded.filter(pattern => globSync(pattern, { cwd: ROOT }).length === 0)).toEqual([])
   })
 })
 

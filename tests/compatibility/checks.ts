@@ -8,7 +8,7 @@ import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import type { OpenApi } from '../lib/openapi.ts'
 import { inRepo } from '../lib/paths.ts'
-import { LEVEL_OF, type Release, releasedFile } from '../lib/releases.ts'
+import { levelOf, type Release, releasedFile } from '../lib/releases.ts'
 import { PASSWORD, type SimService } from '../lib/service.ts'
 import { inventoryOf, losses } from './inventory.ts'
 import { createWithNewValues } from './new-values.ts'
@@ -95,7 +95,7 @@ export async function writeWithCurrent(api: ApiClient, release: Release) {
   const inventory = await inventoryOf(api, apiOf(release))
   const networkId = await idOf(api, '/networks', 'new-nat')
   const { created, refused } = await createWithNewValues(api, apiOf(release), CURRENT, networkId)
-  if (LEVEL_OF[release] < 2)
+  if (levelOf(release) < 2)
     expect(refused).toEqual(expect.arrayContaining(['disks.0.bus: nvme', 'nics.0.model: vmxnet3']))
   return { release, secrets, inventory, added: created }
 }

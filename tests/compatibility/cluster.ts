@@ -6,7 +6,7 @@ import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
-import { LEVEL_OF, type Release } from '../lib/releases.ts'
+import { levelOf, type Release } from '../lib/releases.ts'
 import { SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import {
@@ -30,7 +30,7 @@ import { finished, idOf, listOf } from './site.ts'
 
 /** Two hosts are updated from `release` one after the other, rolled back, and updated for good. */
 export function clusterStage(release: Release): void {
-  const level = LEVEL_OF[release]
+  const level = levelOf(release)
 
   describe(`a cluster that ran ${release}`, { timeout: LONG }, () => {
     let alpha: SimService

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
 import type { ApiClient } from '../lib/api.ts'
-import { LEVEL_OF, type Release } from '../lib/releases.ts'
+import { levelOf, type Release } from '../lib/releases.ts'
 import { SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import {
@@ -25,7 +25,7 @@ import { populate, type Secrets } from './populate.ts'
 
 /** A standalone host is updated from `release`. The further steps need a release that can form a cluster. */
 export function standaloneStage(release: Release, steps: readonly ('rollback' | 'confirmation')[] = []): void {
-  const level = LEVEL_OF[release]
+  const level = levelOf(release)
 
   describe(`a standalone host that ran ${release}`, { timeout: LONG }, () => {
     let service: SimService

@@ -1,15 +1,24 @@
 import { execFileSync } from 'node:child_process'
+import { lastRelease, readReleases } from '../../image/release/releases.ts'
 import { inRepo } from './paths.ts'
 
-/** The released commits, oldest first. Their API and their data keep working. */
-export const RELEASES = ['6198db09', '6e324a39', 'e51e611c', '0b6b8113'] as const
-export type Release = (typeof RELEASES)[number]
+/** A released commit. Its API and its data keep working. */
+export type Release = string
 
-/** The highest feature level that each release supports. */
-export const LEVEL_OF: Readonly<Record<Release, number>> = { '6198db09': 1, '6e324a39': 1, e51e611c: 2, '0b6b8113': 3 }
+const LEVELS = new Map(readReleases().map(({ commit, level }) => [commit, level]))
+
+/** Oldest first. */
+export const RELEASES: readonly Release[] = [...LEVELS.keys()]
+
+/** The highest feature level that a release supports. */
+export function levelOf(release: Release): number {
+  const level = LEVELS.get(release)
+  if (level === undefined) throw new Error(`${release} is not a release`)
+  return level
+}
 
 /** The release that hosts update from. They can roll back to it, and share a cluster with it during the update. */
-export const PREVIOUS: Release = '0b6b8113'
+export const PREVIOUS: Release = lastRelease().commit
 
 function git(release: Release, ...args: string[]): Buffer {
   try {

@@ -8,7 +8,7 @@ import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../../lib/api.ts'
 import { GUESTS } from '../../lib/paths.ts'
-import { LEVEL_OF, PREVIOUS } from '../../lib/releases.ts'
+import { levelOf, PREVIOUS } from '../../lib/releases.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { uploadImage } from '../../lib/upload.ts'
 import { until } from '../../lib/wait.ts'
@@ -21,7 +21,7 @@ import { BRAVO, BUSY_MS, type NfsExport, soon } from '../three-hosts.ts'
 
 const ROLLING = '/api/v1/cluster/rolling-restart'
 const CONFIRM = '/api/v1/cluster/actions/confirm-update'
-const OLD_LEVEL = LEVEL_OF[PREVIOUS]
+const OLD_LEVEL = levelOf(PREVIOUS)
 /** A feature of the old level. */
 const TRUNK = { name: 'some-vlans', config: { type: 'bridged', description: '', trunk: '10,20' } }
 const timeout = 6 * BUSY_MS
