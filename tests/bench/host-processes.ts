@@ -9,7 +9,7 @@ export const QEMU = 'qemu-system-x86_64'
 export const groupOf = (host: string): string => `/sys/fs/cgroup/${host}`
 
 /** Undefined for a process that has ended. */
-function ofProcess<T>(read: () => T): T | undefined {
+export function ofProcess<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch {
@@ -37,8 +37,8 @@ export const unitsOf = (host: string): { name: string; microseconds: number }[] 
 export const microsecondsOf = (pids: readonly number[]): number =>
   pids.reduce((sum, pid) => sum + cpuMicroseconds(pid), 0)
 
-/** The resident memory of processes, or its anonymous part. */
-export function memoryMiBOf(pids: readonly number[], field: 'VmRSS' | 'RssAnon'): number {
+/** The resident memory of processes, its anonymous part, or its peak. */
+export function memoryMiBOf(pids: readonly number[], field: 'VmRSS' | 'RssAnon' | 'VmHWM'): number {
   const line = new RegExp(`^${field}:\\s+(\\d+)`, 'm')
   const kib = (pid: number) => Number(ofProcess(() => line.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) ?? 0)
   return pids.reduce((sum, pid) => sum + kib(pid), 0) / 1024
