@@ -5303,7 +5303,7 @@ export type ReplicationConfig = {
   targetHost: string | null
   /** name or id of a pool at the target; null for the one with the most free space */
   targetPool: string | null
-  /** a paused replication only runs on request, and raises no alert */
+  /** a paused replication only runs on request, and raises no alert here */
   enabled: boolean
   intervalSeconds: number
   /** an older replica raises an alert; null for three intervals, and at least five minutes */
@@ -5324,7 +5324,7 @@ export type ReplicationCreate = {
   targetHost?: string | null | undefined
   /** name or id of a pool at the target; null for the one with the most free space */
   targetPool?: string | null | undefined
-  /** a paused replication only runs on request, and raises no alert */
+  /** a paused replication only runs on request, and raises no alert here */
   enabled?: boolean | undefined
   intervalSeconds?: number | undefined
   /** an older replica raises an alert; null for three intervals, and at least five minutes */
@@ -5364,7 +5364,7 @@ export type ReplicationTargets = {
 }
 
 export type ReplicationUpdate = {
-  /** a paused replication only runs on request, and raises no alert */
+  /** a paused replication only runs on request, and raises no alert here */
   enabled?: boolean | undefined
   intervalSeconds?: number | undefined
   /** an older replica raises an alert; null for three intervals, and at least five minutes */
@@ -6381,6 +6381,8 @@ export type SiteGrant = {
     poolIds: string[]
     /** of all replicas; null for no limit */
     maxBytes: number | null
+    /** it may turn VMs that have failed over to it into replicas, without the role administrator; true by default when pairing */
+    failback?: boolean | undefined
   } | null
 }
 
@@ -6392,6 +6394,8 @@ export type SiteGrantInput = {
     poolIds: string[]
     /** of all replicas; null for no limit */
     maxBytes?: number | null | undefined
+    /** it may turn VMs that have failed over to it into replicas, without the role administrator; true by default when pairing */
+    failback?: boolean | undefined
   } | null | undefined
 }
 
@@ -6651,9 +6655,11 @@ export type StandbyVm = {
   state: {
     /** Resource identifier (UUID) */
     hostId: string
-    /** failed: its last update has; whenever it has a backupTime, it can be started */
-    status: 'empty' | 'ready' | 'lagging' | 'failed' | 'paused'
+    /** failed: its last update has; paused: at this site; abandoned: its replication was deleted, or its site removed. Whenever it has a backupTime, it can be started */
+    status: 'empty' | 'ready' | 'lagging' | 'failed' | 'paused' | 'source-paused' | 'abandoned'
     problem: string | null
+    /** when an abandoned replica is deleted, unless it is paused, in a recovery plan, or being tested */
+    expiresAt?: string | undefined
     /** of the backup or the cycle that its disks equal */
     backupTime: string | null
     /** that made this backup */
@@ -6692,7 +6698,7 @@ export type StandbyVmConfig = {
     id: string
     /** null for this cluster */
     siteId: string | null
-    /** in place of `maxLagHours`; null while paused */
+    /** the limit at the source; null while it is paused there */
     maxLagSeconds: number | null
   } | undefined
   /** the VM whose backups it follows; usually of another installation */
@@ -6719,6 +6725,10 @@ export type StandbyVmConfig = {
   }>
   /** an older state raises an alert */
   maxLagHours: number
+  /** an older replica raises an alert; when absent, the limit at the source, and at most `maxLagHours` */
+  maxLagSeconds?: number | undefined
+  /** how long a replica stays after its replication was deleted; 30 when absent, null for no limit */
+  keepAbandonedDays?: number | null | undefined
   /** limit for its updates */
   bandwidthMiBps: number | null
 }
@@ -6814,6 +6824,10 @@ export type StandbyVmUpdate = {
   }> | undefined
   /** an older state raises an alert */
   maxLagHours?: number | undefined
+  /** an older replica raises an alert; when absent, the limit at the source, and at most `maxLagHours` */
+  maxLagSeconds?: number | undefined
+  /** how long a replica stays after its replication was deleted; 30 when absent, null for no limit */
+  keepAbandonedDays?: number | null | undefined
   /** limit for its updates */
   bandwidthMiBps?: number | null | undefined
   name?: string | undefined

@@ -138,10 +138,13 @@ async function requestsOfLevel3(api: ApiClient, vmName: string): Promise<Request
 /** The same for feature level 4. They can also change what `populateLevel3` has stored with the prefix `old`. */
 async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
   const hostId = await idOf(api, '/hosts', 'alpha')
+  const poolId = await idOf(api, '/pools', 'local')
   const wave = { name: 'wave', vmwareSourceId: '00000000-0000-7000-8000-000000000000', vms: ['web'] }
   return [
     { ...post('/import-waves', { ...wave, diskBuses: [{ vm: 'web', bus: 'sata' }] }), onlyRefused: true },
     post('/schedules', { name: 'evening', action: 'shutdown', tags: ['unused'], schedule: { every: 'day' } }),
+    { ...patch('/standby-vms/old-standby', { keepAbandonedDays: 7 }), onlyRefused: true },
+    post('/sites/actions/make-code', { accepts: { replicas: { poolIds: [poolId], failback: true } } }),
     put('/settings/downloads', { allowPrivateAddresses: true, cloudImages: [] }),
     {
       ...post('/vms', { name: 'from-catalogue', hostId, cloudImage: 'unlisted', disks: [{ sizeGiB: 1 }] }),

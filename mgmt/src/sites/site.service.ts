@@ -4,6 +4,7 @@ import { referTo } from '../core/kinds/references.ts'
 import { parseEndpoint } from '../core/lib/endpoint.ts'
 import { pollUntil } from '../core/lib/retry.ts'
 import { succeeds } from '../core/lib/succeeds.ts'
+import { withFailback } from './grant.rules.ts'
 import { CHANGED, FIND_VMS, REMOVED, REPORT } from './operations.ts'
 import type { OwnSite } from './own-site.ts'
 import type { Pairing } from './pairing.ts'
@@ -30,7 +31,7 @@ function endpointOf(address: string) {
 export type SiteService = ReturnType<typeof createSiteService>
 
 export function createSiteService(parts: {
-  core: Pick<Core, 'store' | 'hostId'>
+  core: Pick<Core, 'store' | 'hostId' | 'level'>
   store: SiteStore
   link: Pick<SitesPort, 'call' | 'handle'>
   own: OwnSite
@@ -39,6 +40,12 @@ export function createSiteService(parts: {
 }) {
   const { core, store, link, own, pairing, watch } = parts
   const siteOf = ({ siteId }: SiteCaller) => store.require(siteId ?? '')
+  const completed = (accepts: SiteGrant, before?: SiteGrant) => {
+    const hasLevel = core.level.current() >= 4
+    const grant = withFailback(accepts, before ? before.replicas?.failback === true : hasLevel, hasLevel)
+    if (grant.replicas?.failback) core.level.require(4, 'A failback without the role administrator')
+    return grant
+  }
 
   link.handle(REPORT, (_, caller) => own.report(siteOf(caller).config.accepts))
   link.handle(FIND_VMS, async ({ search }, { accepts }) => {
@@ -76,18 +83,19 @@ export function createSiteService(parts: {
     async makeCode(accepts: SiteGrant) {
       for (const id of accepts.replicas?.poolIds ?? [])
         await referTo(core.store, 'pools', id, 'accepts.replicas.poolIds')
-      return await pairing.makeCode(accepts)
+      return await pairing.makeCode(completed(accepts))
     },
 
     async create(request: SiteCreate): Promise<SiteRecord> {
-      const site = await pairing.pair(endpointOf(request.address), request)
+      const site = await pairing.pair(endpointOf(request.address), { ...request, accepts: completed(request.accepts) })
       watch.wake(site.id)
       await pollUntil(() => store.contactOf(site.id)?.status === 'connected', { everyMs: 20, forMs: FIRST_CONTACT_MS })
       return site
     },
 
     async update({ id, config, revision }: SiteRecord, changes: SiteUpdate): Promise<SiteRecord> {
-      const { name, address = config.address, accepts = config.accepts } = changes
+      const { name, address = config.address } = changes
+      const accepts = completed(changes.accepts ?? config.accepts, config.accepts)
       if ((address === null) !== (config.address === null))
         throw invalidField('address', 'To change which site connects to the other, remove the site and pair again.')
       if (address !== null) endpointOf(address)

@@ -116,6 +116,8 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'cutover-checks': 3,
   'wave-power-states': 4,
   'wave-disk-buses': 4,
+  'abandoned-replicas': 4,
+  'site-failback': 4,
 }
 
 const ApiInfo = z

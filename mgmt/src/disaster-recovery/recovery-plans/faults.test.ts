@@ -162,7 +162,7 @@ describe('a plan whose middle VM is deleted or fails', () => {
   it('is tested without them, and does not pass', async () => {
     const { dr } = sites
     await protect('gaps', 'one', 'two', 'three', 'four')
-    await sites.hq.api.send('DELETE', '/replications/two')
+    await dr.api.send('DELETE', '/standby-vms/two')
     await dr.api.send('PATCH', '/standby-vms/three', { name: 'three-error-409-start' })
     expect((await ended(dr, action('gaps', 'test'), {})).status).toBe('failed')
     expect(await resultsOf('gaps')).toEqual(['succeeded', 'failed', 'succeeded', 'succeeded'])
@@ -286,13 +286,13 @@ describe('a migration keeps its source', () => {
   const path = (name: string) => `/vms/${name}/actions/migrate-to-site`
   const wanted = () => ({ siteId: sites.siteId, networkMappings: [{ from: 'lan', to: 'dr-lan' }] })
 
-  it('when the guest does not shut down, and leaves no replica', async () => {
+  it('when the guest does not shut down, and abandons the replica', async () => {
     const { name } = await sites.createVm('vm-ignores-shutdown')
     expect((await ended(sites.hq, path(name), { ...wanted(), shutdownSeconds: 1 })).error?.message).toContain(
       'stays at this site',
     )
     await becomes(name, AT_SOURCE)
-    expect((await sites.dr.api.send('GET', `/standby-vms/${name}`)).statusCode).toBe(404)
+    expect((await sites.dr.api.get(`/standby-vms/${name}`)).state.status).toBe('abandoned')
   })
 
   it('when the VM stops at the target', async () => {

@@ -4,6 +4,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { retry } from '../../core/lib/retry.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
+import { allowsFailback } from '../../sites/grant.rules.ts'
 import type { SiteCaller, SitesPort } from '../../sites/sites.port.ts'
 import type { CycleWatcher, ReplicationPort } from '../replication/replication.port.ts'
 import type { StandbyContext } from '../standby/standby.context.ts'
@@ -72,6 +73,13 @@ export function requireAdministrator(context: PlanContext, siteId: string | null
     'forbidden',
     'The other site has to grant this one the role Administrator. Change that on its Sites page.',
   )
+}
+
+/** A failback overwrites the VMs that have failed over to the caller, and nothing else. Returns the id of the site. */
+export function requireFailback(context: PlanContext, siteId: string | null): string {
+  const accepts = context.sites.find(siteId ?? '')?.config.accepts
+  if (siteId !== null && accepts && allowsFailback(accepts)) return siteId
+  throw new ApiError('forbidden', 'The other site does not allow this one a failback. Change that on its Sites page.')
 }
 
 const MAX_MESSAGE = 500

@@ -20,7 +20,7 @@ export function replicationFeature(feature: FeatureContext, shared: StandbyConte
   const service = createReplicationService(context, scheduler)
   const states = replicaStates(context)
   const receiver = createReceiver(context, states)
-  serveAttachments(context, parts)
+  const abandonment = serveAttachments(context, parts)
 
   const replicas: ReplicaPort = {
     settle: states.settle,
@@ -47,6 +47,7 @@ export function replicationFeature(feature: FeatureContext, shared: StandbyConte
     background: {
       'replication engine': { start: async () => {}, close: () => engine.close() },
       replicas: receiver,
+      'abandoned replicas': abandonment,
       replications: scheduler,
     },
   }

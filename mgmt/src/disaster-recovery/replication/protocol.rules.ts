@@ -38,6 +38,12 @@ export const ATTACH = {
 }
 export type Attachment = z.infer<typeof ATTACH.request>
 
+/** The standby that an earlier replication of this VM has left. A replication with its id adopts it. */
+export const FIND_STANDBY = operation('find-standby', ReplicationConfig.pick({ vmId: true, targetHost: true }).shape, {
+  id: Id.nullable(),
+})
+
+/** The source has deleted the replication. */
 export const DETACH = {
   ...operation('detach', { id: Id }, {}),
   auditTarget: ({ id }: { id: string }) => `standby-vms/${id}`,

@@ -102,7 +102,7 @@ it('raises an alert at both sites for an old replica, and captures nothing while
   await untilConnected(siteId, edge, hub)
   // From here on, only the tests start cycles.
   await edge.api.send('PATCH', '/replications/web', { enabled: false })
-  await expect.poll(standby, SOON).toMatchObject({ status: 'paused' })
+  await expect.poll(standby, SOON).toMatchObject({ status: 'source-paused' })
 })
 
 it('freezes the guest for a capture if that is asked for', async () => {
@@ -278,11 +278,11 @@ describe('a second site', () => {
     expect((await hub.api.get('/vms/payroll')).state.phase).toBe('ready')
   })
 
-  it('replicates a VM of the same name, whose standby goes with the replication but outlives the VM', async () => {
+  it('replicates a VM of the same name, whose standby outlives the replication and the VM', async () => {
     await shop.api.createVm({ name: 'web', memoryMiB: 256, disks: [{ sizeGiB: 1 }] })
     expect((await replicate()).name).toMatch(/^web-/)
     await shop.api.send('DELETE', '/replications/web')
-    expect(await volumeCount()).toBe(2)
+    expect(await volumeCount()).toBe(3)
     const kept = await replicate()
     await shop.api.completed(shop.api.send('DELETE', '/vms/web'))
     expect((await shop.api.get('/replications')).total).toBe(0)

@@ -13,9 +13,9 @@ export type CycleWatcher = Pick<TaskContext, 'signal'> & Partial<Pick<TaskContex
 /** The source's side of replication. A VM has at most one. */
 export interface ReplicationPort {
   ofVm(vmId: string): Promise<Replication | undefined>
-  /** Resolves when the target has created the standby, and throws its refusal. */
+  /** Resolves when the target has created the standby, or has one to adopt, and throws its refusal. */
   create(wanted: NewReplication): Promise<Replication>
-  /** The standby is deleted too unless it is kept, has failed over, or cannot be reached. Idempotent. */
+  /** Unless `keepsStandby` is set, the target learns that its standby is abandoned. Idempotent. */
   remove(id: string, options?: { keepsStandby?: boolean }): Promise<void>
   /**
    * On the host of the VM, also while the replication is paused: resolves when the target has committed a capture that

@@ -16,7 +16,7 @@ export function replicationRoutes(replications: ReplicationService): Routes {
     remove: replications.remove,
     summaries: {
       create: 'Replicate a VM to another host or site',
-      delete: 'Delete a replication, and its standby VM if the target responds',
+      delete: 'Delete a replication; another site keeps the standby VM for a time of its choice',
     },
   })
 

@@ -12,7 +12,7 @@ export const ReplicationConfig = z.strictObject({
   targetPool: NameOrId.nullable().meta({
     description: 'name or id of a pool at the target; null for the one with the most free space',
   }),
-  enabled: z.boolean().meta({ description: 'a paused replication only runs on request, and raises no alert' }),
+  enabled: z.boolean().meta({ description: 'a paused replication only runs on request, and raises no alert here' }),
   intervalSeconds: z.number().int().min(5).max(86_400),
   maxLagSeconds: MaxLagSeconds.nullable().meta({
     description: 'an older replica raises an alert; null for three intervals, and at least five minutes',

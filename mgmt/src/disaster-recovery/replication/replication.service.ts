@@ -2,6 +2,7 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { type CreateBody, createResourceService } from '../../core/kinds/resource.service.ts'
 import { newId } from '../../core/lib/id.ts'
+import { inTurnsByKey } from '../../core/lib/in-turn.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import type { SiteCaller } from '../../sites/sites.port.ts'
 import { CYCLE_TIMEOUT_MS, DETACH, LIST_TARGETS, RUN_CYCLE } from './protocol.rules.ts'
@@ -10,7 +11,7 @@ import { replicationKind, type StoredReplication } from './replication.kind.ts'
 import type { ReplicationPort } from './replication.port.ts'
 import { replicationProblems, replicationRef, viewOf } from './replication.rules.ts'
 import { type ReplicationConfig, ReplicationCreate } from './replication.schema.ts'
-import { attach } from './source/attach.ts'
+import { attach, idToAdopt } from './source/attach.ts'
 import type { Scheduler } from './source/scheduler.ts'
 
 export type ReplicationService = ReturnType<typeof createReplicationService>
@@ -46,25 +47,34 @@ export function createReplicationService(context: ReplicationContext, { cycleNow
     if (keepsStandby) return
     await ports.sites
       .call(replication.config.siteId, DETACH, { id })
-      .catch(err => core.log.info({ err, replication: replication.name }, 'the standby VM stays at the target'))
+      .catch(err =>
+        core.log.info({ err, replication: replication.name }, 'the target has not heard of a deleted replication'),
+      )
   }
 
-  const create = async ({ name, ...config }: CreateBody<ReplicationConfig>, seedVmId: string | null) => {
+  const createAndAttach = async ({ name, ...config }: CreateBody<ReplicationConfig>, seedVmId: string | null) => {
     core.level.require(3, 'Replication')
-    const id = newId()
+    const adoptedId = seedVmId === null ? await idToAdopt(context, config) : undefined
+    const id = adoptedId ?? newId()
+    let replication: StoredReplication | undefined
     try {
-      if (seedVmId !== null) await progress.begin(id, seedVmId)
-      const replication = await store.create({ id, name, config })
+      // The former replication with an adopted id may have left its progress.
+      if (seedVmId !== null || adoptedId !== undefined) await progress.begin(id, seedVmId)
+      replication = await store.create({ id, name, config })
       await attach(context, replication)
       return replication
     } catch (error) {
       // Without a response, the standby may have taken the disks of its seed. The next cycle asks again.
       if (seedVmId !== null && error instanceof ApiError && error.code === 'unavailable') throw error
+      // On another host, a second request may have adopted the same standby.
+      if (replication === undefined && adoptedId !== undefined && (await store.has(id))) throw error
       await remove(id, { keepsStandby: seedVmId !== null })
       await progress.forget(id)
       throw error
     }
   }
+  const inTurn = inTurnsByKey()
+  const create: typeof createAndAttach = (body, seedVmId) => inTurn(body.vmId, () => createAndAttach(body, seedVmId))
 
   const requireOfCaller = async (id: string, { siteId }: SiteCaller) => {
     const replication = await store.get(id)

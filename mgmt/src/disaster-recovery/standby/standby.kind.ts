@@ -74,6 +74,8 @@ const StandbyState = z.strictObject({
   /** Volumes of a replica that no commit has yet. They stay when a transfer fails, so that the next one resumes. */
   incoming: z.array(HeldDisk).optional(),
   formerVm: FormerVm.optional(),
+  /** When the source deleted its replication. Requires level 4. */
+  abandonedAt: Timestamp.optional(),
 })
 export type StandbyState = z.infer<typeof StandbyState>
 

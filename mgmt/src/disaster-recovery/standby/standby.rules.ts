@@ -5,6 +5,7 @@ import { newestFirst } from '../../backups/jobs/retention.rules.ts'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
+import { abandonmentText, isAbandoned, removedDiskProblem, replicaLagLimit } from './abandonment.rules.ts'
 import type { Held, HeldSource, StandbyState, StoredStandby } from './standby.kind.ts'
 import type { StandbyVm, StandbyVmConfig, StandbyVmFailover } from './standby.schema.ts'
 
@@ -18,6 +19,7 @@ export interface Judged {
   /** Of this installation. */
   networks: readonly Named[]
   now: number
+  isUnpaired?: boolean
 }
 
 export const standbyRef = ({ id, name }: Named): ResourceRef => ({ kind: 'standby-vms', id, name })
@@ -110,7 +112,7 @@ export function ageLimitText(seconds: number): string {
 
 /** The first copy of a replica may take as long as that of a backup. */
 const maxLagSecondsOf = ({ standby: { config }, state }: Judged): number =>
-  (state?.held && config.replication?.maxLagSeconds) ?? config.maxLagHours * 3600
+  state?.held && config.replication ? replicaLagLimit(config) : config.maxLagHours * 3600
 
 function isLagging(judged: Judged): boolean {
   const { standby, state, now } = judged
@@ -119,7 +121,9 @@ function isLagging(judged: Judged): boolean {
 
 export function statusOf(judged: Judged): StandbyVm['state']['status'] {
   const { enabled, replication } = judged.standby.config
-  if (!enabled || replication?.maxLagSeconds === null) return 'paused'
+  if (isAbandoned(judged)) return 'abandoned'
+  if (!enabled) return 'paused'
+  if (replication?.maxLagSeconds === null) return 'source-paused'
   if (isLagging(judged)) return 'lagging'
   if (judged.state?.error) return 'failed'
   return judged.state?.held ? 'ready' : 'empty'
@@ -130,19 +134,26 @@ export function standbyProblems(judged: Judged): Problem[] {
   const { standby, state } = judged
   const { id, name, config } = standby
   const problems: Problem[] = []
+  const where = { kind: 'backup', resource: standbyRef(standby), page: '/backups?tab=standby' } as const
   const add = (topic: string, severity: Problem['severity'], title: string, message: string) => {
-    const where = { resource: standbyRef(standby), page: '/backups?tab=standby' }
-    problems.push({ kind: 'backup', subject: `${id} ${topic}`, severity, title, message, ...where })
+    problems.push({ subject: `${id} ${topic}`, severity, title, message, ...where })
   }
   const status = statusOf(judged)
-  if (status === 'paused') return []
-  if (status === 'lagging') {
+  // Within a cluster, the same administrators have paused the source.
+  if (status === 'paused' || (status === 'source-paused' && !config.replication?.siteId)) return []
+  if (status === 'abandoned') {
+    const severity = config.enabled && isLagging(judged) ? 'critical' : 'warning'
+    add('abandoned', severity, `Standby VM ${name} has lost its source`, abandonmentText(judged, judged.now))
+  } else if (isLagging(judged)) {
     const limit = ageLimitText(maxLagSecondsOf(judged))
     const origin = config.replication ? 'replication' : 'backup job'
-    const advice = state?.error ?? `Check the ${origin} of the source VM, and the tasks of this standby.`
+    const check = `Check the ${origin} of the source VM, and the tasks of this standby.`
+    const advice = status === 'source-paused' ? 'Its replication is paused at the source.' : (state?.error ?? check)
     add('lag', 'critical', `Standby VM ${name} is lagging`, `It is more than ${limit} behind. ${advice}`)
   }
   if (status === 'failed') add('update', 'warning', `Standby VM ${name} could not be updated`, state?.error ?? '')
+  const removed = removedDiskProblem(judged)
+  if (removed !== undefined) problems.push({ ...removed, ...where })
   const missing = networksOf(judged).find(({ isMissing }) => isMissing)
   if (missing !== undefined) {
     const message = `There is no network "${missing.from}" here. Create it, or edit the standby and choose another.`

@@ -15,7 +15,9 @@ export const StandbyVmConfig = z.strictObject({
     .strictObject({
       id: Id,
       siteId: Id.nullable().meta({ description: 'null for this cluster' }),
-      maxLagSeconds: MaxLagSeconds.nullable().meta({ description: 'in place of `maxLagHours`; null while paused' }),
+      maxLagSeconds: MaxLagSeconds.nullable().meta({
+        description: 'the limit at the source; null while it is paused there',
+      }),
     })
     .optional()
     .meta({ description: 'makes it a replica: this replication updates it, instead of backups', readOnly: true }),
@@ -43,6 +45,13 @@ export const StandbyVmConfig = z.strictObject({
       description: 'a network that is not listed maps to the one with its name, except for a replica from another site',
     }),
   maxLagHours: z.number().int().min(1).max(8760).meta({ description: 'an older state raises an alert' }),
+  // These two require level 4.
+  maxLagSeconds: MaxLagSeconds.optional().meta({
+    description: 'an older replica raises an alert; when absent, the limit at the source, and at most `maxLagHours`',
+  }),
+  keepAbandonedDays: z.number().int().min(0).max(3650).nullable().optional().meta({
+    description: 'how long a replica stays after its replication was deleted; 30 when absent, null for no limit',
+  }),
   bandwidthMiBps: z.number().int().min(1).max(100_000).nullable().meta({ description: 'limit for its updates' }),
 })
 export type StandbyVmConfig = z.infer<typeof StandbyVmConfig>
@@ -76,10 +85,14 @@ export const StandbyVm = z.strictObject({
   config: StandbyVmConfig,
   state: z.strictObject({
     hostId: Id,
-    status: z.enum(['empty', 'ready', 'lagging', 'failed', 'paused']).meta({
-      description: 'failed: its last update has; whenever it has a backupTime, it can be started',
+    status: z.enum(['empty', 'ready', 'lagging', 'failed', 'paused', 'source-paused', 'abandoned']).meta({
+      description:
+        'failed: its last update has; paused: at this site; abandoned: its replication was deleted, or its site removed. Whenever it has a backupTime, it can be started',
     }),
     problem: z.string().nullable(),
+    expiresAt: Timestamp.optional().meta({
+      description: 'when an abandoned replica is deleted, unless it is paused, in a recovery plan, or being tested',
+    }),
     backupTime: Timestamp.nullable().meta({ description: 'of the backup or the cycle that its disks equal' }),
     installation: BackupInstallation.optional().meta({ description: 'that made this backup' }),
     excludedDisks: z.array(z.string()).optional().meta({ description: 'names of the disks that this backup lacks' }),

@@ -1,5 +1,6 @@
 import type { Backup } from '../../backups/catalog/backup.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
@@ -7,6 +8,7 @@ import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import { withResult } from '../../core/tasks/with-result.ts'
 import type { Ports } from '../../feature.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
+import { expiryOf } from './abandonment.rules.ts'
 import { planReplacement, replacedVmOf } from './replace.ts'
 import { BY_THE_SERVICE, type StandbyContext } from './standby.context.ts'
 import { type StandbyState, type StoredStandby, standbyKind } from './standby.kind.ts'
@@ -46,8 +48,12 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
       ...(await readKind(core.store, overlayNetworkKind).list()),
     ]
     const now = Date.now()
+    const isGone = (siteId?: string | null) => Boolean(siteId && !context.ports.sites.find(siteId))
     return await Promise.all(
-      standbys.map(async standby => ({ standby, state: await states.get(standby), networks, now })),
+      standbys.map(async standby => {
+        const isUnpaired = isGone(standby.config.replication?.siteId)
+        return { standby, state: await states.get(standby), networks, now, isUnpaired }
+      }),
     )
   }
 
@@ -58,6 +64,7 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
       hostId,
       status: statusOf(judged),
       problem: standbyProblems(judged)[0]?.message ?? error,
+      expiresAt: expiryOf(judged),
       backupTime: held?.backupTime ?? null,
       installation: held?.source?.installation,
       excludedDisks: held?.excludedDisks,
@@ -74,6 +81,11 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
   const resources = createResourceService(core, standbyKind, {
     async check(next) {
       if (next.config.sourceInstallationId !== undefined) core.level.require(3, 'Choosing the source installation')
+      for (const field of ['maxLagSeconds', 'keepAbandonedDays'] as const) {
+        if (next.config[field] === undefined) continue
+        core.level.require(4, `The setting ${field} of a standby VM`)
+        if (!next.config.replication) throw invalidField(field, 'Only a replica has this setting.')
+      }
       for (const poolId of [next.config.poolId ?? undefined, ...next.config.diskMappings.map(each => each.poolId)]) {
         const { storesFiles } = await vms.copies.checkPool(poolId)
         if (next.config.replication || storesFiles) continue

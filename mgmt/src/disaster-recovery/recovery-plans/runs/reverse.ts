@@ -5,7 +5,7 @@ import { formatSize } from '../../../core/lib/size.ts'
 import { withFreeName } from '../../../core/store/own.ts'
 import { membersOf } from '../members.ts'
 import { HOST, SOURCE } from '../operations.ts'
-import { type PlanContext, requireAdministrator, siteName } from '../plan.context.ts'
+import { type PlanContext, requireFailback, siteName } from '../plan.context.ts'
 import { planKind, type StoredPlan } from '../plan.kind.ts'
 import { memberIdsOf } from '../plan.rules.ts'
 import type { RecoveryGroup, RecoveryPlanReverse, RecoveryRunVm } from '../plan.schema.ts'
@@ -95,7 +95,7 @@ export function serveMirroredPlans(context: PlanContext): void {
   const { records: takeovers, catchUp } = takeoverStore(core)
 
   sites.handle(SOURCE.mirrorPlan, async ({ planId, name, seeds, ...wanted }, caller) => {
-    const siteId = requireAdministrator(context, caller.siteId)
+    const siteId = requireFailback(context, caller.siteId)
     // Other hosts may have created the standby VMs just now.
     await catchUp()
     const mirrorId = idFromName(`${siteId} ${planId}`)

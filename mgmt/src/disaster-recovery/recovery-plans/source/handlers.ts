@@ -2,7 +2,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import type { TaskControl } from '../../../core/tasks/task-engine.ts'
 import type { SiteCaller } from '../../../sites/sites.port.ts'
 import { SOURCE } from '../operations.ts'
-import { onHostOfVm, type PlanContext, requireAdministrator, succeeded } from '../plan.context.ts'
+import { onHostOfVm, type PlanContext, requireFailback, succeeded } from '../plan.context.ts'
 import type { StartLocks } from './start-locks.ts'
 
 /** The source's part in a failover. A site can only ask this for the VMs that are replicated to it. */
@@ -25,7 +25,7 @@ export function serveSource(context: PlanContext, locks: StartLocks) {
   }
 
   const requireSuperseded = async (vmId: string, siteId: string | null) => {
-    requireAdministrator(context, siteId)
+    requireFailback(context, siteId)
     const { lock } = (await locks.subjectOf(vmId)) ?? {}
     if (lock?.status !== 'superseded' || lock.siteId !== siteId)
       throw new ApiError('illegal_state', 'The VM at the former site is not superseded. Delete it there first.')
@@ -95,7 +95,7 @@ export function serveSource(context: PlanContext, locks: StartLocks) {
   sites.handle(
     SOURCE.describeSuperseded,
     async ({ vmId, attemptId, discardChanges }, { siteId }) => {
-      requireAdministrator(context, siteId)
+      requireFailback(context, siteId)
       await vms.whenRecovered()
       const { config } = vms.require(vmId)
       await locks.review(vmId)

@@ -9,8 +9,9 @@ import type { StoredVm } from '../../../vms/recoverable/recoverable.port.ts'
 import { BY_THE_SERVICE } from '../../standby/standby.context.ts'
 import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
 import { NO_BACKUP_TARGET, type StandbyVmConfig, StandbyVmCreate } from '../../standby/standby.schema.ts'
-import { ATTACH, type Attachment, DETACH, LIST_TARGETS } from '../protocol.rules.ts'
+import { ATTACH, type Attachment, DETACH, FIND_STANDBY, LIST_TARGETS } from '../protocol.rules.ts'
 import type { ReplicationContext } from '../replication.context.ts'
+import { createAbandonment, plannedIds } from './abandonment.ts'
 import { choosePlace, type Place, placesFor, requireBytes, requireGrant, requirePools } from './admission.rules.ts'
 import { bytesBeside, replicasOf } from './volumes.ts'
 
@@ -51,18 +52,19 @@ async function takeDisks(context: ReplicationContext, standby: StoredStandby, vm
   await result
 }
 
-/** Lets sources create and delete their standby VMs. */
-export function serveAttachments(context: ReplicationContext, parts: AttachmentParts): void {
+/** Lets sources create, abandon and adopt their standby VMs. */
+export function serveAttachments(context: ReplicationContext, parts: AttachmentParts) {
   const { core, vms, ports } = context
   const store = openKind(core, standbyKind)
   const inTurn = inTurnsByKey()
+  const abandonment = createAbandonment(context, parts.removeStandby, inTurn)
 
   const placesOf = async (caller: SiteCaller): Promise<Place[]> => {
     const hosts = (await ports.placement.hostStatuses()).filter(({ state }) => state.status === 'online')
     return placesFor(caller, await ports.placement.allPools(), hosts)
   }
   /** Within a cluster, no pool of the VM itself; and its own host only when that is asked for. */
-  const candidatesFor = async ({ vmId, targetHost }: Attachment, caller: SiteCaller) => {
+  const candidatesFor = async ({ vmId, targetHost }: Pick<Attachment, 'vmId' | 'targetHost'>, caller: SiteCaller) => {
     const vm = caller.siteId === null ? vms.find(vmId) : undefined
     const usedIds = vm?.config.disks.map(({ volumeId }) => ports.storage.describeVolume(volumeId)?.poolId) ?? []
     return (await placesOf(caller)).filter(
@@ -115,6 +117,7 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
       throw new ApiError('in_use', 'The target already uses the id of this replication.')
     const seed = [vms.find(wanted.seedVmId ?? '')].find(vm => vm?.phase === 'ready')
     if (seed) await parts.requireSuperseded(seed.id, caller.siteId)
+    if (existing) await abandonment.adopt(existing)
     const standby = existing ?? (await create(wanted, caller, seed))
     if (seed)
       await takeDisks(context, standby, seed).catch(async error => {
@@ -128,6 +131,18 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
 
   ports.sites.handle(LIST_TARGETS, async (_, caller) => ({ pools: await placesOf(caller) }))
 
+  // A VM has one replication, so any standby that it has is a former one's, even if its deletion was never reported.
+  ports.sites.handle(FIND_STANDBY, async (wanted, caller) => {
+    const [places, planned] = [await candidatesFor(wanted, caller), await plannedIds(context)]
+    const isReachable = ({ hostId, config }: StoredStandby) =>
+      places.some(place => place.hostId === hostId && (config.poolId ?? place.id) === place.id)
+    // An administrator pauses a replica to protect it from its source.
+    const left = (await replicasOf(context, caller)).filter(
+      standby => standby.config.sourceVmId === wanted.vmId && standby.config.enabled && isReachable(standby),
+    )
+    return { id: (left.find(({ id }) => planned.includes(id)) ?? left.at(-1))?.id ?? null }
+  })
+
   ports.sites.handle(ATTACH, (wanted, caller) => inTurn(wanted.id, () => attach(wanted, caller)), {
     async hostOf(wanted, caller) {
       const known = (await store.get(wanted.id)) ?? vms.find(wanted.seedVmId ?? '')
@@ -140,11 +155,11 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
     ({ id }, caller) =>
       inTurn(id, async () => {
         requireGrant(caller)
-        const config = (await store.get(id))?.config
-        // An administrator pauses a replica to protect it from its source.
-        if (config?.replication?.siteId === caller.siteId && config.enabled) await parts.removeStandby(id)
+        const standby = await store.get(id)
+        if (standby?.config.replication?.siteId === caller.siteId) await abandonment.abandon(standby)
         return {}
       }),
     { hostOf: async ({ id }) => (await store.get(id))?.hostId },
   )
+  return abandonment
 }

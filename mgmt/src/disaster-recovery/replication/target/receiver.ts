@@ -8,6 +8,7 @@ import type { SiteCaller } from '../../../sites/sites.port.ts'
 import { type Contents, parseContents, volumeIn } from '../../../vms/backup/contents.rules.ts'
 import { diskName } from '../../../vms/backup/disk-name.rules.ts'
 import { LIMITS } from '../../../vms/hardware/limits.rules.ts'
+import { withSourceLimit } from '../../standby/abandonment.rules.ts'
 import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
 import { isHandedOver } from '../../standby/update.ts'
 import { CONFIRM, GET_POSITION, TRANSFER, type TransferRequest } from '../protocol.rules.ts'
@@ -172,9 +173,10 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
 
   ports.sites.handle(GET_POSITION, async ({ id, maxLagSeconds }, caller) => {
     const standby = await requireOwn(id, caller)
-    const replication = { id, siteId: caller.siteId, maxLagSeconds }
     if (standby.config.replication?.maxLagSeconds !== maxLagSeconds)
-      await store.update(id, ({ config }) => ({ config: { ...config, replication } }))
+      await store.update(id, ({ config }) => ({
+        config: withSourceLimit(config, maxLagSeconds, core.level.current() >= 4),
+      }))
     refusePaused(standby)
     const commit = await states.publish(standby)
     const { held, error } = await standbys.get(standby)

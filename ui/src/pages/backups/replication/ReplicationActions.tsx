@@ -29,8 +29,10 @@ export function ReplicationActions({ replication }: { replication: Replication }
   const title = `Delete the replication of ${name}`
   const remove = useAction({ title, run: () => api('DELETE', '/replications/{id}', { params, ifMatch: '*' }), refresh })
   const askToRemove = async () => {
-    const message =
-      'Its standby VM is deleted too, unless that is paused or its host is not responding. The VM itself is not affected.'
+    const standby = config.siteId
+      ? 'The other site keeps the standby VM for a time of its choice, and raises an alert.'
+      : 'Its standby VM is deleted too, unless that is paused, in a recovery plan, or being tested.'
+    const message = `${standby} The VM itself is not affected.`
     if (await confirm({ title: `${title}?`, message, action: 'Delete', typeName: name })) remove.mutate()
   }
   return (

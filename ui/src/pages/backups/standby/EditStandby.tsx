@@ -10,13 +10,14 @@ import { Select } from '../../../ui/Select.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { nameProblem } from '../../names.ts'
 import { optionOf } from '../backup-labels.ts'
+import { type Limits, ReplicaLimits } from './ReplicaLimits.tsx'
 import { SourceInstallation } from './SourceInstallation.tsx'
 import { type StandbyDraft, StandbyFields, whyIncomplete } from './StandbyFields.tsx'
 import { STANDBY_KEYS, standbyQueries } from './standby-queries.ts'
 
 type Props = { standby: StandbyVm; targets: readonly BackupTarget[]; onClose: () => void }
 
-type Draft = StandbyDraft & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
+type Draft = StandbyDraft & Limits & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
 
 function draftOf({ name, config }: StandbyVm): Draft {
   const { sourceVmId: _source, replication: _replication, enabled: _enabled, ...settings } = config
@@ -77,6 +78,7 @@ export function EditStandby({ standby, targets, onClose }: Props) {
         networks={state.networks}
         onChange={change}
       />
+      {replication && <ReplicaLimits value={draft} onChange={change} />}
     </FormDialog>
   )
 }

@@ -28,6 +28,8 @@ const STATUS: Record<StandbyVm['state']['status'], { tone: Tone; label: string }
   lagging: { tone: 'bad', label: 'Lagging' },
   failed: { tone: 'warn', label: 'Update failed' },
   paused: { tone: 'neutral', label: 'Paused' },
+  'source-paused': { tone: 'warn', label: 'Paused at source' },
+  abandoned: { tone: 'warn', label: 'Abandoned' },
 }
 
 function LastTest({ state: { testVmId, lastTest } }: Pick<StandbyVm, 'state'>) {

@@ -1,0 +1,70 @@
+import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { openKind } from '../../../core/kinds/kind-store.ts'
+import type { inTurnsByKey } from '../../../core/lib/in-turn.ts'
+import { oneByOne } from '../../../core/lib/together.ts'
+import { planKind } from '../../recovery-plans/plan.kind.ts'
+import { memberIdsOf } from '../../recovery-plans/plan.rules.ts'
+import { expiryOf } from '../../standby/abandonment.rules.ts'
+import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
+import type { ReplicationContext } from '../replication.context.ts'
+
+const CHECK_MS = 600_000
+
+export const plannedIds = async ({ core }: ReplicationContext): Promise<string[]> =>
+  (await readKind(core.store, planKind).list()).flatMap(({ config }) => memberIdsOf(config.groups))
+
+/** Keeps the replicas whose replication has been deleted, until their time is over. `inTurn` excludes their adoption. */
+export function createAbandonment(
+  context: ReplicationContext,
+  removeStandby: (id: string) => Promise<void>,
+  inTurn: ReturnType<typeof inTurnsByKey>,
+) {
+  const { core, standbys } = context
+  const store = openKind(core, standbyKind)
+  const workers = core.workers.group()
+
+  /** Returns whether it has been deleted. */
+  const removeUnlessInUse = async ({ id, config }: StoredStandby) => {
+    if (!config.enabled || (await plannedIds(context)).includes(id) || core.tasks.holder(id)) return false
+    await removeStandby(id)
+    return true
+  }
+
+  const expire = async (id: string) => {
+    const standby = await store.get(id)
+    const expiry = standby && expiryOf({ standby, state: await standbys.get(standby) })
+    if (!standby || !expiry || Date.parse(expiry) > core.clock.trusted(Date.now())) return
+    if (await removeUnlessInUse(standby)) core.log.info({ standby: standby.name }, 'an abandoned replica was deleted')
+  }
+
+  const worker = workers.add('abandoned-replicas', {
+    title: 'Deleting abandoned replicas',
+    mayHang: true,
+    pauseMs: 1_000,
+    async run({ again }) {
+      const own = (await store.list()).filter(standby => core.owns(standby) && standby.config.replication)
+      if (own.length > 0) again(CHECK_MS)
+      await oneByOne(own, ({ id }) => inTurn(id, () => expire(id)))
+    },
+  })
+
+  return {
+    async abandon(standby: StoredStandby): Promise<void> {
+      const { held, formerVm, abandonedAt } = await standbys.get(standby)
+      // Within a cluster, whoever deletes a replication may delete its standby too.
+      const isOwn = standby.config.replication?.siteId === null
+      const hasNothing = held === null && formerVm === undefined
+      if ((isOwn || hasNothing) && (await removeUnlessInUse(standby))) return
+      // Below this level, it stays without a date, and raises the alert of an old replica.
+      if (abandonedAt !== undefined || core.level.current() < 4) return
+      await standbys.change(standby, { abandonedAt: new Date().toISOString() })
+      worker.wake()
+    },
+    async adopt(standby: StoredStandby): Promise<void> {
+      if ((await standbys.get(standby)).abandonedAt) await standbys.change(standby, { abandonedAt: undefined })
+    },
+    tick: worker.run,
+    start: () => store.follow(() => worker.wake(), { signal: workers.signal, log: core.log }),
+    close: workers.close,
+  }
+}
