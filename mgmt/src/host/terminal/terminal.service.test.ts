@@ -1,6 +1,7 @@
 import { pino } from 'pino'
 import { afterEach, expect, it, vi } from 'vitest'
-import { isOpenToVisitors, visitorOf } from '../../sites/proxy/access.rules.ts'
+import { visitorOf } from '../../sites/proxy/access.rules.ts'
+import { CLOSED_TO_SITES } from '../../sites/proxy/declared.rules.ts'
 import { openSimulatedShell } from './terminal.driver.sim.ts'
 import { createTerminalService } from './terminal.service.ts'
 
@@ -18,7 +19,7 @@ it('refuses the administrators of another site, and users who only have grants',
   const visitor = visitorOf({ id: 'hq', name: 'hq' }, 'admin', 'administrator')
   for (const caller of [visitor, { id: 'ada', name: 'ada', role: 'none', via: 'session' } as const])
     expect(() => enabled().admit('alpha', caller)).toThrow('Only administrators')
-  expect(isOpenToVisitors('GET', '/hosts/:id/terminal/shell', 'settings:write')).toBe(false)
+  expect(CLOSED_TO_SITES).toContain('openHostTerminal')
 })
 
 it('closes idle terminals, which makes way for others', async () => {

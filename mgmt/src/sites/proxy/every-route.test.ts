@@ -1,36 +1,25 @@
 import { once } from 'node:events'
 import { Agent, request } from 'node:https'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import document from '../../../openapi.json' with { type: 'json' }
 import { may, type Permission, type Role } from '../../core/api/permissions.ts'
 import { newId } from '../../core/lib/id.ts'
 import { pairSites, type TestSite, testSite } from '../../testing/sites.ts'
+import { OPEN_TO_SITES } from './declared.rules.ts'
 
 const LONG = { timeout: 300_000 }
-type Described = { tags: string[]; 'x-permission': string }
+type Described = { operationId: string; 'x-permission': string }
 const OPERATIONS = Object.entries<Record<string, Described>>(document.paths)
   .filter(([path]) => path.startsWith('/api/v1'))
   .flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, { tags, 'x-permission': permission }]) => ({
+    Object.entries(methods).map(([method, { operationId, 'x-permission': permission }]) => ({
       method: method.toUpperCase(),
       path: path.slice('/api/v1'.length),
-      tags,
+      isOpen: OPEN_TO_SITES.has(operationId),
       permission: permission as Permission,
     })),
   )
 type Operation = (typeof OPERATIONS)[number]
-
-/** What the manual says needs a login at the site itself, stated apart from the rules of the service. */
-function isClosed({ method, path, tags, permission }: Operation): boolean {
-  if (method === 'GET' && ['', '/setup', '/openapi.json', '/account/permissions'].includes(path)) return false
-  if (['public', 'self'].includes(permission)) return true
-  if (/^\/sites\/|^\/cluster\/(code|member-keys|timeline)|viewer$/.test(path)) return true
-  const keys =
-    /^\/certificate|passphrase$|rotate-keys|\/security(\/|$)|^\/settings\/(ldap|saml|single|two|customer|audit)/
-  const hosts = /^\/cluster\/(members|plans|actions\/join)$|\{reportId\}/
-  const isTagged = tags.some(tag => ['auth', 'permissions', 'sites', 'installation', 'network-boot'].includes(tag))
-  return method !== 'GET' && (isTagged || keys.test(path) || hosts.test(path))
-}
 
 let hq: TestSite
 let edge: TestSite
@@ -47,9 +36,14 @@ beforeAll(async () => {
 afterAll(async () => void (await Promise.all([hq.close(), edge.close()])))
 
 /** Changes have a broken body, which is only read once the caller is admitted. */
-async function statusOf(site: TestSite, base: string, role: Role, { method, path }: Operation): Promise<number> {
+async function statusOf(
+  site: TestSite,
+  base: string,
+  role: Role,
+  { method, path }: Pick<Operation, 'method' | 'path'>,
+): Promise<number> {
   const url = base + path.replace('{id}', ids.get(path.split('/')[1]) ?? '{id}').replaceAll(/\{\w+\}/g, newId())
-  const body = method === 'GET' ? '' : '{'
+  const body = ['GET', 'HEAD'].includes(method) ? '' : '{'
   const headers = { ...(await site.token(role)), 'content-type': 'application/json', 'content-length': body.length }
   const sent = request({ host: '127.0.0.1', port: site.port, method, path: url, headers, agent }).end(body)
   const [response] = await once(sent, 'response')
@@ -74,7 +68,7 @@ it.each([
     const wrong: string[] = []
     let succeeded = 0
     for (const operation of OPERATIONS) {
-      const isAllowed = effective !== undefined && may(effective, operation.permission) && !isClosed(operation)
+      const isAllowed = effective !== undefined && may(effective, operation.permission) && operation.isOpen
       const expected = isAllowed ? await statusOf(edge, '/api/v1', effective, operation) : 403
       const status = await statusOf(hq, '/api/v1/sites/edge/api', own, operation)
       if (status !== expected) wrong.push(`${operation.method} ${operation.path}: ${status}, not ${expected}`)
@@ -84,3 +78,11 @@ it.each([
     if (effective !== undefined) expect(succeeded).toBeGreaterThan(80)
   },
 )
+
+it('treats HEAD like GET, and closes a route that nobody has declared', LONG, async () => {
+  await edge.api.send('PATCH', '/sites/hq', { accepts: { role: 'administrator' } })
+  const headOf = (path: string) => statusOf(hq, '/api/v1/sites/edge/api', 'administrator', { method: 'HEAD', path })
+  expect([await headOf('/vms'), await headOf('/cluster/code')]).toEqual([200, 403])
+  using _undeclared = vi.spyOn(OPEN_TO_SITES, 'has').mockReturnValue(false)
+  expect(await headOf('/vms')).toBe(403)
+})

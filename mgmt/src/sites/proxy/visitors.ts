@@ -14,7 +14,8 @@ import type { Session } from '../link/session.ts'
 import { grantsNoAccess } from '../site.rules.ts'
 import { SiteRole } from '../site.schema.ts'
 import type { SiteStore } from '../site.store.ts'
-import { homeOf, isOpenToVisitors, lowerRole, visitorOf } from './access.rules.ts'
+import { homeOf, lowerRole, visitorOf } from './access.rules.ts'
+import { OPEN_TO_SITES } from './declared.rules.ts'
 
 /** The name of a channel that carries one HTTP request. */
 export const API_CHANNEL = 'api'
@@ -27,7 +28,7 @@ export type Visitor = z.infer<typeof Visitor>
 const onlyThere = () =>
   new ApiError(
     'forbidden',
-    'Accounts, keys, new hosts and other sites cannot be managed through a link. Log in at that site itself.',
+    'A link does not allow this. To manage accounts, keys, new hosts and other sites, log in at that site itself.',
   )
 
 /** The sites that a request names, and the one at the other end of a replica that it changes. */
@@ -46,11 +47,11 @@ export function createVisitors(core: Pick<Core, 'store'>, store: SiteStore, ownN
   const visits = new WeakMap<object, Identity & { session: Session }>()
   let server: Server | undefined
 
-  const isOpen = ({ method, routeOptions: { url, config }, params, principal }: FastifyRequest) => {
+  const isOpen = ({ routeOptions: { url, config, schema }, params, principal }: FastifyRequest) => {
     // The handler of unknown paths.
     if (url === undefined || config.permission === undefined) return true
     if (url.startsWith(`${API}/sites/:id`) && (params as { id: string }).id !== homeOf(principal)) return false
-    return url.startsWith(API) && isOpenToVisitors(method, url.slice(API.length), config.permission)
+    return OPEN_TO_SITES.has(schema?.operationId ?? '')
   }
 
   return {
