@@ -24,6 +24,8 @@ const PLAN = '/recovery-plans/shop'
 const PATIENT = { deadlineMs: 2 * TASK_MS, everyMs: 500 }
 /** Only this VM makes the round trips, because each costs a boot. */
 const DB = { vms: ['db'] }
+/** The guest has no agent, so a user vouches for it. */
+const CHECKED = { ...DB, confirmed: true }
 
 const get = <T>({ api }: StageContext, path: string) => api.get<T>(`/api/v1${path}`)
 const post = <T = { taskId: string }>({ api }: StageContext, path: string, body?: object) =>
@@ -170,13 +172,13 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
   it('fails back, and sends only the differences', async () => {
     const { id } = await hq.vm('db')
     await writeNote(dr, 'db', 'written-at-dr')
-    await done(dr, `${PLAN}/actions/reverse`, DB)
+    await done(dr, `${PLAN}/actions/reverse`, CHECKED)
     const { lastComparison } = (await get<Replication>(dr, '/replications/db')).state
     expect(lastComparison?.sentBytes).toBeLessThan(statSync(GUESTS.disk).size / 50)
     await done(hq, `${PLAN}/actions/fail-over`, { type: 'planned' })
     expect(await noteOf(hq, id)).toBe('written-at-dr')
     expect(await running(dr)).toBe('')
-    await done(hq, `${PLAN}/actions/reverse`, {})
+    await done(hq, `${PLAN}/actions/reverse`, { confirmed: true })
   })
 
   it('fails over without the source, which does not start the superseded VM when it returns', async () => {
@@ -196,7 +198,7 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
     await until('db is superseded', async () => (await hq.vm('db')).state.startLock === 'superseded', PATIENT)
     expect(await running(hq)).toBe('web')
     await reconnected()
-    await expect(done(dr, `${PLAN}/actions/reverse`, DB)).rejects.toThrow('never replicated')
+    await expect(done(dr, `${PLAN}/actions/reverse`, CHECKED)).rejects.toThrow('never replicated')
     await inPlanDialog('Reverse replication…', 'Reverse replication', dialog =>
       dialog.getByRole('checkbox', { name: /^Discard/ }).check(),
     )
@@ -214,13 +216,17 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
     await field('Adapters on nat').selectOption('uplink')
     await visitor.screenshot('migrate to site')
     await click('Migrate with a reboot')
-    await until(
-      'the source is deleted',
-      async () => (await hq.api.call('GET', `/api/v1/vms/${id}`)).status === 404,
-      PATIENT,
+    await until('the source is superseded', async () => (await hq.vm('web')).state.startLock === 'superseded', PATIENT)
+    const { items } = await get<{ items: { id: string; kind: string }[] }>(hq, '/tasks')
+    await taskDone(
+      hq.api,
+      { taskId: items.find(({ kind }) => kind === 'vm.migrate-to-site')?.id ?? '' },
+      PATIENT.deadlineMs,
     )
     await visitor.screenshot('migrated to site')
     expect(await noteOf(dr, id)).toBe('migrated')
+    // Without a guest agent, that is left to the user.
+    await hq.deleteVm(id)
     expect((await hq.poolFiles()).join()).not.toContain(config.disks[0]?.volumeId)
   })
 

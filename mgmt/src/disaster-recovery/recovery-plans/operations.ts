@@ -73,7 +73,8 @@ export const TARGET = {
     ...operation(
       'take-over',
       { standbyId: Id, networkMappings, start: z.boolean(), requestor, ...shutdownFields },
-      { message: boot.message },
+      // An older target does not say whether the guest agent has responded.
+      { message: boot.message, isConfirmed: z.boolean().optional() },
     ),
     auditTarget: ({ standbyId }: { standbyId: string }) => `standby-vms/${standbyId}`,
   },

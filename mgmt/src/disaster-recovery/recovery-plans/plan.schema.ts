@@ -144,9 +144,12 @@ export type RecoveryPlanFailover = z.infer<typeof RecoveryPlanFailover>
 
 export const RecoveryPlanReverse = z.strictObject({
   vms: selection,
+  confirmed: z.boolean().default(false).meta({
+    description: 'you have checked that the VMs work here; required for those whose guest agent does not respond',
+  }),
   discardChanges: z.boolean().default(false).meta({
     description:
-      'required if a superseded VM has snapshots or unreplicated writes, is protected, or its successor is off',
+      'required if a superseded VM has snapshots or unreplicated writes, or is protected; implies `confirmed`',
   }),
 })
 export type RecoveryPlanReverse = z.infer<typeof RecoveryPlanReverse>
@@ -173,7 +176,8 @@ export const VmMigrateToSite = z.strictObject({
     .default([])
     .meta({ description: 'a network that is not listed maps to the one with its name; null omits its adapters' }),
   keepSource: z.boolean().default(false).meta({
-    description: 'keeps the VM here too, locked against starts; required if it has snapshots or is protected',
+    description:
+      'keeps the VM here too, locked against starts; required if it has snapshots or is protected. It is also kept unless its guest agent responds at that site',
   }),
   ...shutdownFields,
 })

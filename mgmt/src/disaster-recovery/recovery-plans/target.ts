@@ -15,8 +15,8 @@ import { takeoverStore } from './takeover.store.ts'
 type FailoverOptions = Parameters<typeof failOver>[2]
 
 /**
- * The target's part towards a source: its verdicts, and the arrival of a migrated VM. Such a VM without a guest agent
- * has to run for `arrivalSeconds` before its source is deleted.
+ * The target's part towards a source: its verdicts, and the arrival of a migrated VM. A guest agent that is not
+ * known yet has `arrivalSeconds` to respond.
  */
 export function serveTarget(context: PlanContext, arrivalSeconds: number) {
   const { core, sites } = context
@@ -130,7 +130,7 @@ export function serveTarget(context: PlanContext, arrivalSeconds: number) {
         await core.tasks.start({ ...spec, requestor: run.requestor, cancellable: true }, receive),
         caller.signal,
       )
-      return { message: vm.message }
+      return { message: vm.message, isConfirmed: options.start && vm.status === 'succeeded' }
     },
     { hostOf: async ({ standbyId }) => (await findStandby(context, standbyId))?.hostId },
   )

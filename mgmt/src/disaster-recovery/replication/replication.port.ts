@@ -19,9 +19,10 @@ export interface ReplicationPort {
   remove(id: string, options?: { keepsStandby?: boolean }): Promise<void>
   /**
    * On the host of the VM, also while the replication is paused: resolves when the target has committed a capture that
-   * began after this call. It waits for the lock of the VM, so the caller must not have that.
+   * began after this call. It waits for the lock of the VM, so the caller must not have that. With `compares`, a comparison
+   * of the whole disks comes first.
    */
-  cycleNow(id: string, watcher: CycleWatcher): Promise<void>
+  cycleNow(id: string, watcher: CycleWatcher, options?: { compares?: boolean }): Promise<void>
 }
 
 /** The target's side, for the tasks of standby VMs. All but `requestCycle` need the lock of the standby. */

@@ -134,7 +134,8 @@ export function ReversePlan({ plan, onStarted, onClose }: Props) {
     vm.siteId === null ? NOT_A_REPLICA : unless(vm, 'failed-over', 'reversed'),
   )
   const [discardChanges, setDiscard] = useState(false)
-  const body = { vms: ids, discardChanges }
+  const [confirmed, setConfirmed] = useState(false)
+  const body = { vms: ids, confirmed, discardChanges }
   const title = `Reverse the replication of ${plan.name}`
   const run = () => api('POST', '/recovery-plans/{id}/actions/reverse', { params: { id: plan.id }, body })
   const reverse = useAction({ title, quiet: true, run, refresh: PLAN_KEYS, onSuccess: onStarted })
@@ -150,8 +151,14 @@ export function ReversePlan({ plan, onStarted, onClose }: Props) {
     >
       <Notice tone="warn">Until the disks have been compared, the former site has no copy that it could start.</Notice>
       <Checkbox
+        label="I have checked that the VMs work here"
+        hint="Required for VMs whose guest agent does not respond, because their former disks are overwritten."
+        checked={confirmed}
+        onChange={setConfirmed}
+      />
+      <Checkbox
         label="Discard what only the superseded VMs have"
-        hint="Their snapshots and, after an unplanned failover, their last writes. Also required for VMs that are protected there, or off here."
+        hint="Their snapshots and, after an unplanned failover, their last writes. Also required for VMs that are protected there."
         checked={discardChanges}
         onChange={setDiscard}
       />

@@ -3,6 +3,7 @@ import { openKind } from '../../../core/kinds/kind-store.ts'
 import { idFromName } from '../../../core/lib/id.ts'
 import { formatSize } from '../../../core/lib/size.ts'
 import { withFreeName } from '../../../core/store/own.ts'
+import { requireConfirmed } from '../confirmation.ts'
 import { membersOf } from '../members.ts'
 import { HOST, SOURCE } from '../operations.ts'
 import { type PlanContext, requireFailback, siteName } from '../plan.context.ts'
@@ -23,7 +24,7 @@ export async function reverse(
   context: PlanContext,
   execution: Execution,
   plan: StoredPlan,
-  { discardChanges }: RecoveryPlanReverse,
+  { confirmed, discardChanges }: RecoveryPlanReverse,
 ) {
   const { core, sites, replication } = context
   const { run, step, onHost, report } = execution
@@ -43,12 +44,7 @@ export async function reverse(
       isStandbyUnknown ||= current.state.standby === null
       return
     }
-    const { isRunning } = await onHost(vm, HOST.readPower, { vmId })
-    if (!isRunning && !discardChanges)
-      throw new ApiError(
-        'illegal_state',
-        'It is not running here, so the superseded VM may be the only good copy. Start it first.',
-      )
+    await requireConfirmed(context, vmId, { confirmed, discardChanges })
     const seed = await sites
       .call(siteId, SOURCE.describeSuperseded, { vmId: seedVmId, attemptId, discardChanges })
       .catch(error => {

@@ -43,7 +43,8 @@ export function serveSource(context: PlanContext, locks: StartLocks) {
       if (current?.state.standby?.id !== request.standbyId) throw notReplicated()
       await core.tasks.preempt(vmId, 'vm.backup')
       if (lastOfAttemptId !== null) await requireHeldOff(vmId, lastOfAttemptId)
-      await replication.cycleNow(current.id, caller)
+      // The guest is still running during the first of the two, so the comparison costs no downtime.
+      await replication.cycleNow(current.id, caller, { compares: lastOfAttemptId === null })
       if (lastOfAttemptId !== null) await requireHeldOff(vmId, lastOfAttemptId)
       return {}
     },

@@ -10,7 +10,7 @@ import { copyPatiently, type PlanContext, reasonOf, siteName, succeeded } from '
 import type { VmMigrateToSite, VmSiteOptions } from '../plan.schema.ts'
 import type { StartLocks } from './start-locks.ts'
 
-/** Migration to another site: a replication, a planned failover, and then the deletion of the source. */
+/** Migration to another site: a replication, a planned failover, and the deletion of the source once that is confirmed. */
 export function createSiteMigration(context: PlanContext, locks: StartLocks) {
   const { core, sites, replication, vms } = context
   const migrating = new Set<string>()
@@ -65,11 +65,12 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks) {
     if (lock?.status === 'superseded')
       return `The VM belongs to ${site} now; check it there. The source VM is kept, and locked against starts.`
     if (lock?.status === 'failing-over') return `The VM stays off here until ${site} reports whether it has taken over.`
-    // Removing the replication now would leave its replica behind.
+    // The target would not learn that its replica is abandoned.
     if (sites.find(siteId)?.state.status !== 'connected')
       return `The VM stays at this site, with its replication to ${site}.`
-    if (temporaryId !== undefined) await replication.remove(temporaryId)
-    return 'The VM stays at this site.'
+    if (temporaryId === undefined) return 'The VM stays at this site.'
+    await replication.remove(temporaryId)
+    return `The VM stays at this site. ${site} keeps a complete copy as a standby VM, which another attempt reuses.`
   }
 
   const migrate = async (vm: StoredVm, wanted: VmMigrateToSite, by: Requestor, task: TaskContext) => {
@@ -88,11 +89,18 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks) {
       const start = !(await vms.isOffNow(vm.id))
       task.log(start ? `Shutting the VM down, and starting it at ${site}` : `Creating the VM at ${site}`)
       const request = { standbyId, networkMappings, start, requestor: by.name, shutdownSeconds, stopAfterTimeout }
-      const { message } = await sites.call(siteId, TARGET.takeOver, request, { ...UNTIL_DONE, signal: task.signal })
+      const { message, isConfirmed } = await sites.call(siteId, TARGET.takeOver, request, {
+        ...UNTIL_DONE,
+        signal: task.signal,
+      })
       task.log(message)
       if ((await locks.review(vm.id))?.status !== 'superseded')
         throw new ApiError('unavailable', `${site} has not confirmed the migration.`)
       if (wanted.keepSource) return task.log('The source VM is kept, and locked against starts')
+      if (!isConfirmed)
+        return task.log(
+          `No guest agent has confirmed that the VM works at ${site}, so the source VM is kept, and locked against starts. Check the VM there, and then delete it here.`,
+        )
       await requireDeletable(vms.require(vm.id))
       task.log('Deleting the source VM')
       const remove = () => vms.control.remove(vm.id, by)

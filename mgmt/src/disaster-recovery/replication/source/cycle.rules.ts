@@ -23,6 +23,7 @@ export const REASONS = {
   reset: 'Changed block tracking was reset, as when a snapshot is deleted while the VM is off.',
   otherState: 'The replica is not in the state that was last sent.',
   audit: 'All data is verified once a month.',
+  handOver: 'All data is verified before a planned failover.',
   newDisk: 'A disk was added.',
   resized: 'A disk was resized.',
   newVolume: 'The target has a new volume for a disk.',

@@ -45,6 +45,8 @@ export interface Cycle {
   targetHostId: string
   /** By a user or a failover, rather than by the schedule. */
   isRequested: boolean
+  /** Compares the whole disks even if their changes are known, which repairs a replica that its storage has damaged. */
+  compares: boolean
   cache: CycleCache
   signal: AbortSignal
   /** For reading whole disks. */
@@ -148,7 +150,9 @@ export async function runCycle(context: ReplicationContext, cycle: Cycle): Promi
   const stored = (await captures.checkpoints.of(vm.id)).find(each => each.id === CHECKPOINT_ID)
   const now = Date.now()
   const mayAudit = !isRequested && !lanes.isFull() && now - (cache.auditBeganAt ?? 0) > AUDIT_RETRY_MS
-  const { since, reason } = baseOf(stored, target, { generationId: vm.config.generationId, now, mayAudit })
+  const { since, reason } = cycle.compares
+    ? { since: undefined, reason: REASONS.handOver }
+    : baseOf(stored, target, { generationId: vm.config.generationId, now, mayAudit })
   if (reason === REASONS.audit) cache.auditBeganAt = now
 
   const [at, began] = [new Date().toISOString(), performance.now()]

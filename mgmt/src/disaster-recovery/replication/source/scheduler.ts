@@ -59,7 +59,10 @@ export function createScheduler(context: ReplicationContext) {
   }
   const lockedIds = (vmId: string) => [vmId, ...context.vms.require(vmId).config.disks.map(({ volumeId }) => volumeId)]
 
-  const lockAndRun = async (replication: StoredReplication, how: Pick<Cycle, 'signal' | 'isRequested' | 'report'>) => {
+  const lockAndRun = async (
+    replication: StoredReplication,
+    how: Pick<Cycle, 'signal' | 'isRequested' | 'compares' | 'report'>,
+  ) => {
     const { vmId, siteId } = replication.config
     const lanes = lanesBySite.get(siteId) ?? createLanes(COMPARISONS)
     lanesBySite.set(siteId, lanes)
@@ -81,7 +84,12 @@ export function createScheduler(context: ReplicationContext) {
   }
 
   /** Runs one cycle, and stores how it goes. */
-  const attempt = async (replication: StoredReplication, watcher: CycleWatcher, isRequested: boolean) => {
+  const attempt = async (
+    replication: StoredReplication,
+    watcher: CycleWatcher,
+    isRequested: boolean,
+    compares = false,
+  ) => {
     const { id } = replication
     let activity: ReplicationActivity | null = null
     const report: Cycle['report'] = (message, bytes) => {
@@ -93,9 +101,12 @@ export function createScheduler(context: ReplicationContext) {
       progress.change(id, { activity, ...(activity?.percent && { error: null }) }),
     )
     try {
-      const lastCycle = await lockAndRun(replication, { signal: watcher.signal, isRequested, report }).finally(
-        reporter.stop,
-      )
+      const lastCycle = await lockAndRun(replication, {
+        signal: watcher.signal,
+        isRequested,
+        compares,
+        report,
+      }).finally(reporter.stop)
       const comparison = lastCycle.reason !== null && { lastComparison: lastCycle }
       await progress.change(id, { replicaTime: lastCycle.at, lastCycle, ...comparison, error: null, activity: null })
     } catch (error) {
@@ -166,16 +177,18 @@ export function createScheduler(context: ReplicationContext) {
   })
 
   return {
-    async cycleNow(id: string, watcher: CycleWatcher): Promise<void> {
+    async cycleNow(id: string, watcher: CycleWatcher, { compares = false } = {}): Promise<void> {
       const local = localOf(await store.require(id))
-      const once = async () => {
+      const once = async (isComparison: boolean) => {
         if (context.vms.own(local.vmId) === undefined) throw notFound('virtual machine on this host', local.vmId)
-        await attempt(await store.require(id), watcher, true)
+        await attempt(await store.require(id), watcher, true, isComparison)
       }
       local.requests += 1
       local.interrupt?.()
       try {
-        await retry(once, { everyMs: RESUME_MS, signal: watcher.signal, when: error => error === YIELDED })
+        const resuming = { everyMs: RESUME_MS, signal: watcher.signal, when: (error: unknown) => error === YIELDED }
+        if (compares) await retry(() => once(true), resuming)
+        await retry(() => once(false), resuming)
       } finally {
         local.requests -= 1
       }

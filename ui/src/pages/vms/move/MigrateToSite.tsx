@@ -133,7 +133,7 @@ export function MigrateToSite({ site, destination, onClose, onMoved, ...props }:
       {reboots && <ShutdownFields value={shutdown} onChange={setShutdown} />}
       <Checkbox
         label="Keep the source VM"
-        hint={`It stays here, locked against starts. Without this option, it is deleted once ${site.name} has confirmed the migration.`}
+        hint={`It stays here, locked against starts. Without this option, it is deleted once its guest agent responds at ${site.name}. A VM that is off or has no agent stays until you delete it.`}
         checked={keepSource}
         onChange={setKeepSource}
       />
