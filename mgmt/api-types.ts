@@ -1887,6 +1887,22 @@ export type ForceQuorumPreview = {
   warnings: string[]
 }
 
+export type FormerSite = {
+  /** Resource identifier (UUID) */
+  id: string
+  /** made up from the id, if an earlier version has removed the site */
+  name: string
+  removedAt: string | null
+  /** replications, standby VMs, their plans, and VMs that have failed over */
+  dependents: ResourceRef[]
+  /** a paired site that reports one of its hosts, which proves nothing */
+  successorId: string | null
+}
+
+export type FormerSiteList = {
+  items: FormerSite[]
+}
+
 export type Forward = {
   config: ForwardConfig
   state: ForwardState
@@ -5139,7 +5155,9 @@ export type RecoveryPlanList = {
 export type RecoveryPlanReverse = {
   /** only these VMs of the plan, by name or id */
   vms?: string[] | undefined
-  /** required if a superseded VM has snapshots or unreplicated writes, is protected, or its successor is off */
+  /** you have checked that the VMs work here; required for those whose guest agent does not respond */
+  confirmed?: boolean | undefined
+  /** required if a superseded VM has snapshots or unreplicated writes, or is protected; implies `confirmed` */
   discardChanges?: boolean | undefined
 }
 
@@ -6355,12 +6373,19 @@ export type SiteCode = {
 
 export type SiteCodeRequest = {
   accepts?: SiteGrantInput | undefined
+  /** name or id of a removed site; the other site takes its place, and can overwrite its replicas */
+  formerSite?: string | undefined
 }
 
 export type SiteConfig = {
   /** null if the other site connects to this one */
   address: string | null
   accepts: SiteGrant
+}
+
+export type SiteContinuation = {
+  /** name or id of a removed site; the other site takes its place, and can overwrite its replicas */
+  formerSite: string
 }
 
 export type SiteCreate = {
@@ -6371,6 +6396,13 @@ export type SiteCreate = {
   /** the pairing code of the other site */
   code: string
   accepts?: SiteGrantInput | undefined
+  /** name or id of a removed site; the other site takes its place, and can overwrite its replicas */
+  formerSite?: string | undefined
+}
+
+export type SiteDependents = {
+  /** replications, standby VMs, their plans, and VMs that have failed over */
+  items: ResourceRef[]
 }
 
 export type SiteGrant = {
@@ -7799,7 +7831,7 @@ export type VmMigrateToSite = {
     from: string
     to: string | null
   }> | undefined
-  /** keeps the VM here too, locked against starts; required if it has snapshots or is protected */
+  /** keeps the VM here too, locked against starts; required if it has snapshots or is protected. It is also kept unless its guest agent responds at that site */
   keepSource?: boolean | undefined
   /** how long a guest may take to shut down */
   shutdownSeconds?: number | undefined
@@ -9498,6 +9530,10 @@ export interface Operations {
       response: Folder
       etag: true
     }
+    '/former-sites': {
+      request: unknown
+      response: FormerSiteList
+    }
     '/grants': {
       request: {
         query?: {
@@ -10601,6 +10637,14 @@ export interface Operations {
       }
       response: Site
       etag: true
+    }
+    '/sites/{id}/dependents': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: SiteDependents
     }
     '/sites/{id}/vms': {
       request: {
@@ -12328,6 +12372,16 @@ export interface Operations {
         body: SiteCodeRequest
       }
       response: SiteCode
+    }
+    '/sites/{id}/actions/continue': {
+      request: {
+        params: {
+          id: string
+        }
+        body: SiteContinuation
+        idempotencyKey?: string
+      }
+      response: Site
     }
     '/standby-vms': {
       request: {

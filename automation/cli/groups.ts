@@ -47,6 +47,7 @@ export const SECTIONS: Record<string, Record<string, string>> = {
     host: 'Hardware, settings, maintenance and updates',
     cluster: 'Members, high availability and placement',
     site: 'Pair with other clusters, and find their VMs',
+    'former-site': 'Removed sites that a new pairing can continue',
     change: 'Confirm or revert pending changes',
     certificate: 'The TLS certificate of a host',
     setup: 'Set up a new host',

@@ -13,6 +13,8 @@ export const COLUMNS: Record<string, string> = {
   listRecoveryPlans: 'name,lastRun.type,lastRun.status,lastTest.status,lastTest.startedAt',
   listRecoveryRuns: 'number,type,status,startedAt,requestor,error',
   listSites: 'name,status,version,granted.role,summary.vms,summary.activeAlerts',
+  listFormerSites: 'name,id,removedAt,successorId',
+  listSiteDependents: 'kind,name,id',
   listTasks: 'id,status,createdAt,requestor,title',
   listAlerts: 'id,severity,raisedAt,resource,title',
   listNotificationChannels: 'name,type,enabled,minSeverity,status,server,lastSentAt',

@@ -83,7 +83,9 @@ export const EXCEPTIONS: Record<string, Exception> = {
   '/pools/{id}': { settings: { unlockAutomatically: { option: true } } },
   '/security-groups/{id}': { emptiedFirst: ['vmIds', 'tags'] },
   '/settings/proxy': { without: ['hasPassword'] },
-  '/sites/{id}': { settings: { name: { required: true, description: 'identifies the site' } } },
+  '/sites/{id}': {
+    settings: { name: { required: true, description: 'identifies the site' }, formerSite: { option: true } },
+  },
   '/tokens/{id}': {
     description: 'API tokens',
     without: ['password'],

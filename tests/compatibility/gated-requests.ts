@@ -145,6 +145,7 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
     post('/schedules', { name: 'evening', action: 'shutdown', tags: ['unused'], schedule: { every: 'day' } }),
     { ...patch('/standby-vms/old-standby', { keepAbandonedDays: 7 }), onlyRefused: true },
     post('/sites/actions/make-code', { accepts: { replicas: { poolIds: [poolId], failback: true } } }),
+    { ...post('/sites/actions/make-code', { formerSite: 'north' }), onlyRefused: true },
     put('/settings/downloads', { allowPrivateAddresses: true, cloudImages: [] }),
     {
       ...post('/vms', { name: 'from-catalogue', hostId, cloudImage: 'unlisted', disks: [{ sizeGiB: 1 }] }),

@@ -9,6 +9,7 @@ import { markAuthenticated } from '../core/http/limits.ts'
 import { serveProtocol } from '../core/http/upgrades.ts'
 import { newId } from '../core/lib/id.ts'
 import type { Feature, FeatureContext, Ports } from '../feature.ts'
+import { formerSites } from './former-sites.ts'
 import { budgetBySite } from './link/budget.ts'
 import { CALL_MS, createCalls, Head, RELAY_PATH, type SiteAudit } from './link/calls.ts'
 import { createConnections } from './link/connections.ts'
@@ -82,8 +83,9 @@ export function sitesFeature(context: FeatureContext, ports: Ports): SitesFeatur
   const calls = createCalls({ core, peers, store, connections, audit, signal })
   const retryMs = sim ? SIM_RETRY_MS : RETRY_MS
   const watch: Watch = watchSites({ core, peers, store, connections, calls, workers, retryMs })
-  const pairing = createPairing({ core, setup, store, identity: own.identity, signal })
-  const sites = createSiteService({ core, store, link: calls.port, own, pairing, watch })
+  const former = formerSites(core, store)
+  const pairing = createPairing({ core, setup, store, former, identity: own.identity, signal })
+  const sites = createSiteService({ core, store, link: calls.port, own, former, pairing, watch })
   peers.serveStreams(calls.serveMember, RELAY_PATH)
 
   const onChange = (id: string) => {

@@ -10,11 +10,19 @@ import { openSingleton } from '../core/kinds/record-store.ts'
 import { idFromName } from '../core/lib/id.ts'
 import { sameText } from '../core/lib/secrets.ts'
 import { oneTimeCertificate } from '../system/openssl.ts'
+import type { FormerSites } from './former-sites.ts'
 import { receive, receiveResult, send, sendError } from './link/messages.ts'
 import { accept, dial, fingerprintOf, HANDSHAKE_MS, refuse, UnknownLinkError } from './link/transport.ts'
 import { pairingRecord, SITES_LEVEL, type SiteRecord } from './site.kind.ts'
 import { freeName, type SiteEndpoint } from './site.rules.ts'
-import { MAX_TEXT, type SiteCode, type SiteCreate, type SiteGrant, SiteReport } from './site.schema.ts'
+import {
+  type FormerSite,
+  MAX_TEXT,
+  type SiteCode,
+  type SiteCodeRequest,
+  type SiteCreate,
+  SiteReport,
+} from './site.schema.ts'
 import type { SiteStore } from './site.store.ts'
 
 export const PAIRING_PATH = 'pairing'
@@ -47,10 +55,11 @@ export function createPairing(options: {
   core: Pick<Core, 'store' | 'level'>
   setup: Pick<SetupPort, 'newCode' | 'attempt'>
   store: SiteStore
+  former: Pick<FormerSites, 'take'>
   identity(): Promise<Identity>
   signal: AbortSignal
 }) {
-  const { core, setup, store, identity, signal } = options
+  const { core, setup, store, former, identity, signal } = options
   const codes = openSingleton(core.store, pairingRecord)
 
   const requireNew = (own: Identity, other: Identity) => {
@@ -63,21 +72,35 @@ export function createPairing(options: {
     throw new ApiError('illegal_state', `These sites have been paired before. ${advice}`)
   }
 
-  const save = async (socket: TLSSocket, name: string, config: Omit<SiteRecord['config'], 'fingerprint'>) => {
+  const save = async (
+    socket: TLSSocket,
+    name: string,
+    config: Omit<SiteRecord['config'], 'fingerprint'>,
+    formerId?: string,
+  ) => {
     const fingerprint = fingerprintOf(socket)
     if (fingerprint === undefined) throw new Error('It has shown no certificate.')
-    const id = idFromName(bindingOf(socket, 'id'))
-    return await store.records.create({ id, name, config: { ...config, fingerprint } })
+    const linkId = idFromName(bindingOf(socket, 'id'))
+    const stored = { ...config, fingerprint, ...(formerId && { linkId }) }
+    return await store.records.create({ id: formerId ?? linkId, name, config: stored })
   }
+  const formerOf = async (wanted: string | undefined) => (wanted === undefined ? undefined : await former.take(wanted))
+  const nameFor = (other: Identity, continued: FormerSite | undefined) =>
+    freeName(continued?.removedAt ? continued.name : other.name, store.all())
 
-  const ask = async (socket: TLSSocket, { name, address, code, accepts }: SiteCreate, keyPair: string) => {
+  const ask = async (
+    socket: TLSSocket,
+    { name, address, code, accepts }: SiteCreate,
+    keyPair: string,
+    continued?: FormerSite,
+  ) => {
     send(socket, { proof: proofOf('client', code, socket) })
     const { proof, ...other } = await receiveResult(socket, Identity.extend(Proof.shape), STEP_MS)
     if (!sameText(proof, proofOf('server', code, socket)))
       throw invalidField('address', 'The host at this address does not know the code.')
     const own = await identity()
     requireNew(own, other)
-    const site = await save(socket, name ?? freeName(other.name, store.all()), { address, accepts, keyPair })
+    const site = await save(socket, name ?? nameFor(other, continued), { address, accepts, keyPair }, continued?.id)
     try {
       send(socket, own)
       await receiveResult(socket, z.null(), STEP_MS)
@@ -92,7 +115,7 @@ export function createPairing(options: {
     socket: TLSSocket,
     { value, revision }: NonNullable<Awaited<ReturnType<typeof codes.get>>>,
   ) => {
-    const { code, accepts, keyPair } = value
+    const { code, accepts, keyPair, formerId } = value
     const { proof } = await receive(socket, Proof, HANDSHAKE_MS)
     const isRight = async () => sameText(proof, proofOf('client', code, socket))
     if (!(await setup.attempt(socket.remoteAddress ?? '', isRight)))
@@ -101,29 +124,32 @@ export function createPairing(options: {
     send(socket, { result: { ...own, proof: proofOf('server', code, socket) } })
     const other = await receive(socket, Identity, STEP_MS)
     requireNew(own, other)
+    const continued = await formerOf(formerId)
     if (!(await codes.delete(revision))) throw invalidField('code', NO_CODE)
-    const site = await save(socket, freeName(other.name, store.all()), { address: null, accepts, keyPair })
+    const site = await save(socket, nameFor(other, continued), { address: null, accepts, keyPair }, formerId)
     send(socket, { result: null })
     return site
   }
 
   return {
     /** Replaces the previous code. */
-    async makeCode(accepts: SiteGrant): Promise<SiteCode> {
+    async makeCode({ accepts, formerSite }: SiteCodeRequest): Promise<SiteCode> {
       core.level.require(SITES_LEVEL, 'A site')
+      const formerId = (await formerOf(formerSite))?.id
       const made = { code: setup.newCode(), validUntil: new Date(Date.now() + VALID_MS).toISOString() }
-      await codes.put({ ...made, accepts, keyPair: await oneTimeCertificate() })
+      await codes.put({ ...made, accepts, formerId, keyPair: await oneTimeCertificate() })
       return made
     },
 
     async pair(endpoint: SiteEndpoint, request: SiteCreate): Promise<SiteRecord> {
       core.level.check(SITES_LEVEL, 'A site')
+      const continued = await formerOf(request.formerSite)
       const keyPair = await oneTimeCertificate()
       const socket = await dial(endpoint, PAIRING_PATH, keyPair, signal).catch((error: Error) => {
         throw error instanceof UnknownLinkError ? invalidField('code', NO_CODE) : invalidField('address', error.message)
       })
       try {
-        return await ask(socket, request, keyPair)
+        return await ask(socket, request, keyPair, continued)
       } catch (cause) {
         if (cause instanceof ApiError || !(cause instanceof Error)) throw cause
         throw new ApiError('unavailable', `The other site did not complete the pairing. ${cause.message}`, { cause })

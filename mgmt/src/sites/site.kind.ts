@@ -10,6 +10,8 @@ const StoredConfig = SiteConfig.extend({
   keyPair: z.string(),
   /** SHA-256 of the other site's certificate. */
   fingerprint: z.string(),
+  /** By which the other site knows the link, if this one continues a former site and has its id. Requires level 4. */
+  linkId: Id.optional(),
 })
 
 /** A host that leaves its cluster must not go on as that site, hence the scope. */
@@ -39,10 +41,24 @@ export type Contact = z.infer<typeof Contact>
 /** The last contact with a site, by its id: for the other hosts, and for the time after a restart. */
 export const contactRecord = defineRecord({ key: 'site-contacts/', schema: Contact, scope: 'cluster' })
 
+/** By the id that replications and standby VMs still have. It only helps to recognise the site. Requires level 4. */
+export const formerSiteRecord = defineRecord({
+  key: 'former-sites/',
+  schema: z.strictObject({ name: z.string(), hostIds: SiteReport.shape.hostIds, removedAt: Timestamp }),
+  scope: 'cluster',
+})
+
 /** Shared, because the other site may be given the address of any host. */
 export const pairingRecord = defineRecord({
   key: 'site-pairing/code',
-  schema: z.strictObject({ code: z.string(), validUntil: Timestamp, accepts: SiteGrant, keyPair: z.string() }),
+  schema: z.strictObject({
+    code: z.string(),
+    validUntil: Timestamp,
+    accepts: SiteGrant,
+    keyPair: z.string(),
+    // Requires level 4.
+    formerId: Id.optional(),
+  }),
   scope: 'cluster',
   identity: ({ code }) => code,
   secrets: { code: 'site-code', keyPair: 'site-key' },

@@ -5,10 +5,13 @@ import type { Routes } from '../core/api/http.ts'
 import { paginate } from '../core/api/page.ts'
 import { homeOf } from './proxy/access.rules.ts'
 import {
+  FormerSiteList,
   Site,
   SiteCode,
   SiteCodeRequest,
+  SiteContinuation,
   SiteCreate,
+  SiteDependents,
   SiteSummary,
   SiteUpdate,
   SiteVmQuery,
@@ -54,7 +57,7 @@ export const siteRoutes =
           response: { 200: SiteCode },
         },
       },
-      ({ body }) => sites.makeCode(body.accepts),
+      ({ body }) => sites.makeCode(body),
     )
 
     api.post(
@@ -119,6 +122,7 @@ export const siteRoutes =
         schema: {
           operationId: 'deleteSite',
           summary: 'Remove a site, and end its connections',
+          description: 'Its dependents stop working, until a new pairing continues it.',
           tags,
           params: IdParams,
           response: { 204: z.null() },
@@ -130,6 +134,52 @@ export const siteRoutes =
         await sites.remove(site)
         return reply.code(204).send(null)
       },
+    )
+
+    api.get(
+      '/sites/:id/dependents',
+      {
+        config: { permission: 'backups:read' },
+        schema: {
+          operationId: 'listSiteDependents',
+          summary: 'List what stops working when a site is removed',
+          tags,
+          params: IdParams,
+          response: { 200: SiteDependents },
+        },
+      },
+      async ({ params }) => ({ items: await sites.dependentsOf((await sites.require(params.id)).id) }),
+    )
+
+    api.get(
+      '/former-sites',
+      {
+        config: { permission: 'backups:read', servedBy: 'any' },
+        schema: {
+          operationId: 'listFormerSites',
+          summary: 'List the removed sites on which something still depends',
+          tags,
+          response: { 200: FormerSiteList },
+        },
+      },
+      async () => ({ items: await sites.listFormer() }),
+    )
+
+    api.post(
+      '/sites/:id/actions/continue',
+      {
+        config: { permission: 'settings:write', audit: 'site.continue' },
+        schema: {
+          operationId: 'continueSite',
+          summary: 'Let a newly paired site take the place of a removed one',
+          description: 'It gets the id of that site, so replications, standby VMs and recovery plans go on.',
+          tags,
+          params: IdParams,
+          body: SiteContinuation,
+          response: { 200: Site },
+        },
+      },
+      async ({ params, body }) => sites.view(await sites.continueAs(await sites.require(params.id), body.formerSite)),
     )
 
     api.get(

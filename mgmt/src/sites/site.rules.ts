@@ -5,6 +5,9 @@ import type { Site, SiteReport } from './site.schema.ts'
 
 export type SiteEndpoint = SiteReport['endpoints'][number]
 
+/** The same at both sites, unlike the id of the site. */
+export const linkIdOf = ({ id, config }: SiteRecord): string => config.linkId ?? id
+
 export const withPort = ({ host, port = 443 }: Endpoint): SiteEndpoint => ({ host, port })
 
 const isHostLocal = (host: string) => /^(127\.|0\.|169\.254\.|[0:]|fe[89ab].:)/i.test(host)
@@ -65,6 +68,9 @@ export const notResponding = (name: string, reason: string | null): ApiError =>
 
 export const removedBy = (name: string): string =>
   `The site ${name} has removed this site. Remove ${name} here too, and pair them again if you need the link.`
+
+export const noLongerPaired = (): ApiError =>
+  new ApiError('not_found', 'The other site has been removed. To go on, pair again, and continue as the former site.')
 
 export const grantsNoAccess = (name: string): ApiError =>
   new ApiError(

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { Severity } from '../alerts/alert.schema.ts'
-import { Id, Name, Timestamp } from '../core/api/common.schema.ts'
+import { Id, Name, ResourceRef, Timestamp } from '../core/api/common.schema.ts'
 import { MAX_FOUND_VMS } from './search.rules.ts'
 
 export const MAX_ADDRESSES = 8
@@ -97,18 +97,44 @@ export const Site = z.strictObject({
 })
 export type Site = z.infer<typeof Site>
 
+export const SiteDependents = z.strictObject({
+  items: z
+    .array(ResourceRef)
+    .meta({ description: 'replications, standby VMs, their plans, and VMs that have failed over' }),
+})
+
+export const FormerSite = z.strictObject({
+  id: Id,
+  name: z.string().meta({ description: 'made up from the id, if an earlier version has removed the site' }),
+  removedAt: Timestamp.nullable(),
+  dependents: SiteDependents.shape.items,
+  successorId: Id.nullable().meta({ description: 'a paired site that reports one of its hosts, which proves nothing' }),
+})
+export type FormerSite = z.infer<typeof FormerSite>
+export const FormerSiteList = z.strictObject({ items: z.array(FormerSite) })
+
+// Not `formerSiteId`: a name in such a field is looked up among the paired sites.
+export const SiteContinuation = z.strictObject({
+  formerSite: z.string().min(1).max(100).meta({
+    description: 'name or id of a removed site; the other site takes its place, and can overwrite its replicas',
+  }),
+})
+const formerSite = SiteContinuation.shape.formerSite.optional()
+
 export const SiteCreate = z.strictObject({
   name: Name.optional().meta({ description: 'by default, the name of its cluster or host' }),
   address: Address.meta({ description: 'of any host of the other site, with the port unless it is 443' }),
   code: z.string().min(4).max(100).meta({ description: 'the pairing code of the other site', writeOnly: true }),
   accepts: Accepts,
+  formerSite,
 })
 export type SiteCreate = z.infer<typeof SiteCreate>
 
 export const SiteUpdate = SiteConfig.extend({ name: Name }).partial()
 export type SiteUpdate = z.infer<typeof SiteUpdate>
 
-export const SiteCodeRequest = z.strictObject({ accepts: Accepts })
+export const SiteCodeRequest = z.strictObject({ accepts: Accepts, formerSite })
+export type SiteCodeRequest = z.infer<typeof SiteCodeRequest>
 export const SiteCode = z.strictObject({ code: z.string(), validUntil: Timestamp })
 export type SiteCode = z.infer<typeof SiteCode>
 

@@ -4,13 +4,14 @@ import { referTo } from '../core/kinds/references.ts'
 import { parseEndpoint } from '../core/lib/endpoint.ts'
 import { pollUntil } from '../core/lib/retry.ts'
 import { succeeds } from '../core/lib/succeeds.ts'
+import type { FormerSites } from './former-sites.ts'
 import { withFailback } from './grant.rules.ts'
 import { CHANGED, FIND_VMS, REMOVED, REPORT } from './operations.ts'
 import type { OwnSite } from './own-site.ts'
 import type { Pairing } from './pairing.ts'
 import type { SiteRecord } from './site.kind.ts'
 import { grantsNoAccess, removedBy, withPort } from './site.rules.ts'
-import type { SiteCreate, SiteGrant, SiteUpdate } from './site.schema.ts'
+import type { SiteCodeRequest, SiteCreate, SiteGrant, SiteUpdate } from './site.schema.ts'
 import type { SiteStore } from './site.store.ts'
 import type { SiteCaller, SitesPort } from './sites.port.ts'
 import type { Watch } from './watch.ts'
@@ -35,16 +36,22 @@ export function createSiteService(parts: {
   store: SiteStore
   link: Pick<SitesPort, 'call' | 'handle'>
   own: OwnSite
+  former: FormerSites
   pairing: Pairing
   watch: Watch
 }) {
-  const { core, store, link, own, pairing, watch } = parts
+  const { core, store, link, own, former, pairing, watch } = parts
   const siteOf = ({ siteId }: SiteCaller) => store.require(siteId ?? '')
   const completed = (accepts: SiteGrant, before?: SiteGrant) => {
     const hasLevel = core.level.current() >= 4
     const grant = withFailback(accepts, before ? before.replicas?.failback === true : hasLevel, hasLevel)
     if (grant.replicas?.failback) core.level.require(4, 'A failback without the role administrator')
     return grant
+  }
+  const whenConnected = async (site: SiteRecord) => {
+    watch.wake(site.id)
+    await pollUntil(() => store.contactOf(site.id)?.status === 'connected', { everyMs: 20, forMs: FIRST_CONTACT_MS })
+    return site
   }
 
   link.handle(REPORT, (_, caller) => own.report(siteOf(caller).config.accepts))
@@ -62,13 +69,15 @@ export function createSiteService(parts: {
   )
   link.handle(REMOVED, async (_, caller) => {
     const { id, name } = siteOf(caller)
+    const { report = null } = store.contactOf(id) ?? {}
     const lastSeenAt = new Date().toISOString()
     await store.note(id, {
       holderId: core.hostId,
       status: 'removed',
       problem: removedBy(name),
       lastSeenAt,
-      report: null,
+      // Its hosts help to recognise it when it pairs again.
+      report: report && { ...report, granted: { role: null, replicas: null }, summary: null },
     })
     return null
   })
@@ -77,21 +86,25 @@ export function createSiteService(parts: {
     list: async () => (await store.records.list()).map(store.view),
     require: store.records.require,
     view: store.view,
+    listFormer: former.list,
+    dependentsOf: former.dependentsOf,
     ownSummary: own.summary,
     findVms: (id: string, search: string) => link.call(id, FIND_VMS, { search }, { timeoutMs: SEARCH_MS }),
 
-    async makeCode(accepts: SiteGrant) {
+    async makeCode({ accepts, formerSite }: SiteCodeRequest) {
       for (const id of accepts.replicas?.poolIds ?? [])
         await referTo(core.store, 'pools', id, 'accepts.replicas.poolIds')
-      return await pairing.makeCode(completed(accepts))
+      return await pairing.makeCode({ accepts: completed(accepts), formerSite })
     },
 
     async create(request: SiteCreate): Promise<SiteRecord> {
-      const site = await pairing.pair(endpointOf(request.address), { ...request, accepts: completed(request.accepts) })
-      watch.wake(site.id)
-      await pollUntil(() => store.contactOf(site.id)?.status === 'connected', { everyMs: 20, forMs: FIRST_CONTACT_MS })
-      return site
+      return await whenConnected(
+        await pairing.pair(endpointOf(request.address), { ...request, accepts: completed(request.accepts) }),
+      )
     },
+
+    continueAs: async (site: SiteRecord, formerSite: string) =>
+      whenConnected(await former.continueAs(site, formerSite)),
 
     async update({ id, config, revision }: SiteRecord, changes: SiteUpdate): Promise<SiteRecord> {
       const { name, address = config.address } = changes
@@ -107,6 +120,7 @@ export function createSiteService(parts: {
     async remove(site: SiteRecord): Promise<void> {
       // The notice needs the link, so it comes first. Preparing the deletion throws `in_use` before that.
       await store.records.deleting(site)()
+      await former.remember(site)
       if (store.contactOf(site.id)?.status === 'connected')
         await succeeds(link.call(site.id, REMOVED, null, REMOVAL_NOTICE))
       await store.records.delete(site.id)

@@ -14,7 +14,7 @@ export interface SiteOperation<Request, Response> {
 
 /** Every paired site reaches every handler: the handler decides what this caller may do. */
 export interface SiteCaller {
-  /** Null for a host of this cluster. A link has the same id at both of its sites. */
+  /** Null for a host of this cluster. The other end may know the link by another id, so never send it. */
   readonly siteId: string | null
   readonly name: string
   /** What this site grants the caller now; null for a host of this cluster. */

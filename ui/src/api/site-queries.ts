@@ -20,6 +20,9 @@ export const siteQueries = {
       queryFn: ({ signal }) => readPages<Site>('/sites', { atHome: true, signal }),
       refetchInterval: visitedSite === undefined ? false : POLL_MS,
     }),
+  former: () => queryOptions({ ...read(['sites', 'former'], '/former-sites'), staleTime: 0 }),
+  dependents: (id: string) =>
+    queryOptions({ ...read(['sites', 'dependents', id], '/sites/{id}/dependents', { params: { id } }), staleTime: 0 }),
   ownSummary: () => queryOptions({ ...read(['sites', 'own'], '/cluster/summary'), refetchInterval: POLL_MS }),
   vms: (id: string, search: string) =>
     queryOptions({

@@ -118,6 +118,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'wave-disk-buses': 4,
   'abandoned-replicas': 4,
   'site-failback': 4,
+  'former-sites': 4,
 }
 
 const ApiInfo = z

@@ -84,6 +84,8 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   updating(id: string, change: (config: C) => C): Step
   /** The step of a transaction that gives `current` to another project. It fails when `current` has changed. */
   transferring(current: R, projectId: string, config?: C): Step
+  /** The step of a transaction that gives `current`, which has no owner, an unused id. It publishes no event. */
+  changingId(current: R, id: string, config: C): Step
   /** The step of a transaction that deletes `current`. It fails when `current` has changed, and publishes no event. */
   deleting(current: R): Step
 }
@@ -263,6 +265,14 @@ export function openKind<C, S extends Scope>(
       requireChangeable(current)
       const next = { ...current, config: change(current.config), updatedAt: new Date().toISOString() }
       return joinWrites(await writing(next, current, found.stored), { reads: [asRead(current)] })
+    },
+
+    changingId: (current, id, config) => async () => {
+      const next = { ...current, id, config, revision: 0, updatedAt: new Date().toISOString() }
+      return joinWrites(await writing(next, current, (await read(current.id))?.stored), {
+        operations: [{ op: 'delete', key: keyOf(kind, current.id) }],
+        conditions: [asRead(current), asRead(next)],
+      })
     },
 
     transferring:

@@ -7,7 +7,7 @@ import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
-import { notResponding, removedBy } from '../site.rules.ts'
+import { noLongerPaired, notResponding, removedBy } from '../site.rules.ts'
 import type { SiteStore } from '../site.store.ts'
 import type {
   AcceptedStream,
@@ -161,7 +161,9 @@ export function createCalls(options: {
       serveOwn(far, lane).catch(() => far.destroy())
       return near
     }
-    const { name, state } = store.view(store.require(siteId))
+    const site = store.find(siteId)
+    if (site === undefined) throw noLongerPaired()
+    const { name, state } = store.view(site)
     if (state.status === 'removed') throw new ApiError('unavailable', removedBy(name))
     if (state.status === 'unreachable') throw notResponding(name, state.problem)
     return await toSite(siteId, lane, true).catch(error => Promise.reject(failureOf(siteId, error)))

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { TLSSocket } from 'node:tls'
 import { cachedByKey } from '../../core/lib/cached.ts'
 import type { SiteRecord } from '../site.kind.ts'
-import { endpointsOf } from '../site.rules.ts'
+import { endpointsOf, linkIdOf } from '../site.rules.ts'
 import type { SiteStore } from '../site.store.ts'
 import { type Lane, type Session, startSession } from './session.ts'
 import { accept, dial, fingerprintOf, refuse } from './transport.ts'
@@ -19,8 +19,8 @@ type Purpose = 'calls' | 'serves'
 const PATH = /^([0-9a-f-]{36})\/(control|bulk)\/(calls|serves)$/
 
 function parsePath(path: string) {
-  const [, siteId = '', lane, purpose] = PATH.exec(path) ?? []
-  return { siteId, lane: lane as Lane, purpose: purpose as Purpose }
+  const [, id = '', lane, purpose] = PATH.exec(path) ?? []
+  return { id, lane: lane as Lane, purpose: purpose as Purpose }
 }
 
 export type Connections = ReturnType<typeof createConnections>
@@ -90,9 +90,10 @@ export function createConnections(options: {
     return await Promise.any(attempts).catch((all: AggregateError) => Promise.reject(all.errors[0] ?? all))
   }
 
-  const dialOnce = cachedByKey(async path => {
-    const { siteId, lane, purpose } = parsePath(path)
-    return add(siteId, await dialAny(store.require(siteId), path), lane, purpose)
+  const dialOnce = cachedByKey(async key => {
+    const { id, lane, purpose } = parsePath(key)
+    const site = store.require(id)
+    return add(id, await dialAny(site, `${linkIdOf(site)}/${lane}/${purpose}`), lane, purpose)
   }, 0)
   const connect = async (siteId: string, lane: Lane, purpose: Purpose) =>
     usable(siteId, lane, purpose) ?? (await dialOnce(`${siteId}/${lane}/${purpose}`))
@@ -124,7 +125,8 @@ export function createConnections(options: {
 
     /** Takes a connection that another site has dialled. Resolves with whether that has proved who it is. */
     async take(path: string, outer: Socket): Promise<boolean> {
-      const { siteId, lane, purpose } = parsePath(path)
+      const { id: linkId, lane, purpose } = parsePath(path)
+      const siteId = store.all().find(site => linkIdOf(site) === linkId)?.id ?? ''
       const config = store.linked(siteId)?.config
       if (config?.address !== null) {
         refuse(outer)

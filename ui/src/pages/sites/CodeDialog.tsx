@@ -9,14 +9,25 @@ import { Modal } from '../../ui/Modal.tsx'
 import { Notice } from '../../ui/Notice.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { formatDateTime } from '../../util/time.ts'
+import { FormerSiteField } from './FormerSites.tsx'
 import { GrantFields, grantDraft, grantOf, whyNotGrant } from './GrantFields.tsx'
 
-export function CodeDialog({ sites, onClose }: { sites: readonly Site[]; onClose: () => void }) {
+export function CodeDialog({
+  sites,
+  preset,
+  onClose,
+}: {
+  sites: readonly Site[]
+  preset: Site['config']['accepts']
+  onClose: () => void
+}) {
   const [before] = useState(sites)
-  const [grant, setGrant] = useState(grantDraft({ role: null, replicas: null }))
+  const [grant, setGrant] = useState(grantDraft(preset))
+  const [formerSite, setFormerSite] = useState('')
   const create = useAction({
     title: 'Create pairing code',
-    run: () => api('POST', '/sites/actions/make-code', { body: { accepts: grantOf(grant) } }),
+    run: () =>
+      api('POST', '/sites/actions/make-code', { body: { accepts: grantOf(grant), ...(formerSite && { formerSite }) } }),
     quiet: true,
   })
   if (create.data === undefined) {
@@ -29,6 +40,7 @@ export function CodeDialog({ sites, onClose }: { sites: readonly Site[]; onClose
         submit={create}
         onClose={onClose}
       >
+        <FormerSiteField value={formerSite} onChange={setFormerSite} />
         <GrantFields value={grant} onChange={part => setGrant({ ...grant, ...part })} />
       </FormDialog>
     )

@@ -20,17 +20,31 @@ const ROLES = [
 
 const LIMIT = { maxBytes: { label: 'Space for replicas', empty: 'No limit', suffix: 'GiB', scale: 1024 ** 3 } }
 
+const FAILBACK_LEVEL = 4
+export const NOTHING: Grant = { role: null, replicas: null }
+
+/** It allows failover and failback. Without a role, a compromised site cannot delete its replicas. */
+export function usePreset(): Grant | undefined {
+  const { data: pools, isPending } = useQuery(queries.pools())
+  const level = useQuery(queries.cluster()).data?.level.current ?? FAILBACK_LEVEL
+  if (isPending) return undefined
+  const poolIds = (pools ?? []).filter(({ state }) => state.default).map(({ id }) => id)
+  if (poolIds.length === 0) return NOTHING
+  return { role: null, replicas: { poolIds, maxBytes: null, failback: level >= FAILBACK_LEVEL } }
+}
+
 export const grantDraft = ({ role, replicas }: Grant) => ({
   role,
+  failback: replicas === null || replicas.failback === true,
   takesReplicas: replicas !== null,
   poolIds: replicas?.poolIds ?? [],
   ...amountTexts(LIMIT, { maxBytes: replicas?.maxBytes ?? null }),
 })
 type Draft = ReturnType<typeof grantDraft>
 
-export const grantOf = ({ role, takesReplicas, poolIds, ...limit }: Draft): Grant => ({
+export const grantOf = ({ role, takesReplicas, poolIds, failback, ...limit }: Draft): Grant => ({
   role,
-  replicas: takesReplicas ? { poolIds, ...amountsOf(LIMIT, limit) } : null,
+  replicas: takesReplicas ? { poolIds, failback, ...amountsOf(LIMIT, limit) } : null,
 })
 
 export function whyNotGrant(draft: Draft): string | null {
@@ -40,7 +54,7 @@ export function whyNotGrant(draft: Draft): string | null {
 
 /** The fields for what another site may do at this one. */
 export function GrantFields({ value, onChange }: { value: Draft; onChange: (part: Partial<Draft>) => void }) {
-  const { role, takesReplicas, poolIds } = value
+  const { role, takesReplicas, poolIds, failback } = value
   const pools = useQuery(queries.pools()).data ?? []
   const onlyPool = pools.length === 1 && { poolIds: pools.map(({ id }) => id) }
   const items = pools.toSorted(byName).map(({ id, name, state }) => ({
@@ -50,7 +64,14 @@ export function GrantFields({ value, onChange }: { value: Draft; onChange: (part
   }))
   return (
     <>
-      <Field label="Role of its users here" hint="Each user gets the lower of this role and their own.">
+      <Field
+        label="Role of its users here"
+        hint={
+          role === 'administrator' && takesReplicas
+            ? 'Whoever takes over that site can then delete its replicas here. Disaster recovery needs no role.'
+            : 'Each user gets the lower of this role and their own.'
+        }
+      >
         <Select
           options={ROLES}
           value={role ?? 'none'}
@@ -72,6 +93,12 @@ export function GrantFields({ value, onChange }: { value: Draft; onChange: (part
             onChange={poolIds => onChange({ poolIds })}
           />
           <AmountFields fields={LIMIT} value={value} onChange={onChange} />
+          <Checkbox
+            label="Allow a failback"
+            hint="It can turn the VMs that have failed over to it into replicas, which overwrites their disks here."
+            checked={failback}
+            onChange={failback => onChange({ failback })}
+          />
         </>
       )}
     </>

@@ -1,4 +1,4 @@
-import { useQuery } from '@tanstack/react-query'
+import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Pencil, Trash2 } from 'lucide-react'
 import { useState } from 'react'
 import type { Site, SiteSummary } from '../../../../mgmt/api-types.ts'
@@ -19,6 +19,7 @@ import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatBytes, formatMiB, plural } from '../../util/units.ts'
 import { atSite } from '../../util/visited-site.ts'
+import { ContinuationOffer, Dependents } from './FormerSites.tsx'
 import { SiteDialog } from './SiteDialog.tsx'
 
 const STATUS = {
@@ -30,7 +31,7 @@ const STATUS = {
 const TONES = { critical: 'bad', warning: 'warn', info: 'info' } as const
 
 const rightsIn = ({ role, replicas }: Site['config']['accepts']) =>
-  [role, replicas && 'replicas'].filter(Boolean).join(', ') || 'none'
+  [role, replicas && 'replicas', replicas?.failback && 'failback'].filter(Boolean).join(', ') || 'none'
 
 function Summary({ summary, site }: { summary: SiteSummary; site?: string }) {
   const { hosts, onlineHosts, vms, runningVms, cpus, memoryMiB, assignedMemoryMiB, storageBytes, usedStorageBytes } =
@@ -86,14 +87,22 @@ export function SiteCard({ site }: { site: Site }) {
   const [isEditing, setEditing] = useState(false)
   const denied = useDenied('settings:write')
   const closed = whyClosed(site)
+  const client = useQueryClient()
   const remove = useAction({
     title: `Remove ${name}`,
     run: () => api('DELETE', '/sites/{id}', { params: { id }, ifMatch: '*' }),
     refresh: [['sites']],
   })
   const askToRemove = async () => {
-    const message = 'Both sites lose their access to each other at once. VMs are not affected.'
-    if (await confirm({ title: `Remove the site ${name}?`, message, action: 'Remove' })) remove.mutate()
+    // Trust has to be withdrawn even if the list cannot be read.
+    const items = (await client.fetchQuery(siteQueries.dependents(id)).catch(() => undefined))?.items
+    const effect = items
+      ? items.length > 0 && 'These stop working'
+      : 'Replications and failovers between them stop working'
+    const advice = effect ? ` ${effect} until you pair again, and continue as the former site. Nothing is deleted.` : ''
+    const message = `Both sites lose their access to each other at once.${advice}`
+    const details = items && items.length > 0 && <Dependents items={items} />
+    if (await confirm({ title: `Remove the site ${name}?`, message, details, action: 'Remove' })) remove.mutate()
   }
   const actions = (
     <>
@@ -129,6 +138,7 @@ export function SiteCard({ site }: { site: Site }) {
             )}
           </Notice>
         )}
+        <ContinuationOffer site={site} />
         {closed && !state.problem && <p className="text-ink-2">{closed}</p>}
         {state.summary && <Summary summary={state.summary} site={name} />}
         <p className="text-xs text-ink-3">

@@ -5,14 +5,17 @@ import { FormDialog } from '../../components/FormDialog.tsx'
 import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
-import { GrantFields, grantDraft, grantOf, whyNotGrant } from './GrantFields.tsx'
+import { FormerSiteField } from './FormerSites.tsx'
+import { GrantFields, grantDraft, grantOf, NOTHING, whyNotGrant } from './GrantFields.tsx'
 
-const draftOf = (site: Site | undefined) => ({
+type Grant = Site['config']['accepts']
+
+const draftOf = (site: Site | undefined, preset: Grant) => ({
   name: site?.name ?? '',
   address: site?.config.address ?? '',
   code: '',
-  // The site that connects is usually a branch, which the other one manages.
-  ...grantDraft(site?.config.accepts ?? { role: 'administrator', replicas: null }),
+  formerSite: '',
+  ...grantDraft(site?.config.accepts ?? preset),
 })
 
 const bodyOf = ({ name, ...grant }: ReturnType<typeof draftOf>) => ({
@@ -21,15 +24,19 @@ const bodyOf = ({ name, ...grant }: ReturnType<typeof draftOf>) => ({
 })
 
 /** Pairs with a site, or edits one. */
-export function SiteDialog({ site, onClose }: { site?: Site; onClose: () => void }) {
+export function SiteDialog({ site, preset = NOTHING, onClose }: { site?: Site; preset?: Grant; onClose: () => void }) {
   const connects = site?.config.address !== null
   const title = site ? `Edit ${site.name}` : 'Pair with site'
   const form = useForm({
     resource: site,
     read: byId('/sites/{id}'),
-    toDraft: draftOf,
-    create: draft =>
-      api('POST', '/sites', { body: { ...bodyOf(draft), address: draft.address.trim(), code: draft.code } }),
+    toDraft: (current: Site | undefined) => draftOf(current, preset),
+    create: draft => {
+      const { address, code, formerSite } = draft
+      return api('POST', '/sites', {
+        body: { ...bodyOf(draft), address: address.trim(), code, ...(formerSite && { formerSite }) },
+      })
+    },
     save: (draft, { current, ifMatch }) =>
       api('PATCH', '/sites/{id}', {
         params: { id: current.id },
@@ -73,6 +80,7 @@ export function SiteDialog({ site, onClose }: { site?: Site; onClose: () => void
       <Field label="Name" error={errors.name}>
         <Input placeholder={site?.name ?? 'By default, the name of its cluster or host'} {...form.text('name')} />
       </Field>
+      {!site && <FormerSiteField {...form.field('formerSite')} />}
       <GrantFields value={form.draft} onChange={form.change} />
     </FormDialog>
   )

@@ -14,6 +14,7 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { paths } from '../../util/paths.ts'
 import { byName } from '../../util/sort.ts'
 import { CodeDialog } from './CodeDialog.tsx'
+import { usePreset } from './GrantFields.tsx'
 import { HomeCard, SiteCard } from './SiteCard.tsx'
 import { SiteDialog } from './SiteDialog.tsx'
 import { VmSearch } from './VmSearch.tsx'
@@ -58,6 +59,7 @@ export function SitesPage() {
   const query = useQuery({ ...siteQueries.ofHome(), refetchInterval: 30_000 })
   const [dialog, setDialog] = useState<'code' | 'pair'>()
   const denied = useDenied('settings:write')
+  const preset = usePreset()
   const close = () => setDialog(undefined)
   const actions = (
     <>
@@ -85,8 +87,8 @@ export function SitesPage() {
           )
         }
       </QueryState>
-      {dialog === 'code' && query.data && <CodeDialog sites={query.data} onClose={close} />}
-      {dialog === 'pair' && <SiteDialog onClose={close} />}
+      {dialog === 'code' && query.data && preset && <CodeDialog sites={query.data} preset={preset} onClose={close} />}
+      {dialog === 'pair' && preset && <SiteDialog preset={preset} onClose={close} />}
     </>
   )
 }
