@@ -1,8 +1,9 @@
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, mkdtempDisposable, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
 import { isReachable } from './reachable.ts'
+import { workingPaths } from './scsi.ts'
 
 it('a disk is reachable while one path to it works, and one without a state or with another name is', async () => {
   const root = await mkdtemp(join(tmpdir(), 'lqx-blocks-'))
@@ -31,4 +32,39 @@ it('a disk is reachable while one path to it works, and one without a state or w
   } finally {
     await rm(root, { recursive: true })
   }
+})
+
+it('dead paths are seen below any stack of devices', async () => {
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'lqx-blocks-'))
+  const root = directory.path
+  const write = async (path: string, text: string) => {
+    await mkdir(dirname(join(root, path)), { recursive: true })
+    await writeFile(join(root, path), `${text}\n`)
+  }
+  const stack = async (name: string, uuid: string, ...below: string[]) => {
+    await write(`${name}/dm/uuid`, uuid)
+    for (const each of below) await write(`${name}/slaves/${each}`, '')
+  }
+  await stack('san', 'mpath-36001', 'sdb', 'sdc')
+  await stack('encrypted', 'CRYPT-LUKS2-1', 'san')
+  await stack('partition', 'part1-mpath-36001', 'san')
+  await stack('on-sdd1', 'CRYPT-LUKS2-2', 'sdd1')
+  await stack('volume', 'LVM-1', 'encrypted', 'on-sdd1')
+  await stack('mirror', '', 'encrypted', 'on-sdd1')
+  await write('sdd/sdd1/partition', '1')
+  await symlink(join(root, 'sdd/sdd1'), join(root, 'sdd1'))
+  const reachableWith = async (...working: string[]) => {
+    for (const disk of ['sdb', 'sdc', 'sdd'])
+      await write(`${disk}/device/state`, working.includes(disk) ? 'running' : 'transport-offline')
+    const found = []
+    for (const name of ['encrypted', 'partition', 'on-sdd1', 'volume', 'mirror'])
+      if (await isReachable(join(root, name), root)) found.push(name)
+    return found
+  }
+  expect(await reachableWith()).toEqual([])
+  expect(await reachableWith('sdd')).toEqual(['on-sdd1', 'mirror'])
+  expect(await reachableWith('sdc')).toEqual(['encrypted', 'partition', 'mirror'])
+  expect(await reachableWith('sdc', 'sdd')).toHaveLength(5)
+  expect(await workingPaths(join(root, 'encrypted'), root)).toEqual(['sdc'])
+  expect(await workingPaths(join(root, 'partition'), root)).toEqual([])
 })

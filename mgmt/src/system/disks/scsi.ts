@@ -1,40 +1,52 @@
-import { readdir, realpath } from 'node:fs/promises'
+import { realpath } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { readText } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 import { reloadMultipath, resizeMultipath } from './multipath.ts'
-
-const BLOCKS = '/sys/class/block'
+import { BLOCKS, devicesOf, readStack, type Stack } from './stack.sysfs.ts'
 
 /** In a process of its own: the write returns only when the storage system has responded. */
 async function writeAttributes(paths: readonly string[], value: string): Promise<void> {
   if (paths.length > 0) await runOutside('tee', paths, { input: value, timeoutMs: 60_000 })
 }
 
+const stackOf = async (device: string, blocks = BLOCKS) => await readStack(basename(await realpath(device)), blocks)
+const namesIn = (stack: Stack, wanted: (device: Stack) => boolean) =>
+  devicesOf(stack)
+    .filter(wanted)
+    .map(({ name }) => name)
+const multipathsIn = (stack: Stack) => namesIn(stack, ({ type }) => type === 'multipath')
+
 /** Reads the size of a SCSI disk again, on each of its paths. */
 export async function rescanDisk(device: string): Promise<void> {
-  const name = basename(await realpath(device))
-  const paths = await readdir(join(BLOCKS, name, 'slaves'))
-  await rescanPaths(paths.length > 0 ? paths : [name])
-  if (paths.length > 0) await resizeMultipath(name)
+  const stack = await stackOf(device)
+  await rescanPaths(namesIn(stack, ({ below }) => below.length === 0))
+  for (const name of multipathsIn(stack)) await resizeMultipath(name)
 }
 
-const attribute = async (name: string, path: string) => (await readText(join(BLOCKS, name, path)))?.trim()
+const attribute = async (name: string, path: string, blocks = BLOCKS) =>
+  (await readText(join(blocks, name, path)))?.trim()
 
-/** The paths of a SCSI disk (`sdb`) that the kernel takes for working. Other disks have none. */
-export async function workingPaths(device: string): Promise<string[]> {
-  const name = basename(await realpath(device))
-  const paths = [name, ...(await readdir(join(BLOCKS, name, 'slaves')))].filter(each => /^sd[a-z]+$/.test(each)).sort()
-  const states = await Promise.all(paths.map(path => attribute(path, 'device/state')))
+/**
+ * The paths of a SCSI disk (`sdb`) that the kernel takes for working. Other disks have none, and neither has a part of a
+ * disk, because a command on a path concerns the whole disk.
+ */
+export async function workingPaths(device: string, blocks = BLOCKS): Promise<string[]> {
+  const stack = await stackOf(device, blocks)
+  if (devicesOf(stack).some(({ type }) => type === 'part')) return []
+  const paths = namesIn(stack, ({ name }) => /^sd[a-z]+$/.test(name))
+  const states = await Promise.all(paths.map(path => attribute(path, 'device/state', blocks)))
   return paths.filter((_, index) => states[index] === 'running')
 }
 
 /** A reserved disk may hide its write cache from an unregistered host, whose kernel then never flushes it. */
 export async function rereadCacheMode(device: string): Promise<void> {
-  const [name, paths] = [basename(await realpath(device)), await workingPaths(device)]
+  const paths = await workingPaths(device)
   await rescanPaths(paths)
-  const modes = await Promise.all([name, ...paths].map(each => attribute(each, 'queue/write_cache')))
-  if (new Set(modes).size > 1) await reloadMultipath(name)
+  for (const name of multipathsIn(await stackOf(device))) {
+    const modes = await Promise.all([name, ...paths].map(each => attribute(each, 'queue/write_cache')))
+    if (new Set(modes).size > 1) await reloadMultipath(name)
+  }
 }
 
 /** Has adapters (`host3`) look for new disks. */

@@ -66,7 +66,7 @@ export function reservationFence(
     if (attached().length === 0) throw new Error('The pool is offline.')
     return attached()
   }
-  const paths = async () => (await Promise.all(disks().map(workingPaths))).flat()
+  const paths = async () => (await Promise.all(disks().map(disk => workingPaths(disk)))).flat()
 
   return {
     method: 'scsi-reservation',
