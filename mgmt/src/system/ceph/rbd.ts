@@ -100,7 +100,8 @@ const KERNEL = { capabilities: ['CAP_SYS_ADMIN', 'CAP_SYS_MODULE'], network: tru
 export async function connectImage(at: RbdPool, image: string): Promise<void> {
   if (await isConnected(at.pool, image)) return
   // With a client of its own, so that blocklisting it does not affect the other images of this host.
-  const how = ['--options', 'ms_mode=prefer-crc,noshare']
+  // Windows reads into a page that it reuses meanwhile, which fails the checksum unless the kernel has its own buffer.
+  const how = ['--options', 'ms_mode=prefer-crc,noshare,rxbounce']
   await runOutside('rbd', ['device', 'map', '--image', image, '--pool', at.pool, ...access(at), ...how], KERNEL)
 }
 
