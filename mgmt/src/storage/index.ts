@@ -27,7 +27,8 @@ export { simPoolTypes } from './types/types.sim.ts'
 export function storageFeature({ core, config, sim, local }: FeatureContext, ports: Ports): Feature<StorageService> {
   const openPool = sim?.openPool ?? openRealPool({ poolDir: config.poolDir })
   const addresses = () => ports.hosts.get(core.hostId).host.state.addresses
-  const peers = poolPeers(() => ports.peers)
+  const others = poolPeers(() => ports.peers)
+  const peers = { ...others, disksOf: (id: string) => (id === core.hostId ? ports.disks.list(id) : others.disksOf(id)) }
   const encryption = { driver: createLinuxEncryption(), keys: hostKeysIn(join(config.stateDir, 'pool-keys')) }
   const isOwnPoolEncrypted = async () => !sim && (await encryption.driver.isPartitionEncrypted('local'))
   const poolTypes =

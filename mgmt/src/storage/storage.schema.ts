@@ -88,6 +88,10 @@ const CephKey = z
   .optional()
   .meta({ description: 'key of the user of an existing Ceph cluster; never returned' })
 
+const allowMixedDisks = z.boolean().optional().meta({
+  description: 'with false, a Ceph pool refuses to mix hard disks and SSDs; by default, it reports that as a problem',
+})
+
 export const PoolCreate = z.strictObject({
   name: Name,
   description: Description.default(''),
@@ -98,6 +102,7 @@ export const PoolCreate = z.strictObject({
   unlockAutomatically: z.boolean().optional().meta({
     description: 'store a second key on the host, to unlock the pool automatically; requires an encrypted system disk',
   }),
+  allowMixedDisks,
 })
 export type PoolCreate = z.infer<typeof PoolCreate>
 
@@ -122,6 +127,7 @@ export const PoolRemoval = z.strictObject({
 export const PoolDisks = z.strictObject({
   disks: z.array(z.string().min(1).max(255)).min(1).max(64).meta({ description: 'ids of blank disks of its host' }),
   passphrase: Passphrase.optional(),
+  allowMixedDisks,
 })
 export type PoolDisks = z.infer<typeof PoolDisks>
 
@@ -247,6 +253,9 @@ export const VolumeMove = z.strictObject({
 export type VolumeMove = z.infer<typeof VolumeMove>
 export const VolumeClone = z.strictObject({
   name: open(Name),
+  snapshotId: refersTo('snapshots', Id).optional().meta({
+    description: 'a snapshot that contains the volume, to clone it as it was then; by default, its current state',
+  }),
   poolId: refersTo('pools', Id).optional().meta({ description: 'by default, the pool of the source volume' }),
   sizeBytes: VolumeCreate.shape.sizeBytes.optional().meta({ description: 'by default, the size of the source volume' }),
   description: open(Description).default(''),

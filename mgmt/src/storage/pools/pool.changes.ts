@@ -20,6 +20,7 @@ import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { sourceOf } from '../types/source.rules.ts'
 import { PoolSource } from '../types/source.schema.ts'
 import { createPoolGrowth } from './pool.grow.ts'
+import { refuseMixing } from './pool.mixing.ts'
 import type { PoolPeers } from './pool.peers.ts'
 
 export interface PoolChanges {
@@ -148,6 +149,8 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       await refuseTaken(source)
       const others = (await pools.onDisks()).filter(({ isOwn }) => !isOwn)
       await type.check(source, { signal: AbortSignal.timeout(CHECK_MS), others, ...secretIn(input) })
+      if (input.allowMixedDisks === false && source.type === 'ceph')
+        await refuseMixing(peers, [{ hostId: core.hostId, disks: source.disks ?? [] }, ...(source.otherHosts ?? [])])
       const config = {
         type: 'directory' as const,
         source,
@@ -304,7 +307,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       })
     },
 
-    addDisks: createPoolGrowth(context, types),
+    addDisks: createPoolGrowth(context, types, peers),
     recover: createPoolRecovery(context, types, peers),
 
     async finishInterrupted() {

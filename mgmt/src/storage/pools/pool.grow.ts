@@ -8,11 +8,13 @@ import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { PoolDisks } from '../storage.schema.ts'
 import type { PoolTypes } from '../types/pool.types.ts'
 import { sourceOf } from '../types/source.rules.ts'
+import { refuseMixing } from './pool.mixing.ts'
+import type { PoolPeers } from './pool.peers.ts'
 
 /** Adds more disks of their host to pools, while they are in use. */
 export const createPoolGrowth =
-  (context: StorageContext, types: PoolTypes) =>
-  async (id: string, { disks, passphrase }: PoolDisks, requestor: Requestor): Promise<Task> => {
+  (context: StorageContext, types: PoolTypes, peers?: PoolPeers) =>
+  async (id: string, { disks, passphrase, allowMixedDisks }: PoolDisks, requestor: Requestor): Promise<Task> => {
     const { core, pools, records } = context
     if (core.roles.isWitness(core.hostId)) throw refusedOnWitness()
     const pool = await records.pools.require(id)
@@ -29,6 +31,8 @@ export const createPoolGrowth =
       // The new disks get the passphrase of the others.
       await type.keys?.(pool, source)?.verify(passphrase)
     }
+    if (allowMixedDisks === false && source.type === 'ceph' && source.disks !== undefined)
+      await refuseMixing(peers, [{ hostId: core.hostId, disks }], (await type.cluster?.(pool, source))?.disks)
     const title = `Add disks to ${pool.name}`
     const spec = { kind: 'pool.add-disks', title, targets: [refOf('pools', pool)], requestor: requestor.name }
     return await core.tasks.start(spec, async task => {

@@ -96,6 +96,7 @@ const Use = z.object({
       status: z.string().optional(),
       reweight: z.number().optional(),
       crush_weight: z.number().default(0),
+      device_class: z.string().optional(),
       children: z.array(z.number()).optional(),
     }),
   ),
@@ -169,6 +170,8 @@ export interface OsdUse {
   weightBytes?: number
   /** The physical disk. */
   device?: string | undefined
+  /** Whether it is a hard disk; undefined until it has started for the first time. */
+  rotational?: boolean | undefined
 }
 
 const USE: Command = { prefix: 'osd df', output_method: 'tree' }
@@ -194,13 +197,14 @@ export function osdsIn(reply: unknown): OsdUse[] {
     nodes.find(node => node.type === type && node.children?.some(child => child === id))
   return nodes
     .filter(({ type }) => type === 'osd')
-    .map(({ id, status: current, reweight = 0, kb, kb_used, crush_weight }) => ({
+    .map(({ id, status: current, reweight = 0, kb, kb_used, crush_weight, device_class }) => ({
       id,
       isUp: current === 'up',
       isIn: reweight > 0,
       sizeBytes: kb * 1024,
       usedBytes: kb_used * 1024,
       weightBytes: crush_weight * 1024 ** 4,
+      rotational: device_class ? device_class === 'hdd' : undefined,
       host: parentOf('host', id)?.name,
       zone: parentOf('zone', parentOf('host', id)?.id)?.name,
     }))

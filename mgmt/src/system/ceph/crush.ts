@@ -10,7 +10,16 @@ import { type Administration, commands, send } from './ceph.ts'
 const Rules = z.array(z.object({ rule_id: z.number(), rule_name: z.string() }))
 const OsdMap = z.object({
   crush_version: z.number(),
-  pools: z.array(z.object({ pool_name: z.string(), size: z.number(), min_size: z.number(), crush_rule: z.number() })),
+  pools: z.array(
+    z.object({
+      pool_name: z.string(),
+      size: z.number(),
+      min_size: z.number(),
+      crush_rule: z.number(),
+      pg_num_target: z.number(),
+      pg_autoscale_mode: z.string(),
+    }),
+  ),
 })
 
 export interface PoolPlacement {
@@ -19,6 +28,9 @@ export interface PoolPlacement {
   /** Writes continue while this many copies are available. */
   minCopies: number
   rule: string | undefined
+  /** The number of placement groups that it has, or is moving to. */
+  groups: number
+  isAutoscaled: boolean
 }
 
 export async function readPools(at: Administration): Promise<PoolPlacement[]> {
@@ -29,6 +41,8 @@ export async function readPools(at: Administration): Promise<PoolPlacement[]> {
     copies: pool.size,
     minCopies: pool.min_size,
     rule: rules.find(({ rule_id }) => rule_id === pool.crush_rule)?.rule_name,
+    groups: pool.pg_num_target,
+    isAutoscaled: pool.pg_autoscale_mode === 'on',
   }))
 }
 

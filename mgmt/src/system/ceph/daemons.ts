@@ -139,6 +139,22 @@ export async function makeOsd({ id, uuid, device, key }: NewOsd, signal: AbortSi
 
 export const startDaemon = (daemon: Daemon): Promise<void> => startUnit(unitOf(daemon), START_MS)
 
+/** Changes a setting of a running daemon until it ends. Resolves with false when the daemon does not respond. */
+export async function setOption(daemon: Daemon, name: string, value: number): Promise<boolean> {
+  if (!instanceRuns(unitOf(daemon))) return false
+  return await exec('ceph', [
+    '--admin-daemon',
+    `/run/ceph/ceph-${daemon}.asok`,
+    'config',
+    'set',
+    name,
+    String(value),
+  ]).then(
+    () => true,
+    () => false,
+  )
+}
+
 /** Starts the daemons with the host, and disconnects the disks of guests before they stop. */
 export const startWithHost = (): Promise<void> => startUnit('limiquantix-ceph.service')
 

@@ -1,5 +1,7 @@
+import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Pool } from '../../../../mgmt/api-types.ts'
+import { queries } from '../../api/queries.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
@@ -10,6 +12,7 @@ import { hasPassphrase } from './encryption.ts'
 import { PassphraseField } from './PassphraseFields.tsx'
 import { poolApi } from './pool-api.ts'
 import { isCluster } from './pool-view.ts'
+import { useMixedDisks } from './useMixedDisks.tsx'
 
 /** Adds more disks of its host to a pool. */
 export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void }) {
@@ -17,6 +20,8 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
   const [hostId, setHost] = useState(pool.config.hostId)
   const [chosen, setChosen] = useState<string[]>([])
   const [passphrase, setPassphrase] = useState(hasPassphrase(pool) ? '' : undefined)
+  const current = useQuery({ ...queries.poolCluster(pool.id), enabled: isCluster(pool) })
+  const mixing = useMixedDisks(isCluster(pool) ? [{ hostId, disks: chosen }] : [], current.data?.disks)
   const add = useAction({
     title: `Add disks to ${pool.name}`,
     run: () => poolApi.addDisks(pool, hostId, chosen, passphrase),
@@ -35,7 +40,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
           : 'The pool grows by their size, even while VMs are running. Disks cannot be removed later, and the pool needs all of them.'
       }
       action="Add"
-      reason={chosen.length === 0 ? 'Choose a disk' : passphrase === '' ? 'Enter the passphrase' : undefined}
+      reason={chosen.length === 0 ? 'Choose a disk' : passphrase === '' ? 'Enter the passphrase' : mixing.reason}
       submit={add}
     >
       {isCluster(pool) && hosts.length > 1 && (
@@ -54,6 +59,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
         </Field>
       )}
       <BlankDisks hostId={hostId} chosen={chosen} onChange={setChosen} />
+      {mixing.field}
       {passphrase !== undefined && (
         <PassphraseField
           hint="The pool’s passphrase. The new disks are encrypted with it too."

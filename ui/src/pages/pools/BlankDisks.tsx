@@ -38,7 +38,12 @@ export function BlankDisks({ hostId, legend = 'Disks', chosen, onChange }: Props
               <Checkbox
                 key={disk.id}
                 label={`${disk.model || disk.path}, ${formatBytes(disk.sizeBytes)}`}
-                hint={[disk.path, disk.serial, disk.health === 'failing' && 'SMART status: failing']
+                hint={[
+                  disk.path,
+                  disk.serial,
+                  disk.rotational && 'hard disk',
+                  disk.health === 'failing' && 'SMART status: failing',
+                ]
                   .filter(Boolean)
                   .join(', ')}
                 checked={chosen.includes(disk.id)}

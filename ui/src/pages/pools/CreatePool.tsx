@@ -15,6 +15,7 @@ import { nameProblem, takenNames } from '../names.ts'
 import { poolApi } from './pool-api.ts'
 import { POOL_FORMS } from './pool-forms.ts'
 import { useEncryptionFields } from './useEncryptionFields.tsx'
+import { useMixedDisks } from './useMixedDisks.tsx'
 
 /** Errors of the API about the source, by its fields. */
 const ofSource = (errors: Readonly<Record<string, string>>) =>
@@ -39,6 +40,11 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
   const nameIssue = nameProblem(name, taken, 'pool')
   const form = POOL_FORMS.find(each => each.type === type)
   const encryption = useEncryptionFields(source, hostId, shown)
+  const mixing = useMixedDisks(
+    source?.type === 'ceph' && source.disks && hostId
+      ? [{ hostId, disks: source.disks }, ...(source.otherHosts ?? [])]
+      : [],
+  )
   const create = useAction({
     title: `Create ${name}`,
     run: (chosen: PoolSource) =>
@@ -72,6 +78,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
       size="lg"
       title="Create storage pool"
       action="Create pool"
+      reason={mixing.reason}
       submit={create}
       onSubmit={submit}
     >
@@ -112,6 +119,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
           {form?.missing}
         </p>
       )}
+      {mixing.field}
       {encryption.fields}
       <Field
         label="Name"

@@ -114,3 +114,34 @@ it('an existing cluster is used with a key, which is neither shown nor part of a
     await server.close()
   }
 })
+
+it('hard disks are mixed with SSDs unless the request forbids that, and are reported', async () => {
+  const server = await testApp()
+  try {
+    const admin = await server.logIn()
+    const get = async (path: string) => (await server.send('GET', `/api/v1${path}`, admin)).json()
+    const post = async (path: string, payload: object) =>
+      (await server.send('POST', `/api/v1${path}`, admin, payload)).json()
+    const done = async (path: string, payload: object) => {
+      const { taskId, resourceId } = await post(path, payload)
+      expect((await server.deps.core.tasks.wait(taskId)).error).toBeNull()
+      return String(resourceId)
+    }
+    const [hdd, ssd] = ['ata-Simulated_HDD_PHOTOS', 'ata-Simulated_SSD_DATA1']
+    await done(`/hosts/${server.deps.core.hostId}/disks/${hdd}/actions/wipe`, { confirm: hdd })
+    const refused = { code: 'invalid_request', message: expect.stringContaining('both hard disks and SSDs') }
+    const on = (...disks: string[]) => ({ name: 'safe', source: { type: 'ceph', disks }, allowMixedDisks: false })
+    expect(await post('/pools', on(ssd, hdd))).toMatchObject(refused)
+
+    const pool = `/pools/${await done('/pools', on(ssd))}`
+    expect(await post(`${pool}/actions/add-disks`, { disks: [hdd], allowMixedDisks: false })).toMatchObject(refused)
+    await done(`${pool}/actions/add-disks`, { disks: [hdd] })
+    expect(await get(`${pool}/cluster`)).toMatchObject({
+      health: 'warning',
+      problems: [{ code: 'MIXED_DISKS', advice: expect.stringMatching(/^This concerns disk 1 /) }],
+      disks: [{ rotational: false }, { rotational: true }],
+    })
+  } finally {
+    await server.close()
+  }
+})

@@ -6,11 +6,13 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
-import { eraseDisk, localDisks, prepareDisks, useDisks } from './ceph.disks.ts'
+import { eraseDisk, localDisks, prepareDisks, untilUsed, useDisks } from './ceph.disks.ts'
 import { poll } from './ceph.poll.ts'
 import * as rules from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
 import { keyring } from './config.rules.ts'
+import { groupsFor } from './groups.rules.ts'
+import { memoryPerDisk } from './memory.rules.ts'
 
 /** Creates and removes a managed Ceph cluster on this host. */
 
@@ -46,7 +48,7 @@ export interface OtherHosts {
 
 /** Writes the settings for the daemons of this host, and for its administrator. */
 export async function writeHostSettings(cluster: NewCluster): Promise<void> {
-  const memoryBytes = rules.memoryPerDisk(totalmem(), cluster.disks.length)
+  const memoryBytes = memoryPerDisk(totalmem(), cluster.disks.length)
   const admin = [{ name: rules.ADMIN, key: cluster.access.own.adminKey }]
   await daemons.writeSecret(daemons.ADMIN_KEYRING, keyring(admin))
   const text = rules.hostSettings({ ...cluster, memoryBytes, adminKeyring: daemons.ADMIN_KEYRING })
@@ -67,8 +69,8 @@ export async function untilClean(disks: number, { signal, progress }: Omit<PoolT
 }
 
 /** A pool for volumes. The first volume does everything else that `rbd pool init` would do. */
-const newPool = (pool: string, rule: string | undefined): ceph.Command[] => [
-  { prefix: 'osd pool create', pool, pg_num: 32, pgp_num: 32, ...(rule !== undefined && { rule }) },
+const newPool = (pool: string, groups: number, rule: string | undefined): ceph.Command[] => [
+  { prefix: 'osd pool create', pool, pg_num: groups, pgp_num: groups, autoscale_mode: 'off', ...(rule && { rule }) },
   { prefix: 'osd pool application enable', pool, app: 'rbd' },
 ]
 
@@ -103,9 +105,12 @@ export async function createCluster(
   log(`Formatting ${disks.length === 1 ? 'the disk' : `${disks.length} disks`}`)
   await useDisks(prepared, signal)
   await others?.add()
+  // A disk gets its size in the CRUSH map when it starts.
+  await untilUsed(pool, task)
   progress(2, STEPS)
   log('Creating the pool')
-  await ceph.commands(administration, newPool(access.pool, others?.rule), { signal })
+  const groups = groupsFor(others?.rule ?? '', cluster.copies, await ceph.osdsByMonitors(administration))
+  await ceph.commands(administration, newPool(access.pool, groups, others?.rule), { signal })
   progress(3, STEPS)
   log('Waiting for all disks to come online')
   await untilClean(disks.length + (others?.disks ?? 0), { signal, progress: () => {} })

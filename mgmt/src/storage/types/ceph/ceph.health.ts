@@ -1,4 +1,5 @@
 import type { CephCluster, CephProblem } from './cluster.schema.ts'
+import { areMixed } from './mixing.rules.ts'
 
 /** Problems reported by Ceph, in the terms of this product. Pure. */
 
@@ -63,6 +64,15 @@ export const UNSPREAD: CephProblem = {
     'This is corrected automatically once the pool is healthy and each host has space for its copies. If it persists, add disks to the smaller host or zone.',
   severity: 'warning',
 }
+
+const MIXED_DISKS: CephProblem = {
+  code: 'MIXED_DISKS',
+  problem: 'The pool has both hard disks and SSDs, so all of its VMs run at the speed of the hard disks.',
+  advice: 'Replace the hard disks with SSDs, or remove them under "Health and disks".',
+  severity: 'warning',
+}
+export const mixingProblems = (disks: Parameters<typeof areMixed>[0]): CephProblem[] =>
+  areMixed(disks) ? [MIXED_DISKS] : []
 
 export const NO_WITNESS: CephProblem = {
   code: 'NO_WITNESS_MONITOR',
@@ -142,7 +152,10 @@ export function withAdvice(
     if (onlyMissingPercent > 0 && [...UNAVAILABLE, 'PG_DAMAGED'].includes(code))
       return { ...problem, ...forUnavailable() }
     const isAboutHosts = ['OSD_HOST_DOWN', 'MON_DOWN', NO_QUORUM.code].includes(code)
-    const named = isAboutHosts ? awayNames : disks.filter(({ number }) => osdsOf[code]?.includes(number)).map(label)
+    const blamed = disks.filter(disk =>
+      code === MIXED_DISKS.code ? disk.rotational : osdsOf[code]?.includes(disk.number),
+    )
+    const named = isAboutHosts ? awayNames : blamed.map(label)
     const isDownOnRunningHost = monitors.total - monitors.responding > away.filter(host => host.hasMonitor).length
     return {
       ...problem,

@@ -6,7 +6,6 @@ import {
   clientSettings,
   firstRedundancy,
   hostSettings,
-  memoryPerDisk,
   minDownReporters,
   poolOf,
   redundancyOf,
@@ -17,8 +16,6 @@ import {
 } from './ceph.rules.ts'
 import { keyring, withMonitors } from './config.rules.ts'
 import type { CephSource } from './source.schema.ts'
-
-const GIB = 1024 ** 3
 
 describe('a cluster', () => {
   it('has as many copies as there are disks or hosts for them', () => {
@@ -39,11 +36,6 @@ describe('a cluster', () => {
     expect(sourceAfterCreation(source)).toEqual({ type: 'ceph', disks: ['a'], copies: 3 })
     expect(() => firstRedundancy({ ...source, disks: [] })).toThrow('at least one disk')
     expect([1, 2, 3].map(minDownReporters)).toEqual([1, 1, 2])
-  })
-
-  it('limits the memory of its disks to what the host has', () => {
-    expect(memoryPerDisk(4 * GIB, 3)).toBe(939_524_096)
-    expect(memoryPerDisk(512 * GIB, 4)).toBe(4 * GIB)
   })
 
   it('keeps the location of its disks when the host is renamed, and starts with the right rule', () => {

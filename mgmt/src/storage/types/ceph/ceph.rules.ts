@@ -35,11 +35,6 @@ export const erasureCoded = (pool: string, cause?: unknown): ApiError =>
     { details: { 'source.pool': 'is erasure-coded: choose a replicated pool' }, cause },
   )
 
-const GIB = 1024 ** 3
-/** The minimum that an OSD accepts. */
-const MIN_MEMORY = 939_524_096
-const MAX_MEMORY = 4 * GIB
-
 /** The name of a host in Ceph, derived from its id because users can rename hosts. */
 export const nameOfHost = (hostId: string): string => hostId.slice(-12)
 
@@ -98,10 +93,6 @@ export const whyNeeded = (pool: string, hasDisks: boolean): string =>
  * VMs would stall for 15 minutes.
  */
 export const minDownReporters = (hosts: number): number => (hosts < 3 ? 1 : 2)
-
-/** Memory target of each OSD: together they get a fifth of the host's memory. */
-export const memoryPerDisk = (hostBytes: number, disks: number): number =>
-  Math.round(Math.min(MAX_MEMORY, Math.max(MIN_MEMORY, hostBytes / 5 / disks)))
 
 const AUTHENTICATION = {
   'auth cluster required': 'cephx',
@@ -164,6 +155,11 @@ export const CLUSTER_SETTINGS = {
   // Checksums tell which copy is damaged. The first repair already raises a warning that names its disk.
   osd_scrub_auto_repair: 'true',
   mon_osd_warn_num_repaired: '0',
+  // More copies, or the first disk of a new host, overload disks until groups are merged. Ceph would block them meanwhile.
+  mon_max_pg_per_osd: '500',
+  osd_max_pg_per_osd_hard_ratio: '10',
+  // The fullest disk limits the space, and by default the balancer tolerates five groups too many on it.
+  'mgr/balancer/upmap_max_deviation': '1',
 }
 
 /** The settings for clients of a pool. */

@@ -6,9 +6,11 @@ import { CLUSTER_SETTINGS } from './ceph.rules.ts'
 export async function applyClusterSettings(): Promise<void> {
   const all = Object.entries(CLUSTER_SETTINGS).map(([name, value]) => ({
     prefix: 'config set',
-    who: 'global',
+    who: name.startsWith('mgr/') ? 'mgr' : 'global',
     name,
     value,
+    // The monitors know the options of a module only after a manager has started.
+    force: name.startsWith('mgr/'),
   }))
   await ceph.commands({ configFile: daemons.CONFIG }, all)
 }

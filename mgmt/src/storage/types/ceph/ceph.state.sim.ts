@@ -1,5 +1,5 @@
 import type { SimMember, SimPoolHost } from '../types.sim.ts'
-import { problemsIn, withAdvice } from './ceph.health.ts'
+import { mixingProblems, problemsIn, withAdvice } from './ceph.health.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephCluster } from './cluster.schema.ts'
 import { toleranceOf, wantedMonitors } from './monitors.rules.ts'
@@ -7,6 +7,7 @@ import { toleranceOf, wantedMonitors } from './monitors.rules.ts'
 interface SimDisk {
   hostId: string
   device: string
+  rotational: boolean | undefined
   sizeBytes: number
 }
 
@@ -32,17 +33,18 @@ export function simClusterState(
   const problems = problemsIn({
     ...(missing > 0 && { OSD_HOST_DOWN: check, PG_DEGRADED: check }),
     ...(isDamaged && { PG_DAMAGED: check }),
-  })
+  }).concat(mixingProblems(disks))
   const state: CephCluster = {
     health: problems[0]?.severity ?? 'good',
     problems,
     copies: Math.min(copies, disks.length),
     tolerates: toleranceOf(copies, placed, monitors),
     completePercent: missing === 0 ? 100 : 66,
-    disks: disks.map(({ hostId, device, sizeBytes }, number) => ({
+    disks: disks.map(({ hostId, device, rotational, sizeBytes }, number) => ({
       number,
       hostId,
       device,
+      rotational,
       sizeBytes,
       usedBytes: Math.round(sizeBytes * 0.12),
       status: working.has(hostId) ? 'working' : 'missing',

@@ -3,7 +3,7 @@ import * as ceph from '../../../system/ceph/ceph.ts'
 import { readPools } from '../../../system/ceph/crush.ts'
 import { readGroups } from '../../../system/ceph/groups.ts'
 import { monitorsWithoutQuorum } from '../../../system/ceph/quorum.ts'
-import { NO_QUORUM, NO_WITNESS, problemsIn, UNAVAILABLE, UNSPREAD, withAdvice } from './ceph.health.ts'
+import { mixingProblems, NO_QUORUM, NO_WITNESS, problemsIn, UNAVAILABLE, UNSPREAD, withAdvice } from './ceph.health.ts'
 import { hasPeered, lossWith } from './ceph.lost.rules.ts'
 import { memberNamed, type Topology } from './ceph.members.ts'
 import { nameOfHost } from './ceph.rules.ts'
@@ -70,6 +70,7 @@ export async function clusterState(
   const problems = [
     ...reported,
     ...(isUnspread(pools, osds, members.withZones(osds)) ? [UNSPREAD] : []),
+    ...mixingProblems(osds),
     ...(lacksWitness && sidesOf(osds) !== undefined ? [NO_WITNESS] : []),
   ]
   // The manager has a pool of its own.
@@ -95,12 +96,13 @@ export async function clusterState(
     copies,
     tolerates: toleranceOf(copies, osds, status.monitors, rule),
     completePercent: Math.floor(complete * 1000) / 10,
-    disks: osds.map(({ id, host, isUp, isIn, sizeBytes, usedBytes, device }) => ({
+    disks: osds.map(({ id, host, isUp, isIn, sizeBytes, usedBytes, device, rotational }) => ({
       number: id,
       hostId: hostOf(host),
       sizeBytes,
       usedBytes,
       device,
+      rotational,
       status: isUp ? (isIn ? 'working' : 'leaving') : 'missing',
     })),
     hosts: await Promise.all(hosts),

@@ -15,8 +15,12 @@ const host = vi.hoisted(() => ({
   withDisks: [] as string[],
   witnesses: [] as string[],
   silent: '',
+  targets: [] as [string, number][],
+  resizes: 0,
 }))
 
+vi.mock('node:os', async original => ({ ...(await original()), totalmem: () => 40 * 2 ** 30 }))
+vi.mock('./groups.ts', () => ({ resizeGroups: async () => void host.resizes++ }))
 vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.config }))
 vi.mock('../../../system/disks/lvm.ts', () => ({ readGroups: async () => host.groups }))
 vi.mock('../../../system/ceph/daemons.ts', () => ({
@@ -28,6 +32,8 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
     host.config = text
   },
   startAll: async () => {},
+  setOption: async (osd: string, _name: string, bytes: number) =>
+    host.isUp && host.targets.push([osd, bytes / 2 ** 30]) > 0,
   restartAll: async () => void host.done.push('restarted'),
   moveMonitor: async (_name: string, address: string) => void host.done.push(`moved to ${address}`),
   async removeDaemon(daemon: string) {
@@ -69,7 +75,7 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
 const kept: string[][] = []
 const own = { fsid: 'f', adminKey: 'a', monitorKey: 'm' }
 const accessTo = (...monitors: string[]) => ({ monitors, user: 'u', key: 'k', pool: 'p', own })
-const upkeep = () =>
+const upkeep = (mayResize = true) =>
   cephUpkeep({
     hostId: 'host-a',
     addresses: () => host.addresses,
@@ -79,6 +85,7 @@ const upkeep = () =>
       witnesses: () => host.witnesses,
       withZones: disks => [...disks],
     },
+    mayResize: () => mayResize,
     publish: async (_pool, { monitors }) => void kept.push(monitors),
   })
 
@@ -181,4 +188,27 @@ it('a host with a monitor checks the placement of the copies, but not at each ca
   await keepUp('p', accessTo('192.0.2.1'))
   await keepUp('p', accessTo('192.0.2.1'))
   expect(host.repairs).toBe(1)
+})
+
+it('placement groups stay as they are until an update is confirmed', async () => {
+  host.resizes = 0
+  await upkeep(false)('p', accessTo('192.0.2.1'))
+  expect(host.resizes).toBe(0)
+  await upkeep(true)('p', accessTo('192.0.2.1'))
+  expect(host.resizes).toBe(1)
+})
+
+it('the memory target follows the number of disks, also in daemons that respond only later', async () => {
+  Object.assign(host, { config: `${host.config}osd memory target = 1\n`, targets: [] })
+  const keepUp = upkeep()
+  const check = () => keepUp('p', accessTo('192.0.2.1'))
+  await check()
+  await check()
+  expect(host.targets.splice(0)).toEqual([['osd.0', 4]])
+  Object.assign(host, { daemons: [...host.daemons, 'osd.1', 'osd.2', 'osd.3'], isUp: false })
+  await check()
+  expect(host.config).toContain(`osd memory target = ${2 * 2 ** 30}\n`)
+  host.isUp = true
+  await check()
+  expect(host.targets).toEqual([0, 1, 2, 3].map(id => [`osd.${id}`, 2]))
 })

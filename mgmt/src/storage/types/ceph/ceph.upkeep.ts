@@ -12,10 +12,12 @@ import {
   reconcileMonitor,
 } from './ceph.hosts.ts'
 import type { Topology } from './ceph.members.ts'
+import { memoryUpkeep } from './ceph.memory.ts'
 import { cleanUpAfterRemoval } from './ceph.returned.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import { applyClusterSettings } from './ceph.settings.ts'
 import type { CephStore, OwnAccess } from './ceph.store.ts'
+import { resizeGroups } from './groups.ts'
 import { repairPlacement } from './placement.ts'
 import { releaseAll } from './split.ts'
 
@@ -31,10 +33,12 @@ interface UpkeepOptions {
   addresses(): readonly string[]
   topology: Topology
   publish: CephStore['publish']
+  /** False until an update is confirmed: a rolling update or a rollback would wait for the data that moves. */
+  mayResize(): boolean
 }
 
 /** Periodic maintenance of this host's Ceph daemons. The returned function is never called concurrently. */
-export function cephUpkeep({ hostId, addresses, topology, publish }: UpkeepOptions) {
+export function cephUpkeep({ hostId, addresses, topology, publish, mayResize }: UpkeepOptions) {
   /** Other hosts may have removed this one while it was offline. Its daemons then keep exiting. */
   let isKnownThere = false
   const leaveIfRemoved = async (poolId: string) => {
@@ -82,13 +86,15 @@ export function cephUpkeep({ hostId, addresses, topology, publish }: UpkeepOptio
 
   let repairedAt = 0
   let configuredPool: string | undefined
-  const repair = async (poolId: string) => {
+  const repair = async (poolId: string, access: OwnAccess) => {
     if (configuredPool !== poolId) await applyClusterSettings()
     configuredPool = poolId
     if (Date.now() - repairedAt < REPAIR_MS) return
     repairedAt = Date.now()
     await repairPlacement(topology)
+    if (mayResize()) await resizeGroups({ configFile: daemons.CONFIG }, access.pool)
   }
+  const followMemory = memoryUpkeep()
 
   return async (poolId: string, access: OwnAccess): Promise<void> => {
     const here = await daemons.daemonsHere()
@@ -101,8 +107,9 @@ export function cephUpkeep({ hostId, addresses, topology, publish }: UpkeepOptio
     if ((await daemons.ownerHere()) !== poolId) return
     const copies = await daemons.joiningWith()
     if (copies !== undefined) return await continueJoin(poolId, access, copies)
+    await followMemory()
     const hasMoved = await followAddress(access)
     await checkMonitors(poolId, access, hasMoved)
-    if ((await daemons.daemonsHere()).some(each => each.startsWith('mon.'))) await repair(poolId)
+    if ((await daemons.daemonsHere()).some(each => each.startsWith('mon.'))) await repair(poolId, access)
   }
 }

@@ -15,6 +15,7 @@ export const CephClusterDisk = z.strictObject({
   number: z.number().int().meta({ description: 'OSD number: `osd.0` is 0' }),
   hostId: Id.nullable().meta({ description: 'null when the host is unknown' }),
   device: z.string().optional().meta({ description: 'model and serial number of the disk, or else its path' }),
+  rotational: z.boolean().optional().meta({ description: 'whether it is a hard disk' }),
   status: z.enum(['working', 'missing', 'leaving']).meta({
     description: '`leaving`: its data is being drained to other disks',
   }),

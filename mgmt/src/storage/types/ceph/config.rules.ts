@@ -29,6 +29,9 @@ export const addressIn = (text: string): string | undefined => ADDRESS.exec(text
 /** The same settings with another address of the host. */
 export const withAddress = (text: string, address: string): string => text.replace(ADDRESS, `public addr = ${address}`)
 
+export const withMemoryTarget = (text: string, bytes: number): string =>
+  text.replace(/^osd memory target = .*$/m, `osd memory target = ${bytes}`)
+
 /** A settings file: sections with their lines. */
 export const settings = (sections: Readonly<Record<string, Readonly<Record<string, string | number>>>>): string =>
   Object.entries(sections)

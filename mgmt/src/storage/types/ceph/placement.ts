@@ -68,6 +68,13 @@ export function isUnspread(
   return current.every(({ isIn }) => isIn) && (pools.some(hasOtherRule) || zoneMoves(current, wanted).length > 0)
 }
 
+/** Whether all disks work and no data is moving, so that more data may be moved. */
+export async function isSettled(at: ceph.Administration, disks: readonly ceph.OsdUse[]): Promise<boolean> {
+  const { pgmap } = await ceph.status(at)
+  const isClean = pgmap.pgs_by_state.every(({ state_name }) => state_name.startsWith('active+clean'))
+  return isClean && pgmap.num_pgs > 0 && disks.every(({ isUp, isIn }) => isUp && isIn)
+}
+
 /**
  * Follows the zones of the hosts, and corrects the rule that an earlier version created for two hosts, if the data fits.
  * Raises `min_size` after the number of copies was increased. All of that waits until the pool is clean.
@@ -78,9 +85,8 @@ export async function repairPlacement({ withZones }: Pick<Topology, 'withZones'>
   const lax = pools.filter(pool => pool.minCopies < minCopies(pool.copies))
   const needsSpreading = (disks: readonly ceph.OsdUse[]) => isUnspread(pools, disks, withZones(disks))
   if (lax.length === 0 && !needsSpreading(await ceph.osdsByMonitors(at))) return
-  const [disks, { pgmap }] = [await ceph.osds(at), await ceph.status(at)]
-  const isClean = pgmap.pgs_by_state.every(({ state_name }) => state_name.startsWith('active+clean'))
-  if (!isClean || pgmap.num_pgs === 0 || !disks.every(({ isUp, isIn }) => isUp && isIn)) return
+  const disks = await ceph.osds(at)
+  if (!(await isSettled(at, disks))) return
   if (lax.length > 0) await ceph.commands(at, setting(lax, 'min_size', minCopies(copies)))
   const wanted = withZones(disks)
   if (needsSpreading(disks) && fits(storedOn(disks, copies), copies, wanted)) await spreadCopies(copies, wanted, at)

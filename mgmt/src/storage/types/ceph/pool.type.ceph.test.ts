@@ -98,6 +98,7 @@ vi.mock('../../../system/ceph/daemons.ts', () => ({
   noteJoining: async () => {},
   startWithHost: async () => {},
   startAll: async () => {},
+  setOption: async () => true,
   areRunning: async () => true,
   daemonsHere: async () => ['mon.a', 'osd.0'],
   writeSecret: async (_path: string, text: string) => void host.done.push(text),

@@ -100,7 +100,12 @@ export function createSimCephType(
     },
     cluster: async (pool, { disks: ids = [], copies = 3 }) =>
       simClusterState(
-        ids.map(id => ({ hostId: hostOf(pool, id), device: id, sizeBytes: sizeOf(id) })),
+        ids.map(id => ({
+          hostId: hostOf(pool, id),
+          device: id,
+          rotational: diskWithId(disks.now(), id)?.rotational,
+          sizeBytes: sizeOf(id),
+        })),
         copies,
         await hosts(),
         await members(),
