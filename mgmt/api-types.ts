@@ -1085,6 +1085,8 @@ export type CephClusterDisk = {
   hostId: string | null
   /** model and serial number of the disk, or else its path */
   device?: string | undefined
+  /** whether it is a hard disk */
+  rotational?: boolean | undefined
   /** `leaving`: its data is being drained to other disks */
   status: 'working' | 'missing' | 'leaving'
   sizeBytes: number
@@ -4665,6 +4667,8 @@ export type PoolCreate = {
   passphrase?: string | undefined
   /** store a second key on the host, to unlock the pool automatically; requires an encrypted system disk */
   unlockAutomatically?: boolean | undefined
+  /** with false, a Ceph pool refuses to mix hard disks and SSDs; by default, it reports that as a problem */
+  allowMixedDisks?: boolean | undefined
 }
 
 export type PoolDisks = {
@@ -4672,6 +4676,8 @@ export type PoolDisks = {
   disks: string[]
   /** passphrase of an encrypted pool; never stored */
   passphrase?: string | undefined
+  /** with false, a Ceph pool refuses to mix hard disks and SSDs; by default, it reports that as a problem */
+  allowMixedDisks?: boolean | undefined
 }
 
 export type PoolFencing = {
@@ -8638,6 +8644,8 @@ export type Volume = {
 
 export type VolumeClone = {
   name: string
+  /** a snapshot that contains the volume, to clone it as it was then; by default, its current state */
+  snapshotId?: string | undefined
   /** by default, the pool of the source volume */
   poolId?: string | undefined
   /** by default, the size of the source volume */

@@ -33,14 +33,15 @@ const among = (
 /** How names in requests are found: in the shared store, except for the collections that are listed here. */
 export function nameLookups({ core, features, tokens, access }: Deps): (collection: string) => NameLookup {
   const [vms, hosts, { peers }] = [features.vms.service, features.hosts.service, features.cluster.service]
-  /** Disks, network adapters and snapshots belong to the VM in the path. */
+  /** Disks, network adapters and snapshots belong to the VM in the path, or to those with the volume in the path. */
   const vmIdOf = ({ params }: FastifyRequest) => (params as { id: string }).id
   const special: Record<string, NameLookup> = {
     disks: among('disk', Name, request => vms.get(vmIdOf(request)).vm.config.disks),
     nics: among('network adapter', Name, request => vms.get(vmIdOf(request)).vm.config.nics),
-    snapshots: among('snapshot', FreeText, request =>
-      vms.snapshots.named('').filter(({ vmId }) => vmId === vmIdOf(request)),
-    ),
+    snapshots: among('snapshot', FreeText, request => {
+      const ids = [vmIdOf(request), ...vms.snapshotsOfVolume(vmIdOf(request)).map(({ id }) => id)]
+      return vms.snapshots.named('').filter(({ vmId }) => ids.includes(vmId))
+    }),
     folders: {
       noun: folderKind.noun,
       name: FolderName.or(FolderPath),

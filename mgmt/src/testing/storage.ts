@@ -50,6 +50,9 @@ export async function testStorage(options: TestStorageOptions = {}) {
   const usage: StorageUsagePort = {
     usersOfVolume: id => used.get(id) ?? [],
     snapshotsOfVolume: () => [],
+    volumeInSnapshot() {
+      throw new Error('there are no snapshots')
+    },
     volumeIsOpen: id => open.has(id),
     growOpenVolume: async (id, sizeBytes) => void grown.push([id, sizeBytes]),
     stablePowerOf: id => (open.has(id) ? 'running' : 'off'),

@@ -11,6 +11,8 @@ export interface StorageUsagePort {
   usersOfVolume(volumeId: string): ResourceRef[]
   /** VMs that have it in a snapshot, whether it is still one of their disks or not. */
   snapshotsOfVolume(volumeId: string): ResourceRef[]
+  /** The file that has a volume as it was in a snapshot. Throws `not_found`, `invalid_request` and `illegal_state`. */
+  volumeInSnapshot(volumeId: string, snapshotId: string): { vm: ResourceRef; title: string; file: DiskFile }
   /** True when a VM that uses it is running, or its state is unknown: its file must not be changed then. */
   volumeIsOpen(volumeId: string): boolean
   /** Enlarges a volume in use through its VM. Throws `illegal_state` when the VM cannot do it now. */

@@ -1,5 +1,5 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
-import { ApiError } from '../core/api/errors.ts'
+import { ApiError, notFound } from '../core/api/errors.ts'
 import { refuseHeld, type VolumeHolders } from './context/volume-holders.ts'
 import type { SnapshotRecords } from './snapshots/snapshot.store.ts'
 import type { UsagePort } from './vm.port.ts'
@@ -14,7 +14,7 @@ const NOT_RUNNING: readonly PowerState[] = [...OFF, 'unknown']
 /** Which VM uses which resource, read from the VMs' configs. `powerOf` returns the state known now. */
 export function usageOf(
   records: VmRecords,
-  snapshots: Pick<SnapshotRecords, 'all'>,
+  snapshots: Pick<SnapshotRecords, 'all' | 'find'>,
   powerOf: (vm: StoredVm) => PowerState,
   holders: VolumeHolders,
 ): Omit<UsagePort, 'growOpenVolume' | 'copyFrozen'> {
@@ -31,6 +31,18 @@ export function usageOf(
       )
       const ids = new Set(containing.map(({ config }) => config.vmId))
       return users(vm => ids.has(vm.id)).map(ref)
+    },
+    volumeInSnapshot(volumeId, snapshotId) {
+      const snapshot = snapshots.find(snapshotId)
+      const [vm] = users(({ id }) => id === snapshot?.config.vmId)
+      if (snapshot === undefined || vm === undefined) throw notFound('snapshot', snapshotId)
+      const { title, disks } = snapshot.config
+      const file = disks.find(disk => disk.volumeId === volumeId)?.file
+      if (file === undefined)
+        throw new ApiError('invalid_request', `The snapshot "${title}" does not contain this volume. Choose another.`)
+      if (snapshot.phase !== 'ready')
+        throw new ApiError('illegal_state', 'This snapshot is incomplete. Choose another.')
+      return { vm: ref(vm), title, file }
     },
     volumeIsOpen: id => ofVolume(id).some(vm => !OFF.includes(powerOf(vm))),
     stablePowerOf(volumeId) {

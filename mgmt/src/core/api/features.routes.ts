@@ -119,6 +119,8 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'abandoned-replicas': 4,
   'site-failback': 4,
   'former-sites': 4,
+  'ceph-mixed-disks': 1,
+  'snapshot-disk-clone': 1,
 }
 
 const ApiInfo = z

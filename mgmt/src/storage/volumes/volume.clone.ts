@@ -9,7 +9,7 @@ import type { VolumeClone } from '../storage.schema.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeClones {
-  /** Clones a volume. While its VM is running, the clone is a point-in-time copy, and the VM keeps running. */
+  /** Clones a volume, or its state in a snapshot. While its VM is running, the clone is a point-in-time copy, and the VM keeps running. */
   clone(id: string, wanted: VolumeClone, requestor: Requestor): Promise<{ task: Task; volumeId: string }>
 }
 
@@ -24,7 +24,9 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       if (original.phase !== 'ready') throw notReady(original.name)
       context.usage().stablePowerOf(id)
       const { config, projectId } = original
-      const { name, description, poolId = config.poolId, sizeBytes = config.sizeBytes } = wanted
+      const { name, description, snapshotId, poolId = config.poolId, sizeBytes = config.sizeBytes } = wanted
+      const inSnapshot = () => (snapshotId === undefined ? undefined : context.usage().volumeInSnapshot(id, snapshotId))
+      const snapshotVm = inSnapshot()?.vm
       checkCloneSize(original.name, config.sizeBytes, sizeBytes)
       await pools.usable(config.poolId)
       await pools.takesNew(poolId)
@@ -41,8 +43,8 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
         await from.connect?.(file)
         const virtualSizeBytes = (await from.volumeInfo({ id, config: { file } }))?.virtualSizeBytes
         if (virtualSizeBytes === undefined) throw new ApiError('illegal_state', `The file ${file.path} is missing.`)
-        // Other tools enlarge volumes too.
-        const size = Math.max(sizeBytes, virtualSizeBytes)
+        // Other tools enlarge volumes too, and a snapshot has the size of its time.
+        const size = Math.max(snapshotId === undefined ? sizeBytes : (wanted.sizeBytes ?? 0), virtualSizeBytes)
         const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
         task.log(`Copying "${original.name}"`)
         await to.copyToVolume({ ...file, virtualSizeBytes }, record.id, size, progress, task.signal, provisioning)
@@ -52,6 +54,12 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       }
       const run = async (task: TaskContext) => {
         try {
+          // Read again under the lock: deleting another snapshot changes the files of this one.
+          const saved = inSnapshot()
+          if (saved !== undefined) {
+            task.log(`Using the snapshot "${saved.title}" of ${saved.vm.name}`)
+            return await copy(saved.file, task)
+          }
           const isOff = context.usage().stablePowerOf(id) === 'off'
           if (!isOff) return await context.usage().copyFrozen(id, file => copy(file, task), task)
           await copy(await from.layers.behind(from.currentFile(await volumes.require(id))), task)
@@ -62,7 +70,11 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       }
       try {
         // No other task may change a VM that uses it in the meantime.
-        const targets = [refOf('volumes', record), refOf('volumes', original), ...context.usage().usersOfVolume(id)]
+        const users = context
+          .usage()
+          .usersOfVolume(id)
+          .filter(user => user.id !== snapshotVm?.id)
+        const targets = [refOf('volumes', record), refOf('volumes', original), ...users.concat(snapshotVm ?? [])]
         const title = `Clone volume ${original.name} to ${name}`
         const spec = {
           kind: 'volume.clone',

@@ -30,3 +30,27 @@ test('a volume is cloned as it was when the copy began, while its VM continues t
   const layers = await t.storage.layers.list(volumeId)
   expect(layers.filter(each => each.base !== undefined)).toEqual([])
 })
+
+test('one disk of a snapshot becomes a new volume, with the content and the size of that time', async () => {
+  await using t = await testVms()
+  const [vmId, otherId] = [
+    await t.make({ disks: [{ sizeGiB: 1 }] }),
+    await t.make({ name: 'other', disks: [{ sizeGiB: 1 }] }),
+  ]
+  const [source = '', foreign = ''] = [vmId, otherId].map(id => t.service.get(id).vm.config.disks[0]?.volumeId)
+  const pathOf = async (id: string) => (await t.storage.volumeForVm(id)).path
+  await writeSimDisk(await pathOf(source), 1)
+  await t.ended(t.service.snapshots.take(vmId, { name: 'then', description: '', memory: false, quiesce: false }, BY))
+  const snapshotId = (await t.service.snapshots.list(vmId)).snapshots[0]?.id
+  await writeSimDisk(await pathOf(source), 2)
+  await t.storage.volumes.update(source, { sizeBytes: 2 ** 31 }, (await t.storage.volumes.get(source)).revision)
+
+  const wanted = { name: 'copy', description: '', snapshotId }
+  await expect(t.storage.clones.clone(foreign, wanted, BY)).rejects.toThrow('"then" does not contain this volume')
+  await expect(t.storage.clones.clone(source, { ...wanted, snapshotId: vmId }, BY)).rejects.toThrow('snapshot')
+  const { task, volumeId } = await t.storage.clones.clone(source, wanted, BY)
+  expect(task.targets.map(({ id }) => id)).toEqual([volumeId, source, vmId])
+  expect((await t.core.tasks.wait(task.id)).error).toBeNull()
+  expect([await readSimDisk(await pathOf(volumeId)), await readSimDisk(await pathOf(source))]).toEqual([1, 2])
+  expect((await t.storage.volumes.get(volumeId)).config.sizeBytes).toBe(2 ** 30)
+})

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
-import { useRef, useState } from 'react'
-import type { Volume } from '../../../../mgmt/api-types.ts'
+import { type ReactNode, useRef, useState } from 'react'
+import type { Snapshot, Volume } from '../../../../mgmt/api-types.ts'
 import { fieldErrors } from '../../api/errors.ts'
 import { queries } from '../../api/queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -18,8 +18,17 @@ import { isOn } from './volume-rules.ts'
 
 const GIB = 2 ** 30
 
+type Props = {
+  volume: Volume
+  /** Clones the volume as it was in this snapshot. */
+  snapshot?: Snapshot
+  /** Fields above the others. */
+  children?: ReactNode
+  onClose: () => void
+}
+
 /** Copies a volume to any pool of its host. */
-export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () => void }) {
+export function CloneVolume({ volume, snapshot, children, onClose }: Props) {
   const { sizeBytes } = volume.config
   const pools = useQuery(queries.pools()).data ?? []
   const taken = takenNames(useQuery(queries.volumes()).data)
@@ -44,7 +53,8 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
         {
           name,
           poolId,
-          sizeBytes: gib === least ? sizeBytes : (gib ?? 0) * GIB,
+          ...(gib !== least && { sizeBytes: (gib ?? 0) * GIB }),
+          ...(snapshot && { snapshotId: snapshot.id }),
           ...(provisioning && { provisioning }),
         },
         key.current,
@@ -63,17 +73,20 @@ export function CloneVolume({ volume, onClose }: { volume: Volume; onClose: () =
     <FormDialog
       size="sm"
       onClose={onClose}
-      title={`Clone ${volume.name}`}
+      title={snapshot ? `Clone a disk from ${snapshot.name}` : `Clone ${volume.name}`}
       description={
-        isOn(user)
-          ? `The clone is a point-in-time copy. ${user.name} keeps running, but cannot be changed or stopped in the meantime.`
-          : 'The volume cannot be changed in the meantime, and its VM cannot be started.'
+        snapshot
+          ? 'The new volume has the content of the disk at that time. The VM cannot be changed, started or stopped in the meantime.'
+          : isOn(user)
+            ? `The clone is a point-in-time copy. ${user.name} keeps running, but cannot be changed or stopped in the meantime.`
+            : 'The volume cannot be changed in the meantime, and its VM cannot be started.'
       }
       action="Clone"
       reason={problem ?? sizeProblem ?? null}
       submit={clone}
       onSubmit={submit}
     >
+      {children}
       <Field label="Name" error={refused.name ?? problem} required>
         <Input value={name} onChange={event => setName(event.target.value)} />
       </Field>

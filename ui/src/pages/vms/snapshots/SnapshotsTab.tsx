@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { Camera, Copy, History, Pencil, Trash2 } from 'lucide-react'
+import { Camera, Copy, HardDrive, History, Pencil, Trash2 } from 'lucide-react'
 import { useState } from 'react'
 import type { Snapshot, SnapshotList, Vm } from '../../../../../mgmt/api-types.ts'
 import { LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
@@ -17,6 +17,7 @@ import { Notice } from '../../../ui/Notice.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { CloneVm } from '../CloneVm.tsx'
 import { Branches } from './Branches.tsx'
+import { CloneDisk } from './CloneDisk.tsx'
 import { EditSnapshot } from './EditSnapshot.tsx'
 import { RevertSnapshot } from './RevertSnapshot.tsx'
 import { ScheduleCard } from './ScheduleCard.tsx'
@@ -25,7 +26,7 @@ import { TakeSnapshot } from './TakeSnapshot.tsx'
 import { treeLines, treeRows } from './tree.ts'
 import { useDeleteSnapshot } from './useDeleteSnapshot.ts'
 
-type Panel = { kind: 'take' } | { kind: 'edit' | 'revert' | 'clone'; snapshot: Snapshot }
+type Panel = { kind: 'take' } | { kind: 'edit' | 'revert' | 'clone' | 'disk'; snapshot: Snapshot }
 
 const UNFINISHED = {
   creating: 'Being taken',
@@ -34,6 +35,7 @@ const UNFINISHED = {
 
 function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onOpen: (panel: Panel) => void }) {
   const denied = useDenied('vms:write')
+  const deniedVolumes = useDenied('volumes:write')
   const { name, config, state } = snapshot
   const ask = useDeleteSnapshot({ id: snapshot.id, name, vmId: vm.id })
   const isReady = state.phase === 'ready'
@@ -65,6 +67,15 @@ function SnapshotRow({ vm, snapshot, onOpen }: { vm: Vm; snapshot: Snapshot; onO
         disabledReason={denied ?? whyNot('snapshot', vm) ?? (isReady ? null : 'The snapshot is incomplete')}
         onClick={() => onOpen({ kind: 'clone', snapshot })}
       />
+      {state.diskCount > 0 && (
+        <IconButton
+          size="sm"
+          label={`Clone a disk from ${name}`}
+          icon={<HardDrive />}
+          disabledReason={deniedVolumes ?? whyNot('snapshot', vm) ?? (isReady ? null : 'The snapshot is incomplete')}
+          onClick={() => onOpen({ kind: 'disk', snapshot })}
+        />
+      )}
       <IconButton
         size="sm"
         label={`Edit ${name}`}
@@ -145,6 +156,7 @@ export function SnapshotsTab({ vm }: { vm: Vm }) {
       {panel?.kind === 'take' && <TakeSnapshot vm={vm} onClose={close} />}
       {panel?.kind === 'edit' && <EditSnapshot vm={vm} snapshot={panel.snapshot} onClose={close} />}
       {panel?.kind === 'clone' && <CloneVm vm={vm} snapshot={panel.snapshot} onClose={close} />}
+      {panel?.kind === 'disk' && <CloneDisk snapshot={panel.snapshot} onClose={close} />}
       {panel?.kind === 'revert' && <RevertSnapshot vm={vm} snapshot={panel.snapshot} onClose={close} />}
     </div>
   )
