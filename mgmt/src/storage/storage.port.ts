@@ -29,6 +29,8 @@ export interface VolumeForVm extends DiskFile {
 export interface VolumePort {
   /** The volume's current file. Throws `not_found` / `illegal_state` when it does not exist or is not ready. */
   volumeForVm(volumeId: string): Promise<VolumeForVm>
+  /** Throws `illegal_state` when this host was removed from a cluster that may be using the volume. */
+  refuseDisputed(volumeId: string): Promise<void>
   /** From memory, for lists. Undefined when the volume does not exist. */
   describeVolume(volumeId: string): Volume['config'] | undefined
   /** Stores the limits of a disk with its volume, so that the next disk with this volume gets them. */

@@ -139,6 +139,7 @@ export function createStorageService(
     exports,
     ofUnreachableHost: storageOfUnreachableHost(context, images),
     volumeForVm: volumes.volumeForVm,
+    refuseDisputed: volumes.refuseDisputed,
     describeVolume: volumes.describeVolume,
     keepLimits: volumes.keepLimits,
     refuseIncomplete: (volumeId, named) => refuseIncomplete(context, volumeId, named),

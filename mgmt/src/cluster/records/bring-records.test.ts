@@ -93,3 +93,15 @@ it('it goes to the returning host if only that one has its disk', async () => {
   const history = { before: web(ALPHA), here: web(ALPHA, 'local'), there: web(BRAVO) }
   await expectMerged(history, [...web(ALPHA, 'local'), leftover(BRAVO), CONFLICT])
 })
+
+const DELETION = setting(`deleted-vm-${WEB}`, { createdAt: storedValue('vms', 'web', ALPHA).createdAt })
+
+it('a VM that one side has deleted, and that the other seems to have created, gets a mark', async () => {
+  await expectMerged({ here: [DELETION], there: web(BRAVO) }, [...web(BRAVO), DELETION, CONFLICT])
+  await expectMerged({ here: web(ALPHA), there: [DELETION] }, [...web(ALPHA), DELETION, CONFLICT])
+})
+
+it('a deletion does not concern a later VM with the same id', async () => {
+  const earlier = setting(`deleted-vm-${WEB}`, { createdAt: '2020-01-01T00:00:00.000Z' })
+  await expectMerged({ here: web(ALPHA), there: [earlier] }, [...web(ALPHA), earlier])
+})

@@ -68,6 +68,7 @@ export async function bringRecords(
       // The marks come first: after an interruption, the next attempt would no longer see their reasons.
       ...(marksConflicts ? plan.conflictIds : []).map(id => put(keyOf(conflictRecord, id), { hostName: host.name })),
       ...plan.leftovers.map(each => put(keyOf(leftoverRecord, `${each.vmId}-${each.hostId}`), each)),
+      ...putsOf(marksConflicts ? plan.deletions : []),
     ].filter(({ key }) => !present.has(key))
     const outdated = deletesOf([...recordsOfHost(cluster.records, host.id), ...plan.replaced])
     const changes = marks.concat(

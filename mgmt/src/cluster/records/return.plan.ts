@@ -1,6 +1,7 @@
+import { z } from 'zod'
 import { leaderOf, pathOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
 import { tryParseStored } from '../../core/lib/parse-stored.ts'
-import { leftoverRecord, powerRecord } from '../../vms/failover/failover.kind.ts'
+import { deletedRecord, leftoverRecord, powerRecord } from '../../vms/failover/failover.kind.ts'
 import type { Branch } from './branch.rules.ts'
 import { isForAll, isSharedPool, ownerOf, withFollowers, withOwner } from './shared-records.ts'
 import { connectedGroups, isVm, partsOf, poolIdOf, withoutVolumes } from './vm-parts.rules.ts'
@@ -18,6 +19,8 @@ export interface ReturnPlan {
   leftovers: { vmId: string; hostId: string }[]
   /** VMs that both sides have changed. */
   conflictIds: string[]
+  /** The deletions that this host knows of. Another host may return with these VMs. */
+  deletions: RawRecord[]
 }
 
 interface Sides {
@@ -61,8 +64,20 @@ function planUnclaimed(sides: Sides, there: RawRecord): Partial<ReturnPlan> {
   return { records: [there], conflictIds: vmIdsOf([there]) }
 }
 
-const isDeleted = ({ home, cluster, takenIds }: Sides, record: RawRecord) =>
-  cluster.get(pathOf(record)) === undefined && (!home.hasCreated(record) || takenIds.has(record.id))
+const Created = z.object({ createdAt: z.string() })
+
+/** Whether either side has noted the deletion of a VM. A restored VM may have the same id. */
+function isNotedAsDeleted({ home, cluster }: Sides, vm: RawRecord): boolean {
+  const notes = [home, cluster].flatMap(branch => branch.get(deletedRecord.key + vm.id) ?? [])
+  const createdAt = ({ value }: RawRecord) => Created.safeParse(value).data?.createdAt
+  return notes.some(note => createdAt(note) === createdAt(vm))
+}
+
+function isDeleted(sides: Sides, record: RawRecord): boolean {
+  const { home, cluster, takenIds } = sides
+  if (cluster.get(pathOf(record)) !== undefined) return false
+  return !home.hasCreated(record) || takenIds.has(record.id) || isNotedAsDeleted(sides, record)
+}
 
 function isRunning(branch: Branch, vmId: string): boolean {
   const power = tryParseStored(powerRecord.schema, branch.get(powerRecord.key + vmId)?.value)
@@ -123,11 +138,14 @@ function planOwn(sides: Sides, group: Group): Partial<ReturnPlan> {
   return { ...planBringing(group, withheld), conflictIds: vmIdsOf([...own, ...foreign]) }
 }
 
-/** VMs of other hosts that were deleted or removed on the side of this one, and that the cluster has kept. */
-function revivedIds({ hostId, home, cluster }: Sides): string[] {
-  const isRevived = (vm: RawRecord) =>
-    ownerOf(vm) !== hostId && home.get(pathOf(vm)) === undefined && !cluster.hasCreated(vm)
-  return vmIdsOf(cluster.records.filter(isVm).filter(isRevived))
+/** VMs that remain although one side has deleted or removed them: those of other hosts, and the `brought` ones. */
+function revivedIds(sides: Sides, brought: readonly RawRecord[]): string[] {
+  const { hostId, home, cluster } = sides
+  const ofOthers = cluster.records.filter(record => isVm(record) && ownerOf(record) !== hostId)
+  return vmIdsOf([
+    ...ofOthers.filter(vm => home.get(pathOf(vm)) === undefined && !cluster.hasCreated(vm)),
+    ...[...ofOthers, ...brought].filter(vm => isNotedAsDeleted(sides, vm)),
+  ])
 }
 
 /** The records that follow these resources, such as the firmware state of a VM. */
@@ -164,6 +182,7 @@ export function planReturn(hostId: string, home: Branch, cluster: Branch): Retur
     records: [...resources, ...followersOf(sides, resources)],
     replaced: [...withFollowers(replaced, cluster.records), ...powerStates],
     leftovers: plans.flatMap(plan => plan.leftovers ?? []),
-    conflictIds: [...new Set([...plans.flatMap(plan => plan.conflictIds ?? []), ...revivedIds(sides)])],
+    conflictIds: [...new Set([...plans.flatMap(plan => plan.conflictIds ?? []), ...revivedIds(sides, resources)])],
+    deletions: home.records.filter(record => pathOf(record).startsWith(deletedRecord.key)),
   }
 }

@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { inProjectOf } from '../../core/api/project-id.ts'
 import { oneByOne } from '../../core/lib/together.ts'
+import { deleteUnlessDisputed } from '../disputed-files.ts'
 import { publicUrl } from '../download/download.schema.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
 import type { ImagePort } from '../storage.port.ts'
@@ -74,8 +75,8 @@ export function createImageService(context: StorageContext): ImageService {
         // The image's host may have deleted it at the same moment.
         if (!(error instanceof ApiError && error.code === 'not_found')) throw error
       })
-    await pools.filesOf(config.poolId).deleteImage(id)
-    await images.delete(id)
+    const files = () => pools.filesOf(config.poolId).deleteImage(id)
+    await deleteUnlessDisputed(context, id, { files, record: () => images.delete(id) })
     changed(id, 'deleted')
   }
 

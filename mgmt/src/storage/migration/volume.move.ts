@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { refuseDisputed } from '../disputed-files.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { refOf, refuseUsed, type StorageContext } from '../storage.context.ts'
 import { hasFiles } from '../storage.driver.ts'
@@ -111,6 +112,7 @@ export function createVolumeMoves(context: StorageContext): Omit<VolumeMovePort,
       const { name, phase, config } = record
       if (phase !== 'ready') throw notReady(name)
       if (config.poolId === to.poolId) throw new ApiError('illegal_state', `"${name}" is already in this pool.`)
+      await refuseDisputed(context, record)
       await pools.usable(config.poolId)
       await refuseLinkedClones(context, record)
       await pools.takesNew(to.poolId)

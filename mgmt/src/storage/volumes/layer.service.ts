@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { type Step, transact } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { LIMITS } from '../../vms/hardware/limits.rules.ts'
+import { isDisputed } from '../disputed-files.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
 import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles, type VolumeDriver } from '../storage.driver.ts'
@@ -188,7 +189,9 @@ export function createLayerService(context: StorageContext): LayerPort {
       await (await open(volumeId)).layers.rebase(file, base, progress, signal)
     },
     renameBase: async (volumeId, file, base) => await (await open(volumeId)).layers.renameBase(file, base),
-    remove: async (volumeId, file) => await (await open(volumeId)).layers.remove(file),
+    async remove(volumeId, file) {
+      if (!(await isDisputed(context, volumeId))) await (await open(volumeId)).layers.remove(file)
+    },
     statePath: (snapshotId, what) => own().statePath(snapshotId, what),
     stateBytes: async snapshotId => await own().stateBytes(snapshotId),
     hasState: async (snapshotId, what) => await own().hasState(snapshotId, what),

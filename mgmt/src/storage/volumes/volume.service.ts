@@ -7,6 +7,7 @@ import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { deleteUnlessDisputed, isDisputed, refuseDisputed } from '../disputed-files.ts'
 import { shownImage } from '../images/image.copies.rules.ts'
 import { deleteLeftovers, noteLeftovers } from '../migration/volume.leftovers.ts'
 import { localVolume, refOf, refuseLocked, refuseUsed, type StorageContext, taskOn } from '../storage.context.ts'
@@ -23,7 +24,13 @@ import { undoVolume } from './volume.undo.ts'
 export interface VolumeService
   extends Pick<
     StoragePort,
-    'createVolume' | 'volumeForVm' | 'describeVolume' | 'keepLimits' | 'deleteVolume' | 'volumesOwnedBy'
+    | 'createVolume'
+    | 'refuseDisputed'
+    | 'volumeForVm'
+    | 'describeVolume'
+    | 'keepLimits'
+    | 'deleteVolume'
+    | 'volumesOwnedBy'
   > {
   list(filter: { poolId?: string | undefined; attached?: boolean | undefined }): Promise<StoredVolume[]>
   get(id: string): Promise<StoredVolume>
@@ -136,9 +143,13 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
   }
 
   const forget = async (record: StoredVolume) => {
-    await noteLeftovers(context, record)
-    await driverOf(record).deleteVolume(record)
-    await volumes.delete(record.id)
+    await deleteUnlessDisputed(context, record.id, {
+      async files() {
+        await noteLeftovers(context, record)
+        await driverOf(record).deleteVolume(record)
+      },
+      record: () => volumes.delete(record.id),
+    })
     await deleteLeftovers(context)
     seen.forget(record.id)
     changed(record.id, 'deleted')
@@ -249,6 +260,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       const { name, description = existing.config.description, sizeBytes = existing.config.sizeBytes } = change
       const grows = checkGrow({ name: existing.name, sizeBytes: existing.config.sizeBytes }, sizeBytes)
       if (grows) {
+        await refuseDisputed(context, existing)
         await pools.usable(existing.config.poolId)
         // Other tools enlarge volumes too, and QEMU would truncate everything beyond the given size.
         const found = await driverOf(existing).volumeInfo(existing)
@@ -307,9 +319,11 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       if (existing.revision !== revision) throw changedMeanwhile()
       return await core.tasks.start(
         { kind: 'volume.delete', title: `Delete volume ${existing.name}`, targets: [ref], requestor: requestor.name },
-        async () => {
+        async task => {
           // The volume may have been attached between the check and the lock.
           refuseUsed(existing.name, context.usage().usersOfVolume(id), 'Detach it first.')
+          if (await isDisputed(context, id))
+            task.log('Its files are kept: the former cluster of this host may use them')
           await deleteNow(id)
         },
       )
@@ -330,6 +344,8 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         ...(limits && { limits }),
       }
     },
+
+    refuseDisputed: async id => await refuseDisputed(context, await volumes.require(id)),
 
     describeVolume(id) {
       const record = volumes.find(id)

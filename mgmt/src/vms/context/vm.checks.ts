@@ -145,6 +145,7 @@ export function createChecks(
       if (user !== undefined)
         throw new ApiError('in_use', `"${name}" is a disk of "${user.name}". Remove it there first.`)
       refuseHeld(holders.holderOf(volumeId))
+      await storage.refuseDisputed(volumeId)
     },
   }
 }

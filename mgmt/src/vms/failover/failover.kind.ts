@@ -24,6 +24,16 @@ export const conflictRecord = defineRecord({
   scope: 'cluster',
 })
 
+/**
+ * The VM that was created at this time has been deleted. After a forced quorum, a host that still has the VM could not
+ * tell otherwise whether the others have deleted it, or have never seen it. Requires level 4.
+ */
+export const deletedRecord = defineRecord({
+  key: 'settings/deleted-vm-',
+  schema: z.strictObject({ createdAt: Timestamp }),
+  scope: 'cluster',
+})
+
 /** The VM has been protected, so a user expects it to be. */
 export const protectedRecord = defineRecord({
   key: 'settings/failover-protected-',

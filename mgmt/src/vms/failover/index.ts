@@ -8,6 +8,7 @@ import { isOff } from '../power/vm.power.ts'
 import { rebootJournal } from '../power/vm.reboot.ts'
 import { vmKind } from '../vm.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { noteDeleted } from './deleted-vms.ts'
 import { type FailoverContext, unchanged } from './failover.context.ts'
 import {
   arrivalRecord,
@@ -71,6 +72,7 @@ export function createVmFailover(
   const own = (ids: readonly string[]) => ids.flatMap(id => context.own(id) ?? [])
   context.hooks.firmware.push(vmId => firmware.replace(context.require(vmId)))
   context.hooks.deletion.push(async vmId => {
+    await noteDeleted(core, records.known(vmId))
     await firmware.forget(vmId)
     for (const each of [...byVm, disputed]) if (await each.has(vmId)) await each.delete(vmId)
   })

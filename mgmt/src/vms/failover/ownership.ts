@@ -5,13 +5,14 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
+import { disputedFileRecord } from '../../storage/disputed.kind.ts'
 import { poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import type { StartGate } from '../context/start-gate.ts'
 import { DISPUTED, IN_DISPUTE } from '../context/vm.locks.ts'
 import { ownerOf } from '../migration/migration.store.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type GateContext, isUnavailable, unchanged } from './failover.context.ts'
-import { conflictRecord, disputedRecord, leftoverRecord, powerRecord } from './failover.kind.ts'
+import { conflictRecord, deletedRecord, disputedRecord, leftoverRecord, powerRecord } from './failover.kind.ts'
 
 export const REFUSALS = {
   noQuorum:
@@ -110,7 +111,11 @@ export function createOwnership(context: GateContext): Ownership {
     },
 
     async settle(vmId) {
-      for (const marks of [disputed, conflicts]) if (await marks.has(vmId)) await marks.delete(vmId)
+      const files = openRecords(core.hostStore, disputedFileRecord)
+      for (const { volumeId } of records.find(vmId)?.config.disks ?? [])
+        if (await files.has(volumeId)) await files.delete(volumeId)
+      for (const marks of [disputed, conflicts, openRecords(store, deletedRecord)])
+        if (await marks.has(vmId)) await marks.delete(vmId)
     },
   }
 }

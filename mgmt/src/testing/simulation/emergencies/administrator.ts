@@ -37,7 +37,7 @@ export function createAdministrator(site: Site<Host>, decisions: Decisions) {
     site.attempt(machine, what, () => work().finally(() => keptOff.delete(promise)))
   }
   const onVm = (host: Host, verb: string, work: (vm: StoredVm) => Promise<unknown>) => {
-    const vm = random.pick(host.own())
+    const vm = random.pick(host.own().filter(({ phase }) => phase === 'ready'))
     if (vm === undefined) return
     if (removed.has(host.machine)) decisions.release(vm.id)
     attempt(host, `${verb} ${vm.name}`, () => host.locked(vm.id, work))
@@ -97,7 +97,7 @@ export function createAdministrator(site: Site<Host>, decisions: Decisions) {
     onVm(host, 'deletes', async ({ id }) => {
       host.running.delete(id)
       decisions.deleted(id, 'maybe')
-      await host.records.delete(id)
+      await host.finishDeletion(await host.records.update(id, { phase: 'deleting' }))
       decisions.deleted(id, true)
     })
 

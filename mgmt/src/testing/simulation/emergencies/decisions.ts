@@ -36,9 +36,9 @@ export function createDecisions() {
     release: (id: string) => void vms.delete(id),
     /** The VMs of which this inventory lacks a decision. */
     undoneIn: (inventory: Inventory) =>
-      [...vms].flatMap(([id, { isDeleted }]) => {
+      [...vms.keys()].flatMap(id => {
         const reason = whyUndone(id, inventory)
-        return reason === undefined ? [] : [{ id, reason, isDeleted }]
+        return reason === undefined ? [] : [{ id, reason }]
       }),
   }
 }

@@ -3,6 +3,7 @@ import { openKind } from '../../../core/kinds/kind-store.ts'
 import { SUPPORTED_LEVEL } from '../../../core/level/level.rules.ts'
 import { oneByOne } from '../../../core/lib/together.ts'
 import { poolKind, volumeKind } from '../../../storage/storage.kind.ts'
+import { noteDeleted } from '../../../vms/failover/deleted-vms.ts'
 import type { FailoverContext } from '../../../vms/failover/failover.context.ts'
 import { createLeftovers } from '../../../vms/failover/leftovers.ts'
 import { createPowerStates } from '../../../vms/failover/power-states.ts'
@@ -89,12 +90,19 @@ export async function startHost(machine: Machine, { hasFailover, hypervisor, sta
       starting(guest)
       running.set(id, guest)
     }
-    return locked(id, async () => running.has(id) || (await gate.starting(id, run, isByUser)))
+    return locked(id, async vm => running.has(id) || vm.phase !== 'ready' || (await gate.starting(id, run, isByUser)))
+  }
+  /** As in the product, only an acknowledged `deleting` leads here: a commit without a response can take effect later. */
+  const finishDeletion = async (vm: StoredVm) => {
+    running.delete(vm.id)
+    await noteDeleted(core, vm)
+    await records.delete(vm.id)
   }
 
   hypervisor.waiting ??= new Set(own().map(({ id }) => id))
   const { waiting } = hypervisor
   const advance = async (vm: StoredVm) => {
+    if (vm.phase === 'deleting') return await locked(vm.id, finishDeletion)
     const arrival = await migrations.get(vm.id)
     if (arrival?.phase === 'defining' && core.owns(arrival)) {
       if (arrival.start) await start(vm.id, false)
@@ -118,6 +126,7 @@ export async function startHost(machine: Machine, { hasFailover, hypervisor, sta
     own,
     exclusively,
     locked,
+    finishDeletion,
     /** The administrator does not overrule a host that waits. */
     start: async (id: string) =>
       (await gate.mayAutostart(id)) !== 'later' && (await start(id, service.actions.isMember())),

@@ -61,11 +61,9 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
   const { machines, services } = site
   const administrator = createAdministrator(site, decisions)
 
-  const generations = new Set<number>()
   let missingSince = new Map<StoredVm, number>()
   const pass = async (ms: number) => {
     await site.pass(ms)
-    for (const host of services.values()) generations.add(host.generation() ?? 1)
     const missing = [...services.values()].flatMap(({ running, records, machine, actions }) =>
       [...running.values()].filter(({ id }) => records.find(id)?.hostId !== machine.id && actions.writable() === true),
     )
@@ -115,9 +113,7 @@ export async function randomRun(seed: number, directory: string, trace: (text: s
     if (latest === undefined) return undefined
     const late = members.find(each => each.cluster.isMember(latest.machine.id) && each.group() !== latest.group())
     if (late !== undefined) return `${late.machine.name} does not follow`
-    // After a second forced quorum, a VM that one side has deleted looks like one that the other has created.
-    return decisions.undoneIn(latest.records).find(({ isDeleted }) => isDeleted !== true || generations.size <= 2)
-      ?.reason
+    return decisions.undoneIn(latest.records)[0]?.reason
   }
 
   try {
