@@ -32,6 +32,7 @@ export const EXTENDED: Record<string, Lazy<(command: Command, spec: CommandSpec)
   checkImportWaveReturn: async () => (await import('./wave-check.ts')).checkWaveCommand,
   cutOverImportWave: async () => (await import('./wave-check.ts')).withCheck('check-cutover'),
   returnImportWave: async () => (await import('./wave-check.ts')).withCheck('check-return'),
+  deleteSite: async () => (await import('./site-removal.ts')).removeSiteCommand,
   createVm: async () => (await import('./vm/create.ts')).createVmCommand,
   deleteVm: async () => (await import('./vm/delete.ts')).deleteVmCommand,
   migrateVm: async () => (await import('./vm/migrate.ts')).migrateCommand,

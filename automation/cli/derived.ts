@@ -32,6 +32,8 @@ interface Call {
 export interface Hooks {
   /** Completes the body. */
   refine?(session: Session, body: Values): Promise<void>
+  /** Shows the consequences, before the command asks for confirmation. */
+  preview?(session: Session): Promise<void>
   /** Returns those of the names that the command acts on, before it acts on any. */
   select?(session: Session, names: string[], body: Values): Promise<string[]>
   /** Runs before each request, once the user has confirmed it. */
@@ -152,6 +154,7 @@ export async function runDerived(command: Command, spec: CommandSpec, hooks: Hoo
   const body = spec.sends === 'json' ? await bodyOf(spec, options, name) : undefined
   if (body && spec.method === 'POST') await requireFields(spec.fields, body)
   if (body) await hooks.refine?.(session, body)
+  await hooks.preview?.(session)
   if (spec.destroys && !options.yes) {
     const also = spec.id === 'deleteVm' && query.deleteVolumes !== false ? ' and its disks' : ''
     await confirm(`${spec.summary}${also}: ${given.flat().join(', ') || 'continue'}?`, 'Add --yes to confirm.')

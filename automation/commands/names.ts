@@ -11,6 +11,7 @@ const FOR_BROWSERS = /^\/api\/v1\/(session|account)(\/|$)/
 const NAMES: Record<string, string> = {
   getApiInfo: 'info',
   findSiteVms: 'site find-vms',
+  listSiteDependents: 'site dependents',
   getTimeline: 'timeline',
   traceConnection: 'network trace',
   exportAuditLog: 'audit export',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { atStep, done, ended, problemsOf, recoverySites, refusal, SOON } from '../../testing/recovery.ts'
+import { atStep, done, ended, post, problemsOf, recoverySites, refusal, SOON } from '../../testing/recovery.ts'
 import { REASONS } from '../replication/source/cycle.rules.ts'
 
 const sites = recoverySites()
@@ -13,9 +13,11 @@ const migrate = (name: string) =>
     networkMappings: [{ from: 'lan', to: 'dr-lan' }],
   })
 
-it('compares the whole disks while the guest still runs, before a planned failover', async () => {
+it('compares the whole disks while the guest still runs, before a planned failover, and ends a test for that', async () => {
   const { hq, dr } = sites
   await sites.protect('plain', NO_AGENT)
+  await post(dr, `/standby-vms/${NO_AGENT}/actions/test`, {})
+  await expect.poll(async () => (await dr.api.get('/vms')).items, SOON).toMatchObject([{ state: { power: 'running' } }])
   let before: unknown
   atStep(dr, 'before', 'shut-down', async () => {
     before = [statesOf(NO_AGENT)[0], (await hq.api.get(`/replications/${NO_AGENT}`)).state.lastComparison.reason]

@@ -38,6 +38,14 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
   )
 
   sites.handle(
+    HOST.endStandbyTest,
+    withinCluster(async ({ standbyId }) => {
+      await core.tasks.wait((await standbys.endTest(standbyId)).id)
+      return {}
+    }),
+  )
+
+  sites.handle(
     HOST.readClock,
     withinCluster(async () => ({ now: new Date().toISOString() })),
   )

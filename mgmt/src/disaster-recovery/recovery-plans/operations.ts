@@ -98,6 +98,7 @@ export const HOST = {
   ),
   watchBoot: operation('watch-boot', { vmId: Id, hasAgent: z.boolean(), bootSeconds: z.number() }, boot),
   saveScreenshot: operation('save-screenshot', { ...replica, runId: Id }, {}),
+  endStandbyTest: operation('end-standby-test', { standbyId: Id }, {}),
   endTests: operation('end-tests', { runId: Id }, {}),
   forgetScreenshots: operation('forget-screenshots', { runId: Id }, {}),
   replicate: operation('replicate', { vmId: Id, replicationId: Id }, { sentBytes: z.number() }),

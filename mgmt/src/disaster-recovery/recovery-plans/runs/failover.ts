@@ -1,4 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
+import { succeeds } from '../../../core/lib/succeeds.ts'
 import { together } from '../../../core/lib/together.ts'
 import type { Attempt } from '../../standby/takeover.ts'
 import { findStandby } from '../members.ts'
@@ -105,7 +106,11 @@ export async function failOver(
 
   try {
     if (run.type === 'planned') {
-      await atSources(run.vms, 'Replicating', sync(null))
+      await atSources(run.vms, 'Replicating', async (source, vm) => {
+        // The source compares the whole disks, which a test prevents. Usually none is running.
+        await succeeds(onHost(vm, HOST.endStandbyTest, { standbyId: vm.id }))
+        await sync(null)(source)
+      })
       await atSources(run.vms, 'Checking', ({ standbyId }, vm) =>
         onHost(vm, HOST.check, { standbyId, networkMappings }),
       )
