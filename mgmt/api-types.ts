@@ -140,6 +140,30 @@ export type AdapterDisk = {
   }>
 }
 
+export type AddressMapping = {
+  sourceSubnet: string
+  /** of the same size; each address keeps its host part */
+  targetSubnet: string
+  /** when absent, the former one with its host part */
+  gateway?: string | undefined
+  /** when absent, the former ones; those in the source subnet keep their host part */
+  nameServers?: string[] | undefined
+  /** run by the guest agent for each declared address that cloud-init does not set, with {mac}, {oldAddress}, {address}, {prefixLength}, {gateway} and {nameServers} replaced */
+  command?: string | undefined
+}
+
+export type AddressMappingInput = {
+  sourceSubnet: string
+  /** of the same size; each address keeps its host part */
+  targetSubnet: string
+  /** when absent, the former one with its host part */
+  gateway?: string | undefined
+  /** when absent, the former ones; those in the source subnet keep their host part */
+  nameServers?: string[] | undefined
+  /** run by the guest agent for each declared address that cloud-init does not set, with {mac}, {oldAddress}, {address}, {prefixLength}, {gateway} and {nameServers} replaced */
+  command?: string | undefined
+}
+
 export type AffectedVm = {
   /** Resource identifier (UUID) */
   id: string
@@ -1685,6 +1709,17 @@ export type FactorRemoval = {
   factor: string
 }
 
+export type FailoverAddress = {
+  mac: string
+  /** its name at the source */
+  network: string
+  /** null when no address in the source subnet is known */
+  from: string | null
+  to: string | null
+  /** what changes it in the guest */
+  method: 'cloud-init' | 'dhcp' | 'command' | 'manual'
+}
+
 export type FailoverCapacity = {
   config: FailoverCapacityConfig
   state: {
@@ -1718,6 +1753,25 @@ export type FailoverCapacityUpdate = {
   hostFailures?: number | undefined
   /** refuse to start VMs that would use the reserved memory */
   admissionControl?: boolean | undefined
+}
+
+/** what a failover makes of the project, the security groups and the addresses of the VM */
+export type FailoverPreview = {
+  project: {
+    from: string
+    /** null without a mapping */
+    projectId: string | null
+  }
+  securityGroups: Array<{
+    /** name of a security group at the source, as `project:group` unless it is in the default project */
+    from: string
+    /** null lets its members run without it */
+    securityGroupId: string | null
+    isMapped: boolean
+  }>
+  addresses: FailoverAddress[]
+  /** what applies to the VM only at its source */
+  leftBehind: string[]
 }
 
 export type FailoverSettings = {
@@ -4860,6 +4914,13 @@ export type ProjectList = {
   nextPage?: string | undefined
 }
 
+export type ProjectMapping = {
+  /** name or id of a project at the source */
+  from: string
+  /** Resource identifier (UUID) */
+  projectId: string
+}
+
 export type ProjectQuota = {
   config: QuotaLimits
   /** what the project uses */
@@ -5101,6 +5162,8 @@ export type RecoveryNetworkMapping = {
   networkId: string | null
   /** during a test; null for a temporary network that only connects the test VMs of one host */
   testNetworkId: string | null
+  /** gives the adapters on this network new IP addresses */
+  addresses?: AddressMapping | undefined
 }
 
 export type RecoveryNetworkMappingInput = {
@@ -5110,6 +5173,8 @@ export type RecoveryNetworkMappingInput = {
   networkId: string | null
   /** during a test; null for a temporary network that only connects the test VMs of one host */
   testNetworkId?: string | null | undefined
+  /** gives the adapters on this network new IP addresses */
+  addresses?: AddressMappingInput | undefined
 }
 
 export type RecoveryPlan = {
@@ -5119,6 +5184,8 @@ export type RecoveryPlan = {
   config: RecoveryPlanConfig
   state: {
     vms: RecoveryPlanVm[]
+    /** all its VMs are current, and the dry run of their failover has passed; null until that has ended */
+    isReady?: boolean | null | undefined
     lastRun: RecoveryRunSummary | null
     lastTest: RecoveryRunSummary | null
   }
@@ -5131,6 +5198,10 @@ export type RecoveryPlanConfig = {
   groups: RecoveryGroup[]
   /** a network that is not listed maps as each standby VM specifies */
   networkMappings: RecoveryNetworkMapping[]
+  /** required for a replica from another site that is not in its default project */
+  projectMappings?: ProjectMapping[] | undefined
+  /** not required for a group whose namesake here contains the VM anyway, by a tag or as a mandatory one */
+  securityGroupMappings?: SecurityGroupMapping[] | undefined
 }
 
 export type RecoveryPlanCreate = {
@@ -5138,6 +5209,10 @@ export type RecoveryPlanCreate = {
   groups: RecoveryGroupInput[]
   /** a network that is not listed maps as each standby VM specifies */
   networkMappings?: RecoveryNetworkMappingInput[] | undefined
+  /** required for a replica from another site that is not in its default project */
+  projectMappings?: ProjectMapping[] | undefined
+  /** not required for a group whose namesake here contains the VM anyway, by a tag or as a mandatory one */
+  securityGroupMappings?: SecurityGroupMapping[] | undefined
   name: string
 }
 
@@ -5181,6 +5256,10 @@ export type RecoveryPlanUpdate = {
   groups?: RecoveryGroupInput[] | undefined
   /** a network that is not listed maps as each standby VM specifies */
   networkMappings?: RecoveryNetworkMappingInput[] | undefined
+  /** required for a replica from another site that is not in its default project */
+  projectMappings?: ProjectMapping[] | undefined
+  /** not required for a group whose namesake here contains the VM anyway, by a tag or as a mandatory one */
+  securityGroupMappings?: SecurityGroupMapping[] | undefined
   name?: string | undefined
 }
 
@@ -5192,8 +5271,9 @@ export type RecoveryPlanVm = {
   group: number
   /** reversed: it has failed over, and is replicated to its former site */
   status: 'empty' | 'ready' | 'failed-over' | 'reversed' | 'failed-back' | 'deleted'
-  /** why it could not fail over, although its data is ready */
+  /** why it could not fail over, although it has data */
   problem?: string | undefined
+  preview?: FailoverPreview | undefined
   hostId: string | null
   /** the site that replicates it; null for other standby VMs */
   siteId: string | null
@@ -5257,6 +5337,8 @@ export type RecoveryRunVm = {
   /** from the beginning of the run until its guest agent responded, or else until it was started */
   recoverySeconds: number | null
   hasScreenshot: boolean
+  /** how it differs from its source, and what is left to do */
+  notes?: string | undefined
 }
 
 export type ReleaseDisk = {
@@ -5999,6 +6081,13 @@ export type SecurityGroupList = {
   nextPage?: string | undefined
 }
 
+export type SecurityGroupMapping = {
+  /** name of a security group at the source, as `project:group` unless it is in the default project */
+  from: string
+  /** null lets its members run without it */
+  securityGroupId: string | null
+}
+
 export type SecurityGroupUpdate = {
   name?: string | undefined
   description?: string | undefined
@@ -6698,6 +6787,9 @@ export type StandbyVm = {
     problem: string | null
     /** when an abandoned replica is deleted, unless it is paused, in a recovery plan, or being tested */
     expiresAt?: string | undefined
+    /** it is current, and the dry run of its failover has passed */
+    isReady?: boolean | undefined
+    preview?: FailoverPreview | undefined
     /** of the backup or the cycle that its disks equal */
     backupTime: string | null
     /** that made this backup */
@@ -6760,7 +6852,13 @@ export type StandbyVmConfig = {
     from: string
     /** null omits its adapters */
     networkId: string | null
+    /** gives the adapters on this network new IP addresses */
+    addresses?: AddressMapping | undefined
   }>
+  /** required for a replica from another site that is not in its default project */
+  projectMappings?: ProjectMapping[] | undefined
+  /** not required for a group whose namesake here contains the VM anyway, by a tag or as a mandatory one */
+  securityGroupMappings?: SecurityGroupMapping[] | undefined
   /** an older state raises an alert */
   maxLagHours: number
   /** an older replica raises an alert; when absent, the limit at the source, and at most `maxLagHours` */
@@ -6797,7 +6895,13 @@ export type StandbyVmCreate = {
     from: string
     /** null omits its adapters */
     networkId: string | null
+    /** gives the adapters on this network new IP addresses */
+    addresses?: AddressMappingInput | undefined
   }> | undefined
+  /** required for a replica from another site that is not in its default project */
+  projectMappings?: ProjectMapping[] | undefined
+  /** not required for a group whose namesake here contains the VM anyway, by a tag or as a mandatory one */
+  securityGroupMappings?: SecurityGroupMapping[] | undefined
   /** an older state raises an alert */
   maxLagHours?: number | undefined
   /** limit for its updates */
@@ -6816,7 +6920,13 @@ export type StandbyVmFailover = {
     from: string
     /** null omits its adapters */
     networkId: string | null
+    /** gives the adapters on this network new IP addresses */
+    addresses?: AddressMappingInput | undefined
   }> | undefined
+  /** required for a replica from another site that is not in its default project */
+  projectMappings?: ProjectMapping[] | undefined
+  /** not required for a group whose namesake here contains the VM anyway, by a tag or as a mandatory one */
+  securityGroupMappings?: SecurityGroupMapping[] | undefined
 }
 
 export type StandbyVmList = {
@@ -6859,7 +6969,13 @@ export type StandbyVmUpdate = {
     from: string
     /** null omits its adapters */
     networkId: string | null
+    /** gives the adapters on this network new IP addresses */
+    addresses?: AddressMappingInput | undefined
   }> | undefined
+  /** required for a replica from another site that is not in its default project */
+  projectMappings?: ProjectMapping[] | undefined
+  /** not required for a group whose namesake here contains the VM anyway, by a tag or as a mandatory one */
+  securityGroupMappings?: SecurityGroupMapping[] | undefined
   /** an older state raises an alert */
   maxLagHours?: number | undefined
   /** an older replica raises an alert; when absent, the limit at the source, and at most `maxLagHours` */

@@ -128,7 +128,10 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
   },
   recovery_plan: {
     values: { name: 'shop', groups: [{ standby_vm_ids: ['spare'] }] },
-    change: { groups: [{ standby_vm_ids: ['spare'], delay_seconds: 30 }] },
+    change: {
+      groups: [{ standby_vm_ids: ['spare'], delay_seconds: 30 }],
+      project_mappings: [{ from: 'acme', project_id: 'default' }],
+    },
     after: ['standby_vm'],
   },
   alert_rule: {

@@ -142,6 +142,10 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
   const wave = { name: 'wave', vmwareSourceId: '00000000-0000-7000-8000-000000000000', vms: ['web'] }
   return [
     { ...post('/import-waves', { ...wave, diskBuses: [{ vm: 'web', bus: 'sata' }] }), onlyRefused: true },
+    {
+      ...post('/recovery-plans', { name: 'mapped', groups: [{ standbyVmIds: [hostId] }], projectMappings: [] }),
+      onlyRefused: true,
+    },
     post('/schedules', { name: 'evening', action: 'shutdown', tags: ['unused'], schedule: { every: 'day' } }),
     { ...patch('/standby-vms/old-standby', { keepAbandonedDays: 7 }), onlyRefused: true },
     post('/sites/actions/make-code', { accepts: { replicas: { poolIds: [poolId], failback: true } } }),

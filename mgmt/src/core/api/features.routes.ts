@@ -121,6 +121,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'former-sites': 4,
   'ceph-mixed-disks': 1,
   'snapshot-disk-clone': 1,
+  'recovery-mappings': 4,
 }
 
 const ApiInfo = z

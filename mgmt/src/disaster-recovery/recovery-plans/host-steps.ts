@@ -1,7 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { StandbyVmFailover } from '../standby/standby.schema.ts'
+import { parseContents } from '../../vms/backup/contents.rules.ts'
+import { planArrival, type WantedMappings } from '../standby/arrival.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
-import { planFailover } from '../standby/start.ts'
+import { findStandby } from './members.ts'
 import { HOST } from './operations.ts'
 import {
   copyPatiently,
@@ -11,31 +12,26 @@ import {
   succeeded,
   withinCluster,
 } from './plan.context.ts'
-import type { RecoveryNetworkMapping } from './plan.schema.ts'
 import { takeoverStore } from './takeover.store.ts'
 
-export const failoverWith = (mappings: readonly RecoveryNetworkMapping[]) =>
-  StandbyVmFailover.parse({
-    update: false,
-    start: false,
-    networkMappings: mappings.map(({ from, networkId }) => ({ from, networkId })),
-  })
+const MAX_NOTES = 1_000
+
+export const failoverWith = (mappings: WantedMappings) => ({ ...mappings, update: false, start: false })
+
+/** What the report of a run says about the arrival of a VM. */
+export async function notesFor(context: PlanContext, standbyId: string, mappings: WantedMappings) {
+  const standby = await findStandby(context, standbyId)
+  const held = standby && (await context.standbys.get(standby)).held
+  if (!standby || !held || context.core.level.current() < 4) return undefined
+  const { notes } = await planArrival(context, standby, parseContents(held.contents), mappings)
+  return notes.join(' ').slice(0, MAX_NOTES) || undefined
+}
 
 /** The steps of a failover that run on the host of a standby, or of the VM that it has become. Each can be repeated. */
 export function serveHostSteps(context: PlanContext, standbys: StandbyService): void {
   const { core, sites, vms, replication } = context
   const takeovers = takeoverStore(core)
   const onItsHost = onHostOfVm(context)
-
-  sites.handle(
-    HOST.check,
-    withinCluster(async ({ standbyId, networkMappings }) => {
-      const standby = await standbys.resources.store.require(standbyId)
-      const planned = await planFailover(context, standby, failoverWith(networkMappings), { isMember: false })
-      await planned.checkStart()
-      return {}
-    }),
-  )
 
   sites.handle(
     HOST.endStandbyTest,
@@ -52,15 +48,20 @@ export function serveHostSteps(context: PlanContext, standbys: StandbyService): 
 
   sites.handle(
     HOST.promote,
-    withinCluster(async ({ standbyId, attempt, networkMappings, requestor }) => {
+    withinCluster(async ({ standbyId, attempt, requestor, ...mappings }) => {
+      const notes = await notesFor(context, standbyId, mappings)
       if ((await takeovers.getConfirmed(standbyId))?.status !== 'done')
         await succeeded(
           context,
-          await standbys.failOver(standbyId, { ...failoverWith(networkMappings), attempt }, { name: requestor }),
+          await standbys.failOver(
+            standbyId,
+            { ...failoverWith({ ...mappings, isOfPlan: true }), attempt },
+            { name: requestor },
+          ),
         )
       const takeover = await takeovers.get(standbyId)
       if (!takeover?.vm) throw new Error(`the failover of ${standbyId} was not recorded`)
-      return { ...takeover.vm, isLossless: takeover.attemptId !== null }
+      return { ...takeover.vm, isLossless: takeover.attemptId !== null, notes }
     }),
   )
 

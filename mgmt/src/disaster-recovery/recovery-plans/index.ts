@@ -4,6 +4,7 @@ import { screenshotsIn } from '../../system/files/screenshots.ts'
 import type { ReplicationPort } from '../replication/replication.port.ts'
 import type { StandbyContext } from '../standby/standby.context.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
+import { serveDryRuns } from './dry-run.ts'
 import { serveHostSteps } from './host-steps.ts'
 import { planRoutes, sourceVmRoutes } from './plan.routes.ts'
 import { createPlanService } from './plan.service.ts'
@@ -35,7 +36,8 @@ export function recoveryPlansFeature(
   const migration = createSiteMigration(context, locks)
   const target = serveTarget(context, sim ? ARRIVAL_SECONDS.simulated : ARRIVAL_SECONDS.real)
   const runs = createRuns(context)
-  const plans = createPlanService(context, runs, target)
+  const plans = createPlanService(context, runs, target, standbys)
+  serveDryRuns(context)
   serveHostSteps(context, standbys)
   serveTestVms(context, standbys, screenshots)
   serveMirroredPlans(context)
@@ -60,6 +62,7 @@ export function recoveryPlansFeature(
     service: {
       ...locks.gate,
       ...source,
+      withReadiness: plans.withReadiness,
       standbyOf: context.standbys.holderOf,
       problems: async () => [...(await plans.problems()), ...(await locks.problems())],
     },

@@ -18,10 +18,19 @@ const operation = <Request extends z.ZodRawShape, Response extends z.ZodRawShape
   response: z.object(response),
 })
 
-const { networkMappings } = RecoveryPlanConfig.shape
+const { networkMappings, projectMappings, securityGroupMappings } = RecoveryPlanConfig.shape
+const flag = z.boolean().optional()
+/** See `WantedMappings`. */
+export const mappingFields = { networkMappings, projectMappings, securityGroupMappings, byName: flag, isOfPlan: flag }
 const requestor = z.string().max(300)
 const replica = { vmId: Id, standbyId: Id }
-const started = { vmId: Id, hasAgent: z.boolean(), stateTime: Timestamp, isLossless: z.boolean() }
+const started = {
+  vmId: Id,
+  hasAgent: z.boolean(),
+  stateTime: Timestamp,
+  isLossless: z.boolean(),
+  notes: z.string().optional(),
+}
 const boot = { status: z.enum(['succeeded', 'unconfirmed', 'failed']), message: z.string().max(2000) }
 
 /** `stalled`: the host that was promoting the replica is lost, and only it knows the outcome. */
@@ -86,14 +95,14 @@ export const HOST = {
   readClock: operation('read-clock', {}, { now: Timestamp }),
   promote: operation(
     'promote',
-    { standbyId: Id, attempt: z.object({ id: Id, offSince: Timestamp }).optional(), networkMappings, requestor },
+    { standbyId: Id, attempt: z.object({ id: Id, offSince: Timestamp }).optional(), ...mappingFields, requestor },
     started,
   ),
   start: operation('start', { vmId: Id, requestor }, {}),
   readPower: operation('read-power', { vmId: Id }, { isRunning: z.boolean() }),
   startTest: operation(
     'start-test',
-    { standbyId: Id, runId: Id, networkMappings, minutes: z.number(), requestor },
+    { standbyId: Id, runId: Id, ...mappingFields, minutes: z.number(), requestor },
     started,
   ),
   watchBoot: operation('watch-boot', { vmId: Id, hasAgent: z.boolean(), bootSeconds: z.number() }, boot),

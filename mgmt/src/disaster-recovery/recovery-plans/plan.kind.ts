@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord, type Resource } from '../../core/kinds/declarations.ts'
 import { ReplicationConfig } from '../replication/replication.schema.ts'
+import { tenancyReferences } from '../standby/mappings.rules.ts'
 import { RecoveryPlanConfig, RecoveryRun } from './plan.schema.ts'
 
 export type StoredPlan = Resource<RecoveryPlanConfig>
@@ -20,6 +21,7 @@ export const planKind = defineKind({
     standbyVmIds: { to: 'standby-vms', weak: true, ids: config => config.groups.flatMap(each => each.standbyVmIds) },
     networkId: { to: 'networks', ids: config => config.networkMappings.map(each => each.networkId) },
     testNetworkId: { to: 'networks', ids: config => config.networkMappings.map(each => each.testNetworkId) },
+    ...tenancyReferences,
   },
 })
 

@@ -1,7 +1,8 @@
 import type { Problem } from '../../alerts/problems.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Site } from '../../sites/site.schema.ts'
-import { sameName } from '../standby/standby.rules.ts'
+import { isNamed, standbyRef } from '../standby/standby.rules.ts'
+import type { StandbyVm } from '../standby/standby.schema.ts'
 import type { StartLock } from './plan.kind.ts'
 import {
   MAX_PLAN_VMS,
@@ -24,7 +25,12 @@ const RUN_NOUNS: Record<RecoveryRun['type'], string> = {
   reverse: 'Reversal of the replication',
 }
 
-export const isNamed = ({ id, name }: Named, nameOrId: string) => id === nameOrId || sameName(name, nameOrId)
+export { isNamed }
+/** What the hosts of a site are told about a plan. */
+export const mappingsIn = ({ groups: _, ...mappings }: RecoveryPlanConfig & { byName?: boolean }) => ({
+  ...mappings,
+  isOfPlan: true,
+})
 export const memberIdsOf = (groups: readonly RecoveryGroup[]) => groups.flatMap(group => group.standbyVmIds)
 const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
 const hasDuplicates = (values: readonly string[]) => new Set(values).size < values.length
@@ -34,8 +40,6 @@ export function checkPlan({ groups, networkMappings }: RecoveryPlanConfig, produ
   const ids = memberIdsOf(groups)
   if (hasDuplicates(ids)) throw invalid('A standby VM can be in a plan only once.', 'groups')
   if (ids.length > MAX_PLAN_VMS) throw invalid(`A plan can have up to ${MAX_PLAN_VMS} VMs.`, 'groups')
-  if (hasDuplicates(networkMappings.map(({ from }) => from.toLowerCase())))
-    throw invalid('A network can be mapped only once.', 'networkMappings')
   const production = [...productionIds, ...networkMappings.map(each => each.networkId)]
   const exposed = networkMappings.find(({ testNetworkId }) => testNetworkId && production.includes(testNetworkId))
   if (exposed === undefined) return
@@ -53,6 +57,13 @@ export function whyNotIn(type: RecoveryRun['type'], { status, siteId }: Recovery
   if (type === 'reverse') return isHere ? undefined : 'It has not failed over.'
   if (status === 'empty') return 'Its first copy is not complete yet.'
   return type === 'test' && isHere ? 'It has already failed over.' : undefined
+}
+
+/** Why a standby that has data does not follow its source. Its status is that of the list of standby VMs. */
+export function whyNotCurrent(state: StandbyVm['state'] | undefined): string | undefined {
+  if (state === undefined || state.status === 'ready') return undefined
+  const reason = state.problem ?? (state.status === 'paused' ? 'Its standby VM is paused.' : 'It gets no updates.')
+  return `${reason} An unplanned failover starts it from the data that is here.`
 }
 
 /** A planned failover is refused as a whole. Other runs go on without the VMs that cannot take part. */
@@ -95,11 +106,21 @@ export function readinessProblem({ id, name }: Named, vms: readonly RecoveryPlan
     subject: `${id} readiness`,
     severity: 'warning',
     title: `Recovery plan ${name} is not ready`,
-    message: `${first.name}${more} cannot fail over. ${first.problem}`,
+    message: `${first.name}${more} ${others.length > 0 ? 'are' : 'is'} not ready. ${first.problem}`,
     resource: { kind: 'recovery-plans', id, name },
     page: '/backups?tab=plans',
   }
 }
+
+export const standbyReadinessProblem = (standby: Named, message: string): Problem => ({
+  kind: 'backup',
+  subject: `${standby.id} readiness`,
+  severity: 'warning',
+  title: `Standby VM ${standby.name} cannot fail over`,
+  message,
+  resource: standbyRef(standby),
+  page: '/backups?tab=standby',
+})
 
 export function lockProblem(
   { id, name }: Named,

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { addressField, FailoverPreview, tenancyFields } from '../standby/mappings.schema.ts'
 
 export const MAX_PLAN_VMS = 200
 
@@ -20,6 +21,7 @@ export const RecoveryNetworkMapping = z.strictObject({
   testNetworkId: Id.nullable().default(null).meta({
     description: 'during a test; null for a temporary network that only connects the test VMs of one host',
   }),
+  ...addressField,
 })
 export type RecoveryNetworkMapping = z.infer<typeof RecoveryNetworkMapping>
 
@@ -28,6 +30,7 @@ export const RecoveryPlanConfig = z.strictObject({
   networkMappings: z.array(RecoveryNetworkMapping).max(100).meta({
     description: 'a network that is not listed maps as each standby VM specifies',
   }),
+  ...tenancyFields,
 })
 export type RecoveryPlanConfig = z.infer<typeof RecoveryPlanConfig>
 
@@ -54,6 +57,8 @@ export const RecoveryRunVm = z.strictObject({
     description: 'from the beginning of the run until its guest agent responded, or else until it was started',
   }),
   hasScreenshot: z.boolean(),
+  // Requires level 4.
+  notes: z.string().optional().meta({ description: 'how it differs from its source, and what is left to do' }),
 })
 export type RecoveryRunVm = z.infer<typeof RecoveryRunVm>
 
@@ -83,7 +88,8 @@ export const RecoveryPlanVm = z.strictObject({
   status: z.enum(['empty', 'ready', 'failed-over', 'reversed', 'failed-back', 'deleted']).meta({
     description: 'reversed: it has failed over, and is replicated to its former site',
   }),
-  problem: z.string().optional().meta({ description: 'why it could not fail over, although its data is ready' }),
+  problem: z.string().optional().meta({ description: 'why it could not fail over, although it has data' }),
+  preview: FailoverPreview.optional(),
   hostId: Id.nullable(),
   siteId: Id.nullable().meta({ description: 'the site that replicates it; null for other standby VMs' }),
   vmId: Id.nullable().meta({ description: 'after its failover' }),
@@ -97,6 +103,9 @@ export const RecoveryPlan = z.strictObject({
   config: RecoveryPlanConfig,
   state: z.strictObject({
     vms: z.array(RecoveryPlanVm),
+    isReady: z.boolean().nullable().optional().meta({
+      description: 'all its VMs are current, and the dry run of their failover has passed; null until that has ended',
+    }),
     lastRun: RecoveryRunSummary.nullable(),
     lastTest: RecoveryRunSummary.nullable(),
   }),

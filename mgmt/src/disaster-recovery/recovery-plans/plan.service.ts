@@ -1,6 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { checkMappings } from '../standby/mappings.rules.ts'
+import type { StandbyService } from '../standby/standby.service.ts'
 import { findStandby, mappedNetworks, membersOf } from './members.ts'
 import type { PlanContext } from './plan.context.ts'
 import { planKind, type StoredPlan } from './plan.kind.ts'
@@ -30,10 +32,11 @@ function summaryOf(run: RecoveryRun | undefined) {
   return summary
 }
 
-export function createPlanService(context: PlanContext, runs: Runs, target: Target) {
-  const checkedMembers = createReadiness(context, runs)
+export function createPlanService(context: PlanContext, runs: Runs, target: Target, standbys: StandbyService) {
+  const readiness = createReadiness(context, standbys, runs)
 
   const check = async (config: RecoveryPlanConfig) => {
+    checkMappings(config, context.core.level)
     const productionIds: (string | null)[] = []
     for (const id of memberIdsOf(config.groups)) {
       const standby = await findStandby(context, id)
@@ -48,7 +51,7 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
     const { id, name, config, createdAt, updatedAt } = plan
     const all = await runs.list(id)
     const lastTest = summaryOf(all.find(({ type }) => type === 'test'))
-    const state = { vms: await checkedMembers(plan), lastRun: summaryOf(all[0]), lastTest }
+    const state = { ...(await readiness.ofPlan(plan, { isExact: true })), lastRun: summaryOf(all[0]), lastTest }
     return { id, name, config, state, createdAt, updatedAt }
   }
 
@@ -70,6 +73,7 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
 
   return {
     resources,
+    withReadiness: readiness.ofStandby,
     runs: async (id: string) => await runs.list((await store.require(id)).id),
 
     async test(id: string, wanted: RecoveryPlanTest, by: Starter) {
@@ -121,9 +125,11 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
     async problems() {
       const problems = (await store.list()).map(async plan => [
         runProblem(plan, (await runs.list(plan.id))[0]),
-        readinessProblem(plan, await checkedMembers(plan)),
+        readinessProblem(plan, (await readiness.ofPlan(plan)).vms),
       ])
-      return (await Promise.all(problems)).flat().filter(problem => problem !== undefined)
+      return (await Promise.all([...problems, readiness.problemsOfStandbys()]))
+        .flat()
+        .filter(problem => problem !== undefined)
     },
   }
 }

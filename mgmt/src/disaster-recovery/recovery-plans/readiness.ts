@@ -1,63 +1,135 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { Problem } from '../../alerts/problems.rules.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { withDeadline } from '../../core/lib/deadline.ts'
+import { standbyStateRecord } from '../standby/standby.kind.ts'
+import type { StandbyVm } from '../standby/standby.schema.ts'
+import type { StandbyService } from '../standby/standby.service.ts'
+import { dryRun, type Readiness } from './dry-run.ts'
 import { findStandby, membersOf } from './members.ts'
-import { HOST } from './operations.ts'
-import { type PlanContext, reasonOf } from './plan.context.ts'
+import type { PlanContext } from './plan.context.ts'
 import { planKind, type StoredPlan } from './plan.kind.ts'
-import type { RecoveryPlanVm } from './plan.schema.ts'
+import { mappingsIn, memberIdsOf, standbyReadinessProblem, whyNotCurrent } from './plan.rules.ts'
+import type { RecoveryPlan } from './plan.schema.ts'
 import type { Runs } from './runs/runs.ts'
 
 const MAX_AGE_MS = 60_000
-const CHECK_MS = 10_000
+/** How long a request waits for a dry run, which may ask a host that hangs. */
+const WAIT_MS = 2_000
+/** A change of any other kind may change a result. That of a standby is in the `version` of its subject. */
+const WITHOUT_EFFECT = ['standby-vms', 'recovery-plans', 'replications', 'tasks', 'alerts', 'sites']
 
-/**
- * Returns a function that lists the VMs of a plan, each with the reason why it could not fail over. That is the check of
- * a planned failover. It asks other hosts, so it runs in the background, when its last result is too old.
- */
-export function createReadiness(context: PlanContext, runs: Pick<Runs, 'list'>) {
-  const { core, sites } = context
-  const results = new Map<string, { version: string; at: number; problems: Map<string, string> }>()
+type Result = { version: string; changes: number; at: number; vms: Map<string, Readiness> }
 
-  /** An edit or a run outdates a result. Undefined during a failover, whose new VMs would be in their own way. */
-  const versionOf = async ({ id, revision }: StoredPlan) => {
-    const [last] = await runs.list(id)
-    return last?.endedAt === null && last.type !== 'test' ? undefined : `${revision} ${last?.id}`
+/** Keeps the results of dry runs, for plans and for single standby VMs, until they may have changed. */
+export function createReadiness(context: PlanContext, standbys: StandbyService, runs: Pick<Runs, 'list'>) {
+  const { core } = context
+  const plans = readKind(core.store, planKind)
+  const results = new Map<string, Result>()
+  let changes = 0
+  const follow = () => {
+    changes++
+    const stop = core.events.subscribe(
+      undefined,
+      event => {
+        if (event.type !== 'resource') return
+        if (event.change === 'deleted') results.delete(event.id)
+        if (!WITHOUT_EFFECT.includes(event.kind)) changes++
+      },
+      () => queueMicrotask(follow),
+    )
+    core.workers.signal.addEventListener('abort', stop)
   }
+  follow()
+
+  /** The state of a standby is only written when its settings or its disks change, not with each cycle. */
+  const versionOf = async (id: string) => [
+    (await findStandby(context, id))?.revision,
+    (await openRecords(core.store, standbyStateRecord).get(id))?.revision,
+  ]
+
+  /** Undefined during a failover, whose new VMs would be in their own way. */
+  const subjectOf = async (id: string) => {
+    const plan = await plans.get(id)
+    if (plan !== undefined) {
+      const [last] = await runs.list(id)
+      if (last?.endedAt === null && last.type !== 'test') return undefined
+      const members = (await membersOf(context, plan.config.groups)).filter(({ status }) => status === 'ready')
+      const version = [plan.revision, ...(await Promise.all(members.map(each => versionOf(each.id))))].join()
+      return { kind: 'recovery-plans', version, members, wanted: mappingsIn(plan.config) }
+    }
+    const standby = await findStandby(context, id)
+    if (standby === undefined || (await context.standbys.get(standby)).held === null) return undefined
+    if (core.tasks.holder(id)?.kind === 'standby-vm.fail-over') return undefined
+    const version = [await versionOf(id), (await plansWith(id)).map(({ revision }) => revision)].join()
+    return { kind: 'standby-vms', version, members: [standby], wanted: { networkMappings: [] } }
+  }
+  const plansWith = async (id: string) =>
+    (await plans.list()).filter(({ config }) => memberIdsOf(config.groups).includes(id))
+
+  const isYoung = (result: Result) => performance.now() - result.at < MAX_AGE_MS
 
   const worker = core.workers.addKeyed('plan-checks', {
-    title: 'Checking whether recovery plans can fail over',
+    title: 'Checking whether standby VMs and recovery plans can fail over',
     mayHang: true,
-    async run(planId, { signal }) {
-      const plan = await readKind(core.store, planKind).get(planId)
-      const version = plan && (await versionOf(plan))
-      if (plan === undefined || version === undefined) return void results.delete(planId)
-      const before = results.get(planId)
-      if (before?.version === version && performance.now() - before.at < MAX_AGE_MS) return
-      const { groups, networkMappings } = plan.config
-      const problems = new Map<string, string>()
-      for (const { id, status } of await membersOf(context, groups)) {
-        const standby = status === 'ready' ? await findStandby(context, id) : undefined
-        // Within a cluster, a failover creates no VM.
-        if (standby === undefined || standby.config.replication?.siteId === null) continue
-        const options = { hostId: standby.hostId, timeoutMs: CHECK_MS, signal }
-        await sites.call(null, HOST.check, { standbyId: id, networkMappings }, options).catch(error => {
-          signal.throwIfAborted()
-          problems.set(id, reasonOf(context, error))
-        })
-      }
-      results.set(planId, { version, at: performance.now(), problems })
-      const shown = before?.version === version ? before.problems : new Map()
-      if (!isDeepStrictEqual(problems, shown)) core.events.resource('recovery-plans', planId, 'updated')
+    async run(id, { signal }) {
+      const [before, seen, subject] = [results.get(id), changes, await subjectOf(id)]
+      if (subject === undefined) return
+      const { kind, version, members, wanted } = subject
+      if (before?.version === version && before.changes === seen && isYoung(before)) return
+      const vms = await dryRun(context, members, wanted, signal)
+      results.set(id, { version, changes: seen, at: performance.now(), vms })
+      if (!isDeepStrictEqual(vms, before?.vms)) core.events.resource(kind, id, 'updated')
     },
   })
 
-  return async (plan: StoredPlan): Promise<RecoveryPlanVm[]> => {
-    worker.wake(plan.id)
-    const result = results.get(plan.id)
-    const problems = result?.version === (await versionOf(plan)) ? result?.problems : undefined
-    const members = await membersOf(context, plan.config.groups)
-    return members.map(vm =>
-      vm.status === 'ready' && problems?.has(vm.id) ? { ...vm, problem: problems.get(vm.id) } : vm,
-    )
+  /** Unless it `isExact`, a result may be a minute behind what has changed around the standby VMs. */
+  const resultOf = async (id: string, isExact: boolean) => {
+    const [subject, seen] = [await subjectOf(id), changes]
+    if (subject === undefined) return undefined
+    const isCurrent = (result: Result | undefined) =>
+      result?.version === subject.version && isYoung(result) && (!isExact || result.changes >= seen)
+    if (!isCurrent(results.get(id))) await withDeadline(worker.run(id), WAIT_MS, 'late').catch(() => {})
+    const result = results.get(id)
+    return result && { vms: result.vms, isCurrent: isCurrent(result) }
+  }
+
+  return {
+    async ofPlan(plan: StoredPlan, { isExact = false } = {}): Promise<Pick<RecoveryPlan['state'], 'vms' | 'isReady'>> {
+      const result = await resultOf(plan.id, isExact)
+      const checked = (await membersOf(context, plan.config.groups)).map(async vm => {
+        const standby = vm.status === 'ready' ? await findStandby(context, vm.id) : undefined
+        if (standby === undefined) return vm
+        const { preview, problem = whyNotCurrent(await standbys.stateOf(standby)) } = result?.vms.get(vm.id) ?? {}
+        return { ...vm, ...(problem && { problem }), ...(preview && { preview }) }
+      })
+      const vms = await Promise.all(checked)
+      const isReady = vms.every(({ status, problem }) => status === 'ready' && problem === undefined)
+      return { vms, isReady: isReady && !result?.isCurrent ? null : isReady }
+    },
+
+    async ofStandby(standby: StandbyVm): Promise<StandbyVm> {
+      const { state } = standby
+      const result = (await resultOf(standby.id, false))?.vms.get(standby.id)
+      if (result === undefined) return standby
+      const { problem = null, preview } = result
+      const isReady = state.status === 'ready' && problem === null
+      return { ...standby, state: { ...state, problem: state.problem ?? problem, isReady, preview } }
+    },
+
+    async problemsOfStandbys(): Promise<Problem[]> {
+      const planned = new Set((await plans.list()).flatMap(({ config }) => memberIdsOf(config.groups)))
+      const problems = (await standbys.resources.store.list()).map(async standby => {
+        const { id, config } = standby
+        // A plan raises the alert for its VMs, and a replica without any mapping may get them with its failover.
+        const hasNetworks = (await context.standbys.get(standby)).held?.networks.length !== 0
+        const isUnmapped = config.replication?.siteId && hasNetworks && config.networkMappings.length === 0
+        if (!config.enabled || planned.has(id) || isUnmapped) return []
+        const problem = (await resultOf(id, false))?.vms.get(id)?.problem
+        return problem === undefined ? [] : [standbyReadinessProblem(standby, problem)]
+      })
+      return (await Promise.all(problems)).flat()
+    },
   }
 }

@@ -115,7 +115,7 @@ export function serveTarget(context: PlanContext, arrivalSeconds: number) {
         vms: [vm],
       }
       const receive = async (task: TaskContext) => {
-        const execution = createExecution(context, run, { groups, networkMappings }, task, () => {})
+        const execution = createExecution(context, run, { groups, networkMappings, byName: true }, task, () => {})
         await attempt(execution, { ...options, bootSeconds: arrivalSeconds })
         execution.requireSuccess()
         if ((await takeovers.get(standbyId))?.attemptId !== run.id)

@@ -3,8 +3,7 @@ import type { Screenshots } from '../../system/files/screenshots.ts'
 import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { sameName } from '../standby/standby.rules.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
-import { planFailover } from '../standby/start.ts'
-import { failoverWith } from './host-steps.ts'
+import { notesFor } from './host-steps.ts'
 import { mappedNetworks } from './members.ts'
 import { HOST } from './operations.ts'
 import { type PlanContext, succeeded, withinCluster } from './plan.context.ts'
@@ -16,11 +15,9 @@ export function serveTestVms(context: PlanContext, standbys: StandbyService, scr
 
   sites.handle(
     HOST.startTest,
-    withinCluster(async ({ standbyId, minutes, requestor, ...test }, signal) => {
+    withinCluster(async ({ standbyId, minutes, requestor, runId, ...test }, signal) => {
       const standby = await standbys.resources.store.require(standbyId)
-      // A test must not pass for a VM that could not fail over.
-      if (standby.config.replication?.siteId !== null)
-        await planFailover(context, standby, failoverWith(test.networkMappings), { isMember: false })
+      const notes = await notesFor(context, standbyId, test)
       const { hasAgent } = parseContents((await context.standbys.requireHeld(standby)).contents)
       const mapped = await mappedNetworks(context, standby, test.networkMappings)
       const networkFor = (name: string) => {
@@ -31,13 +28,13 @@ export function serveTestVms(context: PlanContext, standbys: StandbyService, scr
       signal.throwIfAborted()
       const started = Promise.withResolvers<{ vmId: string; stateTime: string }>()
       const end = new AbortController()
-      const ofPlan = { end: end.signal, key: test.runId, networkFor, onStarted: started.resolve }
+      const ofPlan = { end: end.signal, key: runId, mappings: test, networkFor, onStarted: started.resolve }
       const run = async () =>
         await succeeded(context, (await standbys.startTest(standbyId, { minutes, ofPlan }, { name: requestor })).task)
-      const entry = { runId: test.runId, end, ended: run().catch(started.reject) }
+      const entry = { runId, end, ended: run().catch(started.reject) }
       running.add(entry)
       void entry.ended.then(() => running.delete(entry))
-      return { ...(await started.promise), hasAgent, isLossless: false }
+      return { ...(await started.promise), hasAgent, isLossless: false, notes }
     }),
   )
 

@@ -6,6 +6,7 @@ import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { VmRestore } from '../../vms/backup/restore.schema.ts'
 import type { StoredVm } from '../../vms/recoverable/recoverable.port.ts'
 import { replicationKind } from '../replication/replication.kind.ts'
+import { mappingsFor, type WantedMappings } from './arrival.ts'
 import type { StandbyContext } from './standby.context.ts'
 import type { StoredStandby } from './standby.kind.ts'
 import { chosenNetworks, volumeOf } from './standby.rules.ts'
@@ -36,16 +37,21 @@ async function requireStopped(
   if (!(await pollUntil(isStopped, SHUTDOWN))) throw refusal(`"${name}" is still running, or busy. Shut it down first.`)
 }
 
-export async function planReplacement(
+export const planReplacement: typeof planHandover = async (context, standby, vm, wanted) => {
+  await requireStopped(context, vm)
+  return await planHandover(context, standby, vm, wanted)
+}
+
+/** The same for a VM that may still be running. */
+export async function planHandover(
   context: StandbyContext,
   standby: StoredStandby,
   vm: StoredVm,
-  wanted: StandbyVmFailover,
+  wanted: StandbyVmFailover & WantedMappings,
 ) {
   const held = await context.standbys.requireHeld(standby)
   const contents = parseContents(held.contents)
-  await requireStopped(context, vm)
-  const nics = chosenNetworks(standby.config, contents, wanted)
+  const nics = chosenNetworks(standby.config, contents, await mappingsFor(context, standby, wanted))
   const restore = { ...VmRestore.parse({ replaceVmId: vm.id, nics }), start: wanted.start, hostId: standby.hostId }
   const copy = { contents, volumeOf: (diskId: string) => volumeOf(held, diskId) }
   return { ...(await context.vms.copies.planReplacement(copy, vm, restore)), held }

@@ -20,7 +20,10 @@ const run = async (path: string, body?: object): Promise<Task> => {
 }
 const done = async (path: string, body?: object) => expect((await run(path, body)).error).toBeNull()
 const state = async (): Promise<StandbyVm['state']> => (await send('GET', PATH)).state
-const problems = async () => (await t.deps.features.standbys.service.problems()).map(({ title }) => title)
+async function problems() {
+  const { standbys, recoveryPlans } = t.deps.features
+  return [...(await standbys.service.problems()), ...(await recoveryPlans.service.problems())].map(({ title }) => title)
+}
 const volumeIds = async (): Promise<string[]> => (await send('GET', '/volumes')).items.map(({ id }: Task) => id)
 const newestTime = async () => (await send('GET', `/backups?vmId=${sourceVmId}`)).items[0].time
 const whenCurrent = async () => {

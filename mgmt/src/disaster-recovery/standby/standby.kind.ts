@@ -2,7 +2,9 @@ import { z } from 'zod'
 import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord, type StoredRecord } from '../../core/kinds/declarations.ts'
+import { VmListing } from '../../vms/backup/origin.schema.ts'
 import { VmConfig } from '../../vms/vm.schema.ts'
+import { tenancyReferences } from './mappings.rules.ts'
 import { StandbyVmConfig, StandbyVmTestResult } from './standby.schema.ts'
 
 export type StoredStandby = StoredRecord<StandbyVmConfig>
@@ -19,6 +21,7 @@ export const standbyKind = defineKind({
     backupTargetId: { to: 'backup-targets', ids: config => (config.replication ? [] : [config.backupTargetId]) },
     poolId: { to: 'pools', ids: config => [config.poolId, ...config.diskMappings.map(({ poolId }) => poolId)] },
     networkId: { to: 'networks', ids: config => config.networkMappings.map(({ networkId }) => networkId) },
+    ...tenancyReferences,
   },
 })
 
@@ -56,7 +59,12 @@ const Held = z.strictObject({
 export type Held = z.infer<typeof Held>
 
 /** The VM of this site whose disks a replica began with, and whose place it takes when it fails back. */
-const FormerVm = z.strictObject({ projectId: Id.optional(), config: VmConfig })
+const FormerVm = z.strictObject({
+  projectId: Id.optional(),
+  config: VmConfig,
+  // Requires level 4.
+  lists: z.array(VmListing).optional(),
+})
 export type FormerVm = z.infer<typeof FormerVm>
 
 const StandbyState = z.strictObject({

@@ -6,10 +6,10 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
 import { abandonmentText, isAbandoned, removedDiskProblem, replicaLagLimit } from './abandonment.rules.ts'
+import type { Mappings } from './mappings.schema.ts'
 import type { Held, HeldSource, StandbyState, StoredStandby } from './standby.kind.ts'
-import type { StandbyVm, StandbyVmConfig, StandbyVmFailover } from './standby.schema.ts'
+import type { StandbyVm, StandbyVmConfig } from './standby.schema.ts'
 
-type Mappings = Pick<StandbyVmFailover, 'networkMappings'>
 type Named = { id: string; name: string }
 
 /** A standby with what is needed to judge it. */
@@ -25,6 +25,8 @@ export interface Judged {
 export const standbyRef = ({ id, name }: Named): ResourceRef => ({ kind: 'standby-vms', id, name })
 
 export const sameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase()
+
+export const isNamed = ({ id, name }: Named, nameOrId: string) => id === nameOrId || sameName(name, nameOrId)
 
 export const mappingOf = ({ networkMappings = [] }: Mappings, networkName: string) =>
   networkMappings.find(({ from }) => sameName(from, networkName))
@@ -98,9 +100,9 @@ export const sourceOf = ({ installation, vmCreatedAt }: Backup, config: StandbyV
 export function networksOf({ standby, state, networks }: Judged) {
   return (state?.held?.networks ?? []).map(({ id, name }) => {
     const mapping = mappingOf(standby.config, name)
-    if (isFromOtherSite(standby.config)) return { from: name, networkId: mapping?.networkId ?? null, isMissing: false }
+    if (isFromOtherSite(standby.config)) return { from: name, networkId: mapping?.networkId ?? null }
     const found = networks.find(each => each.id === id) ?? networks.find(each => sameName(each.name, name))
-    return { from: name, networkId: mapping ? mapping.networkId : (found?.id ?? null), isMissing: !mapping && !found }
+    return { from: name, networkId: mapping ? mapping.networkId : (found?.id ?? null) }
   })
 }
 
@@ -154,10 +156,5 @@ export function standbyProblems(judged: Judged): Problem[] {
   if (status === 'failed') add('update', 'warning', `Standby VM ${name} could not be updated`, state?.error ?? '')
   const removed = removedDiskProblem(judged)
   if (removed !== undefined) problems.push({ ...removed, ...where })
-  const missing = networksOf(judged).find(({ isMissing }) => isMissing)
-  if (missing !== undefined) {
-    const message = `There is no network "${missing.from}" here. Create it, or edit the standby and choose another.`
-    add('network', 'warning', `Standby VM ${name} cannot fail over`, message)
-  }
   return problems
 }

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../../vms/hardware/limits.rules.ts'
+import { addressField, FailoverPreview, tenancyFields } from './mappings.schema.ts'
 
 /** Clients rely on each standby having a `backupTargetId`, so a replica has the nil UUID. */
 export const NO_BACKUP_TARGET = '00000000-0000-0000-0000-000000000000'
@@ -38,12 +39,14 @@ export const StandbyVmConfig = z.strictObject({
       z.strictObject({
         from: z.string().min(1).max(100).meta({ description: 'name of a network in the backup' }),
         networkId: Id.nullable().meta({ description: 'null omits its adapters' }),
+        ...addressField,
       }),
     )
     .max(100)
     .meta({
       description: 'a network that is not listed maps to the one with its name, except for a replica from another site',
     }),
+  ...tenancyFields,
   maxLagHours: z.number().int().min(1).max(8760).meta({ description: 'an older state raises an alert' }),
   // These two require level 4.
   maxLagSeconds: MaxLagSeconds.optional().meta({
@@ -66,6 +69,7 @@ export const StandbyVmCreate = z.strictObject({
   poolId: shape.poolId.default(null),
   diskMappings: shape.diskMappings.default([]),
   networkMappings: shape.networkMappings.default([]),
+  ...tenancyFields,
   maxLagHours: shape.maxLagHours.default(36),
   bandwidthMiBps: shape.bandwidthMiBps.default(null),
 })
@@ -93,6 +97,8 @@ export const StandbyVm = z.strictObject({
     expiresAt: Timestamp.optional().meta({
       description: 'when an abandoned replica is deleted, unless it is paused, in a recovery plan, or being tested',
     }),
+    isReady: z.boolean().optional().meta({ description: 'it is current, and the dry run of its failover has passed' }),
+    preview: FailoverPreview.optional(),
     backupTime: Timestamp.nullable().meta({ description: 'of the backup or the cycle that its disks equal' }),
     installation: BackupInstallation.optional().meta({ description: 'that made this backup' }),
     excludedDisks: z.array(z.string()).optional().meta({ description: 'names of the disks that this backup lacks' }),
@@ -122,5 +128,6 @@ export const StandbyVmFailover = z.strictObject({
   name: Name.optional().meta({ description: 'of the VM; that of the standby when absent' }),
   start: z.boolean().default(true),
   networkMappings: shape.networkMappings.optional().meta({ description: 'take precedence over those of the standby' }),
+  ...tenancyFields,
 })
 export type StandbyVmFailover = z.infer<typeof StandbyVmFailover>

@@ -9,6 +9,7 @@ import { withResult } from '../../core/tasks/with-result.ts'
 import type { Ports } from '../../feature.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
 import { expiryOf } from './abandonment.rules.ts'
+import { checkMappings } from './mappings.rules.ts'
 import { planReplacement, replacedVmOf } from './replace.ts'
 import { BY_THE_SERVICE, type StandbyContext } from './standby.context.ts'
 import { type StandbyState, type StoredStandby, standbyKind } from './standby.kind.ts'
@@ -36,7 +37,10 @@ export const noBackupOn = (targetName: string) =>
   new ApiError('illegal_state', `"${targetName}" has no backup of the source VM. Check the job that backs it up.`)
 
 /** Standby VMs: which backup each one gets, and its tasks. */
-export function createStandbyService(context: StandbyContext, ports: Pick<Ports, 'backupCatalog' | 'cluster'>) {
+export function createStandbyService(
+  context: StandbyContext,
+  ports: Pick<Ports, 'backupCatalog' | 'cluster' | 'recovery'>,
+) {
   const { core, vms, standbys: states } = context
   /** The tests that are running on this host. */
   const tests = new Map<string, { vmId: string; end: AbortController }>()
@@ -70,7 +74,7 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
       excludedDisks: held?.excludedDisks,
       writtenBytes: held?.writtenBytes ?? null,
       disks: held?.disks.map(({ overlay: _, ...disk }) => disk) ?? [],
-      networks: networksOf(judged).map(({ isMissing: _, ...network }) => network),
+      networks: networksOf(judged),
       taskId: core.tasks.holder(id)?.id ?? null,
       testVmId: tests.get(id)?.vmId ?? null,
       lastTest,
@@ -80,6 +84,7 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
 
   const resources = createResourceService(core, standbyKind, {
     async check(next) {
+      checkMappings(next.config, core.level)
       if (next.config.sourceInstallationId !== undefined) core.level.require(3, 'Choosing the source installation')
       for (const field of ['maxLagSeconds', 'keepAbandonedDays'] as const) {
         if (next.config[field] === undefined) continue
@@ -94,7 +99,7 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
       }
       return undefined
     },
-    view: async standbys => (await judge(standbys)).map(viewOf),
+    view: async standbys => await Promise.all((await judge(standbys)).map(viewOf).map(ports.recovery.withReadiness)),
   })
   const { store } = resources
 
@@ -191,6 +196,8 @@ export function createStandbyService(context: StandbyContext, ports: Pick<Ports,
 
   return {
     noteError,
+    /** Without its readiness. */
+    stateOf: async (standby: StoredStandby) => (await judge([standby])).map(viewOf)[0]?.state,
     choose,
     remove,
     resources: {

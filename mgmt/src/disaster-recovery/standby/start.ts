@@ -4,6 +4,7 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { VmRestore } from '../../vms/backup/restore.schema.ts'
 import type { Caller, TestNetworkChoice } from '../../vms/recoverable/recoverable.port.ts'
+import { planArrival, refuseTrunks, type WantedMappings } from './arrival.ts'
 import { replaceDisks, replacedVmOf } from './replace.ts'
 import type { StandbyContext } from './standby.context.ts'
 import type { Held, StoredStandby } from './standby.kind.ts'
@@ -17,10 +18,11 @@ import { finishUpdate } from './update.ts'
 /** What a recovery plan adds to a test. */
 export interface PlanTest extends TestNetworkChoice {
   end: AbortSignal
+  mappings: WantedMappings
   onStarted(test: { vmId: string; stateTime: string }): void
 }
 
-export type Failover = StandbyVmFailover & { attempt?: Attempt | undefined }
+export type Failover = StandbyVmFailover & WantedMappings & { attempt?: Attempt | undefined }
 
 /** `kind` is that of its task; `end` ends it early, without failing. */
 type StandbyTest = { kind: string; seconds: number; end: AbortSignal; ofPlan: PlanTest | undefined }
@@ -29,13 +31,16 @@ export async function startTest(context: StandbyContext, standby: StoredStandby,
   const { standbys } = context
   const { kind, seconds, end, ofPlan } = test
   const held = await standbys.requireHeld(standby)
-  const contents = { ...parseContents(held.contents), name: standby.name }
+  const sent = { ...parseContents(held.contents), name: standby.name }
+  const { contents, arrival } = await planArrival(context, standby, sent, ofPlan?.mappings ?? {})
   let current = held
   return await context.vms.copies.test(contents, {
     task: { kind, title: `Test standby VM ${standby.name}`, by, more: [standbyRef(standby)] },
     seconds,
     end,
     networks: ofPlan,
+    // Beside its source, it would count against the quota of their project a second time.
+    arrival: context.vms.find(sent.id) && !standby.config.replication?.siteId ? undefined : arrival,
     async prepare(task) {
       await finishUpdate(context, standby, task)
       current = await standbys.requireHeld(standby)
@@ -55,18 +60,20 @@ export async function startTest(context: StandbyContext, standby: StoredStandby,
 export async function planFailover(
   context: StandbyContext,
   standby: StoredStandby,
-  wanted: StandbyVmFailover,
+  wanted: StandbyVmFailover & WantedMappings,
   by: Caller,
 ) {
   const held = await context.standbys.requireHeld(standby)
-  const contents = parseContents(held.contents)
-  const nics = chosenNetworks(standby.config, contents, wanted)
+  const { contents, arrival, ...mapped } = await planArrival(context, standby, parseContents(held.contents), wanted)
+  const nics = chosenNetworks(standby.config, contents, mapped.mappings)
   const start = wanted.start && !contents.config.template
   // Its source is superseded, so it must not become a copy with other addresses.
   const identity = standby.config.replication?.siteId ? 'takeover' : undefined
   const restore = VmRestore.parse({ name: wanted.name ?? standby.name, nics, start, identity })
-  const copy = { contents, volumeOf: (diskId: string) => volumeOf(held, diskId) }
-  return { ...(await context.vms.copies.plan(copy, restore, by)), held }
+  const copy = { contents, arrival, volumeOf: (diskId: string) => volumeOf(held, diskId) }
+  const planned = await context.vms.copies.plan(copy, restore, by)
+  await refuseTrunks(context, planned.vm, mapped.groupName)
+  return { ...mapped, ...planned, notes: [...planned.notes, ...mapped.notes], held }
 }
 
 /** The volumes were not created for the VM, so undoing its creation leaves them to the standby. */

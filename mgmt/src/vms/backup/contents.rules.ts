@@ -6,6 +6,7 @@ import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { Layout } from '../layout/layout.schema.ts'
 import { VmConfig } from '../vm.schema.ts'
 import { diskName } from './disk-name.rules.ts'
+import { Origin } from './origin.schema.ts'
 
 export const Volume = z.strictObject({
   name: Name,
@@ -30,6 +31,7 @@ export const Manifest = z.strictObject({
   excludedDisks: z.array(z.strictObject({ id: Id, name: z.string(), position: z.number().int() })).optional(),
   /** Names by id. */
   networks: z.record(z.string(), z.string()),
+  origin: Origin.optional(),
 })
 export type Manifest = z.infer<typeof Manifest>
 

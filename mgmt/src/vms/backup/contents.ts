@@ -13,6 +13,7 @@ import { type BackupContext, noteDamage } from './backup.context.ts'
 import type { BackupRef } from './backup.port.ts'
 import { type Contents, Manifest, Volume } from './contents.rules.ts'
 import { diskName } from './disk-name.rules.ts'
+import { originOf } from './origin.ts'
 
 /** The files that a backup has beside its disks. */
 
@@ -41,6 +42,7 @@ export async function manifestOf(
     hasAgent: hasAgent(id),
     volumes: {},
     networks: {},
+    origin: await originOf(core, { id, projectId, config }),
   }
   for (const disk of manifest.config.disks) {
     const { name } = await storage.volumeForVm(disk.volumeId)

@@ -67,8 +67,9 @@ export async function storedCloudInit(
   const changed = { ...stored, changedAt: new Date().toISOString(), keepHostKeys: !vm.isNew }
   if (current === undefined) return changed
   // Saved without a change, it must not be applied again.
-  const { changedAt, keepHostKeys } = current
-  return isDeepStrictEqual({ ...changed, changedAt, keepHostKeys }, current) ? current : changed
+  const { changedAt, keepHostKeys, readdressedAt } = current
+  const unchanged = { ...changed, changedAt, keepHostKeys, ...(readdressedAt && { readdressedAt }) }
+  return isDeepStrictEqual(unchanged, current) ? current : changed
 }
 
 /** The settings of a VM, with other users who may log in. */
@@ -88,7 +89,7 @@ export async function withAccess(
 
 /** The part that may be shown. */
 export function shownCloudInit(stored: StoredCloudInit): CloudInit {
-  const { passwordHash, userData, keepHostKeys: _, sshKeysWithOptions: __, ...form } = stored
+  const { passwordHash, userData, keepHostKeys: _, sshKeysWithOptions: __, readdressedAt: _at, ...form } = stored
   const userDataFormat = rawFormatOf(stored)
   return {
     ...form,

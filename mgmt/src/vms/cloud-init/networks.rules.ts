@@ -13,3 +13,13 @@ export function withNetworks<T extends Networks>(settings: T, networks: readonly
   const others = networks.slice(1, networks.findLastIndex(each => each !== null) + 1)
   return { ...rest, network: networks[0] ?? null, ...(others.length > 0 && { otherNetworks: others }) } as T
 }
+
+/** To spread into a config that loses some of its adapters. The networks go by position, so the others would shift. */
+export function keepingNetworks<Nic>(
+  { nics, cloudInit }: { nics: readonly Nic[]; cloudInit?: StoredCloudInit | undefined },
+  isKept: (nic: Nic) => boolean,
+): { cloudInit?: StoredCloudInit } {
+  if (cloudInit === undefined) return {}
+  const networks = networksOf(cloudInit).filter((_, at) => nics[at] === undefined || isKept(nics[at]))
+  return { cloudInit: withNetworks(cloudInit, networks) }
+}

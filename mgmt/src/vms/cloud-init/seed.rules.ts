@@ -40,6 +40,17 @@ if command -v systemd-machine-id-setup >/dev/null; then
 fi
 ls | grep -v '^${vmId}-' | xargs rm -rf`
 
+const settingsIdOf = (vmId: string, { changedAt }: StoredCloudInit): string => `${vmId}-${Date.parse(changedAt)}`
+
+/**
+ * cloud-init only applies other networks to a new instance, for which it would also reset passwords and host keys, and run
+ * the user's commands again. It skips each module for which it finds the mark of an earlier run.
+ */
+const skipWhatRan = (settingsId: string): string =>
+  `cd /var/lib/cloud && for mark in instances/${settingsId}*/sem/config_*; do
+  [ ! -e "$mark" ] || [ -e "instance/sem/\${mark##*/}" ] || cp "$mark" instance/sem/
+done`
+
 /** The settings of the form, as cloud-config. */
 function cloudConfig(vmId: string, wanted: StoredCloudInit): FormConfig {
   const { user, passwordHash, hostName, packages, guestAgent, keepHostKeys } = wanted
@@ -71,7 +82,10 @@ function cloudConfig(vmId: string, wanted: StoredCloudInit): FormConfig {
     ...(keepHostKeys && { ssh_deletekeys: false }),
     ...(install.length > 0 && { package_update: true, packages: install }),
     // Before any installed software uses the machine id.
-    bootcmd: [['sh', '-c', ownMachineId(vmId)]],
+    bootcmd: [
+      ['sh', '-c', ownMachineId(vmId)],
+      ...(wanted.readdressedAt ? [['sh', '-c', skipWhatRan(settingsIdOf(vmId, wanted))]] : []),
+    ],
     runcmd: [NEED_BASH, ...(guestAgent ? [START_AGENT] : [])],
   }
 }
@@ -141,7 +155,7 @@ export function seedFiles(
   wanted: StoredCloudInit,
 ): Record<string, string> {
   // cloud-init applies everything again when the instance id is new.
-  const instance = `${vmId}-${Date.parse(wanted.changedAt)}`
+  const instance = settingsIdOf(vmId, wanted) + (wanted.readdressedAt ? `-${Date.parse(wanted.readdressedAt)}` : '')
   const format = rawFormatOf(wanted)
   // Some versions of Talos read only this key.
   const forTalos = format === 'talos' && { hostname: wanted.hostName }

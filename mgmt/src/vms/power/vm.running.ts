@@ -26,6 +26,8 @@ export const runningVms = ({
   [...observer.all()].flatMap(({ id, power, live, startedAt }) => {
     const record = records.find(id)
     if (power !== 'running' || live === null || record === undefined || !core.owns(record)) return []
+    // A test VM never becomes ready, and its project is not charged for it.
+    if (record.phase === 'creating') return []
     return {
       id,
       projectId: projectIdOf(record),

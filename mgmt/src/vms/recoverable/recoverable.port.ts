@@ -1,16 +1,19 @@
 import type { DiskSource } from '../../backups/repository.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import type { Amounts } from '../../core/quotas/quota.schema.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { BackupRef, BootTestResult } from '../backup/backup.port.ts'
 import type { Checkpoint } from '../backup/checkpoint.store.ts'
 import type { Contents, Manifest } from '../backup/contents.rules.ts'
 import type { BackupDriver, Capture, Changes } from '../backup/driver/backup.driver.ts'
+import type { FormerAddresses, VmListing } from '../backup/origin.schema.ts'
 import type { Exported } from '../backup/restore/exports.ts'
 import type { VmRestore } from '../backup/restore.schema.ts'
 import type { SiteGate } from '../context/start-gate.ts'
 import type { VolumeDisk } from '../context/vm.disks.ts'
 import type { VmLocks } from '../context/vm.locks.ts'
+import type { PlannedVm } from '../power/start.rules.ts'
 import type { Caller } from '../restrictions/restrictions.ts'
 import type { TestVm } from '../test-vms/test-vm.ts'
 import type { START_LOCKS } from '../vm.rules.ts'
@@ -31,6 +34,8 @@ export interface RecoverableVmPort {
   /** Without those that are being removed. */
   remainingDisks(config: VmConfig): VmConfig['disks']
   hasSnapshots(id: string): boolean
+  /** The security groups, jobs and rules that it has to be in again when it returns. */
+  listingsOf(vm: StoredVm): Promise<VmListing[]>
   /** As last reported. `isOffNow` and `readPower` ask the hypervisor. */
   isOff(id: string): boolean
   isOffNow(id: string): Promise<boolean>
@@ -121,17 +126,33 @@ export interface VmCopy {
   volumeOf(diskId: string): string
 }
 
+/** What this site has decided for a copy. Its contents do not choose any of it. */
+export interface Arrival {
+  projectId: string
+  /** The project is created with this name unless it exists. */
+  newProjectName: string | undefined
+  /** The security groups that it is in from its first start. */
+  groupIds: readonly string[]
+  /** Other resources that name it again. */
+  listings: readonly VmListing[]
+  isDisconnected: boolean
+  /** It has got other addresses. Its adapters are connected when its guest agent has run the `commands`. */
+  addresses: { former: FormerAddresses; commands: string[] } | undefined
+}
+
 export interface PlannedCopy {
   id: string
   name: string
   notes: readonly string[]
-  /** The dry run of its start, without admission control. */
-  checkStart(): Promise<void>
+  vm: PlannedVm
+  /** What it adds to the usage of its project. */
+  amounts: Amounts
   /** Creates the VM in a task, and calls `onReady` before it starts. Undoing the creation leaves the volumes. */
   create(how: { title: string; by: Requestor; onReady(): Promise<void> }): Promise<void>
 }
 
 export interface PlannedReplacement {
+  vm: PlannedVm
   notes: readonly string[]
   /** Calls `onHandedOver` as soon as the volumes are the VM's. Its former ones stay, detached. */
   carryOut(task: TaskContext, onHandedOver: () => Promise<void>): Promise<void>
@@ -141,6 +162,8 @@ export interface CopyTest extends Pick<TestVm, 'task' | 'onStarted' | 'onResult'
   seconds: number
   /** Ends the test without an error. */
   end: AbortSignal
+  /** Without it, the VM is in the default project and in no security group. */
+  arrival?: Arrival | undefined
   /** Without it, the VM has no network adapters. */
   networks?: TestNetworkChoice | undefined
   /** Runs in the task, which has taken its locks. */
@@ -158,12 +181,14 @@ export interface TestNetworkChoice {
 export interface VmCopies {
   /** Throws unless this host has the pool. */
   checkPool(poolId: string | undefined): Promise<{ storesFiles: boolean }>
-  plan(copy: VmCopy, wanted: VmRestore, by: Caller): Promise<PlannedCopy>
+  plan(copy: VmCopy & { arrival: Arrival }, wanted: VmRestore, by: Caller): Promise<PlannedCopy>
+  /** The dry run of a start after those of `earlier`, without admission control. */
+  checkStart(vm: PlannedVm, earlier: readonly PlannedVm[]): Promise<void>
   /** For a VM of this cluster, which gets the volumes on the host `hostId`, and keeps its id and its place. */
   planReplacement(copy: VmCopy, vm: StoredVm, wanted: VmRestore & { hostId: string }): Promise<PlannedReplacement>
   /** Runs a temporary VM on overlays. */
   test(contents: Contents, test: CopyTest): Promise<{ task: Task; vmId: string }>
-  /** `bootSeconds` applies to a guest without an agent. */
+  /** Also waits until the guest has its new addresses. `bootSeconds` applies to a guest without an agent. */
   watchBoot(
     vmId: string,
     guest: { hasAgent: boolean; bootSeconds: number },

@@ -1,5 +1,6 @@
 import type { BackupContext } from '../backup/backup.context.ts'
 import { readContents } from '../backup/contents.ts'
+import { listingsOf } from '../backup/origin.ts'
 import { explainUnreadable, withExport } from '../backup/restore/exports.ts'
 import { FAILING_OVER, SUPERSEDED, startLockOf } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
@@ -49,6 +50,7 @@ export function createRecoverableVms(
     all: records.complete,
     remainingDisks,
     hasSnapshots: id => snapshots.named('').some(({ vmId }) => vmId === id),
+    listingsOf: vm => listingsOf(context.core.store, vm),
     isOff: id => isOff(observer.get(id)),
     isOffNow: async id => isOff(await observer.refresh(id)),
     readPower: async id => (await observer.refresh(id))?.power,

@@ -87,5 +87,5 @@ export async function planReplacement(
     if (start && isOff(await observer.refresh(vm.id)))
       throw refusal(`"${vm.name}" has failed over, but has not started. Its last task has the reason.`)
   }
-  return { notes, carryOut }
+  return { vm: { name: vm.name, projectId: vm.projectId, hostId, config }, notes, carryOut }
 }

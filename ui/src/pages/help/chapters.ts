@@ -42,7 +42,16 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
   },
   {
     title: 'Backups',
-    pages: ['backup', 'backup-targets', 'restore', 'replication', 'standby-vms', 'recovery-plans', 'site-loss'],
+    pages: [
+      'backup',
+      'backup-targets',
+      'restore',
+      'replication',
+      'standby-vms',
+      'recovery-plans',
+      'recovery-mappings',
+      'site-loss',
+    ],
   },
   {
     title: 'Storage',

@@ -18,6 +18,7 @@ import { byName } from '../../util/sort.ts'
 import { optionOf } from '../backups/backup-labels.ts'
 import { NumberField, Section } from '../backups/FormDialog.tsx'
 import { nameProblem } from '../names.ts'
+import { AddressFields, addressProblems, TenancyFields } from './MappingFields.tsx'
 import { PLAN_KEYS } from './plan-queries.ts'
 
 type Group = RecoveryPlan['config']['groups'][number] & { key: number }
@@ -121,6 +122,9 @@ function Networks({ value, standbys, onChange }: Editing<Mapping>) {
             onChange={id => change({ testNetworkId: id || null })}
           />
         </Field>
+        {(mapping ?? { networkId }).networkId !== null && (
+          <AddressFields from={from} value={mapping?.addresses} onChange={addresses => change({ addresses })} />
+        )}
       </div>
     )
   }
@@ -133,6 +137,8 @@ const draftOf = (plan: RecoveryPlan | undefined) => ({
   name: plan?.name ?? '',
   groups: (plan?.config.groups ?? [EMPTY_GROUP]).map((group, key): Group => ({ ...group, key })),
   networkMappings: plan?.config.networkMappings ?? [],
+  projectMappings: plan?.config.projectMappings,
+  securityGroupMappings: plan?.config.securityGroupMappings,
 })
 
 const bodyOf = (draft: ReturnType<typeof draftOf>) => ({
@@ -160,6 +166,9 @@ export function EditPlan({ plan, standbys, onClose }: Props) {
         networkId === null && ![...networkMappings, ...config.networkMappings].some(each => each.from === from),
     ),
   )
+  const [addressIssue] = networkMappings.flatMap(({ addresses }) =>
+    addresses ? Object.values(addressProblems(addresses)) : [],
+  )
   const title = plan ? `Edit ${plan.name}` : 'Create recovery plan'
   const nameIssue = nameProblem(name, new Set(), 'recovery plan')
   return (
@@ -169,7 +178,9 @@ export function EditPlan({ plan, standbys, onClose }: Props) {
       size="lg"
       action={plan ? 'Save' : 'Create'}
       reason={
-        nameIssue ?? (memberIds.length === 0 ? 'Add a standby VM' : unmapped && `Choose a network for ${unmapped.from}`)
+        nameIssue ??
+        addressIssue ??
+        (memberIds.length === 0 ? 'Add a standby VM' : unmapped && `Choose a network for ${unmapped.from}`)
       }
       submit={form}
       onClose={onClose}
@@ -179,6 +190,7 @@ export function EditPlan({ plan, standbys, onClose }: Props) {
       </Field>
       <Groups standbys={standbys} plan={plan} {...form.field('groups')} />
       <Networks standbys={members} {...form.field('networkMappings')} />
+      <TenancyFields value={form.draft} previews={members.map(({ state }) => state.preview)} onChange={form.change} />
     </FormDialog>
   )
 }

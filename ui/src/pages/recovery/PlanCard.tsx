@@ -15,6 +15,7 @@ import { SimpleTable } from '../../ui/SimpleTable.tsx'
 import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { EditPlan } from './EditPlan.tsx'
+import { PlanPreview } from './PlanPreview.tsx'
 import { RUN_STATUS, RUN_TYPES, VM_STATUS } from './plan-labels.ts'
 import { PLAN_KEYS } from './plan-queries.ts'
 import { FailOverPlan, ReversePlan, TestPlan } from './RunDialogs.tsx'
@@ -48,7 +49,7 @@ const cellsOf = ({ group, name, vmId, status, problem, stateTime }: RecoveryPlan
   ) : (
     <div key="status">
       <StateBadge tone="bad" label="Not ready" />
-      <p className="whitespace-normal text-ink-2">{problem}</p>
+      <p className="max-w-xl whitespace-normal text-ink-2">{problem}</p>
     </div>
   ),
   status === 'ready' && stateTime !== null && <Ago key="time" at={stateTime} />,
@@ -57,7 +58,7 @@ const cellsOf = ({ group, name, vmId, status, problem, stateTime }: RecoveryPlan
 export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: readonly StandbyVm[] }) {
   const { id, name, state } = plan
   const denied = useDenied('backups:write')
-  const [dialog, setDialog] = useState<'edit' | 'test' | 'fail-over' | 'reverse' | 'reports'>()
+  const [dialog, setDialog] = useState<'edit' | 'preview' | 'test' | 'fail-over' | 'reverse' | 'reports'>()
   const close = () => setDialog(undefined)
   const run = { plan, onClose: close, onStarted: () => setDialog('reports') }
   const remove = useAction({
@@ -76,6 +77,9 @@ export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: rea
     <span className="flex flex-wrap gap-1">
       <Button size="sm" disabledReason={state.lastRun ? null : 'It has not run yet'} onClick={run.onStarted}>
         Reports
+      </Button>
+      <Button size="sm" disabledReason={notReady} onClick={() => setDialog('preview')}>
+        Preview
       </Button>
       <Button size="sm" disabledReason={denied ?? busy ?? notReady} onClick={() => setDialog('test')}>
         Test…
@@ -108,6 +112,7 @@ export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: rea
       />
       <LastRuns state={state} />
       {dialog === 'edit' && <EditPlan plan={plan} standbys={standbys} onClose={close} />}
+      {dialog === 'preview' && <PlanPreview plan={plan} onClose={close} />}
       {dialog === 'test' && <TestPlan {...run} />}
       {dialog === 'fail-over' && <FailOverPlan {...run} />}
       {dialog === 'reverse' && <ReversePlan {...run} />}

@@ -38,6 +38,11 @@ function useSelection({ state }: RecoveryPlan, whyNot: (vm: RecoveryPlanVm) => s
           />
         ))}
       </div>
+      {vms.some(vm => vm.problem) && (
+        <Notice tone="warn" title="Not ready">
+          {vms.map(({ id, name, problem }) => problem && <p key={id}>{`${name}: ${problem}`}</p>)}
+        </Notice>
+      )}
       {unable.length > 0 && (
         <Notice tone="warn" title="Left out">
           {unable.map(vm => `${vm.name} (${whyNot(vm)})`).join(', ')}

@@ -50,6 +50,7 @@ function VmResult({ planId, run, vm }: OfRun & { vm: RecoveryRunVm }) {
           <StateBadge {...RUN_STATUS[vm.status]} />
         </span>
         <span>{vm.message}</span>
+        {vm.notes && <span className="text-ink-2">{vm.notes}</span>}
         <Times vms={[vm]} />
         {vm.vmId !== null && !isDeleted && <TextLink href={paths.vmConsole(vm.vmId)}>Open console</TextLink>}
       </div>

@@ -3,16 +3,17 @@ import { ApiError } from '../../../core/api/errors.ts'
 import { together } from '../../../core/lib/together.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { SiteOperation } from '../../../sites/sites.port.ts'
+import { dryRun } from '../dry-run.ts'
 import { HOST, UNTIL_DONE } from '../operations.ts'
 import { type PlanContext, reasonOf } from '../plan.context.ts'
-import { whyNotIn } from '../plan.rules.ts'
-import type { RecoveryPlanConfig, RecoveryPlanVm, RecoveryRun, RecoveryRunVm } from '../plan.schema.ts'
+import { mappingsIn, whyNotIn } from '../plan.rules.ts'
+import type { RecoveryPlanVm, RecoveryRun, RecoveryRunVm } from '../plan.schema.ts'
 
 /** How many VMs are in the same step at once. */
 const LANES = 16
 
 export type Execution = ReturnType<typeof createExecution>
-type StartedVm = { vmId: string; hasAgent: boolean; stateTime: string; isLossless: boolean }
+type StartedVm = { vmId: string; hasAgent: boolean; stateTime: string; isLossless: boolean; notes?: string | undefined }
 
 export const isOpen = ({ status }: RecoveryRunVm) => status === 'waiting' || status === 'running'
 
@@ -27,11 +28,12 @@ export function newRunVm(type: RecoveryRun['type'], member: RecoveryPlanVm): Rec
 export function createExecution(
   context: PlanContext,
   run: Pick<RecoveryRun, 'id' | 'type' | 'requestor' | 'startedAt' | 'vms'>,
-  config: RecoveryPlanConfig,
+  config: Parameters<typeof mappingsIn>[0],
   task: Pick<TaskContext, 'signal' | 'log' | 'progress'>,
   onChange: () => void,
 ) {
   const { signal } = task
+  const mappings = mappingsIn(config)
   const began = Date.parse(run.startedAt)
   const seconds = (ms: number) => Math.max(0, Math.round(ms / 1000))
   const groups = config.groups
@@ -71,6 +73,17 @@ export function createExecution(
     until: AbortSignal = signal,
   ) => context.sites.call(null, operation, request, { ...UNTIL_DONE, hostId: hostId ?? undefined, signal: until })
 
+  /** Fails those of the VMs that the dry run of their failover refuses. */
+  const check = async (vms: readonly RecoveryRunVm[]) => {
+    const open = vms.filter(isOpen)
+    for (const vm of open) report(vm, { message: 'Checking' })
+    const results = await dryRun(context, open, mappings, signal)
+    for (const vm of open) {
+      const message = results.get(vm.id)?.problem
+      if (message !== undefined) report(vm, { status: 'failed', message })
+    }
+  }
+
   /** Starts one group after another. A VM that fails does not hold up the others. */
   const startInOrder = async (how: {
     start(vm: RecoveryRunVm): Promise<StartedVm>
@@ -82,6 +95,10 @@ export function createExecution(
     const start = async (vm: RecoveryRunVm) => {
       const result = await how.start(vm)
       started.set(vm, result)
+      if (result.notes) {
+        task.log(`${vm.name}: ${result.notes}`)
+        vm.notes = result.notes
+      }
       const recoveryPointSeconds = result.isLossless ? 0 : seconds(began - Date.parse(result.stateTime))
       report(vm, { vmId: result.vmId, recoveryPointSeconds, recoverySeconds: seconds(Date.now() - began) })
     }
@@ -115,5 +132,5 @@ export function createExecution(
     throw new ApiError('illegal_state', `${first.name}${more} failed: ${first.message}`)
   }
 
-  return { run, config, groups, signal, report, step, onHost, startInOrder, requireSuccess }
+  return { run, config, mappings, groups, signal, report, step, check, onHost, startInOrder, requireSuccess }
 }

@@ -20,7 +20,6 @@ export async function failOver(
 ): Promise<void> {
   const { core, sites } = context
   const { run, step, onHost, report, requireSuccess } = execution
-  const { networkMappings } = execution.config
   const { requestor } = run
   const takeovers = takeoverStore(core)
   const patiently = { ...UNTIL_DONE, signal: execution.signal }
@@ -71,7 +70,7 @@ export async function failOver(
     const result = await onHost(
       vm,
       HOST.promote,
-      { standbyId: vm.id, attempt: attempts.get(vm), networkMappings, requestor },
+      { standbyId: vm.id, attempt: attempts.get(vm), ...execution.mappings, requestor },
       signal,
     )
     const { vmId } = result
@@ -111,9 +110,8 @@ export async function failOver(
         await succeeds(onHost(vm, HOST.endStandbyTest, { standbyId: vm.id }))
         await sync(null)(source)
       })
-      await atSources(run.vms, 'Checking', ({ standbyId }, vm) =>
-        onHost(vm, HOST.check, { standbyId, networkMappings }),
-      )
+      await execution.check([...sources.keys()])
+      requireSuccess()
       for (const { vms } of execution.groups.toReversed()) await atSources(vms, 'Shutting down', shutDown)
       await atSources(run.vms, 'Replicating the last changes', sync(run.id))
     }

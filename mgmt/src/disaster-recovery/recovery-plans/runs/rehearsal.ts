@@ -6,9 +6,12 @@ import type { Execution } from './execution.ts'
 const SPARE_MINUTES = 12 * 60
 
 /** Boots the test VMs of a plan. They are deleted when the run ends. */
-export async function rehearse({ run, config, onHost, report, startInOrder }: Execution, wanted: RecoveryPlanTest) {
+export async function rehearse(execution: Execution, wanted: RecoveryPlanTest) {
+  const { run, mappings, onHost, report, check, startInOrder } = execution
   const { id: runId, requestor } = run
-  const test = { runId, requestor, networkMappings: config.networkMappings, minutes: wanted.minutes + SPARE_MINUTES }
+  const test = { runId, requestor, ...mappings, minutes: wanted.minutes + SPARE_MINUTES }
+  // A test must not pass for a VM that could not fail over.
+  await check(run.vms)
   await startInOrder({
     bootSeconds: wanted.bootSeconds,
     start: vm => onHost(vm, HOST.startTest, { ...test, standbyId: vm.id }),

@@ -6,6 +6,7 @@ import type { Contents } from '../../../vms/backup/contents.rules.ts'
 import type { Layout } from '../../../vms/layout/layout.schema.ts'
 import { withCurrentRestrictions, withoutPrivileges } from '../../../vms/restrictions/restrictions.rules.ts'
 import type { FormerVm } from '../../standby/standby.kind.ts'
+import { originIn } from '../../standby/tenancy.rules.ts'
 import type { ReplicationConfig, ReplicationTargets } from '../replication.schema.ts'
 
 /** What the target lets a source do. The messages are shown at the source. */
@@ -95,7 +96,7 @@ const isPlausible = ({ machine, lastPort, controllers }: Layout) =>
 
 /**
  * The settings of a VM of another site, without what only an administrator of this one may grant, and without ids that
- * could name something here. A VM that fails back gets again what it had here.
+ * could name something here: its project is only a name to be mapped. A VM that fails back gets again what it had here.
  */
 export function confined(contents: Contents, hostId: string, former: FormerVm | undefined): Contents {
   const { projectId: _project, layout, config: sent, ...rest } = contents
@@ -104,6 +105,7 @@ export function confined(contents: Contents, hostId: string, former: FormerVm | 
   return {
     ...rest,
     hostId,
+    origin: originIn(contents),
     ...(layout && isPlausible(layout) && { layout }),
     ...(former?.projectId && { projectId: former.projectId }),
     config: former ? { ...withCurrentRestrictions(config, former.config), folderId: former.config.folderId } : config,

@@ -38,7 +38,8 @@ async function takeDisks(context: ReplicationContext, standby: StoredStandby, vm
     // In LVM-thin and Ceph pools, the snapshots that tracked its changes would keep all that the replica overwrites.
     for (const { volumeId } of incoming) await ports.storage.tracking.keep(volumeId, [])
     const { cloudInit: _secrets, customisation: _identity, ...config } = vm.config
-    await standbys.change(standby, { incoming, formerVm: { projectId: vm.projectId, config } })
+    const lists = core.level.current() >= 4 ? await vms.listingsOf(vm) : undefined
+    await standbys.change(standby, { incoming, formerVm: { projectId: vm.projectId, config, lists } })
     // The VM can only return with its id if no volume is left that was created for that id.
     for (const id of await ports.storage.volumesOwnedBy(vm.id)) await ports.storage.disownVolume(id)
     await vms.control.removeKeepingVolumes(vm, task)

@@ -13,7 +13,7 @@ import { createVolumes } from './volumes.ts'
 const WITHOUT_AGENT_SECONDS = 60
 
 /** A copy without network adapters or CDs. */
-export async function planBootTest(context: BackupContext, contents: Contents): Promise<NewVm> {
+export async function planBootTest(context: BackupContext, contents: Contents, projectId?: string): Promise<NewVm> {
   const {
     template: _,
     folderId: _folder,
@@ -27,8 +27,8 @@ export async function planBootTest(context: BackupContext, contents: Contents): 
     instant: true,
     identity: 'copy',
   })
-  // In the project, it would count against the quota and be charged for.
-  return await planNewVm(context, { ...contents, config, projectId: undefined }, wanted, { isMember: false })
+  // In its own project, it would count against the quota beside its source.
+  return await planNewVm(context, { ...contents, config, projectId: undefined }, wanted, { isMember: false }, projectId)
 }
 
 export async function startBootTest(

@@ -52,11 +52,12 @@ export async function planNewVm(
   stored: Contents,
   wanted: VmRestore,
   by: Caller,
+  chosenProjectId?: string,
 ): Promise<NewVm> {
   const { core, records, checks, tools, driver } = context
   const { name = stored.name, hostId = core.hostId } = wanted
   checks.host(hostId)
-  const projectId = await projectFor(context, stored)
+  const projectId = chosenProjectId ?? (await projectFor(context, stored))
   const original = [records.find(stored.id)].find(vm => vm && isSameProject(vm, { projectId }))
   const contents = {
     ...stored,

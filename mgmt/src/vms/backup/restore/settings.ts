@@ -4,6 +4,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import { DEFAULT_PROJECT_ID, projectIdOf } from '../../../core/api/project-id.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
+import { keepingNetworks } from '../../cloud-init/networks.rules.ts'
 import { newMac } from '../../context/vm.checks.ts'
 import { withoutAddresses } from '../../devices/device-config.ts'
 import { newGeneration } from '../../devices/identity.ts'
@@ -116,6 +117,7 @@ export async function settingsFor(
   const drivers = await medium(driversImageId)
   const config: VmConfig = {
     ...others,
+    ...keepingNetworks(others, nic => !wanted.nics?.some(({ id, networkId }) => id === nic.id && networkId === null)),
     ...newGeneration(),
     ...(keepsDevices && usbDevices && { usbDevices }),
     ...(keepsDevices && pciDevices && { pciDevices }),

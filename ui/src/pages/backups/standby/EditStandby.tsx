@@ -9,6 +9,7 @@ import { Input } from '../../../ui/Input.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { nameProblem } from '../../names.ts'
+import { type Tenancy, TenancyFields } from '../../recovery/MappingFields.tsx'
 import { optionOf } from '../backup-labels.ts'
 import { type Limits, ReplicaLimits } from './ReplicaLimits.tsx'
 import { SourceInstallation } from './SourceInstallation.tsx'
@@ -17,7 +18,9 @@ import { STANDBY_KEYS, standbyQueries } from './standby-queries.ts'
 
 type Props = { standby: StandbyVm; targets: readonly BackupTarget[]; onClose: () => void }
 
-type Draft = StandbyDraft & Limits & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
+type Draft = StandbyDraft &
+  Limits &
+  Tenancy & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
 
 function draftOf({ name, config }: StandbyVm): Draft {
   const { sourceVmId: _source, replication: _replication, enabled: _enabled, ...settings } = config
@@ -79,6 +82,7 @@ export function EditStandby({ standby, targets, onClose }: Props) {
         onChange={change}
       />
       {replication && <ReplicaLimits value={draft} onChange={change} />}
+      {replication?.siteId !== null && <TenancyFields value={draft} previews={[state.preview]} onChange={change} />}
     </FormDialog>
   )
 }

@@ -11,6 +11,7 @@ import { Input } from '../../../ui/Input.tsx'
 import { Notice } from '../../../ui/Notice.tsx'
 import { formatDateTime } from '../../../util/time.ts'
 import { nameProblem, takenNames } from '../../names.ts'
+import { TenancyFields } from '../../recovery/MappingFields.tsx'
 import { NetworkFields, whyUnmapped } from './StandbyFields.tsx'
 import { STANDBY_KEYS } from './standby-queries.ts'
 
@@ -44,6 +45,8 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
     update: state.status === 'ready',
     start: true,
     networkMappings: config.networkMappings,
+    projectMappings: config.projectMappings,
+    securityGroupMappings: config.securityGroupMappings,
   })
   const change = (part: Partial<typeof draft>) => setDraft({ ...draft, ...part })
   const title = `Fail over to ${standby.name}`
@@ -69,6 +72,7 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
       {config.replication?.siteId && (
         <Notice tone="info">To lose no data, or to fail back without a full copy, use a recovery plan instead.</Notice>
       )}
+      {state.isReady === false && state.problem && <Notice tone="warn">{state.problem}</Notice>}
       {state.excludedDisks && (
         <Notice tone="warn" title={`Not in the standby: ${state.excludedDisks.join(', ')}`}>
           The job of the source VM excludes these disks, so the new VM lacks them.
@@ -89,6 +93,7 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
       {networks.length > 0 && (
         <NetworkFields value={draft} hostId={state.hostId} networks={networks} onChange={change} />
       )}
+      {!isReplaced && <TenancyFields value={draft} previews={[state.preview]} onChange={change} />}
     </FormDialog>
   )
 }

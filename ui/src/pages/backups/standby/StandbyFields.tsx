@@ -52,7 +52,8 @@ export function NetworkFields({ value, hostId, networks, onChange }: NetworkProp
   const present = (useQuery(queries.networks()).data ?? []).filter(({ state }) => (state.hostId ?? hostId) === hostId)
   const mapNetwork = (from: string, choice: string) => {
     const others = value.networkMappings.filter(each => each.from !== from)
-    onChange({ networkMappings: [...others, { from, networkId: choice === NO_ADAPTER ? null : choice }] })
+    const before = value.networkMappings.find(each => each.from === from)
+    onChange({ networkMappings: [...others, { ...before, from, networkId: choice === NO_ADAPTER ? null : choice }] })
   }
   return (
     <Section title="Networks after a failover">

@@ -32,6 +32,8 @@ const STATUS: Record<StandbyVm['state']['status'], { tone: Tone; label: string }
   abandoned: { tone: 'warn', label: 'Abandoned' },
 }
 
+const NOT_READY = { tone: 'bad', label: 'Not ready' } as const
+
 function LastTest({ state: { testVmId, lastTest } }: Pick<StandbyVm, 'state'>) {
   if (testVmId !== null) return <TextLink href={paths.vmConsole(testVmId)}>Open console</TextLink>
   if (lastTest === null) return 'Never'
@@ -68,7 +70,7 @@ export function StandbyTab({ targets }: { targets: readonly BackupTarget[] }) {
         <span className="font-medium">{name}</span>
       </Lines>,
       <Lines key="status" note={state.problem}>
-        <StateBadge {...STATUS[state.status]} />
+        <StateBadge {...(state.status === 'ready' && state.isReady === false ? NOT_READY : STATUS[state.status])} />
       </Lines>,
       <Lines key="backup" note={about.filter(Boolean).join(', ')}>
         {state.backupTime === null ? 'None yet' : <Ago at={state.backupTime} />}

@@ -1,0 +1,35 @@
+import { ApiError } from '../../core/api/errors.ts'
+import type { Level } from '../../core/level/level.ts'
+import type { Mappings } from './mappings.schema.ts'
+
+export const tenancyReferences = {
+  projectId: { to: 'projects', ids: (config: Mappings) => config.projectMappings?.map(each => each.projectId) ?? [] },
+  securityGroupId: {
+    to: 'security-groups',
+    ids: (config: Mappings) => config.securityGroupMappings?.map(each => each.securityGroupId) ?? [],
+  },
+}
+
+/** The first mapping for a name decides. */
+export const joinMappings = (all: readonly Mappings[]) => ({
+  networkMappings: all.flatMap(each => each.networkMappings ?? []),
+  projectMappings: all.flatMap(each => each.projectMappings ?? []),
+  securityGroupMappings: all.flatMap(each => each.securityGroupMappings ?? []),
+})
+
+/** For mappings that are about to be stored. */
+export function checkMappings(mappings: Mappings, level: Pick<Level, 'require'>): void {
+  const { networkMappings = [], projectMappings, securityGroupMappings } = mappings
+  if (projectMappings ?? securityGroupMappings) level.require(4, 'Mapping projects and security groups')
+  if (networkMappings.some(({ addresses }) => addresses)) level.require(4, 'Mapping addresses')
+  const lists = [
+    ['networkMappings', 'network'],
+    ['projectMappings', 'project'],
+    ['securityGroupMappings', 'security group'],
+  ] as const
+  for (const [field, noun] of lists) {
+    const names = mappings[field]?.map(({ from }) => from.toLowerCase()) ?? []
+    if (new Set(names).size < names.length)
+      throw new ApiError('invalid_request', `A ${noun} can be mapped only once.`, { details: { field } })
+  }
+}
