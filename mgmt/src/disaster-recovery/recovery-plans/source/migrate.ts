@@ -70,7 +70,7 @@ export function createSiteMigration(context: PlanContext, locks: StartLocks) {
       return `The VM stays at this site, with its replication to ${site}.`
     if (temporaryId === undefined) return 'The VM stays at this site.'
     await replication.remove(temporaryId)
-    return `The VM stays at this site. ${site} keeps a complete copy as a standby VM, which another attempt reuses.`
+    return `The VM stays at this site. If its copy was complete, ${site} keeps that as a standby VM for another attempt.`
   }
 
   const migrate = async (vm: StoredVm, wanted: VmMigrateToSite, by: Requestor, task: TaskContext) => {

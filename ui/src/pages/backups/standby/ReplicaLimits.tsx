@@ -11,7 +11,7 @@ export function ReplicaLimits({ value, onChange }: { value: Limits; onChange: (p
     <Section title="When the source stops sending">
       <NumberField
         label="Alert when behind by"
-        hint="The source can lower this limit, but not raise it. It begins with that of the replication."
+        hint="Until you set it, that of the replication applies. Another site can lower it, but not raise it."
         suffix="seconds"
         min={10}
         max={31_536_000}
