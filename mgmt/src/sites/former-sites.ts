@@ -62,7 +62,9 @@ export function formerSites(core: Pick<Core, 'store' | 'level' | 'events'>, stor
 
     async continueAs(site: SiteRecord, formerSite: string): Promise<SiteRecord> {
       const { id } = await take(formerSite)
-      const names = [...new Set((await dependentsOf(site.id)).map(({ name }) => `"${name}"`))]
+      // The sites recognise each other's copies of a VM under any id.
+      const bound = (await dependentsOf(site.id)).filter(({ kind }) => kind !== 'vms')
+      const names = [...new Set(bound.map(({ name }) => `"${name}"`))]
       if (names.length > 0) {
         const message = `${site.name} is already used by ${names.slice(0, 5).join(', ')}, which would lose it.`
         throw new ApiError('in_use', `${message} Delete what was created since the pairing first.`)

@@ -30,7 +30,7 @@ beforeAll(async () => {
   hq = await testSite('hq')
   edge = await testSite('edge', { seed: 1 })
   await pairSites(hq, edge)
-  for (const kind of ['hosts', 'vms', 'pools', 'networks', 'projects'])
+  for (const kind of ['hosts', 'vms', 'pools', 'networks', 'projects', 'sites'])
     ids.set(kind, (await edge.api.get(`/${kind}`)).items[0].id)
 }, LONG.timeout)
 afterAll(async () => void (await Promise.all([hq.close(), edge.close()])))
