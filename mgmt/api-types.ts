@@ -5221,6 +5221,10 @@ export type RecoveryPlanFailover = {
   type: 'planned' | 'unplanned'
   /** only these VMs of the plan, by name or id */
   vms?: string[] | undefined
+  /** starts from the last recovery point at or before this time, instead of the newest */
+  at?: string | undefined
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at` */
+  keepPoints?: boolean | undefined
   /** how long a guest may take to shut down */
   shutdownSeconds?: number | undefined
   /** stops a guest that takes longer, which loses what it has not written to its disks */
@@ -5245,6 +5249,8 @@ export type RecoveryPlanReverse = {
 export type RecoveryPlanTest = {
   /** only these VMs of the plan, by name or id */
   vms?: string[] | undefined
+  /** starts from the last recovery point at or before this time, instead of the newest */
+  at?: string | undefined
   /** how long a VM without a guest agent runs before its screenshot */
   bootSeconds?: number | undefined
   /** how long the test VMs keep running when the report is complete */
@@ -5281,6 +5287,35 @@ export type RecoveryPlanVm = {
   vmId: string | null
   /** of the data that it starts from */
   stateTime: string | null
+}
+
+export type RecoveryPoint = {
+  at: string
+  /** since the point before; 0 if that is not known */
+  changedBytes: number
+}
+
+export type RecoveryPointList = {
+  /** oldest first */
+  items: RecoveryPoint[]
+  hours: number
+  /** in the local storage of the standby's host */
+  usedBytes: number
+  maxBytes: number
+}
+
+export type RecoveryPointRetention = {
+  /** how far back the points reach */
+  hours: number
+  /** cycles are refused above it; null for twice the size of the disks, and at least 1 GiB */
+  maxBytes: number | null
+}
+
+export type RecoveryPointRetentionInput = {
+  /** how far back the points reach */
+  hours: number
+  /** cycles are refused above it; null for twice the size of the disks, and at least 1 GiB */
+  maxBytes?: number | null | undefined
 }
 
 export type RecoveryRun = {
@@ -6867,6 +6902,8 @@ export type StandbyVmConfig = {
   keepAbandonedDays?: number | null | undefined
   /** limit for its updates */
   bandwidthMiBps: number | null
+  /** that a replica keeps; 24 hours when absent */
+  recoveryPoints?: RecoveryPointRetention | undefined
 }
 
 export type StandbyVmCreate = {
@@ -6909,8 +6946,12 @@ export type StandbyVmCreate = {
 }
 
 export type StandbyVmFailover = {
-  /** gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source. By default true, unless the standby is paused */
+  /** gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source. By default true, unless the standby is paused or `at` is given */
   update?: boolean | undefined
+  /** starts from the last recovery point at or before this time, instead of the newest */
+  at?: string | undefined
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at` */
+  keepPoints?: boolean | undefined
   /** of the VM; that of the standby when absent */
   name?: string | undefined
   start?: boolean | undefined
@@ -6940,11 +6981,15 @@ export type StandbyVmTestResult = {
   status: 'passed' | 'unconfirmed' | 'failed'
   message: string
   at: string
+  /** of the recovery point, if one was chosen */
+  pointAt?: string | undefined
 }
 
 export type StandbyVmTestStart = {
   /** the test ends after this time */
   minutes?: number | undefined
+  /** starts from the last recovery point at or before this time, instead of the newest */
+  at?: string | undefined
 }
 
 export type StandbyVmUpdate = {
@@ -6984,6 +7029,8 @@ export type StandbyVmUpdate = {
   keepAbandonedDays?: number | null | undefined
   /** limit for its updates */
   bandwidthMiBps?: number | null | undefined
+  /** that a replica keeps; 24 hours when absent */
+  recoveryPoints?: RecoveryPointRetentionInput | undefined
   name?: string | undefined
 }
 
@@ -10810,6 +10857,14 @@ export interface Operations {
       }
       response: StandbyVm
       etag: true
+    }
+    '/standby-vms/{id}/recovery-points': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: RecoveryPointList
     }
     '/tasks': {
       request: {

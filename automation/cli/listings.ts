@@ -12,6 +12,7 @@ export const COLUMNS: Record<string, string> = {
   listImportWaves: 'name,status,method,config.vms',
   listRecoveryPlans: 'name,lastRun.type,lastRun.status,lastTest.status,lastTest.startedAt',
   listRecoveryRuns: 'number,type,status,startedAt,requestor,error',
+  listStandbyVmRecoveryPoints: 'at,changedBytes',
   listSites: 'name,status,version,granted.role,summary.vms,summary.activeAlerts',
   listFormerSites: 'name,id,removedAt,successorId',
   listSiteDependents: 'kind,name,id',

@@ -147,6 +147,7 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
       onlyRefused: true,
     },
     post('/schedules', { name: 'evening', action: 'shutdown', tags: ['unused'], schedule: { every: 'day' } }),
+    { ...patch('/standby-vms/old-standby', { recoveryPoints: { hours: 48 } }), onlyRefused: true },
     { ...patch('/standby-vms/old-standby', { keepAbandonedDays: 7 }), onlyRefused: true },
     post('/sites/actions/make-code', { accepts: { replicas: { poolIds: [poolId], failback: true } } }),
     { ...post('/sites/actions/make-code', { formerSite: 'north' }), onlyRefused: true },

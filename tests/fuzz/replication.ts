@@ -63,20 +63,34 @@ const newDisk = () => ({ ...diskInMemory(Buffer.alloc(4096, 2), DISK.sizeBytes),
 const access: DiskAccess = {
   openSource: async () => newDisk(),
   openVolume: async () => ({ disk: newDisk(), release: async () => {} }),
+  poolsOf: async () => [],
 }
 const newReplica: Parameters<typeof receive>[2] = {
-  state: () => ({ commit: null, queuedLogs: 0, queuedBytes: 0, isApplyDue: false, isSealed: false }),
-  uses: () => false,
+  state: () => ({
+    commit: null,
+    queuedLogs: 0,
+    queuedBytes: 0,
+    isApplyDue: false,
+    isAhead: false,
+    isSealed: false,
+    volumeIds: [],
+  }),
+  requireRoomFor: async () => {},
   apply: async () => ({ commit: null, note: undefined }),
-  commit: (_base, _request, fill) => fill(async () => {}),
+  commit: (_base, _request, _signal, fill) => fill(async () => {}),
 }
 const OFFER = jsonFrame(FRAME.offer, { checkpoint: 'c', base: null, disks: [{ ...DISK, isTracked: false }] })
 const PLAN = jsonFrame(FRAME.plan, { compared: ['a'] })
+const LISTING_PLAN = jsonFrame(FRAME.plan, { compared: ['a'], listsWindows: true })
+const RESPONSES = [jsonFrame(FRAME.hashes, ['h'.repeat(44)]), frameOf(FRAME.committed)]
 
 export const replicationTargets: Record<string, Target> = {
   'replica-stream': {
     kind: 'binary',
-    samples: [encoded(OFFER, frameOf(FRAME.wantHashes, { length: DISK.sizeBytes }), ...CHANGES)],
+    samples: [
+      encoded(OFFER, frameOf(FRAME.wantHashes, { length: DISK.sizeBytes }), ...CHANGES),
+      encoded(OFFER, frameOf(FRAME.wantWindows), frameOf(FRAME.wantHashes, { length: DISK.sizeBytes }), ...CHANGES),
+    ],
     async parse(input, random) {
       using channel = openChannel(peerSending(framesIn(input, random)), signal, 'source')
       return await accepts(ApiError, () => receive(channel, access, newReplica, { ...COMMIT, replicaId: 'r' }, signal))
@@ -84,7 +98,7 @@ export const replicationTargets: Record<string, Target> = {
   },
   'replica-responses': {
     kind: 'binary',
-    samples: [encoded(PLAN, jsonFrame(FRAME.hashes, ['h'.repeat(44)]), frameOf(FRAME.committed))],
+    samples: [encoded(PLAN, ...RESPONSES), encoded(LISTING_PLAN, jsonFrame(FRAME.windows, [0]), ...RESPONSES)],
     async parse(input, random) {
       using channel = openChannel(peerSending(framesIn(input, random)), signal, 'target')
       const request = { checkpoint: 'c', base: null, sources: [{ ...DISK, socket: '', exportName: '' }] }

@@ -108,6 +108,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'hardware-health': 1,
   'host-workarounds': 3,
   'portable-snapshots': 4,
+  'recovery-points': 4,
   'deep-backing-chains': 4,
   schedules: 4,
   'vm-cloud-image': 4,

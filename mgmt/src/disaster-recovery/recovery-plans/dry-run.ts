@@ -65,13 +65,13 @@ async function planVm(context: PlanContext, standby: StoredStandby, wanted: Want
 }
 
 async function judgeOwn(context: PlanContext, standbyIds: readonly string[], wanted: Wanted): Promise<Verdict[]> {
-  const { ports, vms, standbys } = context
+  const { ports, vms } = context
   const earlier: PlannedVm[] = []
   const hasTests = standbyIds.some(id => isTested(context, id))
   const judge = async (id: string, verdict: Verdict) => {
     const standby = await findStandby(context, id)
     if (standby === undefined) throw new ApiError('not_found', 'Its standby VM has been deleted.')
-    const { contents } = await standbys.requireHeld(standby)
+    const { contents } = (await ports.replicas.points.choose(standby, wanted)).held
     const { preview, gap } = await planArrival(context, standby, parseContents(contents), wanted)
     verdict.preview = preview
     const { vm, held, claims } = await planVm(context, standby, wanted)

@@ -1,6 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { planArrival, type WantedMappings } from '../standby/arrival.ts'
+import type { PointChoice } from '../standby/points.schema.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { findStandby } from './members.ts'
 import { HOST } from './operations.ts'
@@ -16,14 +17,15 @@ import { takeoverStore } from './takeover.store.ts'
 
 const MAX_NOTES = 1_000
 
-export const failoverWith = (mappings: WantedMappings) => ({ ...mappings, update: false, start: false })
+export const failoverWith = (mappings: WantedMappings & PointChoice) => ({ ...mappings, update: false, start: false })
 
 /** What the report of a run says about the arrival of a VM. */
-export async function notesFor(context: PlanContext, standbyId: string, mappings: WantedMappings) {
+export async function notesFor(context: PlanContext, standbyId: string, mappings: WantedMappings & PointChoice) {
   const standby = await findStandby(context, standbyId)
   const held = standby && (await context.standbys.get(standby)).held
   if (!standby || !held || context.core.level.current() < 4) return undefined
-  const { notes } = await planArrival(context, standby, parseContents(held.contents), mappings)
+  const { contents } = (await context.ports.replicas.points.choose(standby, mappings)).held
+  const { notes } = await planArrival(context, standby, parseContents(contents), mappings)
   return notes.join(' ').slice(0, MAX_NOTES) || undefined
 }
 

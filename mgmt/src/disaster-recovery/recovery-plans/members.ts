@@ -1,7 +1,7 @@
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import { type StoredStandby, standbyKind } from '../standby/standby.kind.ts'
+import { type Held, type StoredStandby, standbyKind } from '../standby/standby.kind.ts'
 import { networksOf } from '../standby/standby.rules.ts'
 import type { PlanContext } from './plan.context.ts'
 import { startLockRecord } from './plan.kind.ts'
@@ -20,10 +20,16 @@ export async function mappedNetworks(
   context: PlanContext,
   standby: StoredStandby,
   ofPlan: readonly RecoveryNetworkMapping[],
+  held?: Held,
 ) {
   const config = { ...standby.config, networkMappings: [...ofPlan, ...standby.config.networkMappings] }
   const [state, networks] = await Promise.all([context.standbys.get(standby), allNetworks(context)])
-  return networksOf({ standby: { ...standby, config }, state, networks, now: Date.now() })
+  return networksOf({
+    standby: { ...standby, config },
+    state: { ...state, held: held ?? state.held },
+    networks,
+    now: Date.now(),
+  })
 }
 
 async function memberOf(context: PlanContext, id: string, group: number): Promise<RecoveryPlanVm> {
@@ -39,7 +45,8 @@ async function memberOf(context: PlanContext, id: string, group: number): Promis
     stateTime: null,
   } as const
   const [standby, takeover] = [await findStandby(context, id), await takeoverStore(core).get(id)]
-  if (standby !== undefined && takeover?.status !== 'done') {
+  // A standby that has kept its recovery points can fail over again when its VM has been deleted.
+  if (standby !== undefined && (takeover?.status !== 'done' || !vms.find(takeover.vm?.vmId ?? ''))) {
     const { name, hostId, config } = standby
     const stateTime = (await context.standbys.get(standby)).held?.backupTime ?? null
     return {

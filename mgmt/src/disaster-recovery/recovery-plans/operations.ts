@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { pointFields } from '../standby/points.schema.ts'
 import { keptSettings } from './plan.kind.ts'
 import { MAX_PLAN_VMS, RecoveryGroup, RecoveryPlanConfig, shutdownFields, VmMigrateToSite } from './plan.schema.ts'
 
@@ -20,8 +21,15 @@ const operation = <Request extends z.ZodRawShape, Response extends z.ZodRawShape
 
 const { networkMappings, projectMappings, securityGroupMappings } = RecoveryPlanConfig.shape
 const flag = z.boolean().optional()
-/** See `WantedMappings`. */
-export const mappingFields = { networkMappings, projectMappings, securityGroupMappings, byName: flag, isOfPlan: flag }
+/** See `WantedMappings`. The recovery point of a run travels with them. */
+export const mappingFields = {
+  networkMappings,
+  projectMappings,
+  securityGroupMappings,
+  byName: flag,
+  isOfPlan: flag,
+  ...pointFields,
+}
 const requestor = z.string().max(300)
 const replica = { vmId: Id, standbyId: Id }
 const started = {

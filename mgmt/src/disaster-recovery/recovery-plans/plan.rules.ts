@@ -1,6 +1,7 @@
 import type { Problem } from '../../alerts/problems.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Site } from '../../sites/site.schema.ts'
+import type { PointChoice } from '../standby/points.schema.ts'
 import { isNamed, standbyRef } from '../standby/standby.rules.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'
 import type { StartLock } from './plan.kind.ts'
@@ -27,7 +28,7 @@ const RUN_NOUNS: Record<RecoveryRun['type'], string> = {
 
 export { isNamed }
 /** What the hosts of a site are told about a plan. */
-export const mappingsIn = ({ groups: _, ...mappings }: RecoveryPlanConfig & { byName?: boolean }) => ({
+export const mappingsIn = ({ groups: _, ...mappings }: RecoveryPlanConfig & PointChoice & { byName?: boolean }) => ({
   ...mappings,
   isOfPlan: true,
 })

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { addressField, FailoverPreview, tenancyFields } from '../standby/mappings.schema.ts'
+import { pointFields } from '../standby/points.schema.ts'
 
 export const MAX_PLAN_VMS = 200
 
@@ -133,6 +134,7 @@ export const shutdownFields = {
 
 export const RecoveryPlanTest = z.strictObject({
   vms: selection,
+  at: pointFields.at,
   bootSeconds: z.number().int().min(1).max(600).default(60).meta({
     description: 'how long a VM without a guest agent runs before its screenshot',
   }),
@@ -147,6 +149,7 @@ export const RecoveryPlanFailover = z.strictObject({
     description: 'planned shuts the source VMs down and loses nothing; unplanned starts from what this site has',
   }),
   vms: selection,
+  ...pointFields,
   ...shutdownFields,
 })
 export type RecoveryPlanFailover = z.infer<typeof RecoveryPlanFailover>

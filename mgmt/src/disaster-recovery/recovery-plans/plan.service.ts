@@ -19,6 +19,7 @@ import { createReadiness } from './readiness.ts'
 import { rehearse } from './runs/rehearsal.ts'
 import { reverse } from './runs/reverse.ts'
 import type { RunSpec, Runs } from './runs/runs.ts'
+import { takeoverStore } from './takeover.store.ts'
 import type { Target } from './target.ts'
 
 export type PlanService = ReturnType<typeof createPlanService>
@@ -63,11 +64,20 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
   const { store } = resources
 
   const start = async (plan: StoredPlan, spec: Omit<RunSpec, 'vms'> & Pick<RecoveryPlanTest, 'vms'>, by: Starter) => {
+    if (spec.at !== undefined || spec.keepPoints) {
+      context.core.level.require(4, 'Choosing a recovery point')
+      const message = 'A planned failover takes the last changes. For an earlier point, choose an unplanned one.'
+      if (spec.type === 'planned') throw new ApiError('invalid_request', message, { details: { field: 'at' } })
+    }
     const members = await membersOf(context, plan.config.groups)
     const vms = selectVms(spec.type, members, spec.vms)
     // A reversal also updates the plans at the sites of the VMs that are not selected.
     if (by.homeSiteId && members.some(({ siteId }) => siteId !== null && siteId !== by.homeSiteId))
       throw new ApiError('forbidden', 'This plan has VMs of a third site. Log in at the site of the plan to run it.')
+    const takeovers = takeoverStore(context.core)
+    // The VM of that failover has been deleted.
+    for (const { id, status } of vms)
+      if (status === 'ready' && (await takeovers.get(id))?.status === 'done') await takeovers.records.delete(id)
     return await runs.start(plan, { ...spec, vms }, by)
   }
 
@@ -80,7 +90,11 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
       const plan = await store.require(id)
       // The mappings of its standby VMs may have changed since it was saved.
       await check(plan.config)
-      return await start(plan, { ...wanted, type: 'test', work: execution => rehearse(execution, wanted) }, by)
+      return await start(
+        plan,
+        { ...wanted, type: 'test', keepPoints: false, work: execution => rehearse(execution, wanted) },
+        by,
+      )
     },
 
     async endTest(id: string) {

@@ -18,8 +18,9 @@ export function serveTestVms(context: PlanContext, standbys: StandbyService, scr
     withinCluster(async ({ standbyId, minutes, requestor, runId, ...test }, signal) => {
       const standby = await standbys.resources.store.require(standbyId)
       const notes = await notesFor(context, standbyId, test)
-      const { hasAgent } = parseContents((await context.standbys.requireHeld(standby)).contents)
-      const mapped = await mappedNetworks(context, standby, test.networkMappings)
+      const { held } = await context.ports.replicas.points.choose(standby, test)
+      const { hasAgent } = parseContents(held.contents)
+      const mapped = await mappedNetworks(context, standby, test.networkMappings, held)
       const networkFor = (name: string) => {
         const testNetworkId = test.networkMappings.find(({ from }) => sameName(from, name))?.testNetworkId
         const networkId = testNetworkId ?? mapped.find(({ from }) => sameName(from, name))?.networkId
@@ -30,7 +31,10 @@ export function serveTestVms(context: PlanContext, standbys: StandbyService, scr
       const end = new AbortController()
       const ofPlan = { end: end.signal, key: runId, mappings: test, networkFor, onStarted: started.resolve }
       const run = async () =>
-        await succeeded(context, (await standbys.startTest(standbyId, { minutes, ofPlan }, { name: requestor })).task)
+        await succeeded(
+          context,
+          (await standbys.startTest(standbyId, { minutes, at: test.at, ofPlan }, { name: requestor })).task,
+        )
       const entry = { runId, end, ended: run().catch(started.reject) }
       running.add(entry)
       void entry.ended.then(() => running.delete(entry))

@@ -57,12 +57,14 @@ describe('a replica leaves a lost pool', () => {
   const lose = (poolId: string) => {
     const { storage } = vmsOf(sites.dr).tools
     const unlessLost =
-      <Rest extends unknown[]>(use: (id: string, ...rest: Rest) => Promise<void>) =>
+      <Rest extends unknown[], Result>(use: (id: string, ...rest: Rest) => Promise<Result>) =>
       async (id: string, ...rest: Rest) => {
         if (storage.describeVolume(id)?.poolId === poolId) throw new ApiError('unavailable', 'The pool is offline.')
-        await use(id, ...rest)
+        return await use(id, ...rest)
       }
     const [serve, deleteVolume] = [unlessLost(storage.layers.serve), unlessLost(storage.deleteVolume)]
+    const space = unlessLost(storage.layers.space)
+    vi.spyOn(storage.layers, 'space').mockImplementation(space)
     vi.spyOn(storage.layers, 'serve').mockImplementation(serve)
     vi.spyOn(storage, 'deleteVolume').mockImplementation(deleteVolume)
   }
@@ -118,7 +120,7 @@ describe('a reversed replication', () => {
     const poolId = await addPool(hq, 'larger')
     await hq.api.send('PATCH', '/standby-vms/extra', { poolId })
     expect(await cycle('extra', dr)).toBeNull()
-    expect(await volumesIn(hq, poolId)).toHaveLength(1)
+    await expect.poll(() => volumesIn(hq, poolId), SOON).toHaveLength(1)
   })
 
   it('can be repeated after a lost response, and fails back onto the former disks', async () => {

@@ -8,13 +8,14 @@ import { createReplicationService } from './replication.service.ts'
 import { progressStore } from './replication.store.ts'
 import { createScheduler } from './source/scheduler.ts'
 import { type AttachmentParts, serveAttachments } from './target/attachment.ts'
+import { recoveryPoints } from './target/points.ts'
 import { createReceiver } from './target/receiver.ts'
 import { replicaStates } from './target/replica-state.ts'
 
 /** Replication: keeps a standby VM on another host or site within seconds of its source. */
 export function replicationFeature(feature: FeatureContext, shared: StandbyContext, parts: AttachmentParts) {
   const { core, ports } = shared
-  const engine = createReplicationEngine(feature, ports.storage.layers)
+  const engine = createReplicationEngine(feature, ports.storage)
   const context = { ...shared, engine, progress: progressStore(core) }
   const scheduler = createScheduler(context)
   const service = createReplicationService(context, scheduler)
@@ -23,6 +24,8 @@ export function replicationFeature(feature: FeatureContext, shared: StandbyConte
   const abandonment = serveAttachments(context, parts)
 
   const replicas: ReplicaPort = {
+    points: recoveryPoints(context, states),
+    reconfigure: receiver.reconfigure,
     settle: states.settle,
     discard: id => engine.remove(id),
     async seal(standby) {

@@ -156,6 +156,7 @@ describe('the replica follows', () => {
     await edge.api.completed(edge.api.send('DELETE', '/vms/web/disks/middle'))
     expect((await cycle())?.reason).toBeNull()
     expect((await standby()).disks).toEqual([{ ...first, sizeBytes: 4 * GIB }, last])
+    await hub.api.send('PATCH', '/standby-vms/web', { recoveryPoints: { hours: 0 } })
     await expect.poll(volumeCount, SOON).toBe(2)
   })
 
@@ -183,9 +184,13 @@ describe('the replica follows', () => {
     expect(keep.mock.lastCall?.[1]).toEqual([begin.mock.lastCall?.[1]])
   })
 
-  it('into another pool, once that is granted and has space', async () => {
+  it('into another pool, from its source when the move has failed, once that pool is granted and has space', async () => {
     await done(hub, '/standby-vms/web/actions/refresh')
+    using _stuck = vi
+      .spyOn(vmsOf(hub).tools.storage.moves, 'check')
+      .mockRejectedValue(new ApiError('in_use', 'Not now.'))
     const { config } = (await hub.api.send('PATCH', '/standby-vms/web', { poolId: 'nas' })).json()
+    await expect.poll(standby, SOON).toMatchObject({ taskId: null })
     await expect(cycle()).rejects.toThrow('does not allow this site to use the pool')
     await grant({ poolIds: [config.poolId] })
     using full = vi

@@ -1,4 +1,5 @@
 import type { Problem } from '../../alerts/problems.rules.ts'
+import { formerVolumeIds } from './points.rules.ts'
 import type { StandbyState, StoredStandby } from './standby.kind.ts'
 import type { StandbyVmConfig } from './standby.schema.ts'
 
@@ -60,7 +61,7 @@ export function removedDiskProblem({
   standby,
   state,
 }: Replica): Omit<Problem, 'kind' | 'resource' | 'page'> | undefined {
-  if (!standby.config.replication?.siteId || !state?.held || state.spareVolumeIds.length === 0) return undefined
+  if (!standby.config.replication?.siteId || !state?.held || formerVolumeIds(state).length === 0) return undefined
   return {
     subject: `${standby.id} disk`,
     severity: 'warning',

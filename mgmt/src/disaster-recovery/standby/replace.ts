@@ -8,9 +8,10 @@ import type { StoredVm } from '../../vms/recoverable/recoverable.port.ts'
 import { replicationKind } from '../replication/replication.kind.ts'
 import { mappingsFor, type WantedMappings } from './arrival.ts'
 import type { StandbyContext } from './standby.context.ts'
-import type { StoredStandby } from './standby.kind.ts'
+import type { Held, StoredStandby } from './standby.kind.ts'
 import { chosenNetworks, volumeOf } from './standby.rules.ts'
 import type { StandbyVmFailover } from './standby.schema.ts'
+import { previewState, type TakenState } from './take-state.ts'
 
 /** Within a cluster, a failover gives the volumes of the replica to the VM itself, which keeps its id and its place. */
 
@@ -37,9 +38,9 @@ async function requireStopped(
   if (!(await pollUntil(isStopped, SHUTDOWN))) throw refusal(`"${name}" is still running, or busy. Shut it down first.`)
 }
 
-export const planReplacement: typeof planHandover = async (context, standby, vm, wanted) => {
+export const planReplacement: typeof planHandover = async (context, standby, vm, wanted, taken) => {
   await requireStopped(context, vm)
-  return await planHandover(context, standby, vm, wanted)
+  return await planHandover(context, standby, vm, wanted, taken)
 }
 
 /** The same for a VM that may still be running. */
@@ -48,8 +49,9 @@ export async function planHandover(
   standby: StoredStandby,
   vm: StoredVm,
   wanted: StandbyVmFailover & WantedMappings,
+  taken?: Held,
 ) {
-  const held = await context.standbys.requireHeld(standby)
+  const held = taken ?? (await previewState(context, standby, wanted))
   const contents = parseContents(held.contents)
   const nics = chosenNetworks(standby.config, contents, await mappingsFor(context, standby, wanted))
   const restore = { ...VmRestore.parse({ replaceVmId: vm.id, nics }), start: wanted.start, hostId: standby.hostId }
@@ -62,18 +64,18 @@ export async function replaceDisks(
   context: StandbyContext,
   standby: StoredStandby,
   vm: StoredVm,
-  wanted: StandbyVmFailover,
+  { wanted, held, release }: TakenState & { wanted: StandbyVmFailover },
   task: TaskContext,
 ): Promise<void> {
   const { core, ports } = context
-  const { notes, carryOut, held } = await planReplacement(context, standby, vm, wanted)
+  const { notes, carryOut } = await planReplacement(context, standby, vm, wanted, held)
   for (const { volumeId } of held.disks) await ports.storage.refuseIncomplete(volumeId, undefined)
   for (const note of notes) task.log(note)
   task.signal.throwIfAborted()
   task.log(`Giving ${vm.name} the state of ${held.backupTime}. Its former disks stay as detached volumes`)
 
   await carryOut(task, async () => {
-    await context.standbys.forget(standby)
+    await release()
     await openKind(core, replicationKind).delete(standby.id)
   })
 }

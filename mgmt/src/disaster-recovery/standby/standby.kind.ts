@@ -84,6 +84,10 @@ const StandbyState = z.strictObject({
   formerVm: FormerVm.optional(),
   /** When the source deleted its replication. Requires level 4. */
   abandonedAt: Timestamp.optional(),
+  /** Why the cycles of a replica are refused for lack of space. Requires level 4. */
+  refusal: z.string().nullable().optional(),
+  /** The spare volumes that have keys for its logs. Requires level 4. */
+  keyVolumeIds: z.array(Id).optional(),
 })
 export type StandbyState = z.infer<typeof StandbyState>
 

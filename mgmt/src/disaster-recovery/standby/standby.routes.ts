@@ -3,6 +3,7 @@ import { requestorOf } from '../../core/api/access.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
+import { RecoveryPointList } from './points.schema.ts'
 import { StandbyVm, StandbyVmCreate, StandbyVmFailover, StandbyVmTestStart, StandbyVmUpdate } from './standby.schema.ts'
 import type { StandbyService } from './standby.service.ts'
 
@@ -20,6 +21,20 @@ export function standbyRoutes(standbys: StandbyService): Routes {
 
   return async api => {
     await resources(api)
+    api.get(
+      '/standby-vms/:id/recovery-points',
+      {
+        schema: {
+          ...common,
+          operationId: 'listStandbyVmRecoveryPoints',
+          summary: 'List the times that a standby VM can be started from',
+          response: { 200: RecoveryPointList },
+        },
+        config: { permission: 'backups:read' },
+      },
+      request => standbys.points(request.params.id),
+    )
+
     api.post(
       '/standby-vms/:id/actions/refresh',
       {

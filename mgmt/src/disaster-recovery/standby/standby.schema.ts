@@ -3,6 +3,7 @@ import { BackupInstallation } from '../../backups/catalog/backup.schema.ts'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
 import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import { addressField, FailoverPreview, tenancyFields } from './mappings.schema.ts'
+import { pointFields, RecoveryPointRetention } from './points.schema.ts'
 
 /** Clients rely on each standby having a `backupTargetId`, so a replica has the nil UUID. */
 export const NO_BACKUP_TARGET = '00000000-0000-0000-0000-000000000000'
@@ -56,6 +57,8 @@ export const StandbyVmConfig = z.strictObject({
     description: 'how long a replica stays after its replication was deleted; 30 when absent, null for no limit',
   }),
   bandwidthMiBps: z.number().int().min(1).max(100_000).nullable().meta({ description: 'limit for its updates' }),
+  // Requires level 4.
+  recoveryPoints: RecoveryPointRetention.optional().meta({ description: 'that a replica keeps; 24 hours when absent' }),
 })
 export type StandbyVmConfig = z.infer<typeof StandbyVmConfig>
 const { shape } = StandbyVmConfig
@@ -81,6 +84,8 @@ export const StandbyVmTestResult = z.strictObject({
   status: z.enum(['passed', 'unconfirmed', 'failed']).meta({ description: 'as for the boot test of a backup' }),
   message: z.string(),
   at: Timestamp,
+  // Requires level 4.
+  pointAt: Timestamp.optional().meta({ description: 'of the recovery point, if one was chosen' }),
 })
 
 export const StandbyVm = z.strictObject({
@@ -118,13 +123,15 @@ export type StandbyVm = z.infer<typeof StandbyVm>
 
 export const StandbyVmTestStart = z.strictObject({
   minutes: z.number().int().min(1).max(1440).default(30).meta({ description: 'the test ends after this time' }),
+  at: pointFields.at,
 })
 
 export const StandbyVmFailover = z.strictObject({
   update: z.boolean().optional().meta({
     description:
-      'gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source. By default true, unless the standby is paused',
+      'gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source. By default true, unless the standby is paused or `at` is given',
   }),
+  ...pointFields,
   name: Name.optional().meta({ description: 'of the VM; that of the standby when absent' }),
   start: z.boolean().default(true),
   networkMappings: shape.networkMappings.optional().meta({ description: 'take precedence over those of the standby' }),

@@ -56,7 +56,8 @@ export function createStandbyService(
     return await Promise.all(
       standbys.map(async standby => {
         const isUnpaired = isGone(standby.config.replication?.siteId)
-        return { standby, state: await states.get(standby), networks, now, isUnpaired }
+        const state = await states.get(standby)
+        return { standby, state: { ...state, error: state.error ?? state.refusal ?? null }, networks, now, isUnpaired }
       }),
     )
   }
@@ -86,7 +87,7 @@ export function createStandbyService(
     async check(next) {
       checkMappings(next.config, core.level)
       if (next.config.sourceInstallationId !== undefined) core.level.require(3, 'Choosing the source installation')
-      for (const field of ['maxLagSeconds', 'keepAbandonedDays'] as const) {
+      for (const field of ['maxLagSeconds', 'keepAbandonedDays', 'recoveryPoints'] as const) {
         if (next.config[field] === undefined) continue
         core.level.require(4, `The setting ${field} of a standby VM`)
         if (!next.config.replication) throw invalidField(field, 'Only a replica has this setting.')
@@ -214,11 +215,17 @@ export function createStandbyService(
           })
         if (sourceInstallationId !== undefined && sourceInstallationId !== before.config.sourceInstallationId)
           await requireSource({ ...before.config, backupTargetId, sourceInstallationId })
-        return await resources.update(before, body)
+        const standby = await resources.update(before, body)
+        const isAffected = body.poolId !== undefined || body.diskMappings || body.recoveryPoints
+        if (standby.config.replication && isAffected)
+          await context.ports.replicas.reconfigure(standby, BY_THE_SERVICE.name)
+        return standby
       },
     } satisfies typeof resources,
 
     problems: async () => (await judge(await store.list())).flatMap(standbyProblems),
+
+    points: async (id: string) => await context.ports.replicas.points.list(await store.require(id)),
 
     async update(id: string, by: Requestor) {
       const standby = await store.require(id)
@@ -233,12 +240,21 @@ export function createStandbyService(
       return await startTask(standby, spec, by, task => finishUpdate(context, standby, task))
     },
 
-    async startTest(id: string, { minutes, ofPlan }: { minutes: number; ofPlan?: PlanTest }, by: Requestor) {
+    async startTest(
+      id: string,
+      { minutes, at, ofPlan }: { minutes: number; at?: string | undefined; ofPlan?: PlanTest },
+      by: Requestor,
+    ) {
       const standby = await store.require(id)
       const end = new AbortController()
       await vms.whenRecovered()
       const ends = AbortSignal.any(ofPlan ? [end.signal, ofPlan.end] : [end.signal])
-      const started = await startTest(context, standby, { kind: TEST, seconds: minutes * 60, end: ends, ofPlan }, by)
+      const started = await startTest(
+        context,
+        standby,
+        { kind: TEST, seconds: minutes * 60, end: ends, at, ofPlan },
+        by,
+      )
       tests.set(id, { vmId: started.vmId, end })
       const forget = () => void tests.delete(id)
       core.tasks.wait(started.task.id).then(forget, forget)
@@ -257,6 +273,8 @@ export function createStandbyService(
     async failOver(id: string, wanted: Failover, by: Requestor) {
       const standby = await store.require(id)
       await vms.whenRecovered()
+      if (wanted.update && wanted.at !== undefined)
+        throw invalidField('update', 'Choose either a recovery point or the latest changes.')
       const replaced = replacedVmOf(context, standby)
       if (replaced) await planReplacement(context, standby, replaced, wanted)
       else await planFailover(context, standby, wanted, { isMember: false })
@@ -265,7 +283,7 @@ export function createStandbyService(
       return await startTask(standby, spec, by, async task => {
         try {
           // A standby is paused to keep damage at its source away from it.
-          if (wanted.update ?? standby.config.enabled) await bringUpToDate(standby, task)
+          if (wanted.update ?? (standby.config.enabled && wanted.at === undefined)) await bringUpToDate(standby, task)
         } catch (cause) {
           if (task.signal.aborted || !(cause instanceof ApiError)) throw cause
           const advice = 'To use the state that the standby has, fail over without the update.'

@@ -10,6 +10,7 @@ import type { StandbyContext } from './standby.context.ts'
 import type { Held, StoredStandby } from './standby.kind.ts'
 import { chosenNetworks, standbyRef, volumeOf } from './standby.rules.ts'
 import type { StandbyVmFailover } from './standby.schema.ts'
+import { previewState, takeState } from './take-state.ts'
 import { type Attempt, announceTakeover, recordingTakeover } from './takeover.ts'
 import { finishUpdate } from './update.ts'
 
@@ -25,12 +26,20 @@ export interface PlanTest extends TestNetworkChoice {
 export type Failover = StandbyVmFailover & WantedMappings & { attempt?: Attempt | undefined }
 
 /** `kind` is that of its task; `end` ends it early, without failing. */
-type StandbyTest = { kind: string; seconds: number; end: AbortSignal; ofPlan: PlanTest | undefined }
+type StandbyTest = {
+  kind: string
+  seconds: number
+  end: AbortSignal
+  at: string | undefined
+  ofPlan: PlanTest | undefined
+}
 
 export async function startTest(context: StandbyContext, standby: StoredStandby, test: StandbyTest, by: Requestor) {
   const { standbys } = context
   const { kind, seconds, end, ofPlan } = test
-  const held = await standbys.requireHeld(standby)
+  const { points } = context.ports.replicas
+  const point = await points.choose(standby, { at: test.at })
+  const { held } = point
   const sent = { ...parseContents(held.contents), name: standby.name }
   const { contents, arrival } = await planArrival(context, standby, sent, ofPlan?.mappings ?? {})
   let current = held
@@ -42,6 +51,11 @@ export async function startTest(context: StandbyContext, standby: StoredStandby,
     // Beside its source, it would count against the quota of their project a second time.
     arrival: context.vms.find(sent.id) && !standby.config.replication?.siteId ? undefined : arrival,
     async prepare(task) {
+      if (point.commit) {
+        // Logs are only written to the overlays, so this also works when the replica cannot apply them.
+        for (const { volumeId } of held.disks) await context.ports.storage.layers.connect(volumeId)
+        return diskId => volumeOf(held, diskId)
+      }
       await finishUpdate(context, standby, task)
       current = await standbys.requireHeld(standby)
       const diskIdsOf = ({ disks }: Held) => disks.map(({ id }) => id).join()
@@ -51,19 +65,26 @@ export async function startTest(context: StandbyContext, standby: StoredStandby,
       task.log(`Testing the state of ${current.backupTime}`)
       return diskId => volumeOf(current, diskId)
     },
+    async onOverlays(overlayOf, task) {
+      if (point.commit) await points.restore(standby, point, overlayOf, task)
+    },
     onStarted: vmId => ofPlan?.onStarted({ vmId, stateTime: current.backupTime }),
     onResult: ({ status, message }) =>
-      standbys.change(standby, { lastTest: { status, message, at: new Date().toISOString() } }),
+      standbys.change(standby, {
+        lastTest: { status, message, at: new Date().toISOString(), pointAt: point.commit?.capturedAt },
+      }),
   })
 }
 
+/** `taken` is the state that a failover has already prepared. */
 export async function planFailover(
   context: StandbyContext,
   standby: StoredStandby,
   wanted: StandbyVmFailover & WantedMappings,
   by: Caller,
+  taken?: Held,
 ) {
-  const held = await context.standbys.requireHeld(standby)
+  const held = taken ?? (await previewState(context, standby, wanted))
   const { contents, arrival, ...mapped } = await planArrival(context, standby, parseContents(held.contents), wanted)
   const nics = chosenNetworks(standby.config, contents, mapped.mappings)
   const start = wanted.start && !contents.config.template
@@ -84,24 +105,23 @@ export async function failOver(
   by: Requestor,
   task: TaskContext,
 ): Promise<void> {
-  const { standbys, ports } = context
-  if (standby.config.replication) await context.ports.replicas.seal(standby)
-  await finishUpdate(context, standby, task)
+  const { ports } = context
+  const { held, release } = await takeState(context, standby, wanted, task)
   const replaced = replacedVmOf(context, standby)
   if (replaced)
-    return await recordingTakeover(context, standby, { vmId: replaced.id, attempt }, () =>
-      replaceDisks(context, standby, replaced, wanted, task),
+    return await recordingTakeover(context, standby, { vmId: replaced.id, attempt, held }, () =>
+      replaceDisks(context, standby, replaced, { wanted, held, release }, task),
     )
-  const { id, name, notes, create, held } = await planFailover(context, standby, wanted, by)
+  const { id, name, notes, create } = await planFailover(context, standby, wanted, by, held)
   for (const { volumeId } of held.disks) await ports.storage.refuseIncomplete(volumeId, undefined)
   task.signal.throwIfAborted()
   for (const note of notes) task.log(note)
   task.log(`Creating ${name} from the state of ${held.backupTime}`)
   const onReady = async () => {
-    await standbys.forget(standby)
+    await release()
     await announceTakeover(context, standby)
   }
-  await recordingTakeover(context, standby, { vmId: id, attempt }, () =>
+  await recordingTakeover(context, standby, { vmId: id, attempt, held }, () =>
     create({ title: `Create ${name} from its standby`, by, onReady }),
   )
 }

@@ -4,8 +4,9 @@ import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { SOURCE } from '../recovery-plans/operations.ts'
 import { takeoverStore } from '../recovery-plans/takeover.store.ts'
 import type { StandbyContext } from './standby.context.ts'
-import { type StoredStandby, standbyKind } from './standby.kind.ts'
-import { isHandedOver } from './update.ts'
+import { type Held, type StoredStandby, standbyKind } from './standby.kind.ts'
+import { allVolumeIds } from './standby.store.ts'
+import { isOfVm } from './update.ts'
 
 /** A planned failover. Its source has been off since this time, by the clock of the standby's host. */
 export type Attempt = { id: string; offSince: string }
@@ -21,7 +22,11 @@ export async function settleTakeover(context: StandbyContext, standbyId: string)
   const standby = await readKind(core.store, standbyKind).get(standbyId)
   const isReady = vms.find(takeover.vm?.vmId ?? '')?.phase === 'ready'
   // Within a cluster, the VM existed before.
-  const isDone = isReady && (takeover.siteId !== null || !standby || (await isHandedOver(context, standby)))
+  const isDone =
+    isReady &&
+    (takeover.siteId !== null ||
+      !standby ||
+      allVolumeIds(await context.standbys.get(standby)).some(id => isOfVm(context, id)))
   if (isDone) await takeovers.records.put(standbyId, { ...takeover, status: 'done' })
   else await takeovers.records.delete(standbyId)
 }
@@ -30,11 +35,11 @@ export async function settleTakeover(context: StandbyContext, standbyId: string)
 export async function recordingTakeover(
   context: StandbyContext,
   standby: StoredStandby,
-  { vmId, attempt }: { vmId: string; attempt: Attempt | undefined },
+  { vmId, attempt, held }: { vmId: string; attempt: Attempt | undefined; held: Held },
   promote: () => Promise<void>,
 ): Promise<void> {
   if (context.core.level.current() < 3) return await promote()
-  const { contents, backupTime: stateTime } = await context.standbys.requireHeld(standby)
+  const { contents, backupTime: stateTime } = held
   // A replica with a damaged log goes back to an earlier state.
   if (attempt && stateTime < attempt.offSince)
     throw new ApiError('illegal_state', `The replica of "${standby.name}" has lost its last changes. Try again.`)

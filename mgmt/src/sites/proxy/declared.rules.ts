@@ -28,7 +28,7 @@ export const OPEN_TO_SITES = operations(
   'reverseRecoveryPlan testRecoveryPlan listRecoveryRuns getRecoveryPlanScreenshot listReplicationTargets',
   'listReplications createReplication deleteReplication getReplication updateReplication runReplication',
   'listStandbyVms createStandbyVm deleteStandbyVm getStandbyVm updateStandbyVm endStandbyVmTest failOverToStandbyVm',
-  'refreshStandbyVm testStandbyVm backUpVm',
+  'refreshStandbyVm listStandbyVmRecoveryPoints testStandbyVm backUpVm',
   // Settings
   'getCertificate getAcmeSettings getCustomerPortSettings getDownloadSettings setDownloadSettings getLdapSettings',
   'lookUpLdapUser getProxySettings setProxySettings getSamlSettings getSamlStatus getSecuritySettings',

@@ -52,7 +52,7 @@ export interface LayerPort {
   /** Creates a volume with the content of a file: based on it when `linked`, otherwise a copy, also in another pool. */
   clone(
     source: { volumeId: string; file: DiskFile },
-    volume: { name: string; owner: ResourceRef; linked: boolean; poolId?: string | undefined },
+    volume: { id?: string; name: string; owner: ResourceRef; linked: boolean; poolId?: string | undefined },
     task: CopyTask,
   ): Promise<{ id: string }>
   /** Changes the content of a volume that no VM uses. Throws `no_space` when only the reserve of its pool is left. */

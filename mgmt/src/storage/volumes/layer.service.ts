@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { type Step, transact } from '../../core/kinds/transaction.ts'
+import { newId } from '../../core/lib/id.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { LIMITS } from '../../vms/hardware/limits.rules.ts'
 import { isDisputed } from '../disputed-files.ts'
@@ -116,7 +117,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     },
 
     list: async volumeId => await (await open(volumeId)).layers.list(),
-    async clone({ volumeId, file }, { name, owner, linked, poolId: wantedId }, { progress, signal }) {
+    async clone({ volumeId, file }, { id = newId(), name, owner, linked, poolId: wantedId }, { progress, signal }) {
       const { record: original, driver, layers } = await open(volumeId)
       const sizeBytes = await requireSize(volumeId, file)
       if (linked) await checkDepth(volumeId, file)
@@ -128,7 +129,7 @@ export function createLayerService(context: StorageContext): LayerPort {
       const isThick = provisioning === 'thick' && !linked && hasFiles(target)
       if (isThick) checkNewVolume(sizeBytes, undefined, await target.space(), provisioning)
       const config = { poolId, sizeBytes, description: '', ...(isThick && { provisioning }) }
-      const record = await records.volumes.create({ name, config, phase: 'creating', hostId: core.hostId, owner })
+      const record = await records.volumes.create({ id, name, config, phase: 'creating', hostId: core.hostId, owner })
       try {
         const link = async () => {
           const first = await layers.nextFile(record.id)

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
@@ -19,24 +19,31 @@ export const REPLICA_DISKS = FORMATS.map((format, at) => ({
   sizeBytes: DISK_BYTES,
 }))
 
+export const KEY_VOLUME = 'key'
+
 /** The real driver, worker and qemu-nbd of a source and a target, with child processes in place of units. */
 export async function localHosts(directory: string, { idleMs = 600_000, onVolumeRequest = () => {} } = {}) {
   const path = (name: string) => join(directory, name)
   const entryPoints = [inRepo('mgmt/src/disaster-recovery/replication/engine/worker.main.ts')]
   await build({ entryPoints, outfile: path('worker.cjs'), bundle: true, platform: 'node' })
   for (const format of FORMATS) await exec('qemu-img', ['create', '-f', format, path(format), String(DISK_BYTES)])
+  await writeFile(path(KEY_VOLUME), Buffer.alloc(4096))
 
   const serverPids = new Set<number>()
   const serve = (volumeId: string, signal: AbortSignal, use: (socket: string) => Promise<void>) =>
-    withDiskSocket({ path: path(volumeId), format: volumeId === 'raw' ? 'raw' : 'qcow2' }, { signal }, async socket => {
-      const pid = Number(readFileSync(join(dirname(socket), 'pid'), 'utf8'))
-      const tap = await listenOn(`${socket}.tap`, client => {
-        joinStreams(client, connect(socket))
-        if (pid > 0) serverPids.add(pid)
-        client.on('data', onVolumeRequest).once('close', () => serverPids.delete(pid))
-      })
-      await use(`${socket}.tap`).finally(tap.close)
-    })
+    withDiskSocket(
+      { path: path(volumeId), format: volumeId === 'qcow2' ? 'qcow2' : 'raw' },
+      { signal },
+      async socket => {
+        const pid = Number(readFileSync(join(dirname(socket), 'pid'), 'utf8'))
+        const tap = await listenOn(`${socket}.tap`, client => {
+          joinStreams(client, connect(socket))
+          if (pid > 0) serverPids.add(pid)
+          client.on('data', onVolumeRequest).once('close', () => serverPids.delete(pid))
+        })
+        await use(`${socket}.tap`).finally(tap.close)
+      },
+    )
 
   const host = (name: string) => {
     let worker: ReturnType<typeof start> | undefined
@@ -48,7 +55,8 @@ export async function localHosts(directory: string, { idleMs = 600_000, onVolume
     }
     const directories = { logDirectory: path(`${name}-logs`), socketDirectory: path(name) }
     return {
-      ...createWorkerEngine({ ...directories, layers: { serve }, launch, idleMs }),
+      ...createWorkerEngine({ ...directories, layers: { serve }, poolsOf: async () => [], launch, idleMs }),
+      workerPid: () => worker?.pid,
       hasWorker: () => worker?.exitCode === null && worker.signalCode === null,
       async killWorker() {
         await new Promise(resolve => worker?.once('close', resolve).kill('SIGKILL'))
@@ -66,6 +74,14 @@ export async function localHosts(directory: string, { idleMs = 600_000, onVolume
           // It has just ended.
         }
       }
+    },
+    /** Has `restore` change copies of volumes with this content, and returns theirs. */
+    async onCopies(content: Buffer[], restore: (copies: Record<string, string>) => Promise<void>): Promise<Buffer[]> {
+      const copies = Object.fromEntries(FORMATS.map(format => [format, `copy-of-${format}`]))
+      const paths = Object.values(copies).map(path)
+      for (const [at, each] of paths.entries()) await writeFile(each, content[at] ?? '')
+      await restore(copies)
+      return await Promise.all(paths.map(each => readFile(each)))
     },
     /** Without the engine. */
     async readVolumes(): Promise<Buffer[]> {

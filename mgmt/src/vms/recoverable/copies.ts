@@ -123,7 +123,7 @@ export function createCopies(context: BackupContext, bridges: TestNetworks): VmC
 
     planReplacement: (...what) => planReplacement(context, ...what),
 
-    async test(contents, { seconds, end, networks, prepare, arrival, ...test }) {
+    async test(contents, { seconds, end, networks, prepare, arrival, onOverlays: changeOverlays, ...test }) {
       const { hasAgent, excludedDisks } = contents
       const plan = await planBootTest(context, contents, arrival?.projectId)
       if (arrival) await provideProject(context, arrival)
@@ -139,7 +139,9 @@ export function createCopies(context: BackupContext, bridges: TestNetworks): VmC
           if (arrival && vm.config.nics.length > 0) await enlist(context, vm, asListings(arrival))
           using _commands = readdressing.duringTest(vm.id, networks && arrival?.addresses?.commands)
           const disks = withVolumes(plan, await prepare(task)).disks.map(({ disk }) => disk)
-          return await boot(await onOverlays(context, vm, disks, task))
+          const overlays = await onOverlays(context, vm, disks, task)
+          await changeOverlays?.(diskId => overlays.find(({ id }) => id === diskId)?.volumeId ?? '', task)
+          return await boot(overlays)
         },
       })
     },

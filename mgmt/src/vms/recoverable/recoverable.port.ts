@@ -168,6 +168,8 @@ export interface CopyTest extends Pick<TestVm, 'task' | 'onStarted' | 'onResult'
   networks?: TestNetworkChoice | undefined
   /** Runs in the task, which has taken its locks. */
   prepare(task: TaskContext): Promise<VmCopy['volumeOf']>
+  /** Can change the overlays before the VM starts. */
+  onOverlays?(overlayOf: VmCopy['volumeOf'], task: TaskContext): Promise<void>
 }
 
 export interface TestNetworkChoice {

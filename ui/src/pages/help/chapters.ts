@@ -48,6 +48,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'restore',
       'replication',
       'standby-vms',
+      'recovery-points',
       'recovery-plans',
       'recovery-mappings',
       'site-loss',

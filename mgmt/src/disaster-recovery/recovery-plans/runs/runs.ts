@@ -6,6 +6,7 @@ import { newId } from '../../../core/lib/id.ts'
 import { oneByOne } from '../../../core/lib/together.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../../core/tasks/task-engine.ts'
+import type { PointChoice } from '../../standby/points.schema.ts'
 import { HOST } from '../operations.ts'
 import { type PlanContext, reasonOf, withinCluster } from '../plan.context.ts'
 import { runRecord, type StoredPlan } from '../plan.kind.ts'
@@ -23,7 +24,7 @@ const TITLES: Record<RecoveryRun['type'], string> = {
   reverse: 'Reverse the replication of',
 }
 
-export interface RunSpec {
+export interface RunSpec extends PointChoice {
   type: RecoveryRun['type']
   vms: RecoveryPlanVm[]
   /** How long test VMs are left to the user. */
@@ -117,9 +118,10 @@ export function createRuns(context: PlanContext) {
     return last.number
   }
 
-  const execute = async (plan: StoredPlan, entry: ActiveRun, { work, minutes = 0 }: RunSpec, task: TaskContext) => {
+  const execute = async (plan: StoredPlan, entry: ActiveRun, spec: RunSpec, task: TaskContext) => {
+    const { work, minutes = 0, at, keepPoints } = spec
     const { run, endOfTest } = entry
-    const execution = createExecution(context, run, plan.config, task, () => saver.wake(run.id))
+    const execution = createExecution(context, run, { ...plan.config, at, keepPoints }, task, () => saver.wake(run.id))
     run.taskId = task.taskId
     try {
       try {

@@ -1,7 +1,8 @@
 import type { Readable, Writable } from 'node:stream'
 import { ApiError, type ErrorCode } from '../../../core/api/errors.ts'
 import { linesOf } from '../../../system/lines.ts'
-import type { ReceiveRequest, ReplicationEngine, SendRequest } from './engine.driver.ts'
+import type { DiskAccess } from './disks.ts'
+import type { Commit, ReceiveRequest, ReplicationEngine, RestoreRequest, SendRequest } from './engine.driver.ts'
 
 /** The service and its worker call each other with lines of JSON. A stream is passed as the path of a Unix socket. */
 
@@ -17,13 +18,20 @@ export type WorkerCalls = {
   state: EngineCall<'state'>
   note: EngineCall<'note'>
   apply: EngineCall<'apply'>
+  points: EngineCall<'points'>
+  pointAt: EngineCall<'pointAt', { replicaId: string; timeMs: number }>
+  restore: EngineCall<'restore', RestoreRequest>
+  rewind: EngineCall<'rewind', { replicaId: string; point: Commit }>
+  expire: EngineCall<'expire', { replicaId: string; beforeMs: number }>
   setSealed: EngineCall<'setSealed', { replicaId: string; isSealed: boolean }>
   remove: EngineCall<'remove'>
 }
 
 export type ServiceCalls = {
   verify: Call<{ socket: string }>
-  progress: Call<{ socket: string; done: number; total: number }>
+  /** `of` is the socket of a transfer, or the id of a replica that is being restored. */
+  progress: Call<{ of: string; done: number; total: number }>
+  poolsOf: DiskAccess['poolsOf']
   /** Returns the socket of its NBD server. */
   openVolume: Call<{ volumeId: string; mayUseReserve: boolean }, Promise<string>>
   /** After an orderly disconnect the server ends by itself; otherwise it is stopped. */

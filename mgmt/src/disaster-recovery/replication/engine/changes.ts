@@ -5,7 +5,7 @@ import { type Chunk, type Disk, isZero, piecesOf } from './disks.ts'
 import { dataFrame, FRAME, type Frame, frameOf } from './frames.ts'
 
 /** The size of qcow2's clusters, and of the blocks of its bitmaps. */
-const BLOCK_BYTES = 64 * 1024
+export const BLOCK_BYTES = 64 * 1024
 
 /** What the bitmap and the carried changes of a source cover, in order and without overlap. */
 export async function changedRanges({ bitmap, changes, sizeBytes }: DiskSource, disk: Disk): Promise<ByteRange[]> {

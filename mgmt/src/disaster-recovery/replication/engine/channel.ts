@@ -5,7 +5,8 @@ import { CHUNK_BYTES, type Frame, frameDecoder, frameEncoder } from './frames.ts
 
 /**
  * The source sends `offer`, and the target responds with `plan`. The changes follow, and for a comparison `wantHashes`,
- * to which the target responds with `hashes`. It confirms `end` with `committed`, or sends `refusal` at any time.
+ * to which the target responds with `hashes`. If its plan offers that, `wantWindows` asks beforehand where it has data at
+ * all. It confirms `end` with `committed`, or sends `refusal` at any time.
  */
 
 export const Offer = z.object({
@@ -15,7 +16,7 @@ export const Offer = z.object({
 })
 export type Offer = z.infer<typeof Offer>
 
-export const Plan = z.object({ compared: z.array(z.string()) })
+export const Plan = z.object({ compared: z.array(z.string()), listsWindows: z.boolean().optional() })
 
 export const Refusal = z.object({
   code: z

@@ -10,6 +10,16 @@ export type Disk = Pick<
   'sizeBytes' | 'hasContext' | 'extents' | 'read' | 'write' | 'writeZeroes' | 'flush' | 'close'
 >
 
+/** A pool in which volumes grow when they are written. */
+export interface PoolSpace {
+  volumeIds: string[]
+  availableBytes: number
+  /** Above the reserve for running VMs. */
+  spareBytes: number
+  /** It is the local storage. */
+  hasLogs: boolean
+}
+
 /** How the engine reaches disks. */
 export interface DiskAccess {
   /** With an NBD metadata context. */
@@ -20,10 +30,14 @@ export interface DiskAccess {
     signal: AbortSignal,
     mayUseReserve: boolean,
   ): Promise<{ disk: Disk; release(): Promise<void> }>
+  /** The pools of `volumeIds`, each with those of `among` that it has. */
+  poolsOf(volumes: { volumeIds: string[]; among: string[] }): Promise<PoolSpace[]>
 }
 
 /** The hashes of this much are requested at a time. */
 export const WINDOW_BYTES = 64 * CHUNK_BYTES
+/** The windows with data are requested for this much at a time. */
+export const SPAN_BYTES = 1024 * WINDOW_BYTES
 const READS_AHEAD = 4
 const ZEROS = Buffer.alloc(CHUNK_BYTES)
 
@@ -61,15 +75,16 @@ export async function readChunk(disk: Disk, { offset, length }: ByteRange): Prom
   return { offset, length, data }
 }
 
-/** The chunks of a window that may have data, by their offsets. */
-async function allocatedIn(disk: Disk, window: ByteRange): Promise<Set<number>> {
+/** The pieces of a range that may have data, by their offsets. */
+export async function allocatedIn(disk: Disk, range: ByteRange, pieceBytes: number): Promise<Set<number>> {
+  if (!disk.hasContext) return new Set(piecesOf(range, pieceBytes).map(({ offset }) => offset))
   const allocated = new Set<number>()
   // Twice: QEMU looks at the scratch file and then at the live disk, where the guest may have discarded the block in
   // between. By the second time, that block is in the scratch file.
   for (let pass = 0; pass < 2; pass++) {
-    for await (const { offset, length, flags } of disk.extents(window.offset, window.offset + window.length)) {
+    for await (const { offset, length, flags } of disk.extents(range.offset, range.offset + range.length)) {
       if (flags & STATE.zero) continue
-      for (let at = offset - (offset % CHUNK_BYTES); at < offset + length; at += CHUNK_BYTES) allocated.add(at)
+      for (let at = offset - (offset % pieceBytes); at < offset + length; at += pieceBytes) allocated.add(at)
     }
   }
   return allocated
@@ -77,9 +92,9 @@ async function allocatedIn(disk: Disk, window: ByteRange): Promise<Set<number>> 
 
 /** All chunks of a window; undefined when it has no data. */
 export async function chunksIn(disk: Disk, window: ByteRange): Promise<AsyncGenerator<Chunk> | undefined> {
-  const allocated = disk.hasContext ? await allocatedIn(disk, window) : undefined
-  if (allocated?.size === 0) return undefined
+  const allocated = await allocatedIn(disk, window, CHUNK_BYTES)
+  if (allocated.size === 0) return undefined
   return workingAhead(piecesOf(window, CHUNK_BYTES), async range =>
-    allocated?.has(range.offset) === false ? range : await readChunk(disk, range),
+    allocated.has(range.offset) ? await readChunk(disk, range) : range,
   )
 }

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import type { LayerPort } from '../../../storage/volumes/layer.port.ts'
 import { ALLOCATION, STATE } from '../../../system/nbd/wire.ts'
-import type { Disk } from './disks.ts'
+import type { Disk, DiskAccess } from './disks.ts'
 import type { ReplicationEngine } from './engine.driver.ts'
 import { createEngine } from './engine.ts'
 import { CHUNK_BYTES } from './frames.ts'
@@ -29,9 +29,14 @@ export function diskInMemory(content: Buffer, sizeBytes: number, context = ALLOC
 }
 
 /** The real protocol and logs in this process, for disks with one chunk of invented data. */
-export function createSimEngine(directory: string, layers: Pick<LayerPort, 'serve' | 'space'>): ReplicationEngine {
+export function createSimEngine(
+  directory: string,
+  layers: Pick<LayerPort, 'serve' | 'space'>,
+  poolsOf: DiskAccess['poolsOf'],
+): ReplicationEngine {
   const volumes = new Map<string, Buffer>()
   return createEngine(directory, {
+    poolsOf,
     async openSource({ name, sizeBytes }, context) {
       const pattern = hash('shake128', name, { outputEncoding: 'buffer', outputLength: CHANGED_BYTES / 2 })
       return diskInMemory(Buffer.alloc(CHUNK_BYTES, pattern), sizeBytes, context)

@@ -15,6 +15,22 @@ export interface Commit {
   /** ISO 8601. */
   capturedAt: string
   disks: ReplicaDisk[]
+  /** A volume, empty at first, for the key that encrypts the blocks in the logs. */
+  keyVolumeId?: string | undefined
+}
+
+/** A commit that can still be started. */
+export interface Point {
+  commit: Commit
+  note: string | undefined
+  isNewest: boolean
+}
+
+export interface PointList {
+  /** Oldest first. `changedBytes` are those since the point before. */
+  items: { timeMs: number; changedBytes: number }[]
+  /** Of the undo logs. */
+  sizeBytes: number
 }
 
 export interface ReplicaState {
@@ -25,7 +41,11 @@ export interface ReplicaState {
   queuedBytes: number
   /** Opening the volumes costs more than a small cycle, so logs are applied in batches. */
   isApplyDue: boolean
+  /** Commits were discarded, and `apply` has yet to take them out of the volumes. */
+  isAhead: boolean
   isSealed: boolean
+  /** The volumes that any of its commits needs. */
+  volumeIds: string[]
 }
 
 export interface SendRequest {
@@ -55,6 +75,20 @@ export interface ReceiveRequest extends Commit {
   isFrozen?: boolean | undefined
   /** For all logs of this replica. They never use the reserve of the local storage either. */
   maxQueuedBytes?: number | undefined
+  /** For its undo logs. Without it, this commit gets none, and applying it discards the earlier points. */
+  maxPointBytes?: number | undefined
+}
+
+export interface RestoreRequest {
+  replicaId: string
+  point: Commit
+  /** For each volume of the point, an overlay or a copy of it. No log may have been applied since that was created. */
+  copies: Record<string, string>
+}
+
+export interface RestoreOperation {
+  signal: AbortSignal
+  progress?: ((done: number, total: number) => void) | undefined
 }
 
 export interface Transfer {
@@ -76,7 +110,8 @@ export interface ReplicationEngine {
   /**
    * Commits one log for all disks, or nothing. A volume that the last commit does not have is compared and written
    * directly, so a first copy resumes, and may begin with any content. Ends an earlier `receive` of the replica.
-   * Throws `offset_mismatch` for another base, `illegal_state` when sealed, and `no_space`.
+   * Throws `offset_mismatch` for another base, `illegal_state` when sealed, and `no_space` unless there is room to
+   * apply the log together with all others of this host.
    */
   receive(stream: Duplex, request: ReceiveRequest, signal: AbortSignal): Promise<Transfer & { state: ReplicaState }>
   /** After a crash, this is right and the caller's records may be behind. */
@@ -88,6 +123,15 @@ export interface ReplicationEngine {
    * deleted. A damaged log is discarded with all later ones: that throws `verification_failed`, and `state` goes back.
    */
   apply(replicaId: string, signal: AbortSignal): Promise<{ commit: Commit | null; note: string | undefined }>
+  points(replicaId: string): Promise<PointList>
+  /** The last one at or before that time. */
+  pointAt(replicaId: string, timeMs: number): Promise<Point | undefined>
+  /** Brings other volumes to a point (adr/0198). The replica does not change. */
+  restore(request: RestoreRequest, operation: RestoreOperation): Promise<void>
+  /** Makes a point the newest commit, and discards the later ones for good. `apply` takes the volumes there. */
+  rewind(replicaId: string, point: Commit, signal: AbortSignal): Promise<void>
+  /** Discards the points whose blocks were overwritten before that time. */
+  expire(replicaId: string, beforeMs: number): Promise<void>
   /** Sealing ends a running `receive`, and refuses further ones, also after a restart. A failover seals, then applies. */
   setSealed(replicaId: string, isSealed: boolean): Promise<void>
   /** Ends what runs, and deletes logs and state. The volumes stay, and the next `receive` is a first copy. */

@@ -8,19 +8,23 @@ import type { start } from '../../../system/exec.ts'
 import { listNames, makeDirectory, removeTree } from '../../../system/files/files.ts'
 import { listenOn } from '../../../system/libvirt/unix-sockets.ts'
 import { type Caller, connectCalls, type ServiceCalls, type WorkerCalls } from './calls.ts'
-import type { ReplicationEngine, SendOperation } from './engine.driver.ts'
+import type { DiskAccess } from './disks.ts'
+import type { ReplicationEngine, RestoreOperation, SendOperation } from './engine.driver.ts'
 import { servedVolumes } from './served-volumes.ts'
 
 interface Options {
   logDirectory: string
   socketDirectory: string
   layers: Pick<LayerPort, 'serve'>
+  poolsOf: DiskAccess['poolsOf']
   launch(logDirectory: string): Promise<ReturnType<typeof start>>
   /** The worker ends after this time without a call. */
   idleMs: number
 }
 
-async function startWorker({ logDirectory, layers, launch }: Options, sending: Map<string, SendOperation>) {
+type Operations = Map<string, RestoreOperation & Partial<Pick<SendOperation, 'verify'>>>
+
+async function startWorker({ logDirectory, layers, poolsOf, launch }: Options, operations: Operations) {
   await makeDirectory(logDirectory, 0o700)
   const child = await launch(logDirectory)
   let stderr = ''
@@ -33,8 +37,9 @@ async function startWorker({ logDirectory, layers, launch }: Options, sending: M
   const volumes = servedVolumes(layers)
   const calls: ServiceCalls = {
     ...volumes.calls,
-    verify: ({ socket }) => sending.get(socket)?.verify() ?? Promise.reject(gone()),
-    progress: async ({ socket, done, total }) => sending.get(socket)?.progress?.(done, total),
+    verify: ({ socket }) => operations.get(socket)?.verify?.() ?? Promise.reject(gone()),
+    progress: async ({ of, done, total }) => operations.get(of)?.progress?.(done, total),
+    poolsOf,
   }
   const { call, ended } = connectCalls<WorkerCalls>(child.stdout, child.stdin, calls, gone)
   let isUsable = true
@@ -47,7 +52,7 @@ async function startWorker({ logDirectory, layers, launch }: Options, sending: M
 
 /** Runs the engine in one process for all replications of this host, which exists only while it is used. */
 export function createWorkerEngine(options: Options): ReplicationEngine {
-  const sending = new Map<string, SendOperation>()
+  const operations: Operations = new Map()
   const inTurn = inTurns()
   let worker: Awaited<ReturnType<typeof startWorker>> | undefined
   let idle: NodeJS.Timeout | undefined
@@ -59,7 +64,7 @@ export function createWorkerEngine(options: Options): ReplicationEngine {
       if (worker?.isUsable()) return worker
       // A late write of the former worker must not follow those of the next.
       await worker?.closed
-      worker = await startWorker(options, sending)
+      worker = await startWorker(options, operations)
       return worker
     })
 
@@ -88,13 +93,21 @@ export function createWorkerEngine(options: Options): ReplicationEngine {
   return {
     send: (stream, request, operation) =>
       throughSocket(stream, socket => {
-        sending.set(socket, operation)
-        return call('send', { socket, request }, operation.signal).finally(() => sending.delete(socket))
+        operations.set(socket, operation)
+        return call('send', { socket, request }, operation.signal).finally(() => operations.delete(socket))
       }),
     receive: (stream, request, signal) => throughSocket(stream, socket => call('receive', { socket, request }, signal)),
     state: replicaId => call('state', replicaId),
     note: replicaId => call('note', replicaId),
     apply: (replicaId, signal) => call('apply', replicaId, signal),
+    points: replicaId => call('points', replicaId),
+    pointAt: (replicaId, timeMs) => call('pointAt', { replicaId, timeMs }),
+    restore(request, operation) {
+      operations.set(request.replicaId, operation)
+      return call('restore', request, operation.signal).finally(() => operations.delete(request.replicaId))
+    },
+    rewind: (replicaId, point, signal) => call('rewind', { replicaId, point }, signal),
+    expire: (replicaId, beforeMs) => call('expire', { replicaId, beforeMs }),
     setSealed: (replicaId, isSealed) => call('setSealed', { replicaId, isSealed }),
     remove: replicaId => call('remove', replicaId),
     list: () => listNames(options.logDirectory),

@@ -29,6 +29,7 @@ async function setUp() {
   const access: DiskAccess = {
     openSource: async (_source, context) => diskInMemory(guest, SIZE, context),
     openVolume: async id => ({ disk: id === 'a' ? disk : diskInMemory(second, SIZE), release: async () => {} }),
+    poolsOf: async () => [],
   }
   const site = {
     guest,

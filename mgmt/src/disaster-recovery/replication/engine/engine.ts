@@ -8,7 +8,8 @@ import type { DiskAccess } from './disks.ts'
 import type { ReplicationEngine } from './engine.driver.ts'
 import { FRAME, frameOf, jsonFrame } from './frames.ts'
 import { receive } from './receive.ts'
-import { noSpaceForLogs, Replica } from './replica.ts'
+import { Replica } from './replica.ts'
+import { noSpaceForLogs } from './room.ts'
 import { send } from './send.ts'
 
 function explained(cause: unknown): ApiError {
@@ -26,9 +27,14 @@ export function createEngine(directory: string, access: DiskAccess): Replication
   const running = new Set<{ key: string; stop: AbortController; ended: Promise<unknown> }>()
   const inTurn = inTurnsByKey()
 
-  const replicaOf = async (id: string) => {
+  const all = async () => {
+    // One that cannot be read must not hold up the others.
+    const loaded = await Promise.allSettled((await listNames(directory)).map(replicaOf))
+    return loaded.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
+  }
+  const replicaOf = async (id: string): Promise<Replica> => {
     if (!/^[\w-]+$/.test(id)) throw new ApiError('invalid_request', 'The id of the replica is not valid.')
-    const replica = replicas.get(id) ?? Replica.load(join(directory, id), access)
+    const replica = replicas.get(id) ?? Replica.load(join(directory, id), { access, replicas: all })
     replicas.set(id, replica)
     return await replica.catch(error => {
       replicas.delete(id)
@@ -78,11 +84,23 @@ export function createEngine(directory: string, access: DiskAccess): Replication
       })
     },
     state: async id => (await replicaOf(id)).state(),
-    note: async id => await (await replicaOf(id)).note(),
+    note: async id => await (await replicaOf(id)).commits.noteAt(),
+    async points(id) {
+      const { commits } = await replicaOf(id)
+      return { items: commits.points(), sizeBytes: commits.history.sizeBytes }
+    },
+    pointAt: async (id, timeMs) => await (await replicaOf(id)).commits.pointAt(timeMs),
+    restore: (request, { signal: given, progress }) =>
+      run(`apply ${request.replicaId}`, given, async signal => {
+        await (await replicaOf(request.replicaId)).restore(request, { signal, progress })
+      }),
+    rewind: (id, point, given) =>
+      run(`apply ${id}`, given, async signal => await (await replicaOf(id)).rewind(point, signal)),
+    expire: async (id, beforeMs) => await (await replicaOf(id)).expire(beforeMs),
     apply: (id, given) => run(`apply ${id}`, given, async signal => await (await replicaOf(id)).apply(signal)),
     async setSealed(id, isSealed) {
       if (isSealed) interrupt([`receive ${id}`], 'The replica is failing over.')
-      await inTurn(id, async () => await (await replicaOf(id)).setSealed(isSealed))
+      await inTurn(id, async () => await (await replicaOf(id)).commits.setSealed(isSealed))
     },
     async remove(id) {
       interrupt([`receive ${id}`, `apply ${id}`], 'The replica is being deleted.')

@@ -22,6 +22,8 @@ export const FRAME = {
   refusal: 10,
   heading: 11,
   note: 12,
+  wantWindows: 13,
+  windows: 14,
 } as const
 
 /** The unit of comparison, and the most that one frame changes. */

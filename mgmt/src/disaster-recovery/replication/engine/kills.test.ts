@@ -13,9 +13,10 @@ it(`${KILLS} kills of the seed ${SEED} leave no inconsistent replica`, { timeout
   const result = await replicateWithKills(SEED, KILLS)
   expect(result).toMatchObject({ kills: KILLS, inconsistent: 0 })
   expect(result.checked).toBeGreaterThan(KILLS / 2)
+  expect(result.checkedPoints).toBeGreaterThan(result.checked)
 })
 
-it.each<Mistake>(['logs are not applied again', 'the live disks are read'])(
+it.each<Mistake>(['logs are not applied again', 'the live disks are read', 'undo logs are built again'])(
   'the check fails when %s',
   { timeout: 600_000 },
   async mistake => {

@@ -11,31 +11,42 @@ import {
   frameDecoder,
   frameEncoder,
   frameOf,
+  isDamage,
   jsonFrame,
   jsonIn,
 } from './frames.ts'
 
-/** A log has the frames `heading`, perhaps `note`, the changes as they were received, and `end`. */
+/** A log has the frames `heading`, perhaps `note`, the changes as they were received, and `end`. So has its undo log. */
 
 const MAX_NOTE_BYTES = 8 * 1024 ** 2
 const BUFFER_BYTES = 256 * 1024
 /** A single sync at the end of a large log would outlast the source's patience. */
 const SYNC_BYTES = 64 * 1024 ** 2
 
+const Commit = z.object({
+  checkpoint: z.string(),
+  capturedAt: z.string(),
+  disks: z.array(z.object({ name: z.string(), volumeId: z.string(), sizeBytes: z.int() })),
+  keyVolumeId: z.string().optional(),
+})
+
 export const Heading = z.object({
   /** Counts the commits of a replica from 1. */
   sequence: z.int(),
   hasNote: z.boolean(),
-  commit: z.object({
-    checkpoint: z.string(),
-    capturedAt: z.string(),
-    disks: z.array(z.object({ name: z.string(), volumeId: z.string(), sizeBytes: z.int() })),
-  }),
+  commit: Commit,
+  /** It gets an undo log when it is applied. */
+  isUndoable: z.boolean().optional(),
+  /** In an undo log: the commit that it leads back to, whose note it has. */
+  before: Commit.optional(),
 })
 export type Heading = z.infer<typeof Heading>
 
-export function openingFrames({ sequence, commit }: Heading, note: string | undefined): Frame[] {
-  const first = jsonFrame(FRAME.heading, { sequence, commit, hasNote: note !== undefined })
+export const unlessDamaged = <T>(work: Promise<T>) =>
+  work.catch(error => (isDamage(error) ? undefined : Promise.reject(error)))
+
+export function openingFrames({ sequence, commit, isUndoable, before }: Heading, note: string | undefined): Frame[] {
+  const first = jsonFrame(FRAME.heading, { sequence, commit, isUndoable, before, hasNote: note !== undefined })
   if (note === undefined) return [first]
   const payload = Buffer.from(note)
   if (payload.length > MAX_NOTE_BYTES) throw new ApiError('too_large', 'The settings of the VM are too large.')
@@ -67,7 +78,7 @@ export async function createLog(path: string, admit: (sizeBytes: number) => Prom
   }
 }
 
-type OnChange = (disk: ReplicaDisk, change: Frame) => Promise<void> | void
+type OnChange = (disk: ReplicaDisk, change: Frame, heading: Heading) => Promise<void> | void
 
 /** Reads the changes only for `onChange`. Throws `verification_failed`. */
 export async function parseLog(more: () => Promise<Buffer>, onChange?: OnChange) {
@@ -76,7 +87,8 @@ export async function parseLog(more: () => Promise<Buffer>, onChange?: OnChange)
   const note = heading.hasNote ? (await next()).payload.toString() : undefined
   if (onChange !== undefined) {
     const diskOf = ascendingRanges(heading.commit.disks)
-    for (let frame = await next(); frame.type !== FRAME.end; frame = await next()) await onChange(diskOf(frame), frame)
+    for (let frame = await next(); frame.type !== FRAME.end; frame = await next())
+      await onChange(diskOf(frame), frame, heading)
   }
   return { heading, note }
 }

@@ -1,221 +1,342 @@
-import { rename } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
 import { ApiError } from '../../../core/api/errors.ts'
 import { inTurns } from '../../../core/lib/in-turn.ts'
+import { formatSize } from '../../../core/lib/size.ts'
 import { usableBytesIn } from '../../../storage/storage.rules.ts'
 import * as files from '../../../system/files/files.ts'
+import { Commits, type QueuedLog } from './commits.ts'
 import type { DiskAccess } from './disks.ts'
-import type { Commit, ReceiveRequest, ReplicaState, ReplicationEngine } from './engine.driver.ts'
-import { damaged, dataIn, FRAME, type Frame, frameEncoder, frameOf, isDamage } from './frames.ts'
-import { createLog, Heading, openingFrames, readLog } from './log-file.ts'
-import { withVolumes } from './volumes.ts'
-
-/** A log that is being received. Renaming it to `SEQUENCE.log` is the commit. */
-const INCOMING = 'incoming'
-/** The heading and the note of the last log that is completely in the volumes. */
-const APPLIED = 'applied'
-/** The sequence number of the last log of which anything may be in the volumes. */
-const BEGUN = 'begun'
-const SEALED = 'sealed'
+import type {
+  Commit,
+  ReceiveRequest,
+  ReplicaDisk,
+  ReplicaState,
+  ReplicationEngine,
+  RestoreOperation,
+  RestoreRequest,
+} from './engine.driver.ts'
+import { FRAME, type Frame, frameOf, isDamage } from './frames.ts'
+import { timeOf, volumesOf } from './history.ts'
+import { createLog, Heading, openingFrames } from './log-file.ts'
+import { type LogKeys, logKeys } from './log-keys.ts'
+import { among, eachChange, measureLog, type Replay, undoOf, writeLog } from './replay.ts'
+import { lacksSpace, Need, noSpaceForLogs, requireRoom } from './room.ts'
+import { type Volumes, withVolumes } from './volumes.ts'
 
 const BATCH = { logs: 20, bytes: 64 * 1024 ** 2 }
+/** Bounds the files, and the memory of the worker. */
+const MAX_POINTS = 100_000
 
-const logName = ({ sequence }: Pick<Heading, 'sequence'>) => `${sequence}.log`
+/** What the replicas of a host share. */
+export interface Host {
+  access: DiskAccess
+  replicas(): Promise<Replica[]>
+}
 
-const hasVolume = ({ commit }: Heading, volumeId: string) => commit.disks.some(disk => disk.volumeId === volumeId)
-
-const unlessDamaged = <T>(work: Promise<T>) =>
-  work.catch(error => (isDamage(error) ? undefined : Promise.reject(error)))
-
-export const noSpaceForLogs = () =>
+const tooManyPoints = (maxBytes: number) =>
   new ApiError(
     'no_space',
-    "The local storage of the replica's host is too full to hold the changes. Free up space there.",
+    `The recovery points have reached their limit of ${formatSize(maxBytes)} or ${MAX_POINTS} points, so further changes are refused. If the source VM is healthy, edit the standby VM and allow more space or fewer hours.`,
   )
 
-/** The logs of one replica, in a directory. One `commit` and one `apply` can run at the same time. */
+/** Takes the logs of one replica, and writes them to its volumes. `commit` can run at the same time as the rest. */
 export class Replica {
-  private readonly directory: string
-  private readonly access: DiskAccess
-  private readonly changing = inTurns()
+  readonly commits: Commits
+  private readonly host: Host
+  private readonly keys: LogKeys
   private readonly applying = inTurns()
-  private applied: Heading | undefined
-  private queue: (Heading & { sizeBytes: number })[] = []
-  private isSealed = false
+  /** Of a log that is about to be committed. */
+  private claim = new Need()
+  private isWriting = false
 
-  private constructor(directory: string, access: DiskAccess) {
-    this.directory = directory
-    this.access = access
+  private constructor(directory: string, host: Host) {
+    this.commits = new Commits(directory)
+    this.host = host
+    this.keys = logKeys(host.access)
   }
 
-  static async load(directory: string, access: DiskAccess): Promise<Replica> {
-    const replica = new Replica(directory, access)
-    await files.remove(replica.path(INCOMING))
-    replica.isSealed = (await files.measure(replica.path(SEALED))) !== undefined
-    replica.applied = (await unlessDamaged(readLog(replica.path(APPLIED))))?.heading
-    for (let sequence = replica.lastSequence + 1; ; sequence++) {
-      const path = replica.path(logName({ sequence }))
-      const log = await unlessDamaged(readLog(path))
-      if (log?.heading.sequence !== sequence) break
-      replica.queue.push({ ...log.heading, sizeBytes: (await files.measure(path))?.sizeBytes ?? 0 })
-    }
-    await replica.discardFrom(replica.lastSequence + 1)
+  static async load(directory: string, host: Host): Promise<Replica> {
+    const replica = new Replica(directory, host)
+    await replica.commits.load()
     return replica
   }
 
   state(): ReplicaState {
-    const { queue, applied, isSealed } = this
+    const { commits } = this
+    const { queue, isSealed, isAhead } = commits
     const queuedBytes = queue.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-    const isApplyDue = queue.length >= BATCH.logs || queuedBytes >= BATCH.bytes
+    const need = this.promised()
+    const isLarge = Math.max(queuedBytes, need.growthOf(), need.undoBytes) >= BATCH.bytes
     return {
-      commit: (queue.at(-1) ?? applied)?.commit ?? null,
+      commit: commits.newest?.commit ?? null,
       queuedLogs: queue.length,
       queuedBytes,
-      isApplyDue,
+      isApplyDue: queue.length >= BATCH.logs || isLarge || isAhead,
+      isAhead,
       isSealed,
+      volumeIds: commits.volumeIds(),
     }
   }
 
-  /** Whether any commit that is still stored has this volume. */
-  uses(volumeId: string): boolean {
-    return [this.applied, ...this.queue].some(log => log !== undefined && hasVolume(log, volumeId))
-  }
-
-  note(): Promise<string | undefined> {
-    return this.changing(() => this.noteAfter(this.queue))
-  }
-
-  /** Adds the log that `fill` writes, if `base` is still the newest commit by then. */
+  /** Adds the log that `fill` writes, if there is room to apply it, and `base` is still the newest commit by then. */
   async commit<T>(
     base: Commit | null,
     request: ReceiveRequest,
+    signal: AbortSignal,
     fill: (append: (change: Frame) => Promise<void>) => Promise<T>,
   ): Promise<T> {
+    const { commits } = this
     const { note, maxQueuedBytes = Number.POSITIVE_INFINITY } = request
-    const heading = Heading.parse({ sequence: this.lastSequence + 1, hasNote: note !== undefined, commit: request })
+    const isUndoable = request.maxPointBytes !== undefined
+    const sequence = commits.lastSequence + 1
+    const heading = Heading.parse({ sequence, hasNote: note !== undefined, isUndoable, commit: request })
+    const log = { ...heading, sizeBytes: 0, changedBytes: 0, need: new Need() }
     const admit = async (sizeBytes: number) => {
-      const queuedBytes = this.state().queuedBytes + sizeBytes
+      const queuedBytes = commits.queue.reduce((sum, each) => sum + each.sizeBytes, sizeBytes)
       // Logs leave as much space as they take: the volumes may be here too, and grow before the logs are deleted.
-      if (usableBytesIn(await files.spaceOf(this.directory)) < queuedBytes) throw noSpaceForLogs()
+      if (usableBytesIn(await files.spaceOf(commits.directory)) < queuedBytes) throw noSpaceForLogs()
       if (queuedBytes > maxQueuedBytes)
         throw new ApiError('no_space', 'The queued changes exceed the space that this replica may use.')
+      log.sizeBytes = sizeBytes
     }
-    if (base === null) await this.makeDirectory()
+    if (base === null) await commits.makeDirectory()
     try {
-      await using log = await createLog(this.path(INCOMING), admit)
-      for (const frame of openingFrames(heading, note)) await log.append(frame)
-      const result = await fill(log.append)
-      await log.append(frameOf(FRAME.end))
-      await this.changing(async () => {
-        if (this.state().commit !== base) throw damaged('an earlier log had to be discarded')
-        await rename(this.path(INCOMING), this.path(logName(heading)))
-        await files.sync(this.directory)
-        this.queue.push({ ...heading, sizeBytes: log.sizeBytes() })
+      await using file = await createLog(commits.incomingPath, admit)
+      for (const frame of openingFrames(heading, note)) await file.append(frame)
+      const result = await fill(async change => {
+        log.changedBytes += change.length
+        log.need.addWorstCase(heading.commit.disks[change.disk]?.volumeId ?? '', change, isUndoable)
+        await file.append(await this.keys.encrypt(heading.commit, change))
       })
+      await file.append(frameOf(FRAME.end))
+      await this.admit(log, request, signal)
+      await commits.add(base, log)
       return result
     } catch (error) {
-      await files.remove(this.path(INCOMING))
+      await files.remove(commits.incomingPath)
       throw error
+    } finally {
+      this.claim = new Need()
     }
+  }
+
+  /** For data that is written without a log: throws when it has come to the space that logs were promised. */
+  async requireRoomFor(volumeId: string): Promise<void> {
+    const own = new Need()
+    own.grow(volumeId, 0)
+    await this.requireRoom(own, await this.host.replicas())
   }
 
   /** Logs only overwrite ranges, so after an interruption they are all written again. */
   apply(signal: AbortSignal): ReturnType<ReplicationEngine['apply']> {
+    const { commits } = this
     return this.applying(async () => {
-      const logs = [...this.queue]
-      for (const log of logs) await this.verify(log, signal)
-      const [last, note] = [logs.at(-1), await this.changing(() => this.noteAfter(logs))]
-      if (last === undefined) return { commit: this.applied?.commit ?? null, note }
-      await files.replaceFile(this.path(BEGUN), String(last.sequence))
-      // A sealed replica is about to be a running VM, for which the reserve is kept.
-      await withVolumes(this.access, { signal, mayUseReserve: this.isSealed }, async volumes => {
-        for (const log of logs) {
-          await readLog(this.path(logName(log)), async (disk, change) => {
-            if (hasVolume(last, disk.volumeId)) await volumes.write(disk, change, dataIn(change))
-          })
-          await volumes.settle()
-        }
-      })
-      await this.changing(async () => {
-        await files.replaceFile(this.path(APPLIED), Buffer.concat(openingFrames(last, note).map(frameEncoder())), 0o600)
-        this.applied = last
-        this.queue.splice(0, logs.length)
-        await this.deleteUnqueued()
-      })
-      return { commit: last.commit, note }
+      await this.rollBack(signal)
+      const logs = [...commits.queue]
+      const last = logs.at(-1)
+      if (last !== undefined) {
+        await this.write(logs, last, signal).finally(() => {
+          this.isWriting = false
+        })
+        await commits.setApplied(last)
+      }
+      return { commit: commits.applied?.commit ?? null, note: await commits.noteAt(commits.applied?.sequence ?? 0) }
     })
   }
 
-  async setSealed(isSealed: boolean): Promise<void> {
-    await this.makeDirectory()
-    await (isSealed ? files.replaceFile(this.path(SEALED), '') : files.remove(this.path(SEALED)))
-    this.isSealed = isSealed
+  restore({ point, copies }: RestoreRequest, { signal, progress }: RestoreOperation): Promise<void> {
+    const { commits } = this
+    return this.applying(async () => {
+      const { sequence } = await this.requirePoint(point)
+      const undone = commits.history.after(sequence).reverse()
+      const logs = [
+        ...undone.map(undo => ({ ...undo, path: commits.history.pathOf(undo) })),
+        ...commits.queue.filter(log => log.sequence <= sequence).map(log => ({ ...log, path: commits.pathOf(log) })),
+      ]
+      const totalBytes = logs.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+      let doneBytes = 0
+      await this.withVolumes(signal, async volumes => {
+        for (const { path, sizeBytes } of logs) {
+          await writeLog(path, { keys: this.keys, targetOf: id => copies[id] }, volumes)
+          doneBytes += sizeBytes
+          progress?.(doneBytes, totalBytes)
+        }
+      })
+    })
+  }
+
+  /** One write discards the later commits. The volumes follow in `apply`, also after a crash. */
+  rewind(point: Commit, signal: AbortSignal): Promise<void> {
+    const { commits } = this
+    return this.applying(async () => {
+      const { sequence, commit } = await this.requirePoint(point)
+      const paths = [
+        ...commits.history.after(sequence).map(undo => commits.history.pathOf(undo)),
+        ...commits.queue.filter(log => log.sequence <= sequence).map(log => commits.pathOf(log)),
+      ]
+      for (const path of paths) await eachChange(path, this.replayOf(volumesOf(commit)), () => signal.throwIfAborted())
+      if (sequence < (commits.applied?.sequence ?? 0)) await commits.setApplied({ sequence, commit })
+      else await commits.discard(sequence + 1)
+    })
+  }
+
+  expire(beforeMs: number): Promise<void> {
+    const { commits } = this
+    return this.applying(async () => {
+      const firstKept = commits.history.logs.find(({ savedMs }) => savedMs >= beforeMs)?.sequence
+      // Those of queued logs say what is in the volumes.
+      const limit = Math.min(commits.applied?.sequence ?? 0, (firstKept ?? Number.POSITIVE_INFINITY) - 1)
+      await commits.history.dropUpTo(limit)
+    })
   }
 
   remove(): Promise<void> {
     return this.applying(async () => {
-      await this.changing(() => this.forget())
-      await files.removeTree(this.directory)
-      this.isSealed = false
+      await this.commits.discard(0)
+      await files.removeTree(this.commits.directory)
+      this.commits.isSealed = false
     })
   }
 
-  private get lastSequence(): number {
-    return (this.queue.at(-1) ?? this.applied)?.sequence ?? 0
+  private promised(): Need {
+    return Need.sum([this.claim, ...this.commits.queue.map(({ need }) => need)])
   }
 
-  private path(name: string): string {
-    return join(this.directory, name)
+  private replayOf(volumeIds: readonly string[]): Replay {
+    return { keys: this.keys, targetOf: among(volumeIds) }
   }
 
-  private async makeDirectory(): Promise<void> {
-    await files.makeDirectory(this.directory, 0o700)
-    await files.sync(dirname(this.directory))
+  /** A sealed replica is about to be a running VM, for which the reserve is kept. */
+  private withVolumes<T>(signal: AbortSignal, use: (volumes: Volumes) => Promise<T>, mayUseReserve = false) {
+    return withVolumes(this.host.access, { signal, mayUseReserve: mayUseReserve || this.commits.isSealed }, use)
   }
 
-  private async noteAfter(logs: Heading[]): Promise<string | undefined> {
-    const log = logs.findLast(({ hasNote }) => hasNote)
-    if (log === undefined && this.applied === undefined) return undefined
-    try {
-      return (await readLog(this.path(log ? logName(log) : APPLIED))).note
-    } catch (error) {
-      if (isDamage(error)) await (log ? this.discardFrom(log.sequence) : this.forget())
-      throw error
+  private requireRoom(own: Need, others: Replica[], mayUseReserve = false): Promise<void> {
+    const where = { access: this.host.access, directory: this.commits.directory }
+    return requireRoom(where, own, Need.sum(others.map(other => other.promised())), mayUseReserve)
+  }
+
+  private async requirePoint(wanted: Commit) {
+    const point = await this.commits.pointAt(timeOf(wanted))
+    if (point?.commit.checkpoint === wanted.checkpoint) return point
+    throw new ApiError('illegal_state', 'The recovery point has just expired. Choose a later one.')
+  }
+
+  /** Most logs fit even in the worst case. Only for the others are the volumes read, which a test prevents. */
+  private async admit(log: QueuedLog, { maxPointBytes, isFrozen }: ReceiveRequest, signal: AbortSignal): Promise<void> {
+    const { commits } = this
+    const check = async () => {
+      this.claim = log.need
+      const own = this.promised()
+      const isTooMuch = commits.history.sizeBytes + own.undoBytes > (maxPointBytes ?? Number.POSITIVE_INFINITY)
+      if (isTooMuch || commits.history.logs.length >= MAX_POINTS) throw tooManyPoints(maxPointBytes ?? 0)
+      // A copy to new volumes is the way out of a pool that is full or lost.
+      for (const id of own.growth.keys()) if (!volumesOf(log.commit).includes(id)) own.growth.delete(id)
+      await this.requireRoom(own, await this.others())
     }
+    await check().catch(async error => {
+      this.claim = new Need()
+      if (isFrozen || !lacksSpace(error)) throw error
+      const replay = this.replayOf(volumesOf(log.commit))
+      const measure = (volumes: Volumes) => measureLog(commits.incomingPath, replay, volumes, log.isUndoable === true)
+      log.need = await this.withVolumes(signal, measure, true)
+      await check()
+    })
   }
 
-  /** Before the first write, while the volumes can still stay at an earlier commit. */
-  private async verify(log: Heading, signal: AbortSignal): Promise<void> {
-    try {
-      await readLog(this.path(logName(log)), () => signal.throwIfAborted())
-    } catch (error) {
-      if (isDamage(error)) await this.changing(() => this.discardFrom(log.sequence))
-      throw error
+  private async others(): Promise<Replica[]> {
+    return (await this.host.replicas()).filter(other => other !== this)
+  }
+
+  /** Takes out of the volumes what they have of logs that were discarded. */
+  private async rollBack(signal: AbortSignal): Promise<void> {
+    const { commits } = this
+    if (!commits.isAhead) return
+    const replay = this.replayOf(commits.volumeIds())
+    const undo = async (volumes: Volumes) => {
+      for (const log of commits.history.after(commits.lastSequence).reverse())
+        await writeLog(commits.history.pathOf(log), replay, volumes)
     }
+    await this.withVolumes(signal, undo, true).catch(async error => {
+      if (isDamage(error)) await commits.discard(0)
+      throw error
+    })
+    await commits.history.dropAfter(commits.lastSequence)
   }
 
-  /** If a part of these logs may be in the volumes, no commit is left. */
-  private async discardFrom(sequence: number): Promise<void> {
-    const isUntouched = Number((await files.readText(this.path(BEGUN))) ?? 0) < sequence
-    if (!isUntouched) return await this.forget()
-    this.queue = this.queue.filter(log => log.sequence < sequence)
-    await this.deleteUnqueued()
+  /** Whether a volume that the last log no longer has cannot be reached. It must not hold up a move or a failover. */
+  private async hasLostVolume(logs: QueuedLog[], { disks }: Commit, signal: AbortSignal): Promise<boolean> {
+    const former = logs
+      .flatMap(({ commit }) => commit.disks)
+      .filter(({ volumeId }) => !disks.some(disk => disk.volumeId === volumeId))
+      .filter(({ name }) => this.commits.isSealed || disks.some(disk => disk.name === name))
+    const open = (all: ReplicaDisk[]) => this.withVolumes(signal, volumes => Array.fromAsync(all, volumes.open), true)
+    return await open(former).then(
+      () => false,
+      // A fault that affects the current volumes too is no reason to discard the points.
+      () => open(disks).then(() => true),
+    )
   }
 
-  /** `BEGUN` goes last, so that a crash leaves nothing that looks complete. */
-  private async forget(): Promise<void> {
-    this.applied = undefined
-    this.queue = []
-    await files.remove(this.path(APPLIED))
-    await this.deleteUnqueued()
-    await files.remove(this.path(BEGUN))
+  /** Everything that can refuse logs, before the first write. Those up to `lastPlain` get no undo log. */
+  private async prepare(logs: QueuedLog[], lastPlain: number, signal: AbortSignal) {
+    const { commits } = this
+    const kept = logs.filter(({ sequence }) => sequence >= lastPlain)
+    const replay = this.replayOf(kept.flatMap(({ commit }) => volumesOf(commit)))
+    for (const log of logs) {
+      await eachChange(commits.pathOf(log), replay, () => signal.throwIfAborted()).catch(async error => {
+        if (isDamage(error)) await commits.discard(log.sequence)
+        throw error
+      })
+    }
+    // An undo log is never built after the first write of its log: the former content may be gone.
+    const needsUndo = ({ sequence }: QueuedLog) => sequence > Math.max(lastPlain, commits.history.lastSequence)
+    const check = async () => {
+      const own = Need.sum(logs.map(({ need }) => need))
+      for (const id of own.growth.keys()) if (!replay.targetOf(id)) own.growth.delete(id)
+      const writing = (await this.others()).filter(other => other.isWriting)
+      this.isWriting = true
+      await this.requireRoom(own, writing, commits.isSealed)
+    }
+    await check().catch(async error => {
+      this.isWriting = false
+      if (!lacksSpace(error)) throw error
+      const measure = async (volumes: Volumes) => {
+        for (const log of logs) log.need = await measureLog(commits.pathOf(log), replay, volumes, needsUndo(log))
+      }
+      await this.withVolumes(signal, measure, true)
+      await check()
+    })
+    return { lastPlain, replay, needsUndo }
   }
 
-  private async deleteUnqueued(): Promise<void> {
-    const queued = new Set(this.queue.map(logName))
-    const names = await files.listNames(this.directory)
-    for (const name of names) if (name.endsWith('.log') && !queued.has(name)) await files.removeTree(this.path(name))
-    // Also for a commit whose process was killed just after the rename.
-    if (names.length > 0) await files.sync(this.directory)
+  private async write(logs: QueuedLog[], last: QueuedLog, signal: AbortSignal): Promise<void> {
+    const { commits } = this
+    const isLost = await this.hasLostVolume(logs, last.commit, signal)
+    const plain = Math.max(commits.begun, (isLost ? last : logs.findLast(log => !log.isUndoable))?.sequence ?? 0)
+    const { lastPlain, replay, needsUndo } = await this.prepare(logs, plain, signal).catch(error => {
+      // A failover that takes the volumes ends the points anyway.
+      if (commits.isSealed && lacksSpace(error) && plain < last.sequence)
+        return this.prepare(logs, last.sequence, signal)
+      throw error
+    })
+    if (lastPlain > commits.begun) await commits.beginWithoutUndo(lastPlain)
+    await this.withVolumes(signal, async volumes => {
+      for (const [at, log] of logs.entries()) {
+        const before = (logs[at - 1] ?? commits.applied)?.commit
+        if (before && needsUndo(log)) await this.saveUndo(log, before, replay, volumes)
+        await writeLog(commits.pathOf(log), replay, volumes)
+      }
+    })
+  }
+
+  private async saveUndo(log: QueuedLog, before: Commit, replay: Replay, volumes: Volumes): Promise<void> {
+    const { commits } = this
+    const note = log.hasNote ? await commits.noteAt(log.sequence - 1) : undefined
+    await commits.history.add(log, { before, note }, append =>
+      eachChange(commits.pathOf(log), replay, async (disk, change) => {
+        for (const frame of await undoOf(volumes, disk, change))
+          await append(await this.keys.encrypt(log.commit, frame))
+      }),
+    )
   }
 }

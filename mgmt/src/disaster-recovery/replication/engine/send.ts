@@ -8,6 +8,7 @@ import { ALLOCATION } from '../../../system/nbd/wire.ts'
 import { changedRanges, framesOf } from './changes.ts'
 import { type Channel, type Offer, Plan, Refusal } from './channel.ts'
 import {
+  allocatedIn,
   type Chunk,
   chunksIn,
   type Disk,
@@ -16,6 +17,7 @@ import {
   isZero,
   piecesOf,
   readChunk,
+  SPAN_BYTES,
   WINDOW_BYTES,
   workingAhead,
 } from './disks.ts'
@@ -24,6 +26,7 @@ import { CHUNK_BYTES, damaged, FRAME, type Frame, frameOf, jsonFrame, jsonIn } f
 
 const PROGRESS_MS = 1000
 const Hashes = z.array(z.string())
+const Offsets = z.array(z.int())
 
 type Ask = (request: Frame) => Promise<Frame>
 type Advance = (bytes: number) => void
@@ -62,17 +65,30 @@ function converse(channel: Channel): { ask: Ask; tell: Channel['write'] } {
 const differs = ({ data }: Chunk, hash = '') =>
   hash === '' ? data !== undefined && !isZero(data) : hashOf(data) !== hash
 
-async function* differingChunks(disk: Disk, number: number, ask: Ask, advance: Advance): AsyncGenerator<Chunk> {
-  const withHashes = async (window: ByteRange) => {
-    const response = await ask(frameOf(FRAME.wantHashes, { disk: number, ...window }))
-    return { window, hashes: jsonIn(response, FRAME.hashes, Hashes) }
-  }
-  const windows = piecesOf({ offset: 0, length: disk.sizeBytes }, WINDOW_BYTES)
-  for await (const { window, hashes } of workingAhead(windows, withHashes)) {
-    const zeros: Iterable<Chunk> = hashes.length === 0 ? [] : piecesOf(window, CHUNK_BYTES)
-    for await (const chunk of (await chunksIn(disk, window)) ?? zeros)
-      if (differs(chunk, hashes[(chunk.offset - window.offset) / CHUNK_BYTES])) yield chunk
-    advance(window.length)
+/** Skips what is a hole on both sides. A target of an earlier version is asked for the hashes of each window. */
+async function* differingChunks(
+  disk: Disk,
+  number: number,
+  { ask, listsWindows }: { ask: Ask; listsWindows: boolean },
+  advance: Advance,
+): AsyncGenerator<Chunk> {
+  for (const span of piecesOf({ offset: 0, length: disk.sizeBytes }, SPAN_BYTES)) {
+    const listed = listsWindows && (await ask(frameOf(FRAME.wantWindows, { disk: number, offset: span.offset })))
+    const theirs = listed ? new Set(jsonIn(listed, FRAME.windows, Offsets)) : { has: () => true }
+    const ours = await allocatedIn(disk, span, WINDOW_BYTES)
+    const windows = [...piecesOf(span, WINDOW_BYTES)].filter(({ offset }) => theirs.has(offset) || ours.has(offset))
+    const withHashes = async (window: ByteRange) => {
+      if (!theirs.has(window.offset)) return { window, hashes: [] }
+      const response = await ask(frameOf(FRAME.wantHashes, { disk: number, ...window }))
+      return { window, hashes: jsonIn(response, FRAME.hashes, Hashes) }
+    }
+    advance(windows.reduce((rest, { length }) => rest - length, span.length))
+    for await (const { window, hashes } of workingAhead(windows, withHashes)) {
+      const zeros: Iterable<Chunk> = hashes.length === 0 ? [] : piecesOf(window, CHUNK_BYTES)
+      for await (const chunk of (ours.has(window.offset) ? await chunksIn(disk, window) : undefined) ?? zeros)
+        if (differs(chunk, hashes[(chunk.offset - window.offset) / CHUNK_BYTES])) yield chunk
+      advance(window.length)
+    }
   }
 }
 
@@ -130,8 +146,9 @@ export async function send(
   )
   const pace = createPace(() => bytesPerSecond, operation.signal)
   const transfer = { changedBytes: 0, sentBytes: 0, compared }
+  const target = { ask, listsWindows: plan.listsWindows === true }
   for (const [number, { disk, ranges }] of opened.entries()) {
-    const chunks = ranges ? changedChunks(disk, ranges, advance) : differingChunks(disk, number, ask, advance)
+    const chunks = ranges ? changedChunks(disk, ranges, advance) : differingChunks(disk, number, target, advance)
     for await (const chunk of chunks) {
       for (const frame of framesOf(number, chunk)) {
         await pace(frame.payload.length)

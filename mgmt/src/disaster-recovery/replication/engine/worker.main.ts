@@ -22,23 +22,32 @@ const access: DiskAccess = {
     }
     return { disk, release }
   },
+  poolsOf: volumes => service.call('poolsOf', volumes),
 }
 
 const directory = process.argv[3]
 if (directory === undefined) throw new Error('usage: limiquantixd replication-worker DIRECTORY')
 const engine = createEngine(directory, access)
 
+const progressOf = (of: string) => (done: number, total: number) =>
+  void service.call('progress', { of, done, total }).catch(() => {})
+
 const calls: WorkerCalls = {
   send: ({ socket, request }, signal) =>
     engine.send(connect(socket), request, {
       signal,
       verify: () => service.call('verify', { socket }),
-      progress: (done, total) => void service.call('progress', { socket, done, total }).catch(() => {}),
+      progress: progressOf(socket),
     }),
   receive: ({ socket, request }, signal) => engine.receive(connect(socket), request, signal),
   state: engine.state,
   note: engine.note,
   apply: engine.apply,
+  points: engine.points,
+  pointAt: ({ replicaId, timeMs }) => engine.pointAt(replicaId, timeMs),
+  restore: (request, signal) => engine.restore(request, { signal, progress: progressOf(request.replicaId) }),
+  rewind: ({ replicaId, point }, signal) => engine.rewind(replicaId, point, signal),
+  expire: ({ replicaId, beforeMs }) => engine.expire(replicaId, beforeMs),
   setSealed: ({ replicaId, isSealed }) => engine.setSealed(replicaId, isSealed),
   remove: engine.remove,
 }

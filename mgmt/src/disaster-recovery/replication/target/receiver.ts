@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream'
 import { ApiError } from '../../../core/api/errors.ts'
 import { openKind } from '../../../core/kinds/kind-store.ts'
 import { isSameValue } from '../../../core/kinds/unknown-fields.ts'
+import { newId } from '../../../core/lib/id.ts'
 import { inTurnsByKey } from '../../../core/lib/in-turn.ts'
 import type { RunContext } from '../../../core/workers/workers.ts'
 import type { SiteCaller } from '../../../sites/sites.port.ts'
@@ -9,21 +10,29 @@ import { type Contents, parseContents, volumeIn } from '../../../vms/backup/cont
 import { diskName } from '../../../vms/backup/disk-name.rules.ts'
 import { LIMITS } from '../../../vms/hardware/limits.rules.ts'
 import { withSourceLimit } from '../../standby/abandonment.rules.ts'
+import { retentionOf } from '../../standby/points.rules.ts'
 import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
-import { isHandedOver } from '../../standby/update.ts'
+import { isHandedOver, isOfVm } from '../../standby/update.ts'
+import type { ReplicaDisk, ReplicaState } from '../engine/engine.driver.ts'
 import { CONFIRM, GET_POSITION, TRANSFER, type TransferRequest } from '../protocol.rules.ts'
 import { explain, type ReplicationContext } from '../replication.context.ts'
 import { confined, requireGrant, requirePools } from './admission.rules.ts'
+import { relocate } from './relocation.ts'
 import type { ReplicaStates } from './replica-state.ts'
-import { poolOf, volumeProvider } from './volumes.ts'
+import { createVolumeFor, discardVolume, keyPoolOf, poolOf, volumeProvider } from './volumes.ts'
 
 const OPERATION = 'its disks are being updated'
 const RETRY_MS = 10_000
+/** A queued log is applied by then, so that a pool which has filled up since its commit is noticed. */
+const BATCH_MS = 600_000
 /** Beside the size of the disks, for the headers and settings in queued logs. */
 const QUEUE_MARGIN_BYTES = 256 * 1024 ** 2
 /** They go into the store. With UEFI variables and a TPM, they usually have a small part of this. */
 const MAX_SETTINGS_BYTES = 384 * 1024
 const MAX_NETWORK_NAME = 100
+const KEY_VOLUME_BYTES = 1024 ** 2
+
+type How = { caller: SiteCaller; capturedAt: string; isFrozen: boolean; signal: AbortSignal }
 
 const timeBefore = (ageMs: number) => new Date(Date.now() - ageMs).toISOString()
 
@@ -51,6 +60,9 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
   const provideVolumes = volumeProvider(context)
   const inTurn = inTurnsByKey()
   const transfers = new Map<string, AbortController>()
+  /** When the last cycle of each replica ended. */
+  const heardAt = new Map<string, number>()
+  const batchTimers = new Map<string, NodeJS.Timeout>()
 
   /** To a source, the replicas of other sources do not exist. */
   const requireOwn = async (id: string, caller: SiteCaller) => {
@@ -69,11 +81,23 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
       throw new ApiError('illegal_state', 'The standby VM is paused at the target.')
   }
 
+  /** Deletes the logs of a standby that is gone, and the volumes that only its points have needed. */
+  const removeRemains = async (id: string) => {
+    const { commit, volumeIds } = await engine.state(id)
+    for (const volumeId of volumeIds)
+      if (!commit?.disks.some(disk => disk.volumeId === volumeId) && !isOfVm(context, volumeId))
+        await discardVolume(context, volumeId)
+    await engine.remove(id)
+    heardAt.delete(id)
+  }
+
   /** Also ends what a crash has left of a failover or a deletion. */
   const maintain = async (id: string, signal: AbortSignal) => {
+    clearTimeout(batchTimers.get(id))
+    batchTimers.delete(id)
     const standby = await store.get(id)
     if (standby !== undefined && (await isHandedOver(context, standby))) await standbys.forget(standby)
-    if (standby === undefined || !(await store.has(id))) return await engine.remove(id)
+    if (standby === undefined || !(await store.has(id))) return await removeRemains(id)
     const before = await standbys.get(standby)
     try {
       if ((await engine.state(id)).isSealed) await engine.setSealed(id, false)
@@ -98,31 +122,80 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     },
   })
 
+  /** The logs of a replica in an encrypted pool get a key in that pool. */
+  const provideKey = async (standby: StoredStandby, disks: ReplicaDisk[], how: Pick<How, 'isFrozen' | 'signal'>) => {
+    const poolIdOf = (volumeId = '') => ports.storage.describeVolume(volumeId)?.poolId ?? ''
+    const poolIds = disks.map(({ volumeId }) => poolIdOf(volumeId))
+    const poolId = await keyPoolOf(context, poolIds)
+    if (poolId === undefined) return undefined
+    const current = (await engine.state(standby.id)).commit?.keyVolumeId
+    if (poolIdOf(current) === poolId || (current && how.isFrozen)) return current
+    if (how.isFrozen) throw new ApiError('in_use', 'The changes have to wait until the task of the standby has ended.')
+    const volume = { id: newId(), name: `${standby.name.slice(0, 50)}-log-key`, sizeBytes: KEY_VOLUME_BYTES, poolId }
+    await states.addSpare(standby, [volume.id], { isKey: true })
+    await createVolumeFor(context, standby, volume, how.signal)
+    return volume.id
+  }
+
+  /** What makes a commit a recovery point. An earlier version could not read its log. */
+  const pointOptions = async (standby: StoredStandby, disks: ReplicaDisk[], how: Pick<How, 'isFrozen' | 'signal'>) => {
+    if (core.level.current() < 4) return {}
+    const { hours, maxBytes } = retentionOf(standby.config, disks)
+    const maxPointBytes = hours === 0 ? Number.MAX_SAFE_INTEGER : maxBytes
+    return { maxPointBytes, keyVolumeId: await provideKey(standby, disks, how) }
+  }
+
+  /** Shows at this site why cycles are refused. The sizes in the message change each time, which is not worth a write. */
+  const noteRefusal = async (standby: StoredStandby, refusal: string | null) => {
+    const gist = (text?: string | null) => text?.replace(/\d\S* \w+/g, '')
+    if (core.level.current() < 4 || gist((await standbys.get(standby)).refusal) === gist(refusal)) return
+    await standbys.change(standby, { refusal })
+  }
+
+  const wakeIfDue = async (standby: StoredStandby, { isApplyDue, volumeIds }: ReplicaState) => {
+    const { spareVolumeIds } = await standbys.get(standby)
+    if (isApplyDue || spareVolumeIds.some(id => !volumeIds.includes(id))) upkeep.wake(standby.id)
+  }
+
   const receive = async (
     { id, position, contents: sent }: TransferRequest,
-    how: { caller: SiteCaller; capturedAt: string; isFrozen: boolean; signal: AbortSignal },
+    how: How,
     accept: () => Promise<Duplex>,
   ) => {
-    const { caller, capturedAt, isFrozen, signal } = how
+    const { caller, isFrozen, signal } = how
     const standby = await requireOwn(id, caller)
     refusePaused(standby)
     if ((await engine.state(id)).isSealed) throw new ApiError('illegal_state', 'The standby VM is failing over.')
-    await states.publish(standby)
+    const last = await states.publish(standby)
+    // A source must not date its changes back to a time that a user will choose as a good one.
+    const earliest = Math.max(heardAt.get(id) ?? 0, last ? Date.parse(last.capturedAt) + 1 : 0)
+    const capturedAt = new Date(Math.max(Date.parse(how.capturedAt), Math.min(earliest, Date.now()))).toISOString()
     const { held, formerVm } = await standbys.get(standby)
     const read = readSent(sent ?? held?.contents, standby)
     const contents = caller.siteId === null ? read : confined(read, standby.hostId, formerVm)
+    if (!isFrozen) await states.expire(standby, Date.now())
+    // A removed disk that has just expired may be what the site's limit is used up by.
+    await wakeIfDue(standby, { ...(await engine.state(id)), isApplyDue: false })
     const volumes = await provideVolumes(standby, { ...how, contents })
     const disks = volumes.map(({ id, volumeId, sizeBytes }) => ({ name: diskName(id), volumeId, sizeBytes }))
     const maxQueuedBytes = disks.reduce((sum, { sizeBytes }) => sum + sizeBytes, QUEUE_MARGIN_BYTES)
     const note = sent && JSON.stringify(contents)
     const request = { replicaId: id, checkpoint: position, capturedAt, disks, note, isFrozen, maxQueuedBytes }
-    const { changedBytes, state } = await engine.receive(await accept(), request, signal).catch(error => {
-      // The queued logs may be what takes the space.
+    const whole = { ...request, ...(await pointOptions(standby, disks, how)) }
+    const { changedBytes, state } = await engine.receive(await accept(), whole, signal).catch(async error => {
       upkeep.wake(id)
+      if (!(error instanceof ApiError) || error.code !== 'no_space') throw error
+      // Queued logs take space, and have been promised more than most of them need.
+      for (const other of await engine.list()) if ((await engine.state(other)).queuedLogs > 0) upkeep.wake(other)
+      await noteRefusal(standby, explain(context, error))
       throw error
     })
+    heardAt.set(id, Date.now())
+    if (!batchTimers.has(id)) batchTimers.set(id, setTimeout(() => upkeep.wake(id), BATCH_MS).unref())
     await states.publish(standby, changedBytes)
-    if (state.isApplyDue || (await standbys.get(standby)).spareVolumeIds.length > 0) upkeep.wake(id)
+    await noteRefusal(standby, null)
+    const dropsVolume = last?.disks.some(({ volumeId }) => !disks.some(disk => disk.volumeId === volumeId))
+    await wakeIfDue(standby, { ...state, isApplyDue: state.isApplyDue || dropsVolume === true })
   }
 
   /** Ends a transfer when its standby is paused, or its site's grant changes. Returns the function that stops watching. */
@@ -198,7 +271,9 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     const standby = await requireOwn(id, caller)
     refusePaused(standby)
     await states.confirm(standby, position, timeBefore(ageMs))
-    if ((await engine.state(id)).isApplyDue) upkeep.wake(id)
+    heardAt.set(id, Date.now())
+    if (core.tasks.operationOn(id) === undefined) await states.expire(standby, Date.now())
+    await wakeIfDue(standby, await engine.state(id))
     return {}
   })
 
@@ -209,9 +284,20 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
       return { [Symbol.dispose]: () => void awaited.delete(id) }
     },
     review: upkeep.wake,
+    async reconfigure({ id }: StoredStandby, requestor: string): Promise<void> {
+      const isLocked = core.tasks.isLocked(id)
+      const started = relocate(context, id, requestor, workers.signal)
+        .catch(err => core.log.warn({ err, standby: id }, 'a replica was not moved'))
+        .then(() => upkeep.wake(id))
+      // Otherwise the task exists when the request ends.
+      if (!isLocked) await started
+    },
     async start() {
       for (const id of await engine.list()) upkeep.wake(id)
     },
-    close: workers.close,
+    async close() {
+      await workers.close()
+      for (const timer of batchTimers.values()) clearTimeout(timer)
+    },
   }
 }

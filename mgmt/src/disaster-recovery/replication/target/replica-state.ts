@@ -3,13 +3,15 @@ import { isSameValue } from '../../../core/kinds/unknown-fields.ts'
 import { inTurnsByKey } from '../../../core/lib/in-turn.ts'
 import { parseContents } from '../../../vms/backup/contents.rules.ts'
 import { diskName } from '../../../vms/backup/disk-name.rules.ts'
+import { retentionOf } from '../../standby/points.rules.ts'
 import type { Held, StoredStandby } from '../../standby/standby.kind.ts'
 import { allVolumeIds, volumeIdsOf } from '../../standby/standby.store.ts'
+import { isOfVm } from '../../standby/update.ts'
 import type { Commit } from '../engine/engine.driver.ts'
 import type { ReplicationContext } from '../replication.context.ts'
 import { discardVolume } from './volumes.ts'
 
-function heldOf(commit: Commit, note: string): Held {
+export function heldOf(commit: Commit, note: string): Held {
   const { config, networks } = parseContents(note)
   const networkIds = new Set(config.nics.map(({ networkId }) => networkId))
   return {
@@ -28,7 +30,7 @@ export type ReplicaStates = ReturnType<typeof replicaStates>
 
 /** Keeps the records of replicas in line with the engine, whose commit alone decides what a replica holds. */
 export function replicaStates(context: ReplicationContext) {
-  const { engine, standbys } = context
+  const { core, engine, standbys } = context
   const inTurn = inTurnsByKey()
 
   const storeHeld = async (standby: StoredStandby, held: Held | null) => {
@@ -65,8 +67,24 @@ export function replicaStates(context: ReplicationContext) {
       return commit
     })
 
+  /** `nowMs` is when the source was last heard, so that a paused or abandoned replica keeps its points. */
+  const expire = async ({ id, config }: StoredStandby, nowMs: number) => {
+    const { hours } = retentionOf(config, [])
+    await engine.expire(id, hours === 0 ? Number.MAX_SAFE_INTEGER : core.clock.trusted(nowMs) - hours * 3_600_000)
+  }
+
   return {
     publish,
+    expire,
+
+    addSpare: (standby: StoredStandby, volumeIds: string[], { isKey = false } = {}) =>
+      inTurn(standby.id, async () => {
+        const { spareVolumeIds, keyVolumeIds = [] } = await standbys.get(standby)
+        const keys = isKey && {
+          keyVolumeIds: [...keyVolumeIds.filter(id => spareVolumeIds.includes(id)), ...volumeIds],
+        }
+        await standbys.change(standby, { spareVolumeIds: [...spareVolumeIds, ...volumeIds], ...keys })
+      }),
 
     confirm: (standby: StoredStandby, position: string, at: string) =>
       inTurn(standby.id, async () => {
@@ -86,16 +104,21 @@ export function replicaStates(context: ReplicationContext) {
       await standbys.change(standby, { incoming: [], spareVolumeIds: [...spareVolumeIds, ...unfinished] })
     },
 
-    /** Makes the volumes equal the newest commit, and deletes those that it no longer has. The caller has the lock. */
+    /** Makes the volumes equal the newest commit, and deletes those that no point needs. The caller has the lock. */
     async settle(standby: StoredStandby, signal: AbortSignal): Promise<void> {
       await publish(standby)
       // A log that arrives meanwhile may drop a volume that an unapplied one still writes to.
-      const { spareVolumeIds: unused } = await standbys.get(standby)
+      const { spareVolumeIds: spare } = await standbys.get(standby)
       await engine.apply(standby.id, signal).finally(() => publish(standby))
+      await expire(standby, Date.parse((await standbys.cycleOf(standby))?.at ?? '') || 0)
+      const { volumeIds: needed } = await engine.state(standby.id)
+      const unused = spare.filter(id => !needed.includes(id))
       if (unused.length === 0) return
       await inTurn(standby.id, async () => {
         const { spareVolumeIds } = await standbys.change(standby)
-        for (const id of spareVolumeIds) if (unused.includes(id)) await discardVolume(context, id)
+        // A failover has given copies to a VM.
+        for (const id of spareVolumeIds)
+          if (unused.includes(id) && !isOfVm(context, id)) await discardVolume(context, id)
         await standbys.change(standby, { spareVolumeIds: spareVolumeIds.filter(id => !unused.includes(id)) })
       })
     },

@@ -1,0 +1,121 @@
+import { ApiError } from '../../../core/api/errors.ts'
+import { newId } from '../../../core/lib/id.ts'
+import { withFreeName } from '../../../core/store/own.ts'
+import { forEachDisk } from '../../../core/tasks/for-each-disk.ts'
+import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { noSpace } from '../../../storage/storage.rules.ts'
+import { volumeName } from '../../../vms/vm.rules.ts'
+import { retentionOf } from '../../standby/points.rules.ts'
+import type { Held, StoredStandby } from '../../standby/standby.kind.ts'
+import { standbyRef, volumeOf } from '../../standby/standby.rules.ts'
+import type { ReplicationContext } from '../replication.context.ts'
+import type { ChosenPoint, PointPort } from '../replication.port.ts'
+import { heldOf, type ReplicaStates } from './replica-state.ts'
+
+const isoOf = (ms: number) => new Date(ms).toISOString()
+
+/** Lists the recovery points of replicas, and brings disks to them (adr/0198). */
+export function recoveryPoints(context: ReplicationContext, states: ReplicaStates): PointPort {
+  const { core, engine, standbys } = context
+  const { storage } = context.ports
+
+  const list: PointPort['list'] = async standby => {
+    const { held } = await standbys.get(standby)
+    if (!standby.config.replication) {
+      const items = held ? [{ at: held.backupTime, changedBytes: 0 }] : []
+      return { items, hours: 0, usedBytes: 0, maxBytes: 0 }
+    }
+    const { items, sizeBytes } = await engine.points(standby.id)
+    return {
+      items: items.map(({ timeMs, changedBytes }) => ({ at: isoOf(timeMs), changedBytes })),
+      usedBytes: sizeBytes,
+      ...retentionOf(standby.config, held?.disks ?? []),
+    }
+  }
+
+  const tooEarly = async (standby: StoredStandby) => {
+    const [oldest] = (await list(standby)).items
+    const message = `"${standby.name}" has no recovery point that early. Its oldest is from ${oldest?.at}.`
+    return new ApiError('invalid_request', message, { details: { field: 'at' } })
+  }
+
+  const requireRoomForCopies = async ({ disks }: Held) => {
+    const byPool = Map.groupBy(disks, ({ volumeId }) => storage.describeVolume(volumeId)?.poolId)
+    for (const inPool of byPool.values()) {
+      const volumeIds = inPool.map(({ volumeId }) => volumeId)
+      const [first = ''] = volumeIds
+      const files = (await storage.layers.list(first)).filter(({ volumeId }) => volumeIds.includes(volumeId))
+      const neededBytes = files.reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0)
+      const { spareBytes } = await storage.layers.space(first)
+      const advice = 'Keeping the recovery points takes a copy of the disks. Free up space, or fail over without them.'
+      if (neededBytes > spareBytes) throw noSpace(neededBytes, spareBytes, advice)
+    }
+  }
+
+  const commitOf = ({ commit }: ChosenPoint) => commit ?? Promise.reject(new Error('the standby is no replica'))
+
+  const restore: PointPort['restore'] = async (standby, point, copyOf, task) => {
+    const copies = Object.fromEntries(point.held.disks.map(({ id, volumeId }) => [volumeId, copyOf(id)]))
+    task.log(`Going back to the recovery point of ${point.held.backupTime}`)
+    await engine.restore(
+      { replicaId: standby.id, point: await commitOf(point), copies },
+      { signal: task.signal, progress: (done, total) => task.progress(done, total, 'bytes') },
+    )
+  }
+
+  /** They are spare until a VM has them, so that whatever interrupts the failover leaves none. */
+  const copyDisks = async (standby: StoredStandby, held: Held, task: TaskContext): Promise<Held> => {
+    const disks = held.disks.map(disk => ({ ...disk, volumeId: newId() }))
+    await states.addSpare(
+      standby,
+      disks.map(({ volumeId }) => volumeId),
+    )
+    task.log('Copying the disks, so that the standby keeps its recovery points')
+    await forEachDisk(disks, task, async (disk, part) => {
+      const volumeId = volumeOf(held, disk.id)
+      const { path, format } = await storage.volumeForVm(volumeId)
+      const copy = { id: disk.volumeId, owner: standbyRef(standby), linked: false }
+      await withFreeName(volumeName(standby.name, disks.indexOf(disk) + 1), copy.id, name =>
+        storage.layers.clone({ volumeId, file: { path, format } }, { ...copy, name }, part),
+      )
+    })
+    return { ...held, disks }
+  }
+
+  return {
+    list,
+    restore,
+
+    async choose(standby, { at, keepPoints }) {
+      const newest = await standbys.requireHeld(standby)
+      if (at === undefined && !keepPoints) return { held: newest, isNewest: true, keepsPoints: false }
+      core.level.require(4, 'Choosing a recovery point')
+      const timeMs = at === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(at)
+      if (!standby.config.replication) {
+        if (Date.parse(newest.backupTime) > timeMs) throw await tooEarly(standby)
+        return { held: newest, isNewest: true, keepsPoints: false }
+      }
+      const point = await engine.pointAt(standby.id, timeMs)
+      if (point?.note === undefined) throw await tooEarly(standby)
+      const { commit, note, isNewest } = point
+      // Cycles without changes have confirmed the newest point since it was captured.
+      const backupTime = isNewest && Date.parse(newest.backupTime) <= timeMs ? newest.backupTime : commit.capturedAt
+      return { held: { ...heldOf(commit, note), backupTime }, commit, isNewest, keepsPoints: keepPoints ?? true }
+    },
+
+    async requireRoom({ held, keepsPoints }) {
+      if (keepsPoints) await requireRoomForCopies(held)
+    },
+
+    async copy(standby, point, task) {
+      const copied = await copyDisks(standby, point.held, task)
+      await restore(standby, point, diskId => volumeOf(copied, diskId), task)
+      return copied
+    },
+
+    async rewind(standby, point, task) {
+      task.log(`Discarding the recovery points after ${point.held.backupTime}`)
+      await engine.rewind(standby.id, await commitOf(point), task.signal)
+    },
+  }
+}

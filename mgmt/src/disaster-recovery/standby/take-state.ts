@@ -1,0 +1,51 @@
+import { ApiError } from '../../core/api/errors.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import type { PointChoice } from './points.schema.ts'
+import type { StandbyContext } from './standby.context.ts'
+import { type Held, type StoredStandby, standbyKind } from './standby.kind.ts'
+import { finishUpdate, isHandedOver } from './update.ts'
+
+/** The disks that a failover gives to its VM: those of the standby, or copies of them. */
+
+export interface TakenState {
+  held: Held
+  /** Called when the VM has the volumes. */
+  release(): Promise<void>
+}
+
+/** The state that a failover would start from. It changes nothing. */
+export async function previewState({ ports }: StandbyContext, standby: StoredStandby, choice: PointChoice) {
+  const point = await ports.replicas.points.choose(standby, choice)
+  await ports.replicas.points.requireRoom(point)
+  return point.held
+}
+
+function withWayOut(cause: unknown): never {
+  if (!(cause instanceof ApiError) || cause.code !== 'no_space') throw cause
+  const advice = 'An earlier recovery point needs no space, if you fail over without keeping the other points.'
+  throw new ApiError(cause.code, `${cause.message} ${advice}`, { cause })
+}
+
+/** The caller has the lock of the standby. */
+export async function takeState(
+  context: StandbyContext,
+  standby: StoredStandby,
+  choice: PointChoice,
+  task: TaskContext,
+): Promise<TakenState> {
+  const { core, standbys } = context
+  const { replicas } = context.ports
+  if (standby.config.replication) await replicas.seal(standby)
+  // What has already failed over is refused by `finishUpdate`.
+  const point = (await isHandedOver(context, standby)) ? undefined : await replicas.points.choose(standby, choice)
+  if (point?.keepsPoints) {
+    // Without cycles, no point expires.
+    await openKind(core, standbyKind).update(standby.id, ({ config }) => ({ config: { ...config, enabled: false } }))
+    const held = await replicas.points.copy(standby, point, task)
+    return { held, release: async () => task.log('The standby is paused. Delete it when the VM has proven good') }
+  }
+  if (point && !point.isNewest) await replicas.points.rewind(standby, point, task)
+  await finishUpdate(context, standby, task).catch(standby.config.replication ? withWayOut : undefined)
+  return { held: await standbys.requireHeld(standby), release: () => standbys.forget(standby) }
+}
