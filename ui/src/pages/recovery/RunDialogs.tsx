@@ -10,6 +10,7 @@ import { TypedPhrase } from '../../ui/TypedPhrase.tsx'
 import { formatDateTime } from '../../util/time.ts'
 import { plural } from '../../util/units.ts'
 import { NumberField, Section } from '../backups/FormDialog.tsx'
+import { usePointPicker } from '../backups/standby/PointPicker.tsx'
 import { VM_STATUS } from './plan-labels.ts'
 import { PLAN_KEYS } from './plan-queries.ts'
 import { DEFAULT_SHUTDOWN, ShutdownFields } from './ShutdownFields.tsx'
@@ -57,7 +58,8 @@ export function TestPlan({ plan, onStarted, onClose }: Props) {
   const { ids, field, reason } = useSelection(plan, vm => unless(vm, 'ready'))
   const [minutes, setMinutes] = useState<number | null>(30)
   const [bootSeconds, setBootSeconds] = useState<number | null>(60)
-  const body = { vms: ids, minutes: minutes ?? 0, bootSeconds: bootSeconds ?? undefined }
+  const point = usePointPicker(ids)
+  const body = { vms: ids, ...point.choice, minutes: minutes ?? 0, bootSeconds: bootSeconds ?? undefined }
   const title = `Test ${plan.name}`
   const run = () => api('POST', '/recovery-plans/{id}/actions/test', { params: { id: plan.id }, body })
   const test = useAction({ title, quiet: true, run, refresh: PLAN_KEYS, onSuccess: onStarted })
@@ -66,7 +68,7 @@ export function TestPlan({ plan, onStarted, onClose }: Props) {
       title={title}
       description="Temporary copies start in isolated networks. The source VMs and their replication continue."
       action="Start test"
-      reason={reason}
+      reason={reason ?? point.reason}
       submit={test}
       onClose={onClose}
     >
@@ -88,6 +90,7 @@ export function TestPlan({ plan, onStarted, onClose }: Props) {
         onChange={setBootSeconds}
       />
       {field}
+      {point.field}
     </FormDialog>
   )
 }
@@ -106,8 +109,10 @@ export function FailOverPlan({ plan, onStarted, onClose }: Props) {
     plan,
     vm => unless(vm, 'ready', 'failed-over') ?? (isPlanned && vm.siteId === null ? NOT_A_REPLICA : null),
   )
-  const [oldest] = vms.flatMap(vm => (vm.status === 'ready' && vm.stateTime) || []).sort()
-  const body = { type, vms: ids, ...(isPlanned && shutdown) }
+  const waiting = vms.filter(({ status }) => status === 'ready')
+  const point = usePointPicker(isPlanned ? [] : waiting.map(({ id }) => id), { canKeep: true })
+  const [oldest] = [...waiting.flatMap(vm => vm.stateTime ?? []), ...(point.choice.at ? [point.choice.at] : [])].sort()
+  const body = { type, vms: ids, ...point.choice, ...(isPlanned && shutdown) }
   const title = `Fail over ${plan.name}`
   const run = () => api('POST', '/recovery-plans/{id}/actions/fail-over', { params: { id: plan.id }, body })
   const failOver = useAction({ title, quiet: true, run, refresh: PLAN_KEYS, onSuccess: onStarted })
@@ -116,13 +121,14 @@ export function FailOverPlan({ plan, onStarted, onClose }: Props) {
       title={title}
       action={`${isPlanned ? 'Shut down and fail' : 'Fail'} over ${plural(vms.length, 'VM')}`}
       danger
-      reason={reason ?? (isPlanned || typed === plan.name ? null : `Type ${plan.name} to confirm`)}
+      reason={reason ?? point.reason ?? (isPlanned || typed === plan.name ? null : `Type ${plan.name} to confirm`)}
       submit={failOver}
       onClose={onClose}
     >
       <RadioCards label="Type" columns={2} cards={FAILOVER_TYPES} value={type} onChange={setType} />
       {isPlanned && <ShutdownFields value={shutdown} onChange={setShutdown} />}
       {field}
+      {point.field}
       {!isPlanned && oldest && (
         <Notice tone="warn" title={`Changes since ${formatDateTime(oldest)} may be lost`}>
           Make sure that the source VMs are off or cut off from their clients. A site that does not respond may still be

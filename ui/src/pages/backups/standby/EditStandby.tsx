@@ -11,6 +11,7 @@ import { formatBytes } from '../../../util/units.ts'
 import { nameProblem } from '../../names.ts'
 import { type Tenancy, TenancyFields } from '../../recovery/MappingFields.tsx'
 import { optionOf } from '../backup-labels.ts'
+import { type Retention, RetentionFields, whyNoRetention } from './RecoveryPoints.tsx'
 import { type Limits, ReplicaLimits } from './ReplicaLimits.tsx'
 import { SourceInstallation } from './SourceInstallation.tsx'
 import { type StandbyDraft, StandbyFields, whyIncomplete } from './StandbyFields.tsx'
@@ -20,6 +21,7 @@ type Props = { standby: StandbyVm; targets: readonly BackupTarget[]; onClose: ()
 
 type Draft = StandbyDraft &
   Limits &
+  Retention &
   Tenancy & { name: string; backupTargetId: string; sourceInstallationId?: string | undefined }
 
 function draftOf({ name, config }: StandbyVm): Draft {
@@ -52,7 +54,7 @@ export function EditStandby({ standby, targets, onClose }: Props) {
     <FormDialog
       title={title}
       action="Save"
-      reason={nameIssue ?? whyIncomplete(draft, state.networks)}
+      reason={nameIssue ?? whyIncomplete(draft, state.networks) ?? whyNoRetention(draft)}
       submit={form}
       onClose={onClose}
     >
@@ -81,6 +83,7 @@ export function EditStandby({ standby, targets, onClose }: Props) {
         networks={state.networks}
         onChange={change}
       />
+      {replication && <RetentionFields value={draft} onChange={change} />}
       {replication && <ReplicaLimits value={draft} onChange={change} />}
       {replication?.siteId !== null && <TenancyFields value={draft} previews={[state.preview]} onChange={change} />}
     </FormDialog>

@@ -12,6 +12,7 @@ import { Notice } from '../../../ui/Notice.tsx'
 import { formatDateTime } from '../../../util/time.ts'
 import { nameProblem, takenNames } from '../../names.ts'
 import { TenancyFields } from '../../recovery/MappingFields.tsx'
+import { usePointPicker } from './PointPicker.tsx'
 import { NetworkFields, whyUnmapped } from './StandbyFields.tsx'
 import { STANDBY_KEYS } from './standby-queries.ts'
 
@@ -49,11 +50,13 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
     securityGroupMappings: config.securityGroupMappings,
   })
   const change = (part: Partial<typeof draft>) => setDraft({ ...draft, ...part })
+  const point = usePointPicker(config.replication ? [id] : [], { canKeep: true, initialAt: state.lastTest?.pointAt })
+  const body = { ...draft, ...point.choice, update: draft.update && !point.isEarlier }
   const title = `Fail over to ${standby.name}`
   const failOver = useAction({
     title,
     quiet: true,
-    run: () => api('POST', '/standby-vms/{id}/actions/fail-over', { params: { id }, body: draft }),
+    run: () => api('POST', '/standby-vms/{id}/actions/fail-over', { params: { id }, body }),
     done: `Failing over to ${standby.name}`,
     refresh: [...STANDBY_KEYS, ['vms']],
     onSuccess: onClose,
@@ -62,9 +65,13 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
   return (
     <FormDialog
       title={title}
-      description="The standby becomes an ordinary VM, and is no longer updated."
+      description={
+        point.choice.keepPoints
+          ? 'An ordinary VM is created from the standby.'
+          : 'The standby becomes an ordinary VM, and is no longer updated.'
+      }
       action="Fail over"
-      reason={nameIssue ?? whyUnmapped(draft, networks)}
+      reason={nameIssue ?? point.reason ?? whyUnmapped(draft, networks)}
       submit={failOver}
       onClose={onClose}
     >
@@ -83,12 +90,15 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
           <Input value={draft.name} onChange={event => change({ name: event.target.value.trim() })} />
         </Field>
       )}
-      <Checkbox
-        label={config.replication ? 'Get the latest changes first' : 'Apply the newest backup first'}
-        hint={`Needs the ${config.replication ? 'source' : 'target'}. Without it, the VM has the state of ${formatDateTime(state.backupTime ?? '')}.`}
-        checked={draft.update}
-        onChange={update => change({ update })}
-      />
+      {point.field}
+      {!point.isEarlier && (
+        <Checkbox
+          label={config.replication ? 'Get the latest changes first' : 'Apply the newest backup first'}
+          hint={`Needs the ${config.replication ? 'source' : 'target'}. Without it, the VM has the state of ${formatDateTime(state.backupTime ?? '')}.`}
+          checked={draft.update}
+          onChange={update => change({ update })}
+        />
+      )}
       <Checkbox label="Start the VM" checked={draft.start} onChange={start => change({ start })} />
       {networks.length > 0 && (
         <NetworkFields value={draft} hostId={state.hostId} networks={networks} onChange={change} />

@@ -10,13 +10,14 @@ import { IconButton } from '../../../ui/IconButton.tsx'
 import { Menu, MenuItem } from '../../../ui/Menu.tsx'
 import { EditStandby } from './EditStandby.tsx'
 import { FailOverDialog } from './FailOverDialog.tsx'
+import { RecoveryPointsDialog } from './RecoveryPoints.tsx'
 import { STANDBY_KEYS as refresh } from './standby-queries.ts'
 
 export function StandbyActions({ standby, targets }: { standby: StandbyVm; targets: readonly BackupTarget[] }) {
   const { name, config, state } = standby
   const params = { id: standby.id }
   const denied = useDenied('backups:write')
-  const [dialog, setDialog] = useState<'edit' | 'fail-over'>()
+  const [dialog, setDialog] = useState<'edit' | 'fail-over' | 'points'>()
   const close = () => setDialog(undefined)
   const isEmpty = state.backupTime === null ? 'Its first copy is not complete yet' : null
   const isBusy = state.taskId === null ? null : 'It is locked by a task'
@@ -48,7 +49,7 @@ export function StandbyActions({ standby, targets }: { standby: StandbyVm; targe
   })
   const askToRemove = async () => {
     const effect = config.replication
-      ? 'The source VM is no longer replicated.'
+      ? 'So are its recovery points. The source VM is no longer replicated.'
       : 'The source VM and its backups are not affected.'
     const message = `Its disks are deleted. ${effect}`
     if (await confirm({ title: `Delete ${name}?`, message, action: 'Delete', typeName: name })) remove.mutate()
@@ -73,6 +74,11 @@ export function StandbyActions({ standby, targets }: { standby: StandbyVm; targe
         <MenuItem disabledReason={denied ?? isEmpty} onSelect={() => setDialog('fail-over')}>
           Fail over…
         </MenuItem>
+        {config.replication && (
+          <MenuItem disabledReason={isEmpty} onSelect={() => setDialog('points')}>
+            Recovery points…
+          </MenuItem>
+        )}
         <MenuItem disabledReason={denied ?? isBusy} onSelect={update.mutate}>
           Update now
         </MenuItem>
@@ -87,6 +93,7 @@ export function StandbyActions({ standby, targets }: { standby: StandbyVm; targe
         </MenuItem>
       </Menu>
       {dialog === 'edit' && <EditStandby standby={standby} targets={targets} onClose={close} />}
+      {dialog === 'points' && <RecoveryPointsDialog standby={standby} whyNoTest={denied ?? isBusy} onClose={close} />}
       {dialog === 'fail-over' && <FailOverDialog standby={standby} onClose={close} />}
     </span>
   )

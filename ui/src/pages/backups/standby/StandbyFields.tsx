@@ -82,7 +82,14 @@ export function StandbyFields({ value, hostId, disks, networks, isReplica = fals
   const isLocal = (id: string | null) => id === null || pools.some(pool => pool.id === id && pool.state.default)
   return (
     <>
-      <Field label="Pool" hint="A disk that gets another pool is copied again by the next update.">
+      <Field
+        label="Pool"
+        hint={
+          isReplica
+            ? 'The disks are moved to another pool at once.'
+            : 'A disk that gets another pool is copied again by the next update.'
+        }
+      >
         <Select
           options={[{ value: '', label: 'Local storage' }, ...pools.filter(({ id }) => !isLocal(id)).map(poolOption)]}
           value={isLocal(value.poolId) ? '' : (value.poolId ?? '')}

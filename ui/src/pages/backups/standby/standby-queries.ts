@@ -2,7 +2,7 @@ import { queryOptions } from '@tanstack/react-query'
 import type { BackedUpVm, Backup } from '../../../../../mgmt/api-types.ts'
 import { backupQueries } from '../../../api/backup-queries.ts'
 import { list } from '../../../api/list-queries.ts'
-import { readAll } from '../../../api/query.ts'
+import { read, readAll } from '../../../api/query.ts'
 
 export const STANDBY_KEYS = [['standby-vms'], ['tasks']]
 
@@ -16,6 +16,12 @@ const newestBy = (backups: readonly Backup[], keyOf: (backup: Backup) => unknown
 
 export const standbyQueries = {
   list: () => queryOptions({ ...list('standby-vms'), refetchInterval: INTERVAL_MS }),
+  /** Not below `standby-vms`, or each cycle of any replica would read it again. */
+  points: (id: string) =>
+    queryOptions({
+      ...read(['recovery-points', id], '/standby-vms/{id}/recovery-points', { params: { id } }),
+      gcTime: 0,
+    }),
   /** Each VM on a target, by name, with its newest backup, and that from each installation. */
   sources: (backupTargetId: string) =>
     queryOptions({
