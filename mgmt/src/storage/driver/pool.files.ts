@@ -1,6 +1,7 @@
 import { basename, dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { ApiError } from '../../core/api/errors.ts'
+import { digestOf } from '../../system/files/digest.ts'
 import { appendStream } from '../../system/files/files.append.ts'
 import * as files from '../../system/files/files.ts'
 import { type FileContent, inspectFile } from '../content/content.rules.ts'
@@ -212,7 +213,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
     },
 
     hashUpload: async ({ folder, id, part }, progress, signal, algorithm = 'sha256') =>
-      files.digestOf(path(folder, id), algorithm, progress, signal, part),
+      digestOf(path(folder, id), algorithm, progress, signal, part),
     async rawDisk(id) {
       const file = path('uploads', id)
       return { path: file, format: 'raw', virtualSizeBytes: Math.ceil((await sizeOf(file)).sizeBytes / 512) * 512 }

@@ -41,7 +41,7 @@ describe('an upload over HTTP/2', () => {
   it('is complete, and is interrupted and resumed like any other', async () => {
     await using t = await serve()
     const iso = tinyIso(8 * MIB)
-    const { id } = await t.json('POST', '/uploads', { name: 'x.iso', kind: 'iso', sizeBytes: iso.length })
+    const { id, updatedAt } = await t.json('POST', '/uploads', { name: 'x.iso', kind: 'iso', sizeBytes: iso.length })
     const broken = t.patch(id, 0)
     broken.on('error', () => {})
     broken.write(iso.subarray(0, 3 * MIB))
@@ -51,8 +51,10 @@ describe('an upload over HTTP/2', () => {
     // The last byte of the piece has to be sent before the connection is closed.
     await expect.poll(() => broken.bufferSize).toBe(0)
     broken.close(8)
-    await expect.poll(offset).toBeGreaterThan(0)
+    // The new offset shows a moment before the request has ended, which keeps the upload locked.
+    await expect.poll(() => t.json('GET', `/uploads/${id}`)).not.toMatchObject({ updatedAt })
     const from = await offset()
+    expect(from).toBeGreaterThan(0)
     expect(from).toBeLessThanOrEqual(3 * MIB)
 
     const rest = t.patch(id, from)

@@ -1,7 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { Readable } from 'node:stream'
-import { withIdleTimeout } from '../idle-timeout.ts'
+import { BrokenBodyError, inBatches } from './batches.ts'
 import { isNoSpace, sync } from './files.ts'
 
 export interface AppendOptions {
@@ -35,7 +35,7 @@ export async function writeAll(handle: FileHandle, chunk: Buffer, position: numb
 }
 
 /**
- * Appends `body` to the file at `offset`, with one chunk in memory at a time, so that the client is limited to the
+ * Appends `body` to the file at `offset`, with two batches in memory at a time, so that the client is limited to the
  * speed of the disk. Resolves when everything up to the returned offset is on disk. A body that is not read completely
  * (`too-large`, `no-space`) is left open, so that a response can still be sent on its connection.
  */
@@ -60,7 +60,7 @@ export async function appendStream(
     options.onSynced?.(position)
   }
   try {
-    for await (const bytes of withIdleTimeout(body, options.idleMs)) {
+    for await (const bytes of inBatches(body, options.idleMs)) {
       if (position + bytes.length > offset + options.maxBytes) {
         end = 'too-large'
         break
@@ -77,13 +77,13 @@ export async function appendStream(
       if (position - synced >= SYNC_EVERY) await flush()
     }
   } catch (error) {
-    end = isNoSpace(error) ? 'no-space' : 'broken'
     // Other errors are problems of the disk, not of the upload.
-    if (end === 'broken' && !body.destroyed && body.errored === null) throw error
+    if (!isNoSpace(error) && !(error instanceof BrokenBodyError)) throw error
+    end = isNoSpace(error) ? 'no-space' : 'broken'
   } finally {
     try {
       if (end === 'too-large') position = offset
-      // Removes a partially written chunk after the disk was full.
+      // Removes a partially written batch after the disk was full.
       await file.truncate(position)
       await flush()
     } finally {

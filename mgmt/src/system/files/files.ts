@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { createReadStream, readFileSync, watch } from 'node:fs'
 import {
   chmod,
@@ -229,31 +228,6 @@ export async function onSameFileSystem(a: string, b: string): Promise<boolean> {
     if (isMissing(error)) return false
     throw error
   }
-}
-
-/** Checksum of a file, or of a part of it, in lower-case hexadecimal digits, in constant memory. */
-export async function digestOf(
-  path: string,
-  algorithm: 'sha1' | 'sha256' | 'sha512',
-  progress: (done: number, total: number) => void,
-  signal: AbortSignal,
-  part?: { position: number; sizeBytes: number },
-): Promise<string> {
-  return await withFile(path, 'r', async handle => {
-    const { position = 0, sizeBytes: size = (await handle.stat()).size } = part ?? {}
-    const hash = createHash(algorithm)
-    const buffer = Buffer.alloc(1024 * 1024)
-    let done = 0
-    for (;;) {
-      signal.throwIfAborted()
-      const { bytesRead } = await handle.read(buffer, 0, Math.min(buffer.length, size - done), position + done)
-      if (bytesRead === 0) break
-      hash.update(buffer.subarray(0, bytesRead))
-      done += bytesRead
-      progress(done, size)
-    }
-    return hash.digest('hex')
-  })
 }
 
 /** Content of a small text file, or undefined when there is none. */
