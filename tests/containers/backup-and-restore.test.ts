@@ -1,7 +1,10 @@
+import { hash, randomBytes } from 'node:crypto'
 import { beforeAll, expect, it } from 'vitest'
 import type { StandbyVm } from '../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
+import type { Upload, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
+import { sendBytes } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import { BackupRequests } from '../system/backup-requests.ts'
 import type { StageContext } from '../system/context.ts'
@@ -58,6 +61,29 @@ function backupAndRestoreStage(context: StageContext): void {
     await backups.done(backups.post('/standby-vms/shop/actions/fail-over', { update: false }))
     expect(await noteOf(vm)).toContain('second')
     await backups.removeVm(vm.id)
+  })
+
+  it('uploads, backs up and restores a disk that is large enough for threads', { timeout: 600_000 }, async () => {
+    const bytes = randomBytes(260 * 2 ** 20).fill(0, 0, 2 ** 20)
+    const upload = { name: 'large', kind: 'disk', sizeBytes: bytes.length, sha256: hash('sha256', bytes) }
+    const { id } = await context.api.post<Upload>('/api/v1/uploads', upload)
+    await sendBytes(context.api, id, bytes)
+    const { id: imageId } = await backups.done(backups.post(`/uploads/${id}/actions/complete`))
+    const disks = [{ sizeGiB: 1, imageId, bus: 'virtio' as const }]
+    const large = await context.createVm({ name: 'large', memoryMiB: 64, disks, start: true })
+
+    const backup = await backups.backUp(large.id)
+    expect(backup.log).toContain('Using 2 threads')
+    expect(await context.run('systemctl show -P CPUWeight backups.slice')).toBe('20')
+    expect(await context.run('cat /sys/fs/cgroup/backups.slice/cpu.stat')).toMatch(/^usage_usec [1-9]/)
+
+    const copy = await backups.restore(backup, { name: 'large-copy' })
+    const journal = await context.run(`journalctl -o cat -u 'limiquantix-backup-export-*${copy.id}*'`)
+    expect(journal).toContain('Started thread 2')
+    expect(journal).not.toContain('A read is repeated')
+    const { state } = await context.api.get<Volume>(`/api/v1/volumes/${copy.config.disks[0]?.volumeId}`)
+    await context.run(`qemu-img compare ${state.files[0]} /srv/local/images/${imageId}*`, context.taskMs)
+    for (const each of [large, copy]) await backups.removeVm(each.id)
   })
 
   backupFilesStage(backups, { onlyReading: true })

@@ -23,6 +23,8 @@ interface Settings {
   /** In memory, because the request of an export has secrets. */
   exportDirectory: string
   resticProgram: string
+  /** For tests and the bench: this many threads, whatever the host and the amount of data. */
+  threads?: number | undefined
 }
 
 interface CallOptions extends BandwidthLimit {
@@ -39,6 +41,7 @@ export function createResticEngine({
   cacheDirectory,
   exportDirectory,
   resticProgram,
+  threads,
 }: Settings): BackupEngine {
   const keys = new Map<string, UnlockedKey>()
   const keyName = (repository: Repository) => locationHash(repository, repository.passphrase)
@@ -67,6 +70,7 @@ export function createResticEngine({
       bytesPerSecond,
       cacheDirectory,
       resticProgram,
+      threads,
     }
     return { request, rights }
   }

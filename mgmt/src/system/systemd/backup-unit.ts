@@ -88,7 +88,7 @@ export const backupUnits: WorkerLauncher = {
   start(rights) {
     const unit = `limiquantix-backup-${randomUUID()}.service`
     const client = new AbortController()
-    const args = ['--pipe', '--wait', ...unitArgs(unit, rights, IN_BACKGROUND)]
+    const args = ['--pipe', '--wait', ...unitArgs(unit, rights, [...IN_BACKGROUND, 'Slice=backups.slice'])]
     return {
       child: start('systemd-run', args, { signal: client.signal, env: PATIENT }),
       kill: () => stop(unit).finally(() => client.abort()),

@@ -14,7 +14,14 @@ export const NEVER: Operation = { signal: new AbortController().signal }
 export async function exportQcow2(path: string) {
   const [socket, pidFile, stop] = [`${path}.sock`, `${path}.pid`, new AbortController()]
   await rm(pidFile, { force: true })
-  const options = ['--read-only', '--persistent', '--format=qcow2', '--export-name=disk', '--bitmap=changed']
+  const options = [
+    '--read-only',
+    '--persistent',
+    '--shared=0',
+    '--format=qcow2',
+    '--export-name=disk',
+    '--bitmap=changed',
+  ]
   const child = start('qemu-nbd', [...options, `--socket=${socket}`, `--pid-file=${pidFile}`, path], stop)
   const closed = once(child, 'close')
   await until('qemu-nbd listens', () => existsSync(pidFile), { everyMs: 10 })

@@ -57,9 +57,9 @@ export async function localEngine(preamble = '') {
     stopExport: async id => await exported.get(id)?.kill(),
   }
   /** Each host has a cache of its own. */
-  const host = (name: string) => {
+  const host = (name: string, threads?: number) => {
     const [cacheDirectory, exportDirectory] = [join(directory, name, 'cache'), join(directory, name, 'exports')]
-    return createResticEngine({ launcher, resticProgram, cacheDirectory, exportDirectory })
+    return createResticEngine({ launcher, resticProgram, cacheDirectory, exportDirectory, threads })
   }
   /** As a user would, without this product. */
   const restic = async (repository: Repository, ...command: string[]) => {

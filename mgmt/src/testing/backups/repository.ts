@@ -1,6 +1,6 @@
 import { randomBytes, scryptSync } from 'node:crypto'
-import { createDirectory, directoryBackend } from '../../backups/engine/backends/directory.ts'
-import { s3Backend } from '../../backups/engine/backends/s3.ts'
+import { createDirectory } from '../../backups/engine/backends/directory.ts'
+import { backendAt } from '../../backups/engine/backends/location.ts'
 import type { Repository, RepositoryLocation } from '../../backups/engine/engine.driver.ts'
 import { failureOf } from '../../backups/engine/failure.rules.ts'
 import { seal, sha256 } from '../../backups/engine/repository/crypto.ts'
@@ -9,8 +9,7 @@ import { OpenRepository } from '../../backups/engine/repository/repository.ts'
 export const PASSPHRASE = ' correct hörse $battery '
 const traffic = { signal: new AbortController().signal, pace: async () => {} }
 
-export const backendOf = async (location: RepositoryLocation) =>
-  location.type === 's3' ? await s3Backend(location, traffic) : directoryBackend(location.path, traffic)
+export const backendOf = (location: RepositoryLocation) => backendAt(location, traffic)
 
 export const opened = async ({ location, passphrase }: Repository) =>
   await OpenRepository.open(await backendOf(location), passphrase)

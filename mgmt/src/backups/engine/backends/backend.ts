@@ -26,6 +26,8 @@ export interface Traffic {
   pace: Pace
   /** A user waits for the test of a location, so a wrong address is reported quickly. */
   isProbe?: boolean
+  /** The target has responded to another thread, so an outage gets as much time as it would there. */
+  isKnown?: boolean
 }
 
 /** Packs are read in ranges; the largest other files are indexes of about 8 MiB. */

@@ -85,7 +85,7 @@ export function s3Client(location: S3Location, traffic: Traffic): S3Client {
   const origin = new URL(location.endpoint)
   const scope = { service: 's3', region: location.region || 'us-east-1', host: origin.host }
   const exchange = httpExchanges(origin, { ca, proxy: proxy && { ...proxy, url: new URL(proxy.url) } })
-  let attempts = traffic.isProbe ? ATTEMPTS.probe : ATTEMPTS.first
+  let attempts = traffic.isProbe ? ATTEMPTS.probe : ATTEMPTS[traffic.isKnown ? 'known' : 'first']
 
   const send: S3Client = (method, request) => {
     const { body = [], range, signal = traffic.signal } = request

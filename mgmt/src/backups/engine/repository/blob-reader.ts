@@ -4,8 +4,8 @@ import { pipeline } from 'node:stream/promises'
 import { createZstdDecompress } from 'node:zlib'
 import { damageIn } from '../failure.rules.ts'
 import type { BlobIndex, BlobLocation } from './blob-index.ts'
-import { asSealed, isUndecodable, type Key, openBlob, type Sealed, unsealPieces } from './crypto.ts'
-import { PackReads } from './pack-reads.ts'
+import { asSealed, isUndecodable, type Key, type Sealed, unsealPieces } from './crypto.ts'
+import { openRunWith, PackReads } from './pack-reads.ts'
 import { type OpenRepository, packName } from './repository.ts'
 import { fileNameOf, type Member } from './snapshot.rules.ts'
 import { ChunkList, parseTree, type Tree } from './tree.ts'
@@ -45,18 +45,17 @@ export class BlobReader {
   private readonly index: BlobIndex
   private readonly packs: PackReads
 
-  constructor(repository: OpenRepository, index: BlobIndex) {
+  constructor(repository: OpenRepository, index: BlobIndex, openRun = openRunWith(repository)) {
     this.repository = repository
     this.index = index
-    this.packs = new PackReads(repository.backend)
+    this.packs = new PackReads(openRun)
   }
 
   async chunk(list: ChunkList, chunk: number): Promise<Buffer> {
     const id = list.idAt(chunk)
     const locations = this.index.locate(id, 'data')
-    for (const location of locations) {
-      const open = (bytes: Buffer) => openBlob(this.repository.key, id, asSealed(bytes), location.plainLength)
-      const plain = await this.packs.read(packName(location.pack), location, open)
+    for (const { pack, offset, length, plainLength } of locations) {
+      const plain = await this.packs.read(packName(pack), { id, offset, length, plainLength })
       if (plain?.length === list.lengthAt(chunk)) return plain
     }
     throw damageIn(packsIn(locations), `chunk ${id.slice(0, 8)}`)

@@ -8,7 +8,8 @@ import crypto, {
   timingSafeEqual,
 } from 'node:crypto'
 import { promisify } from 'node:util'
-import { zstdCompress, zstdDecompressSync } from 'node:zlib'
+import { isMainThread } from 'node:worker_threads'
+import { zstdCompress, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { free } from '../../../system/free-buffer.ts'
 import { piecesOf } from '../backends/backend.ts'
 
@@ -81,11 +82,12 @@ export function unseal(key: Key, sealed: Sealed): Buffer | undefined {
   return pieces?.length === 1 ? pieces[0] : pieces && Buffer.concat(pieces)
 }
 
-const zstd = promisify(zstdCompress)
+/** The main thread leaves it to Node's thread pool. That has four threads, which would limit eight of ours. */
+const zstd = isMainThread ? promisify(zstdCompress) : zstdCompressSync
 
-/** In Node's thread pool, and into one buffer. */
-export const compress = (plain: Buffer): Promise<Buffer> =>
-  zstd(plain, { chunkSize: plain.length + 1024, pledgedSrcSize: plain.length })
+/** Into one buffer. */
+export const compress = async (plain: Buffer): Promise<Buffer> =>
+  await zstd(plain, { chunkSize: plain.length + 1024, pledgedSrcSize: plain.length })
 
 /** Whether zstd refused its input, or found more data in it than was declared. */
 export const isUndecodable = (error: unknown): boolean =>

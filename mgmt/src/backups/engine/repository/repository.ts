@@ -68,6 +68,12 @@ async function unlock(backend: Backend, passphrase: string, known: UnlockedKey |
   throw isDamaged ? failure('damaged', 'its key file') : failure('wrong_passphrase')
 }
 
+/** All that is needed to write and read packs. */
+export interface PackAccess {
+  key: Key
+  backend: Pick<Backend, 'put' | 'get'>
+}
+
 /** A restic repository of version 2, and its files that hold JSON. They are authenticated, so their shape is trusted. */
 export class OpenRepository {
   readonly id: string

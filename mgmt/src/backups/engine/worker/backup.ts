@@ -18,6 +18,7 @@ import {
   snapshotOf,
 } from '../repository/snapshot.rules.ts'
 import { ChunkList, type Tree } from '../repository/tree.ts'
+import { startCopiers } from '../threads/threads.ts'
 import type { WorkerContext } from './context.ts'
 import { DiskCapture } from './disk-capture.ts'
 
@@ -115,14 +116,18 @@ async function store(context: WorkerContext, destination: Destination, request: 
   const disks = request.disks.map(disk => connections.use(new DiskCapture(disk, parent?.get(disk.name), capture)))
   for (const disk of disks) await disk.plan()
   const plannedBytes = disks.reduce((sum, disk) => sum + disk.plannedBytes, 0)
+  await using copying = await startCopiers(context, repository, writer, plannedBytes)
   let readBytes = 0
   for (const disk of disks) {
-    await disk.read(bytes => {
+    await disk.read(copying.copiers, bytes => {
       readBytes += bytes
       context.progress(readBytes, plannedBytes, 'bytes')
     })
   }
   await context.afterRead()
+  await copying.flush()
+  // The tree needs the memory of the threads.
+  await copying[Symbol.asyncDispose]()
 
   const tree: Tree = new Map()
   const members: Member[] = []
@@ -131,7 +136,7 @@ async function store(context: WorkerContext, destination: Destination, request: 
     members.push({ kind, name, sizeBytes: list.sizeBytes, chunkBytes: list.chunkBytes })
   }
   for (const { source, list } of disks) add('disk', source.name, list)
-  if (Object.keys(request.files).length > 0) await writer.endPack()
+  if (Object.keys(request.files).length > 0) await writer.packs.endPack()
   for (const [name, text] of Object.entries(request.files))
     add('file', name, await storeFile(writer, Buffer.from(text, 'base64')))
   const treeId = await writer.finish(tree, time)

@@ -3,8 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { createPace } from '../../../core/lib/pace.ts'
 import { listNames, makeDirectory, modifiedAt, readText, removeTree, replaceFile } from '../../../system/files/files.ts'
 import type { Backend, Traffic } from '../backends/backend.ts'
-import { directoryBackend } from '../backends/directory.ts'
-import { s3Backend } from '../backends/s3.ts'
+import { backendAt } from '../backends/location.ts'
 import type { Repository } from '../engine.driver.ts'
 import { failureOf } from '../failure.rules.ts'
 import { BlobIndex } from '../repository/blob-index.ts'
@@ -62,11 +61,8 @@ export class WorkerContext {
     this.signal.throwIfAborted()
   }
 
-  async backend(): Promise<Backend> {
-    const { location } = this.request.repository
-    return location.type === 's3'
-      ? await s3Backend(location, this.traffic)
-      : directoryBackend(location.path, this.traffic)
+  backend(): Promise<Backend> {
+    return backendAt(this.request.repository.location, this.traffic)
   }
 
   async open(backend?: Backend): Promise<OpenRepository> {

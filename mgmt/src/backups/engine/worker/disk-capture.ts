@@ -1,17 +1,21 @@
 import { setImmediate as yieldToEvents } from 'node:timers/promises'
 import { BlockMap, type ByteRange } from '../../../core/lib/block-map.ts'
-import { NbdClient } from '../../../system/nbd/client.ts'
+import { together } from '../../../core/lib/together.ts'
+import type { NbdClient } from '../../../system/nbd/client.ts'
 import { ALLOCATION, STATE } from '../../../system/nbd/wire.ts'
 import type { DiskSource } from '../engine.driver.ts'
-import { failure } from '../failure.rules.ts'
 import { inLanes } from '../lanes.ts'
 import type { BlobIndex } from '../repository/blob-index.ts'
 import type { BlobWriter } from '../repository/blob-writer.ts'
 import { chunkBytesFor } from '../repository/snapshot.rules.ts'
 import { ChunkList } from '../repository/tree.ts'
 import { isTracked } from '../source.rules.ts'
+import { type Copier, connectTo } from './chunk-copier.ts'
 
-const LANES = 4
+/** Each copier reads one batch while it works on another. */
+const LANES = { perCopier: 2, atLeast: 4 }
+/** Of chunks that go to one copier together. They end up side by side in a pack, so a restore needs one request. */
+const BATCH_BYTES = 2 * 1024 ** 2
 /** Chunks that are planned at a time. Allocation is only asked for where one of them has changed. */
 const WINDOW = 4096
 
@@ -37,6 +41,8 @@ export class DiskCapture implements Disposable {
   private readonly capture: Capture
   private readonly hasParent: boolean
   private readonly marks: Uint8Array
+  /** By the length of the chunk. */
+  private readonly zeroIds = new Map<number, Promise<string>>()
   private client: NbdClient | undefined
 
   /** Takes over the parent's list. */
@@ -61,32 +67,22 @@ export class DiskCapture implements Disposable {
         if (this.is(chunk, MARK.allocated)) this.plannedBytes += this.list.lengthAt(chunk)
       await yieldToEvents(undefined, { signal: this.capture.signal })
     }
+    client.close()
   }
 
-  async read(onRead: (bytes: number) => void): Promise<void> {
-    const { list, capture } = this
-    const client = this.client ?? (await this.connect(ALLOCATION))
-    const buffer = Buffer.allocUnsafe(LANES * list.chunkBytes)
-    const zeros = Buffer.alloc(list.chunkBytes)
-    const zeroIds = new Map<number, Promise<string>>()
-    const store = async (chunk: number, lane: number) => {
-      const length = list.lengthAt(chunk)
-      if (this.is(chunk, MARK.allocated)) {
-        const data = buffer.subarray(lane * list.chunkBytes, lane * list.chunkBytes + length)
-        await client.read(chunk * list.chunkBytes, data)
-        onRead(length)
-        if (!data.equals(zeros)) return await capture.writer.addChunk(data)
-      }
-      const id = zeroIds.get(length) ?? capture.writer.addChunk(zeros.subarray(0, length))
-      zeroIds.set(length, id)
-      return await id
-    }
-    await inLanes(this.outdated(0, list.count), LANES, async (chunk, lane) => {
-      const id = await store(chunk, lane)
-      if (this.is(chunk, MARK.reusable) && id !== list.idAt(chunk)) this.untrackedChunks++
-      list.set(chunk, id)
+  async read(copiers: Copier[], onRead: (bytes: number) => void): Promise<void> {
+    const { list } = this
+    const { name, socket, exportName, sizeBytes } = this.source
+    const lanes = Math.max(LANES.atLeast, LANES.perCopier * copiers.length)
+    await inLanes(this.batches(), lanes, async (chunks, lane) => {
+      const ranges = chunks.map(chunk => ({ offset: chunk * list.chunkBytes, length: list.lengthAt(chunk) }))
+      const ids = await (copiers[lane % copiers.length] as Copier).copy({ name, socket, exportName, sizeBytes }, ranges)
+      for (const [at, chunk] of chunks.entries()) this.set(chunk, ids[at] ?? (await this.zeroIdOf(chunk)))
+      onRead(ranges.reduce((sum, { length }) => sum + length, 0))
     })
-    client.close()
+    await together(copiers.map(copier => copier.disconnect()))
+    for (const chunk of this.outdated(0, list.count))
+      if (!this.is(chunk, MARK.allocated)) this.set(chunk, await this.zeroIdOf(chunk))
   }
 
   [Symbol.dispose](): void {
@@ -94,12 +90,29 @@ export class DiskCapture implements Disposable {
   }
 
   private async connect(context: string): Promise<NbdClient> {
-    const { socket, exportName, name, sizeBytes } = this.source
     this.client?.close()
-    this.client = await NbdClient.open(socket, exportName, context, this.capture.signal)
-    if (this.client.sizeBytes !== sizeBytes)
-      throw failure('source', `${name} has ${this.client.sizeBytes} bytes instead of ${sizeBytes}`)
+    this.client = await connectTo(this.source, context, this.capture.signal)
     return this.client
+  }
+
+  private *batches(): Generator<number[]> {
+    const batch: number[] = []
+    for (const chunk of this.outdated(0, this.list.count))
+      if (this.is(chunk, MARK.allocated) && batch.push(chunk) * this.list.chunkBytes >= BATCH_BYTES)
+        yield batch.splice(0)
+    if (batch.length > 0) yield batch
+  }
+
+  private zeroIdOf(chunk: number): Promise<string> {
+    const length = this.list.lengthAt(chunk)
+    const id = this.zeroIds.get(length) ?? this.capture.writer.addChunk(Buffer.alloc(length))
+    this.zeroIds.set(length, id)
+    return id
+  }
+
+  private set(chunk: number, id: string): void {
+    if (this.is(chunk, MARK.reusable) && id !== this.list.idAt(chunk)) this.untrackedChunks++
+    this.list.set(chunk, id)
   }
 
   private is(chunk: number, mark: number): boolean {

@@ -17,6 +17,8 @@ export interface WorkerRequest<Argument = unknown> {
   bytesPerSecond: number | undefined
   cacheDirectory: string
   resticProgram: string
+  /** Overrides `threadsFor`. */
+  threads: number | undefined
 }
 
 export type Outcome =

@@ -8,10 +8,12 @@ import { failure, failureOf, packsOf } from '../failure.rules.ts'
 import { inLanes } from '../lanes.ts'
 import { BlobReader } from '../repository/blob-reader.ts'
 import { lockForReading } from '../repository/lock.ts'
+import type { OpenRun } from '../repository/pack-reads.ts'
 import { listPacks } from '../repository/packs.ts'
 import type { OpenRepository } from '../repository/repository.ts'
 import { backupOf, isOurs, type Member, membersOf, type Snapshot } from '../repository/snapshot.rules.ts'
 import type { ChunkList } from '../repository/tree.ts'
+import { startOpeners } from '../threads/threads.ts'
 import type { WorkerContext } from './context.ts'
 import { exportedChanges, exportedDisk } from './exported-disk.ts'
 import type { exportFiles } from './protocol.ts'
@@ -40,12 +42,18 @@ async function backupsIn(context: WorkerContext, repository: OpenRepository): Pr
     .sort((a, b) => Date.parse(a.time) - Date.parse(b.time))
 }
 
-async function openBackup(context: WorkerContext, repository: OpenRepository, id: string, kind: Member['kind']) {
+async function openBackup(
+  context: WorkerContext,
+  repository: OpenRepository,
+  id: string,
+  kind: Member['kind'],
+  openRun?: OpenRun,
+) {
   // Before the index, which was written before it.
   const snapshot = await repository.load<Snapshot>('snapshots', id)
   if (snapshot === undefined || !isOurs(snapshot)) throw failure('no_backup')
   const index = await context.openIndex(repository)
-  const reader = new BlobReader(repository, index)
+  const reader = new BlobReader(repository, index, openRun)
   let reloading: Promise<boolean> | undefined
   let hasReadHeaders = false
   /** A prune may have moved the data to another pack, or its index file may be lost. Returns whether anything changed. */
@@ -165,7 +173,8 @@ export async function serveBackup(
   await using resources = new AsyncDisposableStack()
   resources.use(await lockForReading(repository))
   const since = sinceId === undefined ? undefined : await unlessLost(listsOf(context, repository, sinceId))
-  const backup = resources.use(await openBackup(context, repository, backupId, 'disk'))
+  const { openRun } = resources.use(startOpeners(context, repository))
+  const backup = resources.use(await openBackup(context, repository, backupId, 'disk', openRun))
   const noteFailure = failedReads(context, problems)
   const disks = new Map<string, ReadOnlyDisk>()
   for (const [name, list] of backup.lists) {

@@ -1,10 +1,12 @@
 import { once, setMaxListeners } from 'node:events'
+import { isMainThread } from 'node:worker_threads'
 import { ApiError } from '../../../core/api/errors.ts'
 import { readText, replaceFile } from '../../../system/files/files.ts'
 import { linesOf } from '../../../system/lines.ts'
 import { NbdError } from '../../../system/nbd/wire.ts'
 import { notify, readSupervision } from '../../../system/systemd/systemd-notify.ts'
 import { failure } from '../failure.rules.ts'
+import { serveThread } from '../threads/thread.ts'
 import { CALLS, type Calls } from './calls.ts'
 import { WorkerContext } from './context.ts'
 import { exportFiles, MAX_LINE_BYTES, type Outcome, type Report, type WorkerRequest } from './protocol.ts'
@@ -82,15 +84,20 @@ async function runExport(directory: string): Promise<void> {
   await cancelled
 }
 
-process.on('SIGTERM', () => cancel.abort())
-// This is how `restic unlock` asks whether the owner of a lock is alive.
-process.on('SIGHUP', () => {})
-const directory = process.argv[3]
-;(directory === undefined ? runCall() : runExport(directory)).then(
-  () => process.exit(0),
-  (error: Error) => {
-    // A syntax error quotes the request, which has secrets.
-    process.stderr.write(`${error instanceof SyntaxError ? 'The request is incomplete.' : error.stack}\n`)
-    process.exit(1)
-  },
-)
+function runProcess(): void {
+  process.on('SIGTERM', () => cancel.abort())
+  // This is how `restic unlock` asks whether the owner of a lock is alive.
+  process.on('SIGHUP', () => {})
+  const directory = process.argv[3]
+  ;(directory === undefined ? runCall() : runExport(directory)).then(
+    () => process.exit(0),
+    (error: Error) => {
+      // A syntax error quotes the request, which has secrets.
+      process.stderr.write(`${error instanceof SyntaxError ? 'The request is incomplete.' : error.stack}\n`)
+      process.exit(1)
+    },
+  )
+}
+
+if (isMainThread) runProcess()
+else void serveThread()
