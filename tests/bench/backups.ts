@@ -79,9 +79,9 @@ async function borg(directory: string): Promise<Contender> {
   }
 }
 
-/** Ours divided by restic's, and by borg's. */
+/** Ours divided by restic's, and by borg's if there is a goal for that. */
 function ratios(key: string, what: string, unit: string, [own = 0, ...others]: number[], goals: number[]): Figure[] {
-  return ['restic (stdin)', 'borg'].map((name, at) => {
+  return ['restic (stdin)', 'borg'].slice(0, goals.length).map((name, at) => {
     const [other = 0, atMost = 0] = [others[at], goals[at]]
     const note = `${own.toFixed(2)} against ${other.toFixed(2)} ${unit}`
     const fields = { key: `backups.${key}.${name.split(' ')[0]}`, what: `${what}, against ${name}`, note }
@@ -97,10 +97,11 @@ export async function benchBackups(): Promise<Figure[]> {
     const { raw, qcow2, scatterChanges } = await backupImage(directory)
     const contenders = [await ours(local, qcow2), await restic(directory, raw), await borg(directory)]
     const measure = async (work: (contender: Contender) => unknown, after?: () => void) => {
-      const costs = { seconds: [] as number[], mib: [] as number[] }
+      const costs = { seconds: [] as number[], clock: [] as number[], mib: [] as number[] }
       for (const contender of contenders) {
-        const [seconds, mib] = [childSeconds(), mibIn(contender.path)]
+        const [seconds, mib, began] = [childSeconds(), mibIn(contender.path), performance.now()]
         await work(contender)
+        costs.clock.push((performance.now() - began) / 1000)
         costs.seconds.push(childSeconds() - seconds)
         costs.mib.push(mibIn(contender.path) - mib)
         after?.()
@@ -124,6 +125,8 @@ export async function benchBackups(): Promise<Figure[]> {
       ...ratios('changed', 'CPU after 1 % of scattered changes', 's', changed.seconds, [0.2, 0.6]),
       ...ratios('added', 'bytes added by them', 'MiB', changed.mib, [0.25, 1.02]),
       ...ratios('restore', 'CPU for a restore', 's', restore.seconds, [1.2, 1.2]),
+      ...ratios('full.clock', 'time on the clock for that full backup', 's', full.clock, [1]),
+      ...ratios('restore.clock', 'time on the clock for that restore', 's', restore.clock, [1]),
       peak,
       ...(await backupsAtScale(local, raw)),
     ]

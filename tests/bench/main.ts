@@ -33,6 +33,7 @@ import { benchStartAtOnce } from './start-at-once.ts'
 import { benchStore } from './store.ts'
 import { benchSuccess } from './success.ts'
 import { benchTerraform } from './terraform.ts'
+import { benchThreads } from './threads.ts'
 import { benchTwoHosts } from './two-hosts.ts'
 import { benchUi } from './ui.ts'
 import { benchVsphere } from './vsphere.ts'
@@ -63,6 +64,7 @@ const PARTS: Record<string, () => Promise<Figure[]>> = {
   migrations: benchMigrations,
   writes: benchWrites,
   backups: benchBackups,
+  threads: benchThreads,
   replication: benchReplication,
   'replica-kills': benchReplicaKills,
   vsphere: benchVsphere,

@@ -16,7 +16,7 @@ it.each([
   { name: 'permissions', part: benchPermissions, figures: 2 },
   { name: 'notifications', part: benchNotifications, figures: 1 },
   { name: 'store', part: benchStore, figures: 6 },
-  { name: 'backups', part: benchBackups, figures: 13 },
+  { name: 'backups', part: benchBackups, figures: 15 },
   { name: 'fencing', part: benchFencing, figures: 1 },
 ])('the part $name of the bench yields its figures', { timeout: 600_000 }, async ({ part, figures }) =>
   expectFigures(await part(), figures),

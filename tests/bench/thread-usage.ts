@@ -5,6 +5,7 @@ import { memoryMiBOf, ofProcess } from './host-processes.ts'
 
 /** CPU time for each thread shows on two CPUs what limits a transfer on many: the busiest thread. */
 
+/** Sampling many processes is slower, so that it takes at most a tenth of a CPU. */
 const SAMPLE_MS = 25
 /** What SHA-256 costs, in s/GiB, on the CPU for which the goals are stated. */
 export const REFERENCE_SHA256 = 0.7
@@ -23,6 +24,8 @@ export interface Usage {
 export interface Cost {
   busiest: { thread: string; seconds: number }
   total: number
+  /** Measured right afterwards, because a shared computer changes its speed. */
+  sha256: number
   threads: Record<string, number>
   /** Of the larger transfer. */
   peakMiB: Record<string, number>
@@ -55,8 +58,10 @@ export async function usageDuring(processes: Processes, work: () => Promise<unkn
       }
     }
   }
+  const before = process.threadCpuUsage()
   sample(true)
-  const sampling = setInterval(sample, SAMPLE_MS, false)
+  const { user, system } = process.threadCpuUsage(before)
+  const sampling = setInterval(sample, Math.max(SAMPLE_MS, (user + system) / 100), false)
   await work().finally(() => clearInterval(sampling))
   sample(false)
 
@@ -76,7 +81,13 @@ export function costBetween(small: Usage, large: Usage, moreMiB: number): Cost {
   const costs = [...names].map(name => [name, (more(name) * 1024) / moreMiB] as const).sort(([, a], [, b]) => b - a)
   const [thread = '', seconds = Number.NaN] = costs[0] ?? []
   const total = costs.reduce((sum, [, each]) => sum + each, 0)
-  return { busiest: { thread, seconds }, total, threads: Object.fromEntries(costs), peakMiB: large.peakMiB }
+  return {
+    busiest: { thread, seconds },
+    total,
+    sha256: sha256Cost(),
+    threads: Object.fromEntries(costs),
+    peakMiB: large.peakMiB,
+  }
 }
 
 /** `measure` prepares a transfer of that many MiB, and returns `usageDuring` it. It first runs once to warm up. */
@@ -91,7 +102,7 @@ export async function costPerGiB(
 /** In s/GiB, on this computer. */
 export function sha256Cost(): number {
   const [mib, hash, before] = [randomBytes(2 ** 20), createHash('sha256'), process.threadCpuUsage()]
-  for (let count = 0; count < 128; count++) hash.update(mib)
+  for (let count = 0; count < 64; count++) hash.update(mib)
   const { user, system } = process.threadCpuUsage(before)
-  return (8 * (user + system)) / 1e6
+  return (16 * (user + system)) / 1e6
 }
