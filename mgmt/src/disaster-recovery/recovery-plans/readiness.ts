@@ -109,9 +109,9 @@ export function createReadiness(context: PlanContext, standbys: StandbyService, 
       return { vms, isReady: isReady && !result?.isCurrent ? null : isReady }
     },
 
-    async ofStandby(standby: StandbyVm): Promise<StandbyVm> {
+    async ofStandby(standby: StandbyVm, isExact: boolean): Promise<StandbyVm> {
       const { state } = standby
-      const result = (await resultOf(standby.id, false))?.vms.get(standby.id)
+      const result = (await resultOf(standby.id, isExact))?.vms.get(standby.id)
       if (result === undefined) return standby
       const { problem = null, preview } = result
       const isReady = state.status === 'ready' && problem === null

@@ -1,6 +1,7 @@
 import { contains, formatAddress, isAddress, parseAddress, parseSubnet } from '../../core/lib/ipv4.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
 import type { AddressMapping, FormerAddresses } from '../../vms/backup/origin.schema.ts'
+import { CLOUD_INIT_LIMITS } from '../../vms/cloud-init/cloud-init.rules.ts'
 import { type AdapterNetwork, networksOf, withNetworks } from '../../vms/cloud-init/networks.rules.ts'
 import { rawFormatOf } from '../../vms/cloud-init/raw-user-data.rules.ts'
 import type { VmNic } from '../../vms/devices/device-config.schema.ts'
@@ -21,20 +22,29 @@ function moved(text: string, { sourceSubnet, targetSubnet }: AddressMapping): st
 
 function movedNetwork(network: NonNullable<AdapterNetwork>, mapping: AddressMapping): NonNullable<AdapterNetwork> {
   const all = (list: readonly string[]) => list.map(each => moved(each, mapping))
-  const { gateway, nameServers = all(network.nameServers) } = mapping
+  const { gateway } = mapping
+  const ofIpv6 = network.nameServers.filter(each => !isAddress(each))
+  const nameServers = mapping.nameServers ? [...mapping.nameServers, ...ofIpv6] : all(network.nameServers)
   // An adapter without a gateway must not get the default route.
   const gateways = all(network.gateways).map(each => (gateway && isAddress(each) ? gateway : each))
-  return { addresses: all(network.addresses), gateways, nameServers }
+  return {
+    addresses: all(network.addresses),
+    gateways,
+    nameServers: nameServers.slice(0, CLOUD_INIT_LIMITS.nameServers),
+  }
 }
 
 /** Only cloud-init tells the former gateway and name servers; otherwise the gateway keeps its host part. */
 function inverseOf(mapping: AddressMapping, former: AdapterNetwork): AddressMapping {
   const { sourceSubnet, targetSubnet, command } = mapping
   const back = { sourceSubnet: targetSubnet, targetSubnet: sourceSubnet, command }
-  const [gateway] = former?.gateways ?? (mapping.gateway ? [moved(mapping.gateway, back)] : [])
-  const isInside = gateway !== undefined && moved(gateway, mapping) !== gateway
-  const nameServers = former?.nameServers.filter(isAddress) ?? mapping.nameServers?.map(each => moved(each, back))
-  return { ...back, ...(isInside && { gateway }), nameServers }
+  const before = former?.gateways.find(each => moved(each, mapping) !== each)
+  const { gateway, nameServers } = mapping
+  return {
+    ...back,
+    gateway: gateway && (before ?? moved(gateway, back)),
+    nameServers: nameServers && (former?.nameServers.filter(isAddress) ?? nameServers.map(each => moved(each, back))),
+  }
 }
 
 /** Each value is an address or a number, so none needs quoting in any shell. */

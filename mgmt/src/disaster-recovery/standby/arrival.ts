@@ -90,7 +90,10 @@ export async function planArrival(
     projects: await readKind(core.store, projectKind).list(),
     groups: await readKind(core.store, securityGroupKind).list(),
     holdingProjectId,
-    former: formerVm && { projectId: projectIdOf(formerVm), groupIds: lists.map(({ id }) => id) },
+    former:
+      formerVm && formerVm.projectId !== holdingProjectId
+        ? { projectId: projectIdOf(formerVm), groupIds: lists.map(({ id }) => id) }
+        : undefined,
   })
   const { projectId, tags, groups } = tenancy
   // Within a cluster, the VM keeps its place and its addresses.
@@ -125,7 +128,7 @@ export async function planArrival(
   const arrival: Arrival = {
     projectId,
     newProjectName: projectId === holdingProjectId ? holdingName : undefined,
-    groupIds: groups.flatMap(({ id, config }) => (config.mandatory ? [] : id)),
+    groupIds: groups.map(({ id }) => id),
     listings: lists.filter(({ kind }) => kind !== securityGroupKind.name),
     isDisconnected: whyDisconnected !== undefined,
     addresses: former.length > 0 ? { former, commands } : undefined,

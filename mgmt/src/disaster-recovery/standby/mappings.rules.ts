@@ -1,4 +1,4 @@
-import { ApiError } from '../../core/api/errors.ts'
+import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Level } from '../../core/level/level.ts'
 import type { Mappings } from './mappings.schema.ts'
 
@@ -22,6 +22,10 @@ export function checkMappings(mappings: Mappings, level: Pick<Level, 'require'>)
   const { networkMappings = [], projectMappings, securityGroupMappings } = mappings
   if (projectMappings ?? securityGroupMappings) level.require(4, 'Mapping projects and security groups')
   if (networkMappings.some(({ addresses }) => addresses)) level.require(4, 'Mapping addresses')
+  for (const { from, addresses } of networkMappings)
+    for (const name of ['gateway', 'nameServers'] as const)
+      if (addresses?.command?.includes(`{${name}}`) && addresses[name] === undefined)
+        throw invalidField('networkMappings', `The command for "${from}" uses {${name}}, so enter a value for it.`)
   const lists = [
     ['networkMappings', 'network'],
     ['projectMappings', 'project'],
@@ -29,7 +33,6 @@ export function checkMappings(mappings: Mappings, level: Pick<Level, 'require'>)
   ] as const
   for (const [field, noun] of lists) {
     const names = mappings[field]?.map(({ from }) => from.toLowerCase()) ?? []
-    if (new Set(names).size < names.length)
-      throw new ApiError('invalid_request', `A ${noun} can be mapped only once.`, { details: { field } })
+    if (new Set(names).size < names.length) throw invalidField(field, `A ${noun} can be mapped only once.`)
   }
 }

@@ -100,7 +100,10 @@ export function createStandbyService(
       }
       return undefined
     },
-    view: async standbys => await Promise.all((await judge(standbys)).map(viewOf).map(ports.recovery.withReadiness)),
+    view: async standbys =>
+      await Promise.all(
+        (await judge(standbys)).map(viewOf).map(each => ports.recovery.withReadiness(each, standbys.length === 1)),
+      ),
   })
   const { store } = resources
 

@@ -3,7 +3,7 @@ import { DEFAULT_PROJECT_ID } from '../../core/api/project-id.ts'
 import type { Group } from '../../network/security/membership.rules.ts'
 import type { Manifest } from '../../vms/backup/contents.rules.ts'
 import type { Mappings } from './mappings.schema.ts'
-import { tenancyOf } from './tenancy.rules.ts'
+import { type Surroundings, tenancyOf } from './tenancy.rules.ts'
 
 const group = (name: string, projectId: string | undefined, config: object) =>
   ({ id: name, name, projectId, config: { vmIds: [], tags: [], ...config } }) as unknown as Group
@@ -28,9 +28,9 @@ const origin = {
 }
 const toAcme = { projectMappings: [{ from: 'ACME', projectId: 'acme-here' }] }
 
-function arrive(mappings: Mappings, sent: object = { origin }) {
+function arrive(mappings: Mappings, sent: object = { origin }, former?: Surroundings['former']) {
   const manifest = { config: { tags: ['web', 'db'] }, ...sent } as Manifest
-  const { projectId, tags, groups, preview } = tenancyOf(manifest, mappings, here)
+  const { projectId, tags, groups, preview } = tenancyOf(manifest, mappings, { ...here, former })
   const unmapped = preview.securityGroups.filter(each => !each.isMapped).map(each => each.from)
   return { projectId, tags, groups: groups.map(({ name }) => name), unmapped }
 }
@@ -54,6 +54,21 @@ it('needs a mapping for each group that does not contain the VM anyway', () => {
 it("keeps a customer's tags from selecting the rules of the operator", () => {
   const projectMappings = [{ from: 'acme', projectId: DEFAULT_PROJECT_ID }]
   expect(arrive({ projectMappings })).toMatchObject({ tags: ['db'], groups: [] })
+})
+
+it('gives a VM that fails back what it had, but no counterpart for a group that it has joined since', () => {
+  const securityGroups = [
+    { id: 'a', name: 'acme:arrived', isFromArrival: true },
+    { id: 'b', name: 'acme:joined' },
+  ]
+  const sent = { origin: { ...origin, securityGroups } }
+  expect(arrive({}, sent, { projectId: 'acme-here', groupIds: ['admins'] })).toMatchObject({
+    projectId: 'acme-here',
+    groups: ['mail', 'db', 'admins'],
+    unmapped: ['acme:joined'],
+  })
+  expect(arrive(toAcme, sent).unmapped).toEqual(['acme:arrived', 'acme:joined'])
+  expect(arrive({}, sent, { projectId: DEFAULT_PROJECT_ID, groupIds: [] }).tags).toEqual(['web', 'db'])
 })
 
 it('maps by name for a migration and for backups', () => {

@@ -41,19 +41,22 @@ export function tenancyOf(manifest: Manifest, mappings: Mappings, here: Surround
   const { project: source = DEFAULT_PROJECT, securityGroups = [] } = originIn(manifest)
   const mappedId = projectFor(source, mappings, here)
   const projectId = mappedId ?? here.holdingProjectId
+  const isBack = here.former?.projectId === projectId
   const isMemberWith = (tags: readonly string[]) => (group: Group) => isInGroup(group, { vmId: '', projectId, tags })
   const usable = here.groups.filter(group =>
     group.config.mandatory ? isMemberWith([])(group) : projectIdOf(group) === projectId,
   )
   // A customer has chosen these tags, so they must not select the rules of the operator.
-  const isGuest = source !== DEFAULT_PROJECT && projectId === DEFAULT_PROJECT_ID
+  const isGuest = source !== DEFAULT_PROJECT && projectId === DEFAULT_PROJECT_ID && !isBack
   const selects = (tag: string) => usable.some(group => !group.config.mandatory && isMemberWith([tag])(group))
   const { kept: tags = [], dropped: droppedTags = [] } = Object.groupBy(manifest.config.tags, tag =>
     isGuest && selects(tag) ? 'dropped' : 'kept',
   )
   const automatic = usable.filter(isMemberWith(tags))
 
-  const mapGroup = (group: Named): FailoverPreview['securityGroups'][number] => {
+  const mapGroup = (
+    group: Named & { isFromArrival?: boolean | undefined },
+  ): FailoverPreview['securityGroups'][number] => {
     const chosen = mappings.securityGroupMappings?.find(
       ({ from, securityGroupId }) =>
         isNamed(group, from) && (securityGroupId === null || usable.some(({ id }) => id === securityGroupId)),
@@ -61,8 +64,8 @@ export function tenancyOf(manifest: Manifest, mappings: Mappings, here: Surround
     const plain = { id: group.id, name: group.name.replace(/.*:/, '') }
     const namesake = namesakeIn(mappings.byName ? usable : automatic, plain)
     const securityGroupId = chosen ? chosen.securityGroupId : (namesake?.id ?? null)
-    // A VM that fails back gets the groups that it had here.
-    const isMapped = chosen !== undefined || namesake !== undefined || here.former?.projectId === projectId
+    // A VM that fails back gets the groups that it had here, in place of those that it got for them.
+    const isMapped = chosen !== undefined || namesake !== undefined || (isBack && group.isFromArrival === true)
     return { from: group.name, securityGroupId, isMapped }
   }
   const mapped = securityGroups.map(mapGroup)

@@ -3,16 +3,18 @@ import { Id } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { FormerAddresses } from './origin.schema.ts'
 
-const Readdressing = z.strictObject({
-  former: FormerAddresses,
+const Arrived = z.strictObject({
+  /** The security groups that it got in place of those of its former site. */
+  groupIds: z.array(Id),
+  former: FormerAddresses.optional(),
   /** What the guest agent has yet to run. The adapters stay disconnected until then. */
   pending: z.strictObject({ commands: z.array(z.string()), nicIds: z.array(Id) }).optional(),
 })
-export type Readdressing = z.infer<typeof Readdressing>
+export type Arrived = z.infer<typeof Arrived>
 
-/** By the id of a VM that a failover has given other addresses. Requires level 4. */
-export const readdressingRecord = defineRecord({
-  key: 'settings/readdressing-',
-  schema: Readdressing,
+/** By the id of a VM: what its failover has changed, and its failback undoes. Requires level 4. */
+export const arrivedRecord = defineRecord({
+  key: 'settings/taken-over-vm-',
+  schema: Arrived,
   scope: { follows: 'vms' },
 })

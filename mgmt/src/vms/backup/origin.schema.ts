@@ -49,7 +49,10 @@ export const Origin = z.strictObject({
   /** Absent for the default project. */
   project: Named.optional(),
   /** Those of another project than the default one are named `project:group`. Absent when that is not known. */
-  securityGroups: z.array(Named).max(500).optional(),
+  securityGroups: z
+    .array(Named.extend({ isFromArrival: z.boolean().optional() }))
+    .max(500)
+    .optional(),
   snapshotSchedule: SnapshotSchedule.optional(),
   formerAddresses: FormerAddresses.optional(),
   /** What only applies at its own site, such as `backup job nightly`. */

@@ -14,7 +14,7 @@ import { scheduledVms } from '../schedule/schedule.rules.ts'
 import { scheduleStore } from '../schedule/schedule.store.ts'
 import { vmScheduleKind } from '../schedule/vm-schedule.kind.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { readdressingRecord } from './origin.kind.ts'
+import { arrivedRecord } from './origin.kind.ts'
 import { MAX_LEFT_BEHIND, MAX_ORIGIN_TEXT, type Origin, type VmListing } from './origin.schema.ts'
 
 type Vm = Pick<StoredVm, 'id' | 'projectId' | 'config'>
@@ -81,18 +81,21 @@ async function leftBehindBy(store: Store, vm: Vm): Promise<string[]> {
     .map(title => title.slice(0, MAX_ORIGIN_TEXT))
 }
 
-export async function originOf({ store, hostStore }: Core, vm: Vm): Promise<Origin> {
+export async function originOf({ store, hostStore, level }: Core, vm: Vm): Promise<Origin> {
   const header = vm.projectId === undefined ? undefined : await readKind(store, projectKind).header(vm.projectId)
   const project = vm.projectId === undefined ? undefined : { id: vm.projectId, name: header?.name ?? vm.projectId }
   const groups = await securityGroupsOf(store, vm)
+  const arrived = (await openRecords(store, arrivedRecord).get(vm.id))?.value
   return {
     project,
     securityGroups: groups.map(({ id, name, projectId }) => ({
       id,
       name: projectId === undefined ? name : `${project?.name}:${name}`,
+      // Below level 4, nothing tells them from those that it has joined later.
+      isFromArrival: arrived?.groupIds.includes(id) ?? level.current() < 4,
     })),
     snapshotSchedule: (await scheduleStore(hostStore).get(vm.id)).stored?.schedule,
-    formerAddresses: (await openRecords(store, readdressingRecord).get(vm.id))?.value.former,
+    formerAddresses: arrived?.former,
     leftBehind: await leftBehindBy(store, vm),
   }
 }

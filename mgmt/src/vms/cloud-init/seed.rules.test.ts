@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -86,6 +86,23 @@ describe('the machine id of a guest', () => {
     expect(await boot([OWN])).toMatchObject({ id: 'of the original' })
     expect(await boot([OLD, OWN, `${VM}-2`])).toMatchObject({ id: 'of the original' })
   })
+})
+
+test('new addresses after a failover make a new instance, which skips what has run with the same settings', async () => {
+  const moved = files({ readdressedAt: '2027-01-01T00:00:00.000Z' })
+  const [before, after] = [files(), moved].map(seed => parsed(seed['meta-data'])['instance-id'])
+  expect(after).not.toBe(before)
+  const root = await mkdtemp(join(tmpdir(), 'lqx-readdress-'))
+  const marks = { [before]: 'config_runcmd', [`${VM}-1`]: 'config_of_other_settings', [after]: 'config_own' }
+  for (const [instance, mark] of Object.entries(marks)) {
+    await mkdir(join(root, 'instances', instance, 'sem'), { recursive: true })
+    await writeFile(join(root, 'instances', instance, 'sem', mark), '')
+  }
+  await symlink(join(root, 'instances', after), join(root, 'instance'))
+  const [shell, option, script] = parsed(moved['user-data']).bootcmd.at(-1)
+  await exec(shell, [option, script.replace('/var/lib/cloud', root)])
+  expect(await readdir(join(root, 'instance/sem'))).toEqual(['config_own', 'config_runcmd'])
+  await rm(root, { recursive: true })
 })
 
 test('fixed addresses belong to one adapter, the others use DHCP', () => {

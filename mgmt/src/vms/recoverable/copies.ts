@@ -99,7 +99,7 @@ export function createCopies(context: BackupContext, bridges: TestNetworks): VmC
             await transferVolumes(context, plan)
             await defineNewVm(context, plan)
             await keepSchedule(context, id, contents.origin?.snapshotSchedule)
-            await readdressing.set(id, former && { former, pending })
+            await readdressing.set(id, { groupIds: [...arrival.groupIds], former, pending })
             await runSteps(tools, id, [{ kind: 'setReady' }], task)
             await onReady()
             // Without admission control: a failover is what the reserved capacity is for.

@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
-import { type Readdressing, readdressingRecord } from '../backup/origin.kind.ts'
+import { type Arrived, arrivedRecord } from '../backup/origin.kind.ts'
 import { updateNic } from '../devices/vm.devices.ts'
 import { runInGuest } from '../guest/guest.run.ts'
 import { AGENT_SECONDS, watchBoot } from '../test-vms/watch.ts'
@@ -15,7 +15,7 @@ const RETRY_MS = 300_000
  */
 export function createReaddressing(context: BackupContext) {
   const { core, observer } = context
-  const records = openRecords(core.store, readdressingRecord)
+  const records = openRecords(core.store, arrivedRecord)
   /** By the ids of test VMs, which are isolated anyway and do not outlast the service. */
   const ofTests = new Map<string, readonly string[]>()
 
@@ -41,7 +41,7 @@ export function createReaddressing(context: BackupContext) {
     retryMs: RETRY_MS,
     maxRetryMs: RETRY_MS,
     async run(id, { signal }) {
-      const { pending, former = [] } = (await records.get(id))?.value ?? {}
+      const { pending, ...arrived } = (await records.get(id))?.value ?? { groupIds: [] }
       if (pending === undefined || !isRunning(id)) return
       const nics = disconnectedOf(id).filter(nic => pending.nicIds.includes(nic.id))
       if (nics.length > 0) await runCommands(id, pending.commands, signal)
@@ -49,11 +49,11 @@ export function createReaddressing(context: BackupContext) {
         await core.tasks.whenFree(id, signal, () =>
           updateNic(context, context.require(id), nic.id, { connected: true }),
         )
-      await records.put(id, { former })
+      await records.put(id, arrived)
     },
   })
-  const set = async (id: string, readdressing: Readdressing | undefined) => {
-    if (readdressing !== undefined) await records.put(id, readdressing)
+  const set = async (id: string, arrived: Arrived | undefined) => {
+    if (arrived !== undefined && core.level.current() >= 4) await records.put(id, arrived)
     else if (await records.has(id)) await records.delete(id)
   }
   context.hooks.deletion.push(id => set(id, undefined))
