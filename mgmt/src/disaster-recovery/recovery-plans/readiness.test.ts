@@ -51,7 +51,7 @@ describe('Ready', () => {
     await createPlan('big', ['big-1', 'big-2'])
     await expectProblems('big', null, /memory/)
     expect(await problemsOf(sites.dr)).toEqual(['Recovery plan big is not ready'])
-    expect((await sites.dr.api.get('/standby-vms/big-2')).state).toMatchObject({ isReady: true, problem: null })
+    await expect.poll(() => sites.dr.api.get('/standby-vms/big-2'), SOON).toMatchObject({ state: { isReady: true } })
     const { error, log } = await ended(sites.dr, action('big'), { type: 'planned' })
     expect(error?.message).toMatch(/^big-2 failed: .*memory/)
     expect(JSON.stringify(log)).not.toContain('Shutting down')

@@ -85,19 +85,22 @@ export function createReadiness(context: PlanContext, standbys: StandbyService, 
   })
 
   /** Unless it `isExact`, a result may be a minute behind what has changed around the standby VMs. */
-  const resultOf = async (id: string, isExact: boolean) => {
+  const resultOf = async (id: string, { isExact = false, waits = true } = {}) => {
     const [subject, seen] = [await subjectOf(id), changes]
     if (subject === undefined) return undefined
     const isCurrent = (result: Result | undefined) =>
       result?.version === subject.version && isYoung(result) && (!isExact || result.changes >= seen)
-    if (!isCurrent(results.get(id))) await withDeadline(worker.run(id), WAIT_MS, 'late').catch(() => {})
+    if (!isCurrent(results.get(id))) {
+      if (waits) await withDeadline(worker.run(id), WAIT_MS, 'late').catch(() => {})
+      else worker.wake(id)
+    }
     const result = results.get(id)
     return result && { vms: result.vms, isCurrent: isCurrent(result) }
   }
 
   return {
     async ofPlan(plan: StoredPlan, { isExact = false } = {}): Promise<Pick<RecoveryPlan['state'], 'vms' | 'isReady'>> {
-      const result = await resultOf(plan.id, isExact)
+      const result = await resultOf(plan.id, { isExact })
       const checked = (await membersOf(context, plan.config.groups)).map(async vm => {
         const standby = vm.status === 'ready' ? await findStandby(context, vm.id) : undefined
         if (standby === undefined) return vm
@@ -111,7 +114,8 @@ export function createReadiness(context: PlanContext, standbys: StandbyService, 
 
     async ofStandby(standby: StandbyVm, isExact: boolean): Promise<StandbyVm> {
       const { state } = standby
-      const result = (await resultOf(standby.id, isExact))?.vms.get(standby.id)
+      // Other hosts read a standby after each of its events, and their other lists would wait behind that.
+      const result = (await resultOf(standby.id, { isExact, waits: false }))?.vms.get(standby.id)
       if (result === undefined) return standby
       const { problem = null, preview } = result
       const isReady = state.status === 'ready' && problem === null
@@ -126,7 +130,7 @@ export function createReadiness(context: PlanContext, standbys: StandbyService, 
         const hasNetworks = (await context.standbys.get(standby)).held?.networks.length !== 0
         const isUnmapped = config.replication?.siteId && hasNetworks && config.networkMappings.length === 0
         if (!config.enabled || planned.has(id) || isUnmapped) return []
-        const problem = (await resultOf(id, false))?.vms.get(id)?.problem
+        const problem = (await resultOf(id))?.vms.get(id)?.problem
         return problem === undefined ? [] : [standbyReadinessProblem(standby, problem)]
       })
       return (await Promise.all(problems)).flat()
