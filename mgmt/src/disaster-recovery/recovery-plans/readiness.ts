@@ -63,7 +63,9 @@ export function createReadiness(context: PlanContext, standbys: StandbyService, 
     if (standby === undefined || (await context.standbys.get(standby)).held === null) return undefined
     if (core.tasks.holder(id)?.kind === 'standby-vm.fail-over') return undefined
     const version = [await versionOf(id), (await plansWith(id)).map(({ revision }) => revision)].join()
-    return { kind: 'standby-vms', version, members: [standby], wanted: { networkMappings: [] } }
+    // Other hosts would take an event for a sign that this host has the standby.
+    const kind = core.owns(standby) ? 'standby-vms' : undefined
+    return { kind, version, members: [standby], wanted: { networkMappings: [] } }
   }
   const plansWith = async (id: string) =>
     (await plans.list()).filter(({ config }) => memberIdsOf(config.groups).includes(id))
@@ -80,7 +82,7 @@ export function createReadiness(context: PlanContext, standbys: StandbyService, 
       if (before?.version === version && before.changes === seen && isYoung(before)) return
       const vms = await dryRun(context, members, wanted, signal)
       results.set(id, { version, changes: seen, at: performance.now(), vms })
-      if (!isDeepStrictEqual(vms, before?.vms)) core.events.resource(kind, id, 'updated')
+      if (kind && !isDeepStrictEqual(vms, before?.vms)) core.events.resource(kind, id, 'updated')
     },
   })
 
