@@ -1,12 +1,18 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
+import { type ReadLimit, throttle, watchForStall } from './process-io.ts'
 
 /** The only way to run other programs: argument arrays, a timeout, an abort signal, and readable errors. */
 export interface ExecOptions {
   /** Data for standard input. Use it for secrets, never arguments. */
   input?: string | Buffer
-  /** Milliseconds until SIGTERM; five seconds later SIGKILL. Default 30 seconds. */
+  /** Milliseconds until SIGTERM; five seconds later SIGKILL. Default 30 seconds; `Infinity` for none. */
   timeoutMs?: number
+  /** For work that grows with a disk, instead of a timeout: it ends after this long without reading or writing. */
+  stallMs?: number
+  /** The process that does that work, when this program only starts it. */
+  workerPid?: () => Promise<number | undefined>
+  readLimit?: ReadLimit | undefined
   signal?: AbortSignal
   /** Maximum size of standard output; more is an error. Default 16 MiB. */
   maxOutput?: number
@@ -64,6 +70,12 @@ const KILL_AFTER_MS = 5_000
  */
 const ABANDON_AFTER_MS = 8_000
 const DEFAULT_TIMEOUT_MS = 30_000
+/** The `stallMs` of a copy, which may have run for days: it outlasts the reboot of a storage server. */
+export const STALL_MS = 3_600_000
+
+export const timeoutOf = ({ timeoutMs, stallMs }: ExecOptions): number =>
+  timeoutMs ?? (stallMs === undefined ? DEFAULT_TIMEOUT_MS : Number.POSITIVE_INFINITY)
+
 const DEFAULT_MAX_OUTPUT = 16 * 1024 * 1024
 /** A fixed environment: English messages, and no inherited variable that changes what a tool does. */
 const ENVIRONMENT = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', HOME: '/' }
@@ -71,6 +83,8 @@ const ENVIRONMENT = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', 
 /** Sends SIGTERM, and SIGKILL later; returns a function that cancels the latter. */
 function terminate(child: { kill(signal: NodeJS.Signals): boolean }): NodeJS.Timeout {
   child.kill('SIGTERM')
+  // `throttle` may have suspended it.
+  child.kill('SIGCONT')
   return setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS).unref()
 }
 
@@ -87,10 +101,11 @@ export async function exec(command: string, args: readonly string[], options: Ex
     const err: Buffer[] = []
     let size = 0
     let errSize = 0
-    let reason: 'timeout' | 'abort' | 'output' | undefined
+    let reason: 'timeout' | 'stall' | 'abort' | 'output' | undefined
+    const ended = new AbortController()
     let killer: NodeJS.Timeout | undefined
     let abandoner: NodeJS.Timeout | undefined
-    const end = (why: 'timeout' | 'abort' | 'output') => {
+    const end = (why: NonNullable<typeof reason>) => {
       if (reason !== undefined) return
       reason = why
       killer = terminate(child)
@@ -100,7 +115,11 @@ export async function exec(command: string, args: readonly string[], options: Ex
         finish(null, 'SIGKILL')
       }, ABANDON_AFTER_MS).unref()
     }
-    const timer = setTimeout(() => end('timeout'), options.timeoutMs ?? DEFAULT_TIMEOUT_MS)
+    const { stallMs, workerPid = async () => child.pid, readLimit } = options
+    const timeoutMs = timeoutOf(options)
+    const timer = Number.isFinite(timeoutMs) ? setTimeout(() => end('timeout'), timeoutMs) : undefined
+    if (stallMs !== undefined) void watchForStall(workerPid, stallMs, () => end('stall'), ended.signal)
+    if (readLimit !== undefined) void throttle(child, readLimit)
     const onAbort = () => end('abort')
     options.signal?.addEventListener('abort', onAbort, { once: true })
     child.stdout.on('data', (chunk: Buffer) => {
@@ -117,6 +136,7 @@ export async function exec(command: string, args: readonly string[], options: Ex
     child.stdin.on('error', () => {})
     child.stdin.end(options.input ?? '')
     const cleanUp = () => {
+      ended.abort('ended')
       clearTimeout(timer)
       clearTimeout(killer)
       clearTimeout(abandoner)
@@ -133,7 +153,12 @@ export async function exec(command: string, args: readonly string[], options: Ex
         const stdoutBytes = Buffer.concat(out)
         return resolve({ stdout: stdoutBytes.toString('utf8'), stdoutBytes, stderr })
       }
-      const texts = { timeout: 'took too long', abort: 'was cancelled', output: 'produced too much output' }
+      const texts = {
+        timeout: 'took too long',
+        stall: 'stopped making progress',
+        abort: 'was cancelled',
+        output: 'produced too much output',
+      }
       reject(
         new ExecError({
           command: shown,
@@ -141,7 +166,7 @@ export async function exec(command: string, args: readonly string[], options: Ex
           exitCode,
           signalName,
           stderr,
-          timedOut: reason === 'timeout',
+          timedOut: reason === 'timeout' || reason === 'stall',
           aborted: reason === 'abort',
         }),
       )

@@ -22,6 +22,9 @@ export interface TrackedLayer {
   bitmaps: Bitmap[]
 }
 
+/** Bitmaps grow with their disk. The time is enough for a SAN to fail over to another path. */
+const WHILE_BUSY = { stallMs: 120_000 }
+
 const StoredBitmap = z.object({ name: z.string(), flags: z.array(z.string()) })
 const Chain = z.array(
   z.object({
@@ -32,7 +35,11 @@ const Chain = z.array(
 )
 
 async function readChain({ path, format }: LayerFile) {
-  const { stdout } = await exec('qemu-img', ['info', '--backing-chain', '-f', format, '--output=json', path])
+  const { stdout } = await exec(
+    'qemu-img',
+    ['info', '--backing-chain', '-f', format, '--output=json', path],
+    WHILE_BUSY,
+  )
   return Chain.parse(JSON.parse(stdout)).map(layer => ({
     name: layer.filename,
     sizeBytes: layer['virtual-size'],
@@ -47,15 +54,12 @@ export const storedLayers = async (file: LayerFile): Promise<TrackedLayer[]> =>
     bitmaps: layer.bitmaps.map(({ name, flags }) => ({ name, isIntact: flags.join() === 'auto' })),
   }))
 
-/** Enough for a SAN to fail over to another path. */
-const DEVICE_MS = 120_000
-
 async function change(path: string, name: string, ...how: string[]): Promise<void> {
   const args = ['bitmap', ...how, '-f', 'qcow2', '--', path, name]
   // The service itself may not write to block devices.
   if (path.startsWith('/dev/'))
-    await runOutside('qemu-img', args, { capabilities: ['CAP_DAC_OVERRIDE'], timeoutMs: DEVICE_MS })
-  else await exec('qemu-img', args)
+    await runOutside('qemu-img', args, { capabilities: ['CAP_DAC_OVERRIDE'], ...WHILE_BUSY })
+  else await exec('qemu-img', args, WHILE_BUSY)
 }
 
 export const addBitmap = (path: string, name: string) => change(path, name, '--add')

@@ -2,7 +2,7 @@ import { exec } from '../exec.ts'
 import { mappedName } from './dmsetup.ts'
 import { parseDelta } from './thin-delta.parse.ts'
 
-const LIMITS = { timeoutMs: 600_000, maxOutput: 64 * 1024 ** 2 }
+const LIMITS = { stallMs: 600_000, maxOutput: 64 * 1024 ** 2 }
 
 /** Where two volumes of a thin pool differ, by thin_delta(8). It reads only the pool's reserved metadata snapshot. */
 export async function thinDelta(group: string, pool: string, [from, to]: [number, number], signal: AbortSignal) {

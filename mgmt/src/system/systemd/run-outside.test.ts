@@ -35,6 +35,7 @@ it('passes options and the result on, and names the tool in errors', async () =>
   expect((await runOutside('vgs', ['--all'], { input: 'secret', signal })).stdout).toBe('done')
   expect(run).toHaveBeenCalledExactlyOnceWith('systemd-run', expect.arrayContaining(['vgs', '--all']), {
     input: 'secret',
+    workerPid: expect.any(Function),
     signal,
     env: CLIENT_ENV,
     shownAs: 'vgs --all',

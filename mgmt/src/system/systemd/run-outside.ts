@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { type ExecOptions, type ExecResult, exec } from '../exec.ts'
+import { type ExecOptions, type ExecResult, exec, timeoutOf } from '../exec.ts'
 
 /**
  * Runs tools that need more rights than this service has (`limiquantixd.service` cannot write to disks) as transient
@@ -16,7 +16,6 @@ export interface OutsideOptions extends ExecOptions {
 }
 
 const PREFIX = 'limiquantix-run-'
-const DEFAULT_TIMEOUT_MS = 30_000
 /** systemd kills a unit that does not stop within this time. */
 const STOP_SECONDS = 5
 /** After this time a unit is abandoned: only a failed storage device keeps a killed tool. */
@@ -25,8 +24,15 @@ const ENDED_MS = (STOP_SECONDS + 5) * 1000
 /** By default, systemd-run exits when an overloaded systemd has not replied for 25 s. */
 export const CLIENT_ENV = { SYSTEMD_BUS_TIMEOUT: '120s' }
 
-/** Seconds after which systemd itself stops a unit, when this service could not. */
-const limitOf = (timeoutMs: number) => Math.ceil(timeoutMs / 1000) + 10
+/** The time after which systemd itself stops a unit, when this service could not. */
+const limitOf = (timeoutMs: number) =>
+  Number.isFinite(timeoutMs) ? `${Math.ceil(timeoutMs / 1000) + 10}s` : 'infinity'
+
+const mainPidOf = (unit: string) =>
+  exec('systemctl', ['show', '--value', '--property=MainPID', unit]).then(
+    ({ stdout }) => Number(stdout),
+    () => undefined,
+  )
 
 const outsideProperties = ({ capabilities = [], network = false, successCodes }: OutsideOptions = {}): string[] => [
   `CapabilityBoundingSet=${capabilities.join(' ')}`,
@@ -68,10 +74,11 @@ export async function runUnit(
   command: readonly [string, ...string[]],
   { env, ...options }: ExecOptions,
 ): Promise<ExecResult> {
-  const limit = `RuntimeMaxSec=${limitOf(options.timeoutMs ?? DEFAULT_TIMEOUT_MS)}s`
+  const limit = `RuntimeMaxSec=${limitOf(timeoutOf(options))}`
   try {
     const args = unitArgs(unit, [...properties, limit], command, env)
-    return await exec('systemd-run', args, { ...options, env: CLIENT_ENV, shownAs: command.join(' ') })
+    const workerPid = () => mainPidOf(unit)
+    return await exec('systemd-run', args, { ...options, workerPid, env: CLIENT_ENV, shownAs: command.join(' ') })
   } catch (error) {
     await stopUnit(unit)
     throw error
