@@ -12774,6 +12774,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          poolId?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13077,6 +13080,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          poolId?: string | undefined
         }
         idempotencyKey?: string
       }

@@ -53,7 +53,7 @@ async function bundle(
     legalComments: 'none',
     // The addon is loaded from beside the executable; the package's own search for it is never reached.
     external: ['*.node', ...without],
-    define: { LIMIQUANTIX_VERSION: JSON.stringify(version) },
+    define: { LIMIQUANTIX_VERSION: JSON.stringify(version), 'import.meta.dirname': '__dirname' },
     banner: { js: around.head },
     footer: { js: around.foot },
     plugins: [compressedDocument],
@@ -98,6 +98,7 @@ const replicationWorker = await bundle(
   'replication-worker.cjs',
   WRAPPER,
 )
+const vmdkWriter = await bundle('src/system/disks/vmdk/writer.main.ts', 'vmdk-writer.cjs', WRAPPER)
 const parsers = await bundle('src/parsers.main.ts', 'parsers.cjs', WRAPPER)
 const lqx = join(out, 'lqx.cjs')
 await writeFile(lqx, WRAPPER.head + (await bundleLqx(root)) + WRAPPER.foot)
@@ -108,6 +109,7 @@ const path = await executable(main, service, {
   guard,
   backupWorker,
   replicationWorker,
+  vmdkWriter,
   parsers,
   lqx,
 })

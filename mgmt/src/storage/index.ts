@@ -8,6 +8,8 @@ import { DownloadSettings } from './download/download.schema.ts'
 import { createLinuxEncryption } from './encryption/encryption.driver.linux.ts'
 import { hostKeysIn } from './encryption/host-keys.ts'
 import { imagePeers } from './images/image.peers.ts'
+import { nbdLink } from './migration/link.driver.nbd.ts'
+import { simLink } from './migration/link.driver.sim.ts'
 import { poolPeers } from './pools/pool.peers.ts'
 import { poolRestorer } from './pools/pool.restore.ts'
 import { storageRoutes } from './storage.routes.ts'
@@ -53,6 +55,7 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
       openPool,
       poolTypes,
       isOwnPoolEncrypted,
+      link: sim ? simLink : nbdLink,
       downloads: createHttpDownloads(ports.proxy),
       peers,
       imagePeers: imagePeers(() => ports.peers),

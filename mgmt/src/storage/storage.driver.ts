@@ -241,14 +241,14 @@ export interface PoolDriver extends VolumeDriver {
   ): Promise<void>
   /**
    * Copies an unused disk into the new upload `fileId`, as one file. Throws `no_space` when it would need more than the
-   * limits allow.
+   * limits allow. A VMDK file comes with its checksum.
    */
   packDisk(
     source: DiskFile,
     fileId: string,
     format: 'qcow2' | 'vmdk',
     options: ConvertOptions,
-  ): Promise<{ virtualSizeBytes: number }>
+  ): Promise<{ virtualSizeBytes: number; sha256?: string | undefined }>
   /**
    * Copies a layer that no VM writes to into the new upload `fileId`, which refers to no other file. With its backing
    * file as `base`, only its own data is copied; otherwise all that it reads.
@@ -259,6 +259,8 @@ export interface PoolDriver extends VolumeDriver {
    * Throws `verification_failed` for other files.
    */
   unpackLayer(fileId: string, layer: Layer, signal: AbortSignal, provisioning?: Provisioning): Promise<void>
+  /** Creates an empty layer of a volume. Only one without a `base` can be thick. */
+  createLayer(layer: Layer, sizeBytes: number, signal: AbortSignal, provisioning?: Provisioning): Promise<void>
   /** The bytes from `first` to `last`. */
   streamUpload(file: UploadedFile, first: number, last: number): Readable
   /** A few bytes, to detect the type of the file; fewer at its end. */

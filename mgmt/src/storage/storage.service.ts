@@ -1,4 +1,3 @@
-import type { PeerPort } from '../cluster/cluster.port.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core, Service } from '../core/api/ports.ts'
 import type { WithoutHost } from '../core/api/silent-host.ts'
@@ -14,6 +13,9 @@ import { poolFences } from './fencing/fences.ts'
 import { createImageCopies, type ImageCopies } from './images/image.copies.ts'
 import type { ImagePeers } from './images/image.peers.ts'
 import { createImageService, type ImageService } from './images/image.service.ts'
+import type { LinkDriver } from './migration/link.driver.ts'
+import { TRANSFER_PREFIX } from './migration/transfer.rules.ts'
+import type { Peers } from './migration/transfer.send.ts'
 import { noteCurrentFile } from './migration/volume.current.ts'
 import { createVolumeMoves } from './migration/volume.move.ts'
 import { createVolumeTransfers, type VolumeTransfers } from './migration/volume.transfer.ts'
@@ -78,6 +80,7 @@ export interface StorageService
 /** The parts of the machine that storage uses. */
 export interface StorageDrivers extends PoolDrivers {
   readonly downloads: DownloadClient
+  readonly link: LinkDriver
   /** Absent where there is only one host. */
   readonly peers?: PoolPeers
   readonly imagePeers?: ImagePeers
@@ -87,7 +90,7 @@ export interface StorageDrivers extends PoolDrivers {
 export function createStorageService(
   parent: Core,
   drivers: StorageDrivers,
-  ports: { readonly usage: StorageUsagePort; readonly imports: ImportPort; readonly peers?: PeerPort },
+  ports: { readonly usage: StorageUsagePort; readonly imports: ImportPort; readonly peers?: Peers },
   now: () => number = Date.now,
 ): StorageService {
   const core = { ...parent, workers: parent.workers.group() }
@@ -112,7 +115,7 @@ export function createStorageService(
   const uploads = createUploadService(context, images)
   const downloads = createDownloadService(context, uploads, images, drivers.downloads)
   const exports = createExportService(context)
-  const transfers = createVolumeTransfers(context, exports, () => ports.peers)
+  const transfers = createVolumeTransfers(context, drivers.link, () => ports.peers)
   const tracking = createTrackingService(context)
   const poolClusters = createPoolClusters(context, drivers.poolTypes)
   const { poolTypes } = drivers
@@ -195,6 +198,7 @@ export function createStorageService(
       await records.volumes.load(core.workers.signal)
       await poolChanges.finishInterrupted()
       await pools.start()
+      ports.peers?.serveStreams(transfers.serve, TRANSFER_PREFIX)
       await claims.start()
       await background.start()
     },

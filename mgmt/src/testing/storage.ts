@@ -7,6 +7,7 @@ import { createHttpDownloads } from '../storage/download/download.client.http.ts
 import type { DownloadClient } from '../storage/download/download.client.ts'
 import { createSimPool, type SimPoolOptions } from '../storage/driver/pool.driver.sim.ts'
 import type { ImagePeers } from '../storage/images/image.peers.ts'
+import { simLink } from '../storage/migration/link.driver.sim.ts'
 import type { PoolPeers } from '../storage/pools/pool.peers.ts'
 import type { OpenPool, PoolDriver } from '../storage/storage.driver.ts'
 import { createStorageService } from '../storage/storage.service.ts'
@@ -68,6 +69,7 @@ export async function testStorage(options: TestStorageOptions = {}) {
         openPool: options.open ?? (() => driver),
         poolTypes,
         downloads,
+        link: simLink,
         ...(peers && { peers }),
         ...(imagePeers && { imagePeers }),
       },

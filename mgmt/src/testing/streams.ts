@@ -1,16 +1,17 @@
 import { type Duplex, duplexPair } from 'node:stream'
-import type { PeerStream, StreamPort } from '../cluster/cluster.port.ts'
+import type { StreamPort } from '../cluster/cluster.port.ts'
+import { streamServer } from '../cluster/peers/streams.ts'
 import { ApiError } from '../core/api/errors.ts'
 
 /** Connections between the services of several hosts in this process. */
 export function testStreams() {
-  const serving = new Map<string, (stream: Duplex, from: PeerStream) => void>()
+  const serving = new Map<string, ReturnType<typeof streamServer>>()
   const open = new Set<{ hostIds: string[]; stream: Duplex }>()
   return {
     of: (hostId: string): StreamPort => ({
       async openStream(to, path, signal) {
         signal.throwIfAborted()
-        const serve = serving.get(to)
+        const serve = serving.get(to)?.accept
         if (serve === undefined) throw new ApiError('unavailable', 'The host does not respond.')
         const [here, there] = duplexPair()
         const entry = { hostIds: [hostId, to], stream: here }
@@ -26,7 +27,11 @@ export function testStreams() {
         serve(there, { hostId, path })
         return here
       },
-      serveStreams: serve => void serving.set(hostId, serve),
+      serveStreams(serve, prefix) {
+        const server = serving.get(hostId) ?? streamServer()
+        serving.set(hostId, server)
+        server.use(serve, prefix)
+      },
     }),
     /** The service of this host ends; the next one serves again. */
     cut(hostId: string) {

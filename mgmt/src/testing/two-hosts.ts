@@ -6,7 +6,7 @@ import { keyOf } from '../core/kinds/keys.ts'
 import { openSqliteStore } from '../core/store/sqlite.ts'
 import type { Store } from '../core/store/store.ts'
 import { createSimPool } from '../storage/driver/pool.driver.sim.ts'
-import { LayerHeader } from '../storage/migration/layers.transfer.ts'
+import { LayerHeader, TRANSFER_PREFIX } from '../storage/migration/transfer.rules.ts'
 import type { PoolDriver } from '../storage/storage.driver.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { storageRecords } from '../storage/storage.store.ts'
@@ -16,12 +16,15 @@ import { storedMember } from './stored-values.ts'
 import { testStreams } from './streams.ts'
 import { type TestVmsOptions, testVms } from './vms.ts'
 
-/** All methods except those that copy and delete. */
-const READS_OF_POOLS = /^(?!(copyToVolume|deleteVolume|packDisk|packLayer|unpackLayer|appendUpload|deleteUpload)$)/
+/** All methods except those that create, copy and delete. */
+const READS_OF_POOLS =
+  /^(?!(createVolume|createLayer|serveVolume|copyToVolume|deleteVolume|packDisk|packLayer|unpackLayer|appendUpload|deleteUpload)$)/
 
 interface TwoHostsOptions {
   isItsPool?: boolean
   ownHostStore?: boolean
+  /** The second host only takes packed files, as release 0b6b8113 does. */
+  isTargetOld?: boolean
   wrapStoreOfA?: (store: Store) => Store
   /** Further options of each host. */
   a?: TestVmsOptions
@@ -35,8 +38,9 @@ interface TwoHostsOptions {
 export async function twoHosts(
   dying: 'old' | 'new',
   death: ReturnType<typeof deathAt>,
-  { isItsPool = false, ownHostStore = false, wrapStoreOfA = store => store, a: ofA, b: ofB }: TwoHostsOptions = {},
+  { isItsPool = false, ownHostStore = false, isTargetOld = false, ...more }: TwoHostsOptions = {},
 ) {
+  const { wrapStoreOfA = store => store, a: ofA, b: ofB } = more
   const first = testCore()
   const { store } = first
   const core = ownHostStore ? { ...first, hostStore: openSqliteStore(':memory:') } : first
@@ -106,8 +110,10 @@ export async function twoHosts(
   const b = await testVms({
     ...options(dying === 'new'),
     ...(dying === 'new' ? killable(other) : { core: other, streams: streams.of(other.hostId) }),
+    peers: { send: () => expect.fail('nothing is sent back') },
     ...ofB,
   })
+  if (isTargetOld) streams.of(other.hostId).serveStreams(stream => stream.destroy(), TRANSFER_PREFIX)
   void death.died.then(() => streams.cut(dying === 'old' ? core.hostId : other.hostId))
   return { a, b, store, poolId }
 }

@@ -12,6 +12,8 @@ import { createHttpDownloads } from '../storage/download/download.client.http.ts
 import type { DownloadClient } from '../storage/download/download.client.ts'
 import { copySimDisk, growSimDisk, mergeSimDisk } from '../storage/driver/layer.sim.ts'
 import { createSimPool } from '../storage/driver/pool.driver.sim.ts'
+import { simLink } from '../storage/migration/link.driver.sim.ts'
+import type { LinkDriver } from '../storage/migration/link.driver.ts'
 import type { OpenPool, PoolDriver } from '../storage/storage.driver.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { createStorageService } from '../storage/storage.service.ts'
@@ -113,6 +115,7 @@ export interface TestVmsOptions {
   failoverTimes?: VmServiceOptions['failoverTimes']
   repositories?: VmServiceOptions['repositories']
   peers?: PeerPort
+  link?: LinkDriver
   /** Connections to other hosts. */
   streams?: StreamPort
   /** Those of services after the first one, when the first is killed. */
@@ -138,11 +141,11 @@ export async function testVms(options: TestVmsOptions = {}) {
     if (usage === undefined) throw new Error('used before it was connected')
     return usage
   }
-  const { downloads = createHttpDownloads(), laterStore = core.store } = options
-  const openStorage = (tasks = core.tasks, store = laterStore, present = pool) =>
+  const { downloads = createHttpDownloads(), laterStore = core.store, link = simLink } = options
+  const openStorage = (tasks = core.tasks, store = laterStore, present = pool, streams = options.laterStreams) =>
     createStorageService(
       { ...core, store, tasks },
-      { openPool: options.openPool ?? (() => present), poolTypes: {}, downloads },
+      { openPool: options.openPool ?? (() => present), poolTypes: {}, downloads, link },
       {
         get usage() {
           return connected()
@@ -150,10 +153,10 @@ export async function testVms(options: TestVmsOptions = {}) {
         get imports() {
           return connected()
         },
-        ...(options.peers && { peers: options.peers }),
+        ...(options.peers && { peers: { ...options.peers, ...(streams ?? options.streams ?? noStreams) } }),
       },
     )
-  const storage = openStorage(core.tasks, core.store, options.wrapPool?.(pool))
+  const storage = openStorage(core.tasks, core.store, options.wrapPool?.(pool), options.streams)
   const platform: { virtualisation: Virtualisation; whyNoVms?: string } = {
     virtualisation: options.virtualisation ?? 'hardware',
   }

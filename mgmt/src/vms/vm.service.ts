@@ -104,7 +104,7 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   ): Promise<Task>
   previewImport(request: ImportPreviewRequest, by: Requestor): Promise<ImportPreview>
   /** Creates an OVA for download. */
-  export(id: string, by: Requestor): Promise<{ task: Task; exportId: string }>
+  export(id: string, by: Requestor, poolId?: string): Promise<{ task: Task; exportId: string }>
   /** With a `task` when an image for a CD drive has to be copied from another host first: it is inserted after that. */
   update(id: string, change: VmUpdate, revision: number, by?: Requestor): Promise<VmWithRevision & { task?: Task }>
   /** Validates like `update`, and returns the result without storing it. */
@@ -313,9 +313,9 @@ export function createVmService(
       await repaired.promise
       return (await importVm(context, VmImport.parse({ ...wanted, uploadId }), by)).task
     },
-    export: async (id, by) => {
+    export: async (id, by, poolId) => {
       const networkName = async (networkId: string) => (await networks.attachment(networkId)).name
-      return await exportVm(context, context.require(id), networkName, by)
+      return await exportVm(context, context.require(id), networkName, by, poolId)
     },
     async update(id, change, revision, by = BY_THE_SERVICE) {
       const remote = await updateVm(context, context.require(id), change, revision, by)

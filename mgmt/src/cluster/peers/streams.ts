@@ -32,18 +32,19 @@ export function streamServer(): { accept: Serve; use(serve: Serve, prefix?: stri
   const waiting = new Map<Duplex, PeerStream>()
   const byPrefix = new Map<string, Serve>()
   let handler: Serve | undefined
+  const serverOf = ({ path }: PeerStream) => [...byPrefix].find(([prefix]) => path.startsWith(prefix))?.[1] ?? handler
   return {
     accept(stream, from) {
-      for (const [prefix, serve] of byPrefix) if (from.path.startsWith(prefix)) return serve(stream, from)
-      if (handler !== undefined) return handler(stream, from)
+      const serve = serverOf(from)
+      if (serve !== undefined) return serve(stream, from)
       waiting.set(stream, from)
       stream.once('close', () => waiting.delete(stream))
     },
     use(serve, prefix) {
-      if (prefix !== undefined) return void byPrefix.set(prefix, serve)
-      handler = serve
-      for (const [stream, from] of waiting) if (!stream.destroyed) serve(stream, from)
-      waiting.clear()
+      if (prefix === undefined) handler = serve
+      else byPrefix.set(prefix, serve)
+      for (const [stream, from] of waiting)
+        if (serverOf(from) === serve && waiting.delete(stream) && !stream.destroyed) serve(stream, from)
     },
   }
 }

@@ -4,6 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 /** Resolves when this many more bytes may be sent. */
 export type Pace = (bytes: number) => Promise<void>
 
+/** A bandwidth limit, which may change at any time. */
+export interface Limit {
+  /** 0 for none. */
+  bytesPerSecond(): number
+  pace: Pace
+}
+
 /** Unused bandwidth is saved for this long, which makes up for timers that fire late. */
 const BURST_MS = 100
 /** A changed limit takes effect within this time. */

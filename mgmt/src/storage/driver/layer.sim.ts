@@ -27,12 +27,13 @@ export function layerHeader(base: DiskFile | undefined, sizeBytes: number): Buff
 /** Position of the single byte that a simulated disk stores; 0 means that it was never written. */
 const CONTENT_AT = 64 * 1024
 
-const contentOf = async (path: string) => (await files.readAt(path, CONTENT_AT, 1))[0] ?? 0
+/** What was written to this layer itself. */
+export const ownSimContent = async (path: string) => (await files.readAt(path, CONTENT_AT, 1))[0] ?? 0
 
 /** What the guest reads: the content of the first layer that has any. */
 export async function readSimDisk(path: string): Promise<number> {
   for (const each of (await chainOf({ path, format: 'qcow2' })).paths) {
-    const content = await contentOf(each)
+    const content = await ownSimContent(each)
     if (content !== 0) return content
   }
   return 0
@@ -49,19 +50,23 @@ export async function copySimDisk(from: string, to: string): Promise<void> {
 
 /** Writes the content of `upper` into `lower`. */
 export async function mergeSimDisk(upper: string, lower: string): Promise<void> {
-  const content = await contentOf(upper)
+  const content = await ownSimContent(upper)
   if (content !== 0) await writeSimDisk(lower, content)
+}
+
+export async function createSimLayer({ file, base }: Layer, sizeBytes: number, lengthBytes = sizeBytes): Promise<void> {
+  await files.setLength(file.path, lengthBytes, 'wx')
+  await files.writeAt(file.path, 0, layerHeader(base, sizeBytes))
 }
 
 /** Creates a layer with the content of `from` itself, or with `isFlat` of its whole chain. */
 export async function copySimLayer(
   from: string,
-  { file, base }: Layer,
+  layer: Layer,
   { sizeBytes, lengthBytes, isFlat }: { sizeBytes: number; lengthBytes: number; isFlat: boolean },
 ): Promise<void> {
-  await files.setLength(file.path, lengthBytes, 'wx')
-  await files.writeAt(file.path, 0, layerHeader(base, sizeBytes))
-  await (isFlat ? copySimDisk : mergeSimDisk)(from, file.path)
+  await createSimLayer(layer, sizeBytes, lengthBytes)
+  await (isFlat ? copySimDisk : mergeSimDisk)(from, layer.file.path)
 }
 
 /** Enlarges the disk of a running VM. */

@@ -4,6 +4,7 @@ import { withDiskSocket, withDiskWriter } from '../../system/disks/disk-writer.t
 import { removeBrokenBitmaps } from '../../system/disks/qemu-img.bitmaps.ts'
 import * as qemuLayers from '../../system/disks/qemu-img.layers.ts'
 import * as qemuImg from '../../system/disks/qemu-img.ts'
+import { isTooLarge, packVmdk } from '../../system/disks/vmdk/pack.ts'
 import * as files from '../../system/files/files.ts'
 import { inspections } from '../content/inspections.parser.ts'
 import { aboveReserve } from '../pools/pool.reserve.ts'
@@ -33,6 +34,12 @@ const noSpace = (cause: unknown) =>
   new ApiError('no_space', 'The pool is full. Free up space, or choose a smaller size.', { cause })
 
 const refused = (reason: string) => new ApiError('verification_failed', reason)
+
+function explainTooLarge(cause: unknown): never {
+  if (!isTooLarge(cause)) throw cause
+  const message = 'An OVA can hold at most 2 TiB of compressed data for each disk. Export the volume instead.'
+  throw new ApiError('illegal_state', message, { cause })
+}
 
 /** A file that is missing or locked is reported by the step that needs it. */
 const repairBitmaps = (file: DiskFile) => removeBrokenBitmaps(file).catch(() => {})
@@ -248,8 +255,12 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const path = pool.uploadPath(fileId)
       const { virtualSizeBytes } = await measured(source, options)
       const percent = (done: number) => options.progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
-      await fill(path, options.signal, signal => qemuImg.pack(source, path, format, percent, signal))
-      return { virtualSizeBytes }
+      let sha256: string | undefined
+      await fill(path, options.signal, async signal => {
+        if (format === 'vmdk') sha256 = await packVmdk(source, path, percent, signal).catch(explainTooLarge)
+        else await qemuImg.convertToQcow2({ ...source, virtualSizeBytes }, path, percent, signal)
+      })
+      return { virtualSizeBytes, sha256 }
     },
 
     async packLayer({ file, base }, fileId, options) {
@@ -281,6 +292,13 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
         await qemuLayers.copyOverlay(path, file.path, base, () => {}, signal)
       })
     },
+
+    createLayer: ({ file, base }, sizeBytes, cancelled, provisioning) =>
+      fill(file.path, cancelled, signal =>
+        base === undefined
+          ? qemuImg.createQcow2(file.path, sizeBytes, signal, { isThick: provisioning === 'thick' })
+          : qemuLayers.createOverlay(file.path, base, sizeBytes),
+      ),
 
     async bootFirmwareOf(file, signal) {
       const path = pool.uploadedPath(file)

@@ -8,7 +8,7 @@ import { usableBytesIn } from '../storage.rules.ts'
 import type { ImageKind } from '../storage.schema.ts'
 import type { Provisioning } from '../volumes/provisioning.schema.ts'
 import { createLayerFiles } from './layer.files.ts'
-import { copySimLayer, readSimDisk, simLayerTool, writeSimDisk } from './layer.sim.ts'
+import { copySimLayer, createSimLayer, readSimDisk, simLayerTool, writeSimDisk } from './layer.sim.ts'
 import { applyRemedy } from './pool.convert.ts'
 import { createFilePool } from './pool.files.ts'
 import { chainOf } from './volume.files.ts'
@@ -177,12 +177,13 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       const virtualSizeBytes = Math.ceil(sizeBytes / 512) * 512
       return { path: pool.uploadedPath(file), format, part: file.part, virtualSizeBytes }
     },
-    async packDisk({ path }, fileId) {
+    async packDisk({ path }, fileId, _format, { signal }) {
       await mayFail(fileId)
       await files.setLength(pool.uploadPath(fileId), PACKED_BYTES, 'wx')
       const content = await readSimDisk(path)
       if (content !== 0) await writeSimDisk(pool.uploadPath(fileId), content)
-      return { virtualSizeBytes: (await files.measure(path))?.sizeBytes ?? 0 }
+      const sha256 = await pool.hashUpload({ folder: 'uploads', id: fileId }, () => {}, signal)
+      return { virtualSizeBytes: (await files.measure(path))?.sizeBytes ?? 0, sha256 }
     },
     async packLayer({ file, base }, fileId) {
       await mayFail(fileId)
@@ -194,6 +195,7 @@ export function createSimPool(options: SimPoolOptions): SimPool {
       const { virtualSizeBytes: sizeBytes } = await pool.diskIn(pool.uploadPath(fileId))
       await copySimLayer(pool.uploadPath(fileId), layer, { sizeBytes, lengthBytes: sizeBytes, isFlat: false })
     },
+    createLayer: (layer, sizeBytes) => createSimLayer(layer, sizeBytes),
     bootFirmwareOf: file => pool.bootFirmwareIn(file),
 
     async convertUpload(uploadId, targetId, remedy, convertOptions) {

@@ -58,6 +58,7 @@ export type FilePool = Omit<
   | 'packDisk'
   | 'packLayer'
   | 'unpackLayer'
+  | 'createLayer'
   | 'layers'
 > & {
   uploadPath(uploadId: string): string

@@ -4,7 +4,7 @@ import { listedFor } from '../../core/api/access.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
-import { Export, ExportList } from './export.schema.ts'
+import { Export, ExportList, ExportQuery } from './export.schema.ts'
 import type { ExportService } from './export.service.ts'
 import { parseRange } from './range.rules.ts'
 
@@ -22,13 +22,14 @@ export function exportRoutes(exports: ExportService): Routes {
           tags: ['volumes'],
           summary: 'Export a volume as a qcow2 file, for download from `/exports`',
           params: IdParams,
+          querystring: ExportQuery,
           response: { 202: TaskAccepted },
         },
         config: { ...config, audit: 'volume.export' },
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        const { task, exportId } = await exports.volume(request.params.id, requestor)
+        const { task, exportId } = await exports.volume(request.params.id, requestor, request.query.poolId)
         return accepted(reply, task, exportId)
       },
     )

@@ -1,8 +1,9 @@
 import { once } from 'node:events'
 import { buffer } from 'node:stream/consumers'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { newId } from '../../core/lib/id.ts'
 import { testStorage } from '../../testing/storage.ts'
+import { noSpace } from '../storage.rules.ts'
 import { parseRange } from './range.rules.ts'
 
 const who = { name: 'tester' }
@@ -32,6 +33,30 @@ it('a volume is copied, downloaded in parts, and deleted when it is no longer us
   expect([...exports.list(), ...(await t.pool.listUploadIds())]).toEqual([])
 })
 
+it('is stored in the chosen pool, and names it when it is full', async () => {
+  const { t, volumeId } = await withVolume()
+  await using _ = t
+  const { exports, pools } = t.storage
+  await expect(exports.volume(volumeId, who, newId())).rejects.toMatchObject({ code: 'not_found' })
+  const { id: poolId, name } = await pools.get(pools.localId())
+  vi.spyOn(t.pool, 'packDisk').mockRejectedValue(noSpace(2, 1))
+  const { error } = await t.core.tasks.wait((await exports.volume(volumeId, who, poolId)).task.id)
+  expect(error).toMatchObject({ code: 'no_space', message: expect.stringContaining(`the pool "${name}"`) })
+})
+
+it('a file that could not be deleted is deleted later', async () => {
+  const { t, volumeId } = await withVolume()
+  await using _ = t
+  const { exports } = t.storage
+  const { task, exportId } = await exports.volume(volumeId, who)
+  await t.core.tasks.wait(task.id)
+  vi.spyOn(t.pool, 'deleteUpload').mockRejectedValueOnce(new Error('offline'))
+  await exports.remove(exportId)
+  expect(await t.pool.listUploadIds()).toHaveLength(1)
+  await exports.expire()
+  expect(await t.pool.listUploadIds()).toEqual([])
+})
+
 it('parts are joined, and every range matches the whole file', async () => {
   const { t, volumeId } = await withVolume()
   await using _ = t
@@ -39,7 +64,7 @@ it('parts are joined, and every range matches the whole file', async () => {
   const { task, exportId } = await exports.volume(volumeId, who)
   await t.core.tasks.wait(task.id)
   const [fileId = ''] = await t.pool.listUploadIds()
-  const disk = { fileId, sizeBytes: 5, virtualSizeBytes: 5 }
+  const disk = { poolId: t.storage.pools.localId(), fileId, sizeBytes: 5, virtualSizeBytes: 5 }
   exports.offer(exportId, { kind: 'volumes', id: volumeId, name: 'x' }, 'x', [
     Buffer.from('abc'),
     disk,

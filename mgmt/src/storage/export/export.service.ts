@@ -3,10 +3,12 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
+import { succeeds } from '../../core/lib/succeeds.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { FreeSpace } from '../storage.driver.ts'
-import { freeSpaceIn, notReady } from '../storage.rules.ts'
+import { notReady } from '../storage.rules.ts'
+import { namingPool, scratchPoolFor } from '../uploads/scratch-pool.ts'
 import { scratchFiles } from '../uploads/upload.scratch.ts'
 import type { ExportPart, ExportPort, PackedDisk } from './export.port.ts'
 import type { Export } from './export.schema.ts'
@@ -20,7 +22,7 @@ const KEEP_SENT_MS = 10 * 60 * 1000
 export interface ExportService extends ExportPort {
   list(): Export[]
   /** Copies a volume that no running VM uses into a qcow2 file. */
-  volume(volumeId: string, requestor: Requestor): Promise<{ task: Task; exportId: string }>
+  volume(volumeId: string, requestor: Requestor, poolId?: string): Promise<{ task: Task; exportId: string }>
   /** Throws `not_found`. */
   get(id: string): Export
   /** The bytes of a range, in constant memory. */
@@ -39,15 +41,17 @@ interface Offered {
   readers: number
 }
 
+type ScratchFile = Pick<PackedDisk, 'poolId' | 'fileId'>
+
 const sizeOf = (part: ExportPart) => (part instanceof Uint8Array ? part.length : part.sizeBytes)
 
 /** Files for download. They are scratch files, which the next start of the service removes in any case. */
 export function createExportService(context: StorageContext): ExportService {
   const { core, pools, records, quota } = context
   const offered = new Map<string, Offered>()
-  const driver = () => pools.filesOf(pools.localId())
+  /** Their pools were offline. */
+  const undeleted = new Set<ScratchFile>()
   const scratch = scratchFiles(context)
-  const file = ({ fileId: id }: PackedDisk) => ({ folder: 'uploads', id }) as const
 
   const need = (id: string): Offered => {
     const found = offered.get(id)
@@ -56,11 +60,15 @@ export function createExportService(context: StorageContext): ExportService {
   }
   const view = ({ view, expiresAt }: Offered): Export => ({ ...view, expiresAt: new Date(expiresAt).toISOString() })
 
+  const discardFile = async (file: ScratchFile) => {
+    if (await succeeds(scratch.discard(file.poolId, file.fileId))) undeleted.delete(file)
+    else undeleted.add(file)
+  }
   const discard = async (parts: readonly ExportPart[]) => {
-    const fileIds = parts.flatMap(part => (part instanceof Uint8Array ? [] : part.fileId))
-    // Nothing repeats this, so a file that cannot be deleted must not keep a claim.
-    for (const fileId of fileIds) await quota.release(fileId)
-    for (const fileId of fileIds) await scratch.discard(pools.localId(), fileId)
+    const disks = parts.flatMap(part => (part instanceof Uint8Array ? [] : part))
+    // A file that cannot be deleted must not keep a claim.
+    for (const { fileId } of disks) await quota.release(fileId)
+    for (const disk of disks) await discardFile(disk)
   }
   const remove = async (id: string) => {
     const { parts } = need(id)
@@ -68,26 +76,33 @@ export function createExportService(context: StorageContext): ExportService {
     await discard(parts)
   }
 
-  const pack: ExportPort['pack'] = async (volumeId, format, task, { isForMigration = false } = {}) => {
+  const checkPool: ExportPort['checkPool'] = async poolId => {
+    if (poolId === undefined) return
+    pools.filesOf(poolId)
+    await pools.takesNew(poolId)
+  }
+
+  const pack: ExportPort['pack'] = async (volumeId, format, task, chosenId) => {
     const record = await records.volumes.require(volumeId)
     if (record.phase !== 'ready') throw notReady(record.name)
-    await pools.usable(pools.localId())
-    task.log(`Copying "${record.name}"`)
-    const fileId = await scratch.create(pools.localId())
+    const from = pools.driverOf(record.config.poolId)
+    const source = from.currentFile(record)
+    await from.connect?.(source)
+    const { allocatedBytes = 0, virtualSizeBytes = 0 } = (await from.volumeInfo(record)) ?? {}
+    const dataBytes = Math.min(allocatedBytes, virtualSizeBytes)
+    const poolId = chosenId ?? (await scratchPoolFor(context, record.config.poolId, dataBytes))
+    await pools.usable(poolId)
+    task.log(`Copying "${record.name}" to the pool "${(await records.pools.require(poolId)).name}"`)
+    const [files, fileId] = [pools.filesOf(poolId), await scratch.create(poolId)]
     const progress = (done: number, total: number) => task.progress(done, total, 'bytes')
     const write = async (freeSpace: FreeSpace) => {
-      const from = pools.driverOf(record.config.poolId)
-      const source = from.currentFile(record)
-      await from.connect?.(source)
-      const options = { freeSpace, progress, signal: task.signal }
-      const { virtualSizeBytes } = await driver().packDisk(source, fileId, format, options)
-      return { fileId, virtualSizeBytes, sizeBytes: await driver().sizeOfUpload({ folder: 'uploads', id: fileId }) }
+      const packed = await files.packDisk(source, fileId, format, { freeSpace, progress, signal: task.signal })
+      return { ...packed, poolId, fileId, sizeBytes: await files.sizeOfUpload({ folder: 'uploads', id: fileId }) }
     }
     try {
-      if (isForMigration) return await write(freeSpaceIn(await driver().space()))
-      return await quota.exporting(record, fileId, task, () => driver().space(), write)
+      return await namingPool(context, poolId, () => quota.exporting(record, fileId, task, () => files.space(), write))
     } catch (error) {
-      await scratch.discard(pools.localId(), fileId).catch(() => {})
+      await discardFile({ poolId, fileId })
       throw error
     }
   }
@@ -108,7 +123,7 @@ export function createExportService(context: StorageContext): ExportService {
         begin += sizeOf(part)
         if (from > to) continue
         if (part instanceof Uint8Array) yield part.subarray(from, to + 1)
-        else yield* driver().streamUpload(file(part), from, to)
+        else yield* pools.filesOf(part.poolId).streamUpload({ folder: 'uploads', id: part.fileId }, from, to)
         entry.expiresAt = context.now() + KEEP_MS
       }
       if (last === entry.view.sizeBytes - 1) entry.expiresAt = context.now() + KEEP_SENT_MS
@@ -122,13 +137,13 @@ export function createExportService(context: StorageContext): ExportService {
     offer,
     discard,
     remove,
-    digest: async (disk, task) =>
-      await driver().hashUpload(file(disk), (done, total) => task.progress(done, total, 'bytes'), task.signal),
+    checkPool,
     list: () => [...offered.values()].map(view),
     get: id => view(need(id)),
     read: (id, range) => Readable.from(bytes(need(id), range), { objectMode: false }),
 
-    async volume(volumeId, requestor) {
+    async volume(volumeId, requestor, poolId) {
+      await checkPool(poolId)
       const record = await records.volumes.require(volumeId)
       const ref = refOf('volumes', record)
       refuseLocked(context, ref)
@@ -148,7 +163,7 @@ export function createExportService(context: StorageContext): ExportService {
         cancellable: true,
       }
       const task = await core.tasks.start(spec, async task => {
-        offer(exportId, ref, `${record.name}.qcow2`, [await pack(volumeId, 'qcow2', task)])
+        offer(exportId, ref, `${record.name}.qcow2`, [await pack(volumeId, 'qcow2', task, poolId)])
       })
       return { task, exportId }
     },
@@ -156,6 +171,7 @@ export function createExportService(context: StorageContext): ExportService {
     async expire() {
       const old = [...offered].filter(([, { expiresAt, readers }]) => readers === 0 && expiresAt <= context.now())
       for (const [id] of old) await remove(id)
+      for (const file of [...undeleted]) await discardFile(file)
     },
   }
 }

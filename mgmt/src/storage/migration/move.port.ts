@@ -1,5 +1,5 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
-import type { Pace } from '../../core/lib/pace.ts'
+import type { Limit } from '../../core/lib/pace.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { DiskFile } from '../storage.port.ts'
 import type { VolumeMove } from '../storage.schema.ts'
@@ -73,7 +73,7 @@ export interface VolumeMovePort {
    */
   prepareTransfer(
     volumeId: string,
-    to: { hostId: string; poolId: string; isMirror: boolean; snapshotFiles?: readonly DiskFile[]; pace?: Pace },
+    to: { hostId: string; poolId: string; isMirror: boolean; snapshotFiles?: readonly DiskFile[]; limit?: Limit },
     task: TaskContext,
   ): Promise<{ sent: SentVolume; growTo: number | undefined }>
   /** Until it is disposed of, this host keeps the files that these volumes leave in its own pools when they are handed over. */

@@ -5,8 +5,8 @@ import { Id } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Api, Routes } from '../../core/api/http.ts'
 import { BYTES, endWithResponse, streamBodies } from '../../core/api/stream-body.ts'
-import { LayerHeader, ReceivedLayer } from './layers.transfer.ts'
-import { ReceivedVolume, type VolumeTransfers } from './volume.transfer.ts'
+import { LayerHeader, ReceivedLayer, ReceivedVolume } from './transfer.rules.ts'
+import type { VolumeTransfers } from './volume.transfer.ts'
 
 const MAX_BYTES = 2 ** 46
 /** Streamed, and only described for the API documentation. */
@@ -20,7 +20,7 @@ function bytesOf({ body, headers }: { body: unknown; headers: IncomingHttpHeader
   return [length, body]
 }
 
-/** Receives the disks of VMs that move from other hosts. */
+/** Receives the disks of VMs that migrate from hosts with earlier versions. */
 export function volumeTransferRoutes(transfers: Pick<VolumeTransfers, 'receive' | 'receiveLayer'>): Routes {
   const receive = (api: Api) => {
     streamBodies(api)

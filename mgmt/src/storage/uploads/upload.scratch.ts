@@ -16,7 +16,8 @@ export function scratchFiles({ core, pools }: Pick<StorageContext, 'core' | 'poo
   const prefix = `${core.hostId}-`
 
   const discard = async (poolId: string, fileId: string) => {
-    await pools.filesOf(poolId).deleteUpload(fileId)
+    // The pool may have been removed since.
+    if (pools.ids().includes(poolId)) await pools.filesOf(poolId).deleteUpload(fileId)
     await records.delete(prefix + fileId)
   }
 

@@ -7,8 +7,6 @@ import { withNbdTarget } from './qemu-nbd.target.ts'
 /** Adjacent writes are joined up to this size, because a request costs about the same whatever its size. */
 const REQUEST_BYTES = 2 * 1024 ** 2
 const MAX_REQUESTS = 4
-/** A large disk under a low bandwidth limit takes weeks. Timers overflow after 24 days. */
-const TIMEOUT_MS = 24 * 24 * 3_600_000
 
 /** A disk as its guest sees it. Calls must not overlap, and neither may the ranges that are written between two flushes. */
 export interface DiskWriter {
@@ -69,8 +67,7 @@ export const withDiskSocket = (
   disk: LayerFile,
   { run = exec, signal }: Access,
   use: (socket: string) => Promise<void>,
-): Promise<void> =>
-  withNbdTarget(disk, { run, signal, timeoutMs: TIMEOUT_MS, isDirect: true }, ({ socket }) => use(socket))
+): Promise<void> => withNbdTarget(disk, { run, signal, isDirect: true }, ({ socket }) => use(socket))
 
 /** Opens such a disk in this process. All writes are stored when this resolves. */
 export async function withDiskWriter(

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { ExecError, exec, type Run } from '../exec.ts'
-import { type DiskFormat, parsePercent, QCOW2_OPTIONS } from './qemu-img.ts'
+import { ExecError, type ExecOptions, exec, type Run } from '../exec.ts'
+import { copying, type DiskFormat, OVERLAY_OPTIONS } from './qemu-img.ts'
 
 /**
  * qemu-img(1) for files with backing files. Formats are always stated and never probed. `run` is for block devices,
@@ -12,23 +12,11 @@ export interface LayerFile {
   format: DiskFormat
 }
 
-/** A copy may take any time: its signal ends it, not a timeout. */
-const COPY_MS = 24 * 3600 * 1000
-
 type Percent = (done: number) => void
-
-const copying = (percent: Percent, signal: AbortSignal) => ({
-  signal,
-  timeoutMs: COPY_MS,
-  onStdout: (chunk: Buffer) => {
-    const done = parsePercent(chunk.toString('latin1'))
-    if (done !== undefined) percent(done)
-  },
-})
 
 /** An empty qcow2 file on top of `base`, which is not opened: a running VM may use it. */
 export async function createOverlay(path: string, base: LayerFile, sizeBytes: number, run: Run = exec): Promise<void> {
-  const options = ['-f', 'qcow2', '-F', base.format, '-b', base.path, '-u']
+  const options = ['-f', 'qcow2', '-o', OVERLAY_OPTIONS, '-F', base.format, '-b', base.path, '-u']
   await run('qemu-img', ['create', '-q', ...options, path, String(sizeBytes)])
 }
 
@@ -79,7 +67,7 @@ export async function copyOverlay(
   percent: Percent,
   signal: AbortSignal,
 ): Promise<void> {
-  const to = ['-O', 'qcow2', '-o', QCOW2_OPTIONS, '-F', base.format, '-B', base.path]
+  const to = ['-O', 'qcow2', '-o', OVERLAY_OPTIONS, '-F', base.format, '-B', base.path]
   await exec('qemu-img', ['convert', '-p', '-f', 'qcow2', ...to, path, target], copying(percent, signal))
 }
 
@@ -98,9 +86,25 @@ export async function fillOverlay(
   await exec('qemu-img', ['convert', '-p', '-f', 'raw', ...to, nbdUri, path], copying(percent, signal))
 }
 
+/**
+ * Writes a layer into the empty disk that an NBD server offers on `socket`. With a `base`, only its own data is written,
+ * and that disk needs a backing file with the same content. Holes are neither read nor sent.
+ */
+export async function copyToExport(
+  { file, base }: { file: LayerFile; base?: LayerFile | undefined },
+  socket: string,
+  { percent, signal, readLimit }: { percent: Percent; signal: AbortSignal } & Pick<ExecOptions, 'readLimit'>,
+): Promise<void> {
+  const holes = base === undefined ? ['--target-is-zero'] : ['-F', base.format, '-B', base.path]
+  // With `-W`, reading, sending and writing overlap. Another host may have written the file since this one cached it.
+  const from = ['-W', '-T', 'none', '-f', file.format, file.path]
+  const convert = ['convert', '-p', '-n', ...holes, '-O', 'raw', ...from, `nbd+unix:///?socket=${socket}`]
+  await exec('qemu-img', convert, { ...copying(percent, signal), readLimit })
+}
+
 const Checked = z.object({ 'image-end-offset': z.number() })
-/** All tables of the disk are read. */
-const CHECK_MS = 10 * 60_000
+/** A paused VM waits for the result. */
+const CHECK_STALL_MS = 10 * 60_000
 /** Exit code of `check` for clusters that are allocated and not used, which a failed write can leave. */
 const LEAKS = 3
 
@@ -109,7 +113,7 @@ export async function endOf(path: string): Promise<number> {
   // The VM bypasses the host's cache, which may have tables of an earlier check.
   const check = ['check', '-U', '-T', 'none', '-f', 'qcow2', '--output=json', path]
   const printed: Buffer[] = []
-  await exec('qemu-img', check, { timeoutMs: CHECK_MS, onStdout: chunk => printed.push(chunk) }).catch(error => {
+  await exec('qemu-img', check, { stallMs: CHECK_STALL_MS, onStdout: chunk => printed.push(chunk) }).catch(error => {
     if (!(error instanceof ExecError) || error.exitCode !== LEAKS) throw error
   })
   return Checked.parse(JSON.parse(Buffer.concat(printed).toString()))['image-end-offset']

@@ -1,6 +1,6 @@
-import { access } from 'node:fs/promises'
+import { access, stat } from 'node:fs/promises'
 import { z } from 'zod'
-import { ExecError, type ExecOptions, exec, type Run } from '../exec.ts'
+import { ExecError, type ExecOptions, exec, type Run, STALL_MS } from '../exec.ts'
 import { canAllocate } from '../files/fallocate.ts'
 import { runInSandbox } from '../systemd/sandbox.ts'
 import { type DiskSource, described, filesOf, isForeign } from './qemu-img.source.ts'
@@ -13,13 +13,12 @@ import { type TargetOptions, withNbdTarget } from './qemu-nbd.target.ts'
 
 export type DiskFormat = 'raw' | 'qcow2'
 
-/** Its signal ends a copy, not a timeout. */
-const COPY_MS = 24 * 3600 * 1000
-
 /** One cluster layout for all volumes; the guest's writes stay durable (no lazy refcounts). */
-const optionsOf = (space: 'off' | 'falloc' | 'full') =>
-  `compat=1.1,cluster_size=65536,lazy_refcounts=off,extended_l2=off,preallocation=${space}`
-export const QCOW2_OPTIONS = optionsOf('off')
+const LAYOUT = 'compat=1.1,cluster_size=65536,lazy_refcounts=off'
+const optionsOf = (space: 'off' | 'falloc' | 'full') => `${LAYOUT},extended_l2=off,preallocation=${space}`
+const QCOW2_OPTIONS = optionsOf('off')
+/** With subclusters, a small write need not copy the rest of its cluster from the backing file. */
+export const OVERLAY_OPTIONS = `${LAYOUT},extended_l2=on`
 
 /**
  * How the space of a thick disk is allocated. Where the file system cannot do it, `falloc` writes one byte of every
@@ -32,13 +31,23 @@ const allocationFor = async (path: string) => ((await canAllocate(path)) ? 'fall
  * each thread reserves 64 MiB or more: a copy to a slow disk has many.
  */
 const MEMORY_LIMIT = '--data=1073741824'
-const LIMITS = ['--cpu=60', MEMORY_LIMIT]
+const CPU_SECONDS = 60
+/** Of a volume. A file that claims more gets no more time. */
+const MAX_TIB = 64
+const LIMITS = [`--cpu=${CPU_SECONDS}`, MEMORY_LIMIT]
+
+/** A larger file has more tables: it gets another second of CPU time for each 4 GiB that it takes up. */
+async function limitsFor({ path }: DiskSource): Promise<string[]> {
+  const { blocks = 0 } = (await stat(path).catch(() => undefined)) ?? {}
+  return [`--cpu=${CPU_SECONDS + Math.floor((blocks * 512) / 2 ** 32)}`, MEMORY_LIMIT]
+}
 
 /** Runs a command that only reads `source`, which is its last argument. */
-function reading(source: DiskSource, command: readonly string[], options: ExecOptions) {
-  const args = [...LIMITS, ...command, described(source)]
-  if (!isForeign(source)) return exec('prlimit', args, options)
-  return runInSandbox('prlimit', args, { ...options, files: filesOf(source) })
+async function reading(source: DiskSource, command: readonly string[], signal: AbortSignal, limits?: string[]) {
+  const args = [...(limits ?? (await limitsFor(source))), ...command, described(source)]
+  const options = { signal, stallMs: STALL_MS }
+  if (!isForeign(source)) return await exec('prlimit', args, options)
+  return await runInSandbox('prlimit', args, { ...options, files: filesOf(source) })
 }
 
 const Info = z.object({
@@ -46,8 +55,16 @@ const Info = z.object({
   'virtual-size': z.int().nonnegative(),
   'actual-size': z.number(),
   'backing-filename': z.string().optional(),
+  'full-backing-filename': z.string().optional(),
+  'backing-filename-format': z.string().optional(),
   'format-specific': z
-    .object({ data: z.object({ 'data-file': z.string().optional(), corrupt: z.boolean().optional() }) })
+    .object({
+      data: z.object({
+        'data-file': z.string().optional(),
+        corrupt: z.boolean().optional(),
+        'extended-l2': z.boolean().optional(),
+      }),
+    })
     .optional(),
 })
 
@@ -56,6 +73,9 @@ export interface QemuImgInfo {
   allocatedBytes: number
   refersToOtherFiles: boolean
   corrupt: boolean
+  hasSubclusters: boolean
+  /** Its backing file, if that is a file or device with a stated format. */
+  base: { path: string; format: DiskFormat } | undefined
 }
 
 export async function createQcow2(
@@ -67,7 +87,7 @@ export async function createQcow2(
   const options = optionsOf(isThick ? await allocationFor(path) : 'off')
   const create = ['create', '-q', '-f', 'qcow2', '-o', options, path, String(sizeBytes)]
   // Where a file system cannot allocate space in advance, the file is written completely.
-  await exec('qemu-img', create, { signal, ...(isThick && { timeoutMs: COPY_MS }) })
+  await exec('qemu-img', create, { signal, ...(isThick && { stallMs: STALL_MS }) })
 }
 
 /**
@@ -79,11 +99,15 @@ export async function info(path: string, format: DiskFormat): Promise<QemuImgInf
   const { stdout } = await exec('prlimit', args)
   const parsed = Info.parse(JSON.parse(stdout))
   const data = parsed['format-specific']?.data
+  const [basePath, baseFormat] = [parsed['full-backing-filename'] ?? '', parsed['backing-filename-format']]
+  const hasBase = basePath.startsWith('/') && (baseFormat === 'raw' || baseFormat === 'qcow2')
   return {
     virtualSizeBytes: parsed['virtual-size'],
     allocatedBytes: parsed['actual-size'],
     refersToOtherFiles: parsed['backing-filename'] !== undefined || data?.['data-file'] !== undefined,
     corrupt: data?.corrupt ?? false,
+    hasSubclusters: data?.['extended-l2'] ?? false,
+    base: hasBase ? { path: basePath, format: baseFormat } : undefined,
   }
 }
 
@@ -105,7 +129,7 @@ export async function readDisk(source: DiskSource, position: number, length: num
   if (length <= 0) return Buffer.alloc(0)
   const read = ['qemu-io', '-r', '-c', `read -v ${position} ${length}`]
   try {
-    return parseHexDump((await reading(source, read, { signal, timeoutMs: CHECK_TIMEOUT_MS })).stdout)
+    return parseHexDump((await reading(source, read, signal)).stdout)
   } catch (error) {
     // qemu-io reports only a failure to open the disk on standard error.
     if (error instanceof ExecError && error.exitCode === 1 && error.stderr === '') return Buffer.alloc(0)
@@ -119,8 +143,6 @@ export function parseHexDump(text: string): Buffer {
   return Buffer.from([...lines].map(([, bytes = '']) => bytes.replaceAll(' ', '')).join(''), 'hex')
 }
 
-/** Time for reading all metadata of the largest image on a slow disk. */
-const CHECK_TIMEOUT_MS = 30 * 60 * 1000
 /** Exit codes of `check`. Leaks are clusters that are allocated and not used: wasteful, but harmless. */
 const CHECKED = { corrupt: 2, leaks: 3 }
 
@@ -130,7 +152,7 @@ const CHECKED = { corrupt: 2, leaks: 3 }
  */
 export async function isSound(path: string, signal: AbortSignal): Promise<boolean> {
   try {
-    await reading({ path, format: 'qcow2' }, ['qemu-img', 'check', '-q'], { signal, timeoutMs: CHECK_TIMEOUT_MS })
+    await reading({ path, format: 'qcow2' }, ['qemu-img', 'check', '-q'], signal)
     return true
   } catch (error) {
     const exitCode = error instanceof ExecError && !error.aborted ? error.exitCode : null
@@ -146,7 +168,10 @@ export function parsePercent(text: string): number | undefined {
   return last === undefined ? undefined : Number(last)
 }
 
-const watch = (percent: (done: number) => void) => ({
+/** How a program that copies with `-p` is run. */
+export const copying = (percent: (done: number) => void, signal: AbortSignal): ExecOptions => ({
+  signal,
+  stallMs: STALL_MS,
   onStdout: (chunk: Buffer) => {
     const done = parsePercent(chunk.toString('latin1'))
     if (done !== undefined) percent(done)
@@ -166,7 +191,7 @@ export async function convertToQcow2(
     return await convertInSandbox(source, { path: target, format: 'qcow2' }, percent, { run: exec, signal, maxBytes })
   }
   const to = ['-O', 'qcow2', '-o', optionsOf(isThick ? await allocationFor(target) : 'off')]
-  await exec('qemu-img', converting(source, to, target), { signal, timeoutMs: COPY_MS, ...watch(percent) })
+  await exec('qemu-img', converting(source, to, target), copying(percent, signal))
 }
 
 /** Creates a qcow2 disk on a block device, which may contain anything. */
@@ -184,7 +209,7 @@ export async function convertToDevice(
 ): Promise<void> {
   if (isForeign(source)) return await convertInSandbox(source, target, percent, { run, signal })
   const to = ['-n', '--target-is-zero', '-O', target.format]
-  await run('qemu-img', converting(source, to, target.path), { signal, timeoutMs: COPY_MS, ...watch(percent) })
+  await run('qemu-img', converting(source, to, target.path), copying(percent, signal))
 }
 
 function converting({ path, format }: DiskSource, to: readonly string[], target: string): string[] {
@@ -196,11 +221,11 @@ async function convertInSandbox(
   source: DiskSource,
   target: { path: string; format: DiskFormat },
   percent: (done: number) => void,
-  options: Omit<TargetOptions, 'timeoutMs'>,
+  options: TargetOptions,
 ): Promise<void> {
   const convert = [MEMORY_LIMIT, 'qemu-img', 'convert', '-p', '-n', '--target-is-zero', '--target-image-opts']
-  const how = { signal: options.signal, timeoutMs: COPY_MS, files: filesOf(source), ...watch(percent) }
-  await withNbdTarget(target, { ...options, timeoutMs: COPY_MS }, ({ socket, imageOptions }) =>
+  const how = { ...copying(percent, options.signal), files: filesOf(source) }
+  await withNbdTarget(target, options, ({ socket, imageOptions }) =>
     runInSandbox('prlimit', [...convert, described(source), imageOptions], { ...how, socket }),
   )
 }
@@ -210,13 +235,11 @@ async function convertInSandbox(
  * a dirty file are expected to be wrong, and a copy does not use them.
  */
 export async function checkWhole(source: DiskSource, signal: AbortSignal, { isDirty = false } = {}): Promise<void> {
-  await reading(source, ['qemu-img', 'check', '-q'], { signal, timeoutMs: CHECK_TIMEOUT_MS }).catch(
-    (error: unknown) => {
-      const exitCode = error instanceof ExecError ? error.exitCode : null
-      const isHarmless = exitCode === CHECKED.leaks || (exitCode === CHECKED.corrupt && isDirty && !isCutOff(error))
-      if (!isHarmless) throw error
-    },
-  )
+  await reading(source, ['qemu-img', 'check', '-q'], signal).catch((error: unknown) => {
+    const exitCode = error instanceof ExecError ? error.exitCode : null
+    const isHarmless = exitCode === CHECKED.leaks || (exitCode === CHECKED.corrupt && isDirty && !isCutOff(error))
+    if (!isHarmless) throw error
+  })
 }
 
 /** The size of a disk, and the bytes that it needs as qcow2. */
@@ -224,29 +247,15 @@ export async function measure(
   source: DiskSource,
   signal: AbortSignal,
 ): Promise<{ virtualSizeBytes: number; neededBytes: number }> {
-  // All tables are read: half a minute for an empty disk of 2 TB on a busy host.
-  const options = { signal, timeoutMs: CHECK_TIMEOUT_MS }
-  const ask = async (...args: string[]): Promise<unknown> =>
-    JSON.parse((await reading(source, ['qemu-img', ...args], options)).stdout)
-  const { required } = z.object({ required: z.number() }).parse(await ask('measure', '--output=json', '-O', 'qcow2'))
+  const ask = async (args: string[], limits?: string[]): Promise<unknown> =>
+    JSON.parse((await reading(source, ['qemu-img', ...args, '--output=json'], signal, limits)).stdout)
   // An NBD export has no allocated size.
-  const info = Info.pick({ 'virtual-size': true }).parse(await ask('info', '--output=json'))
-  return { virtualSizeBytes: info['virtual-size'], neededBytes: required }
-}
-
-/** Options of each format for exports: VMware and VirtualBox import compressed VMDK files. */
-const PACKED = { qcow2: QCOW2_OPTIONS, vmdk: 'subformat=streamOptimized' }
-
-/** Copies a disk with all of its backing files into one new file, which the caller has to delete after a failure. */
-export async function pack(
-  { path, format }: { path: string; format: DiskFormat },
-  target: string,
-  as: keyof typeof PACKED,
-  percent: (done: number) => void,
-  signal: AbortSignal,
-): Promise<void> {
-  const convert = ['convert', '-p', '-O', as, '-o', PACKED[as], '-f', format, path, target]
-  await exec('qemu-img', convert, { signal, timeoutMs: COPY_MS, ...watch(percent) })
+  const virtualSizeBytes = Info.pick({ 'virtual-size': true }).parse(await ask(['info']))['virtual-size']
+  // Even the empty parts of a VMDK disk are looked up one by one, which takes some seconds for each TiB.
+  const seconds = CPU_SECONDS + Math.floor(30 * Math.min(virtualSizeBytes / 2 ** 40, MAX_TIB))
+  const limits = isForeign(source) ? [`--cpu=${seconds}`, MEMORY_LIMIT] : [MEMORY_LIMIT]
+  const { required } = z.object({ required: z.number() }).parse(await ask(['measure', '-O', 'qcow2'], limits))
+  return { virtualSizeBytes, neededBytes: required }
 }
 
 /** Enlarges a disk that no VM has open; fails on the image lock otherwise (see `isLocked`). */
@@ -261,7 +270,7 @@ export async function resize(
   if (isThick) await access(path)
   const space = isThick ? [`--preallocation=${await allocationFor(path)}`] : []
   const grow = ['resize', '-q', ...space, '-f', format, path, String(sizeBytes)]
-  await run('qemu-img', grow, isThick ? { timeoutMs: COPY_MS } : {})
+  await run('qemu-img', grow, isThick ? { stallMs: STALL_MS } : {})
 }
 
 const reports = (error: unknown, text: string): boolean => error instanceof ExecError && error.stderr.includes(text)
@@ -282,6 +291,10 @@ const UNREADABLE = [
 
 export const failedToRead = (error: unknown): boolean => reports(error, 'error while reading')
 
+/** True when a copy failed because of its target, or of the way there. */
+export const failedToWrite = (error: unknown): boolean =>
+  ['error while writing', "Could not open 'nbd"].some(text => reports(error, text))
+
 /** QEMU's reason, without any path, when it cannot open or read a source because of its content. */
 export function whyUnreadable(error: unknown): string | undefined {
   if (!(error instanceof ExecError) || error.exitCode === null) return undefined
@@ -298,5 +311,6 @@ export const isUnfinished = (error: unknown): boolean => reports(error, 'log tha
 /** True when a file was refused because a running VM has it open. */
 export const isLocked = (error: unknown): boolean => reports(error, 'Failed to get "write" lock')
 
-/** True when qemu-img failed because the file system is full. */
-export const ranOutOfSpace = (error: unknown): boolean => reports(error, 'No space left on device')
+/** True when a program failed because the file system is full. */
+export const ranOutOfSpace = (error: unknown): boolean =>
+  ['No space left on device', 'ENOSPC'].some(text => reports(error, text))

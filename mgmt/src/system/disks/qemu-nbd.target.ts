@@ -2,7 +2,7 @@ import { mkdir, mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { ExecError, type Run } from '../exec.ts'
+import { ExecError, type Run, STALL_MS } from '../exec.ts'
 import { measure, removeTree } from '../files/files.ts'
 import { isSandboxOn, SOCKET_FD } from '../systemd/sandbox.ts'
 import type { LayerFile } from './qemu-img.layers.ts'
@@ -19,7 +19,6 @@ const POLL_MS = 20
 export interface TargetOptions {
   run: Run
   signal: AbortSignal
-  timeoutMs: number
   /** The length at which a file counts as full. */
   maxBytes?: number | undefined
   /** Bypasses the host's cache, and carries out the client's flushes. */
@@ -44,7 +43,7 @@ async function newDirectory(): Promise<string> {
 /** Serves `disk` for one connection of `fill`. The disk is closed when this settles. */
 export async function withNbdTarget(
   disk: LayerFile,
-  { run, signal, timeoutMs, maxBytes, isDirect }: TargetOptions,
+  { run, signal, maxBytes, isDirect }: TargetOptions,
   fill: (target: { socket: string; imageOptions: string }) => Promise<unknown>,
 ): Promise<void> {
   const directory = await newDirectory()
@@ -54,18 +53,22 @@ export async function withNbdTarget(
   const cache = isDirect ? '--cache=none' : WITHOUT_FLUSHES
   const serve = ['qemu-nbd', cache, `--format=${disk.format}`, `--socket=${socket}`, `--pid-file=${pidFile}`]
   const failed = new AbortController()
-  const options = { signal: AbortSignal.any([signal, failed.signal]), timeoutMs }
+  // It ends with `fill`, which may take weeks under a low bandwidth limit.
+  const options = { signal: AbortSignal.any([signal, failed.signal]), timeoutMs: Number.POSITIVE_INFINITY }
   const server = run('prlimit', [`--fsize=${maxBytes ?? 'unlimited'}`, ...serve, disk.path], options)
   const ended = Promise.allSettled([server])
+  let closing: NodeJS.Timeout | undefined
   try {
     while ((await measure(pidFile)) === undefined) {
       if (await Promise.race([server, delay(POLL_MS)])) throw new Error(`qemu-nbd did not serve ${disk.path}`)
     }
     await fill({ socket, imageOptions: imageOptionsFor(socket) })
+    closing = setTimeout(() => failed.abort(), STALL_MS)
     // qemu-nbd exits with 0 even if it could not write the tables at the end.
     const { stderr } = await server
     if (/Failed to flush/.test(stderr)) throw new ExecError({ command: 'qemu-nbd', reason: 'failed', stderr })
   } finally {
+    clearTimeout(closing)
     failed.abort()
     await ended
     await removeTree(directory)

@@ -2,6 +2,7 @@ import { isIPv6, type Socket } from 'node:net'
 import { start } from '../exec.ts'
 import { linesOf } from '../lines.ts'
 import { ONE_TIME_NAME } from '../openssl.ts'
+import { type ReadLimit, throttle } from '../process-io.ts'
 
 /** Relays one connection between two hosts over TLS, in a process at each end. */
 
@@ -32,11 +33,15 @@ const tlsOptions = ({ localAddress, keyFile }: RelayEnds) => [
   'nodelay',
 ]
 
+interface RunOptions {
+  signal: AbortSignal
+  socket?: Socket
+  onListening?: () => void
+  limit?: ReadLimit | undefined
+}
+
 /** Resolves when both addresses are open. Otherwise it rejects after socat has ended, without having read from either. */
-async function run(
-  addresses: readonly string[],
-  { onListening, ...options }: { signal: AbortSignal; socket?: Socket; onListening?: () => void },
-): Promise<Relay> {
+async function run(addresses: readonly string[], { onListening, limit, ...options }: RunOptions): Promise<Relay> {
   const child = start('socat', ['-d2', `-b${BUFFER_BYTES}`, ...addresses], options)
   let reason = 'the other host did not connect'
   child.once('error', error => {
@@ -50,7 +55,10 @@ async function run(
   const deadline = setTimeout(kill, HANDSHAKE_MS)
   try {
     for await (const line of linesOf(child.stderr.iterator({ destroyOnReturn: false }))) {
-      if (line.includes(' N starting data transfer loop')) return { ended }
+      if (line.includes(' N starting data transfer loop')) {
+        if (limit !== undefined) void throttle(child, limit)
+        return { ended }
+      }
       if (line.includes(' N listening on')) onListening?.()
       reason = /\] E (.*)/.exec(line)?.[1] ?? reason
     }
@@ -71,7 +79,11 @@ export function acceptRelay(ends: RelayEnds, path: string, onListening: () => vo
 }
 
 /** Leads `socket`, from which nothing was read yet, to the other end. */
-export function connectRelay(ends: RelayEnds, socket: Socket, signal: AbortSignal) {
+export function connectRelay(ends: RelayEnds, socket: Socket, signal: AbortSignal, limit?: ReadLimit) {
   const server = `OPENSSL:${hostOf(ends.remoteAddress)}:${ends.port}`
-  return run(['FD:3', [server, ...tlsOptions(ends), `connect-timeout=${CONNECT_SECONDS}`].join()], { signal, socket })
+  return run(['FD:3', [server, ...tlsOptions(ends), `connect-timeout=${CONNECT_SECONDS}`].join()], {
+    signal,
+    socket,
+    limit,
+  })
 }

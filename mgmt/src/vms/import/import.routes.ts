@@ -1,6 +1,7 @@
 import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { ExportQuery } from '../../storage/export/export.schema.ts'
 import type { VmService } from '../vm.service.ts'
 import { ImportPreview, ImportPreviewRequest, VmImportRequest } from './import.schema.ts'
 
@@ -40,13 +41,14 @@ export function importRoutes(service: Pick<VmService, 'previewImport' | 'import'
           tags,
           summary: 'Export a powered-off VM as OVA, for download from `/exports`',
           params: IdParams,
+          querystring: ExportQuery,
           response: { 202: TaskAccepted },
         },
         config: { permission: 'vms:write', audit: 'vm.export' },
       },
       async (request, reply) => {
         const by = { name: request.principal?.name ?? 'unknown' }
-        const { task, exportId } = await service.export(request.params.id, by)
+        const { task, exportId } = await service.export(request.params.id, by, request.query.poolId)
         return accepted(reply, task, exportId)
       },
     )

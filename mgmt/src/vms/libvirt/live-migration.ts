@@ -19,6 +19,7 @@ import {
   setLiveMetadata,
 } from '../../system/libvirt/virsh-migrate.ts'
 import { isPausedByMigration, numberOf } from '../../system/libvirt/virsh-output.ts'
+import { offerRelay } from '../../system/network/relay.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
 import { clipboardAliasOf } from '../domain-xml/options.ts'
@@ -29,7 +30,6 @@ import { startTimeMetadata } from '../domain-xml/start-time.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import type { CopyState, Destination, RunningMoves, SendTask } from '../vm.driver.ts'
 import { asApiError } from './messages.ts'
-import { migrationRelays } from './migration-relay.ts'
 import { LIBVIRTD, serveSockets, socketsOf } from './migration-sockets.ts'
 import { writeSetupCd } from './windows-setup.ts'
 
@@ -44,8 +44,6 @@ const explained = <T>(work: Promise<T>): Promise<T> => work.catch(error => Promi
 
 /** The part of the driver that does live migration. */
 export function runningMoves(virsh: Virsh): RunningMoves {
-  const relays = migrationRelays(virsh)
-
   /**
    * Reports the progress, has QEMU apply `limit`, and aborts a cancelled migration, which may not have begun when it is
    * cancelled.
@@ -67,7 +65,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
   }
 
   const transfer = async (id: string, to: Destination, task: SendTask, options: Parameters<typeof migrate>[3]) => {
-    await using sockets = await serveSockets(id, to, { relays, log: task.log })
+    await using sockets = await serveSockets(id, to, task.log)
     let isOver = false
     const limit = () => (sockets.isRelayed() ? to.bandwidth.bytesPerSecond() : 0)
     void follow(id, task, limit, () => isOver)
@@ -201,7 +199,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
 
     openChannel: (id, channel, signal) =>
       connectConsole(channel === 'control' ? LIBVIRTD : socketsOf(id)[channel], signal),
-    relayChannel: (id, channel, stream) => relays.offer(stream, socketsOf(id)[channel]),
+    relayChannel: (id, channel, stream) => offerRelay(stream, socketsOf(id)[channel]),
     isExpecting: async id => (await modifiedAt(files.moveSockets(id))) !== undefined,
 
     async endExpecting(id) {

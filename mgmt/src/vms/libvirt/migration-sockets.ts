@@ -5,9 +5,9 @@ import { paced } from '../../core/lib/pace.ts'
 import { removeTree } from '../../system/files/files.ts'
 import { listenOn } from '../../system/libvirt/unix-sockets.ts'
 import type { MigrationSockets } from '../../system/libvirt/virsh-migrate.ts'
+import { joinRelay, withoutRelay } from '../../system/network/relay.ts'
 import { files } from '../domain-xml/spec.ts'
 import type { DataChannel, Destination } from '../vm.driver.ts'
-import type { MigrationRelays } from './migration-relay.ts'
 
 export const LIBVIRTD = '/run/libvirt/libvirt-sock'
 /** virsh closes its connection to the target host itself, just before it exits. */
@@ -33,7 +33,7 @@ export function socketsOf(id: string): MigrationSockets {
 export async function serveSockets(
   id: string,
   { connect, bandwidth, canRelay }: Pick<Destination, 'connect' | 'bandwidth' | 'canRelay'>,
-  { relays, log }: { relays: Pick<MigrationRelays, 'accept'>; log(message: string): void },
+  log: (message: string) => void,
 ) {
   const paths = socketsOf(id)
   const streams = new Set<Duplex>()
@@ -64,11 +64,11 @@ export async function serveSockets(
   const leadData = async (socket: Socket, channel: DataChannel) => {
     if (triesRelay) {
       const stream = await open(channel, { isRelayed: true })
-      const failure = await relays.accept(stream, socket).catch((error: Error) => error)
+      const failure = await joinRelay(stream, socket).catch((error: Error) => error)
       isRelayed ||= failure === undefined
       if (failure === undefined || isClosed) return
       triesRelay = false
-      log(`No direct connection to the target host (${failure.message}). Using the slower cluster connection`)
+      log(withoutRelay(failure))
     }
     joinStreams(socket, await open(channel), paced(bandwidth.pace))
   }

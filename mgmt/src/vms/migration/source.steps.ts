@@ -95,7 +95,7 @@ function executors(context: Context, parts: SourceTools, { vm, target, task, ban
       // Another tool may have added a layer.
       if (asLayers) await tools.noteFiles(vm)
       const layers = asLayers && { snapshotFiles: snapshotFilesOf(parts.snapshotsOf(id), volumeId) }
-      const to = { hostId: target.id, poolId, isMirror, pace: bandwidth.pace, ...layers }
+      const to = { hostId: target.id, poolId, isMirror, limit: bandwidth, ...layers }
       copies[volumeId] = await parts.disks.transfer(volumeId, { ...to, vmId: id }, task)
     },
 

@@ -100,11 +100,8 @@ test.each([
   const size = async () => (await storageRecords(a.core).volumes.require(volumeId)).config.sizeBytes
   const before = await size()
   const rounded = before + 2 ** 22
-  const { receive } = b.storage.transfers
-  vi.spyOn(b.storage.transfers, 'receive').mockImplementation(async (...args) => ({
-    ...(await receive(...args)),
-    sizeBytes: rounded,
-  }))
+  const { createVolume } = b.pool
+  vi.spyOn(b.pool, 'createVolume').mockImplementation((id, _sizeBytes, signal) => createVolume(id, rounded, signal))
   const task = await a.service.migration.migrate(id, { poolId: b.storage.pools.localId(), live: true }, BY)
   expect((await a.core.tasks.wait(task.id)).error?.message).toContain('The simulated hypervisor refuses this.')
   expect(await size()).toBe(hasGrown ? rounded : before)

@@ -25,19 +25,19 @@ export async function exportVm(
   record: StoredVm,
   networkName: (id: string) => Promise<string>,
   by: Requestor,
+  poolId?: string,
 ): Promise<{ task: Task; exportId: string }> {
   const { exports } = context.tools.storage
+  await exports.checkPool(poolId)
   const { name, config } = record
   const exportId = newId()
   const volumeIds = config.disks.map(disk => disk.volumeId)
   const run = async (task: Parameters<Parameters<VmContext['task']>[4]>[0]) => {
-    const disks: { name: string; content: PackedDisk; digest: string }[] = []
+    const disks: { name: string; content: PackedDisk; digest: string | undefined }[] = []
     try {
       for (const [index, volumeId] of volumeIds.entries()) {
-        const content = await exports.pack(volumeId, 'vmdk', task)
-        const disk = { name: `${name}-disk${index + 1}.vmdk`, content, digest: '' }
-        disks.push(disk)
-        disk.digest = await exports.digest(content, task)
+        const content = await exports.pack(volumeId, 'vmdk', task, poolId)
+        disks.push({ name: `${name}-disk${index + 1}.vmdk`, content, digest: content.sha256 })
       }
       const networks = await Promise.all(config.nics.map(nic => networkName(nic.networkId)))
       const described = disks.map(disk => ({ fileName: disk.name, ...disk.content }))

@@ -11,6 +11,7 @@ import { Button, buttonClass } from '../../ui/Button.tsx'
 import { IconButton } from '../../ui/IconButton.tsx'
 import { Modal } from '../../ui/Modal.tsx'
 import { formatBytes } from '../../util/units.ts'
+import { PoolField } from '../volumes/PoolField.tsx'
 
 const contentOf = (exportId: string) => apiUrl('/exports/{id}/content', { params: { id: exportId } })
 
@@ -51,7 +52,11 @@ function Row({ made }: { made: Export }) {
   )
 }
 
-type Props = { of: { id: string; name: string }; kind: 'vms' | 'volumes'; onClose: () => void }
+type Props = {
+  of: { id: string; name: string; config: { hostId: string } | { poolId: string } }
+  kind: 'vms' | 'volumes'
+  onClose: () => void
+}
 
 const TEXTS = {
   vms: 'An OVA with the VM’s hardware and disks, for import here or into other products. UEFI variables are not included.',
@@ -62,10 +67,15 @@ const TEXTS = {
 export function ExportDialog({ of, kind, onClose }: Props) {
   const client = useQueryClient()
   const [begun, setBegun] = useState<TaskAccepted>()
+  const [poolId, setPoolId] = useState<string | null>(null)
+  const { config } = of
+  const ownPool = useQuery(queries.pools()).data?.find(({ id }) => 'poolId' in config && id === config.poolId)?.config
+  // Any host may export a volume of a shared pool, so only shared pools are offered for it.
+  const hostId = 'hostId' in config ? config.hostId : ownPool?.shared === true ? '' : (ownPool?.hostId ?? '')
   const made = (useQuery(queries.exports()).data ?? []).filter(each => each.of.id === of.id)
   const start = useAction<void, TaskAccepted>({
     title: `Export ${of.name}`,
-    run: () => api('POST', `/${kind}/{id}/actions/export`, { params: { id: of.id } }),
+    run: () => api('POST', `/${kind}/{id}/actions/export`, { params: { id: of.id }, query: poolId ? { poolId } : {} }),
     refresh: [['tasks']],
     onSuccess: setBegun,
   })
@@ -91,8 +101,15 @@ export function ExportDialog({ of, kind, onClose }: Props) {
     >
       <div className="flex flex-col gap-4">
         <p className="text-xs text-pretty text-ink-3">
-          The host first creates the file, which takes up space in the pool. The download starts when it is ready.
+          The host first creates the file, which takes up space in a pool. The download starts when it is ready.
         </p>
+        <PoolField
+          content="images"
+          hostId={hostId}
+          automaticLabel="Automatic: a pool with enough free space"
+          value={poolId}
+          onChange={setPoolId}
+        />
         {begun && <TaskProgress taskId={begun.taskId} label={`Export of ${of.name}`} onDone={onDone} />}
         {made.length > 0 && (
           <ul aria-label="Exports">

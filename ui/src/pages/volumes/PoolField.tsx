@@ -16,6 +16,8 @@ type Props = {
   hostId?: string | undefined
   /** The cluster chooses the host, so the default pool is not known yet. */
   isPlaced?: boolean
+  /** The service chooses among the pools unless the user does, and this says how. */
+  automaticLabel?: string
   onChange: (poolId: string | null) => void
 }
 
@@ -34,10 +36,10 @@ export const poolOption = (pool: Pool) => ({
 })
 
 /** Chooses a pool for a new resource. With a single pool, nothing is shown. */
-export function PoolField({ content, value, hostId, isPlaced: isPlacedByCluster = false, onChange }: Props) {
+export function PoolField({ content, value, hostId, isPlaced: isPlacedByCluster, automaticLabel, onChange }: Props) {
   // Members of projects use the local storage of hosts without seeing it.
   const seesHosts = useMayEverywhere('hosts:read')
-  const isPlaced = isPlacedByCluster || !seesHosts
+  const isPlaced = isPlacedByCluster || automaticLabel !== undefined || !seesHosts
   const cluster = useQuery(queries.cluster()).data
   const isOn = ({ config }: Pool, id: string | undefined) => !cluster?.id || id === undefined || config.hostId === id
   const pools = (useQuery(queries.pools()).data ?? []).filter(
@@ -48,7 +50,7 @@ export function PoolField({ content, value, hostId, isPlaced: isPlacedByCluster 
   const preset = isPlaced
     ? undefined
     : pools.find(pool => pool.state.default && isOn(pool, hostId ?? (cluster && defaultHostId(cluster))))
-  const automatic = isPlaced ? [{ value: '', label: 'Automatic: local storage of its host' }] : []
+  const automatic = isPlaced ? [{ value: '', label: automaticLabel ?? 'Automatic: local storage of its host' }] : []
   return (
     <Field label="Pool">
       <Select

@@ -99,7 +99,7 @@ export function trackingOf(name: string): { volumeId: string; origin: string; ch
 
 export const isForeign = (name: string): boolean => (partOf(name) ?? trackingOf(name)) === undefined
 
-/** Overhead allowed for a full qcow2 disk; with the bitmaps of its backups, it needs less than half of this. */
+/** Overhead allowed for a full qcow2 disk; with subclusters and the bitmaps of its backups, it needs about 60 % of this. */
 const TABLES = { share: 1 / 2048, leastBytes: 16 * MIB }
 
 /** LVM accepts only whole sectors. */

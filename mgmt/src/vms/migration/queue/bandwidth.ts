@@ -1,18 +1,11 @@
 import type { Core } from '../../../core/api/ports.ts'
-import { createPace, type Pace } from '../../../core/lib/pace.ts'
+import { createPace, type Limit } from '../../../core/lib/pace.ts'
 import { migrationSettings } from './settings.ts'
 
 const MIB = 1024 ** 2
 
-/**
- * The limit of one migration. The service applies it to the bytes that it forwards: libvirt's own limit applies to each
- * disk separately, and not to disks of VMs that are off.
- */
-export interface Bandwidth {
-  /** The current limit; 0 for none. */
-  bytesPerSecond(): number
-  pace: Pace
-}
+/** The limit of one migration, for its memory and all its disks together: libvirt's own applies to each separately. */
+export type Bandwidth = Limit
 
 /** `override` is in MiB/s. Without it, the cluster's limit applies, also when that changes. `signal` lifts the limit. */
 export async function bandwidthOf(
