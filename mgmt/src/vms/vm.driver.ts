@@ -145,6 +145,8 @@ export type DataChannel = 'memory' | 'disks'
 export interface DiskCopy extends DiskFile {
   /** It already has the backing files of this file, the disk's current one, whose own data is all that it lacks. */
   topOf?: string
+  /** With `topOf`: the files there, by the paths of their originals. */
+  layers?: Readonly<Record<string, DiskFile>>
 }
 
 /** The UEFI variables of VMs. The methods throw `illegal_state` when these are damaged. */

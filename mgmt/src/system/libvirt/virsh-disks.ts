@@ -7,30 +7,16 @@ import { isBusy, isNotRunning } from './virsh-error.ts'
 const MEMORY_MS = 6 * 3600 * 1000
 const SHORT_MS = 120_000
 
-export interface NewFile {
-  target: string
-  /** Undefined for a disk that does not change. */
-  path: string | undefined
-  isBlockDevice: boolean
-}
-
-/** Switches the domain to other files, which already exist, all at the same moment. */
+/** Switches the domain to the files that `xml` describes, which already exist, all at the same moment. */
 export async function switchFiles(
   virsh: Virsh,
   domain: string,
-  disks: readonly NewFile[],
-  { memoryPath, quiesce = false }: { memoryPath?: string | undefined; quiesce?: boolean },
+  xml: string,
+  { hasMemory, quiesce }: { hasMemory: boolean; quiesce: boolean },
 ): Promise<void> {
-  const files = disks.flatMap(({ target, path, isBlockDevice }) => [
-    '--diskspec',
-    path === undefined
-      ? `${target},snapshot=no`
-      : `${target},snapshot=external,driver=qcow2,stype=${isBlockDevice ? 'block' : 'file'},file=${path}`,
-  ])
-  const memory =
-    memoryPath === undefined ? ['--disk-only'] : ['--live', '--memspec', `file=${memoryPath},snapshot=external`]
-  const how = ['--no-metadata', '--atomic', '--reuse-external', ...(quiesce ? ['--quiesce'] : [])]
-  await virsh.alone('snapshot-create-as', [domain, ...how, ...memory, ...files], { timeoutMs: MEMORY_MS })
+  const how = ['--no-metadata', '--atomic', '--reuse-external', hasMemory ? '--live' : '--disk-only']
+  if (quiesce) how.push('--quiesce')
+  await virsh.withFile(xml, file => virsh.alone('snapshot-create', [domain, file, ...how], { timeoutMs: MEMORY_MS }))
 }
 
 /** Aborts saving the domain's memory; `switchFiles` then fails. */

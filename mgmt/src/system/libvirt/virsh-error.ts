@@ -45,6 +45,14 @@ export function failureIn(stderr: string): VirshError | undefined {
 export const isNotFound = (error: unknown): boolean =>
   error instanceof VirshError && /failed to get domain|Domain not found|no domain with matching/.test(error.reason)
 
+/** True when a command in a session was no longer waited for. libvirt may still carry it out. */
+export const isTimedOut = (error: unknown): boolean =>
+  error instanceof VirshError && error.reason.startsWith('no response within')
+
+/** True when libvirt has killed QEMU, but no longer waits for it to end. */
+export const isStillEnding = (error: unknown): boolean =>
+  error instanceof VirshError && /Failed to terminate process/.test(error.reason)
+
 /** True when libvirt refuses because the domain is not running (or not any more). */
 export const isNotRunning = (error: unknown): boolean =>
   error instanceof VirshError && /domain is not running|is not active/.test(error.reason)

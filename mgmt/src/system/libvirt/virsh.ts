@@ -13,7 +13,7 @@ const SHORT_MS = 60_000
 /** For reads whose callers send no second one meanwhile. Ending one would not free the worker that it has in libvirtd. */
 const HUNG_MS = 24 * 3_600_000
 /** QEMU under emulation needs long until its monitor responds; the first definition queries its capabilities. */
-const START_MS = 120_000
+export const START_MS = 120_000
 const SCREENSHOT_MS = 60_000
 /** The time that a working guest agent needs to respond, with the second that a slow host needs to start virsh. */
 const AGENT_SECONDS = 5
@@ -33,7 +33,7 @@ const GUEST_SESSIONS = { max: 16, min: 0 }
 
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 
-type StartOptions = { newVariables?: boolean; paused?: boolean }
+type StartOptions = { newVariables?: boolean; paused?: boolean; timeoutMs?: number }
 const startFlags = ({ newVariables, paused }: StartOptions) => [
   ...(newVariables ? ['--reset-nvram'] : []),
   ...(paused ? ['--paused'] : []),
@@ -120,13 +120,13 @@ export class Virsh {
 
   /** With `newVariables`, UEFI firmware starts without its stored variables. */
   async start(domain: string, how: StartOptions = {}): Promise<void> {
-    await this.#run({ name: 'start', options: startFlags(how), args: [domain] }, START_MS)
+    await this.#run({ name: 'start', options: startFlags(how), args: [domain] }, how.timeoutMs ?? START_MS)
   }
 
   /** Starts a defined domain that is off with `xml` once: its definition is not changed. */
   async startOnce(xml: string, how: StartOptions = {}): Promise<void> {
     const options = startFlags(how)
-    await this.withFile(xml, file => this.#run({ name: 'create', options, args: [file] }, START_MS))
+    await this.withFile(xml, file => this.#run({ name: 'create', options, args: [file] }, how.timeoutMs ?? START_MS))
   }
 
   /**

@@ -31,6 +31,7 @@ import {
   topologyElement,
 } from './machine.ts'
 import { recordMaxMemory } from './memory-hotplug.ts'
+import { type ChainFile, forgetCache, setCaches } from './metadata-cache.ts'
 import { patchOptions } from './options.ts'
 import { hardwareIn } from './parse.ts'
 import { setPartition } from './partition.ts'
@@ -188,18 +189,29 @@ function setDriver(device: El, disk: Pick<Disk, 'format' | 'isThick'>): void {
   const existing = find(device, 'driver')?.attributes ?? {}
   const driver = el('driver', { ...existing, ...spaceIn(existing, disk), type: disk.format })
   refresh(device, el('disk', {}, driver), ['driver'])
+  forgetCache(device)
   if (!isQcow2OnDevice(device)) Reflect.deleteProperty(find(device, 'driver')?.attributes ?? {}, 'discard_no_unref')
 }
 
 /** libvirt records the backing files of a disk, and would look for them even after a merge has removed them. */
 const forgetChain = (device: El): void => remove(device, child => child.name === 'backingStore')
 
-/** The definition without its records of our disks' backing files, or undefined when it has none. */
+/** The definition without its records of our disks' backing files and caches, or undefined when it has none. */
 export function withoutChains(xml: string): string | undefined {
-  if (!xml.includes('<backingStore')) return undefined
+  if (!/<(backingStore|metadata_cache)/.test(xml)) return undefined
   const root = parseXml(xml)
   const ours = elements(find(root, 'devices'), 'disk').filter(disk => aliasOf(disk).startsWith(alias.disk('')))
   ours.forEach(forgetChain)
+  ours.forEach(forgetCache)
+  return writeXml(root)
+}
+
+/** The definition with caches for the disks whose files begin these backing chains. */
+export function withChains(xml: string, chains: readonly (readonly ChainFile[])[]): string {
+  if (chains.every(chain => chain.length === 0)) return xml
+  const root = parseXml(xml)
+  for (const device of elements(find(root, 'devices'), 'disk'))
+    setCaches(device, chains.find(([top]) => top !== undefined && top.path === pathOf(device)) ?? [])
   return writeXml(root)
 }
 

@@ -4,17 +4,21 @@ import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import * as disks from '../../system/libvirt/virsh-disks.ts'
 import { el, writeXml } from '../domain-xml/el.ts'
+import { setCaches } from '../domain-xml/metadata-cache.ts'
 import { diskType, sourceElement } from '../domain-xml/source.ts'
 import { type OpenDisk, openDisks } from '../domain-xml/targets.ts'
 import type { VmDriver } from '../vm.driver.ts'
 import { followJob, POLL_MS } from './block-job.ts'
+import { chainOf, forgetCaches } from './disk-caches.ts'
 import { asApiError } from './messages.ts'
 
 /** An aborted job ends with its last writes; when the storage does not respond, the service does not wait for that. */
 const ABORT_POLLS = 40
 
-const targetXml = ({ path, format }: DiskFile): string =>
-  writeXml(el('disk', { type: diskType(path) }, el('driver', { type: format }), sourceElement(path)))
+async function targetXml({ path, format }: DiskFile): Promise<string> {
+  const disk = el('disk', { type: diskType(path) }, el('driver', { type: format }), sourceElement(path))
+  return writeXml(setCaches(disk, await chainOf({ path, format })))
+}
 
 /** The part of the driver that moves disks of running VMs. */
 export function libvirtMoves(virsh: Virsh): Pick<VmDriver, 'moveDisk' | 'usedFiles'> {
@@ -51,13 +55,14 @@ export function libvirtMoves(virsh: Virsh): Pick<VmDriver, 'moveDisk' | 'usedFil
       if (isDone(disk)) return await onMoved()
       if (disk.mirror !== to.path) {
         task.signal.throwIfAborted()
-        await disks.startCopy(virsh, id, disk.target, targetXml(to), bytesPerSecond).catch(error => {
+        await disks.startCopy(virsh, id, disk.target, await targetXml(to), bytesPerSecond).catch(error => {
           throw asApiError(error)
         })
       }
       const failure =
         'The copy failed: the volume could not be read, or the other pool could not be written to. Check both pools, then try again.'
       await followJob(virsh, id, { first: disk, find, isDone, abort, failure, onReady, onMoved }, task)
+      await forgetCaches(virsh, id)
     },
   }
 }

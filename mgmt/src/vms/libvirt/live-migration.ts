@@ -24,11 +24,12 @@ import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
 import { clipboardAliasOf } from '../domain-xml/options.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
-import { withFiles, withMedia } from '../domain-xml/patch.ts'
+import { withChains, withFiles, withMedia } from '../domain-xml/patch.ts'
 import { alias, files, uniqueName } from '../domain-xml/spec.ts'
 import { startTimeMetadata } from '../domain-xml/start-time.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import type { CopyState, Destination, RunningMoves, SendTask } from '../vm.driver.ts'
+import { copiedChain } from './disk-caches.ts'
 import { asApiError } from './messages.ts'
 import { LIBVIRTD, serveSockets, socketsOf } from './migration-sockets.ts'
 import { writeSetupCd } from './windows-setup.ts'
@@ -90,17 +91,18 @@ export function runningMoves(virsh: Virsh): RunningMoves {
   }
 
   /** The definition for the target host; undefined when it needs no changes. */
-  const differencesOf = (xml: string, { copies, media }: Pick<Destination, 'copies' | 'media'>) => {
+  const differencesOf = async (xml: string, { copies, media }: Pick<Destination, 'copies' | 'media'>) => {
     const { disks, cdromPath, driversPath } = parseDomain(xml).hardware
     const names = targetsOf(xml)
-    const moved = [...copies].map(([diskId, { topOf, ...file }]) => {
+    const moved = [...copies].map(([diskId, { topOf, layers, ...file }]) => {
       const [disk, target] = [disks.find(each => each.id === diskId), names.get(alias.disk(diskId))]
       if (disk !== undefined && topOf !== undefined && disk.path !== topOf)
         throw new ApiError(
           'illegal_state',
           'The VM writes to another file than its volume. Shut it down to migrate it.',
         )
-      if (disk !== undefined && target !== undefined) return { disk: { ...disk, ...file }, target }
+      if (disk !== undefined && target !== undefined)
+        return { disk: { ...disk, ...file }, target, original: disk, layers }
       throw new ApiError(
         'illegal_state',
         'One of its disks is not attached to the running VM. Shut it down to migrate it.',
@@ -112,11 +114,12 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         (driversPath !== null && driversPath !== media.driversPath))
     if (moved.length === 0 && !hasOtherMedia) return undefined
     const files = moved.map(({ disk }) => disk)
+    const chains = await Promise.all(moved.map(({ original, disk, layers }) => copiedChain(original, disk, layers)))
     return {
       targets: moved.map(({ target }) => target),
       isShallow: [...copies.values()].every(({ topOf }) => topOf !== undefined),
       change: (definition: string) => {
-        const changed = withFiles(definition, files)
+        const changed = withChains(withFiles(definition, files), chains)
         return media === undefined ? changed : withMedia(changed, media)
       },
     }
@@ -126,7 +129,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     async sendVm(id, to, task) {
       try {
         const xml = (await virsh.findXml(id, 'live')) ?? '<domain/>'
-        const differences = differencesOf(xml, to)
+        const differences = await differencesOf(xml, to)
         const domain = parseDomain(xml)
         const since = domain.startedAt === undefined ? await startedAt(domain.name) : null
         if (since !== null) await setLiveMetadata(virsh, id, startTimeMetadata(since))

@@ -1,19 +1,22 @@
 import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
-import { isBlockDevice } from '../../core/lib/block-device.ts'
 import { copy, makeDirectory, measure, modifiedAt, overwrite, remove, sync } from '../../system/files/files.ts'
 import { allowMerge } from '../../system/libvirt/apparmor.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import * as disks from '../../system/libvirt/virsh-disks.ts'
+import { el, writeXml } from '../domain-xml/el.ts'
+import { cacheElement } from '../domain-xml/metadata-cache.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { withFiles, withFilters, withMedia, withVariables } from '../domain-xml/patch.ts'
 import { withCurrentSetupCd } from '../domain-xml/setup-cd.ts'
+import { diskType, sourceElement } from '../domain-xml/source.ts'
 import { files } from '../domain-xml/spec.ts'
 import { withKeptClusters, withoutStartTime, withPartition } from '../domain-xml/start.ts'
 import { type OpenDisk, openDisks } from '../domain-xml/targets.ts'
 import type { FirmwareFiles, VmDriver } from '../vm.driver.ts'
 import { followJob, POLL_MS } from './block-job.ts'
+import { chainOf, forgetCaches, withCaches } from './disk-caches.ts'
 import { asApiError } from './messages.ts'
 
 /** The part of the driver that snapshots use. */
@@ -27,6 +30,18 @@ const END_MS = 60_000
 
 const NO_AGENT = /[Gg]uest agent is not (responding|connected)|QEMU guest agent is not configured/
 
+/** A disk without a `path` does not change. */
+async function snapshotXml(next: readonly { target: string; path: string | undefined }[], memoryPath?: string) {
+  const entries = next.map(async ({ target, path }) => {
+    if (path === undefined) return el('disk', { name: target, snapshot: 'no' })
+    const chain = await chainOf({ path, format: 'qcow2' })
+    const driver = el('driver', { type: 'qcow2' }, cacheElement(chain[0], chain.length))
+    return el('disk', { name: target, snapshot: 'external', type: diskType(path) }, driver, sourceElement(path))
+  })
+  const memory = memoryPath === undefined ? null : el('memory', { snapshot: 'external', file: memoryPath })
+  return writeXml(el('domainsnapshot', {}, memory, el('disks', {}, ...(await Promise.all(entries)))))
+}
+
 export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
   const open = async (id: string) => openDisks(await virsh.dumpXml(id, 'live'))
 
@@ -39,19 +54,19 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
   return {
     async switchDisks(id, paths, { memoryPath, quiesce = false, signal }) {
       const current = await open(id)
-      const next = current.map(({ target, files: [from = ''] }) => {
-        const path = paths.get(from)
-        return { target, path, isBlockDevice: path !== undefined && isBlockDevice(path) }
-      })
+      const next = current.map(({ target, files: [from = ''] }) => ({ target, path: paths.get(from) }))
       if (next.filter(({ path }) => path !== undefined).length < paths.size)
         throw new ApiError(
           'illegal_state',
           'The running VM uses different files for its disks. Shut it down and start it again.',
         )
+      const xml = await snapshotXml(next, memoryPath)
+      signal.throwIfAborted()
       const abort = () => void disks.abortMemory(virsh, id).catch(() => {})
       signal.addEventListener('abort', abort)
       try {
-        await disks.switchFiles(virsh, id, next, { memoryPath, quiesce })
+        await disks.switchFiles(virsh, id, xml, { hasMemory: memoryPath !== undefined, quiesce })
+        if (xml.includes('<metadata_cache')) await forgetCaches(virsh, id)
       } catch (error) {
         signal.throwIfAborted()
         if (!NO_AGENT.test(String(error))) throw asApiError(error)
@@ -83,7 +98,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
         const current = withFilters(withFiles(withPartition(saved, hardware.partition), hardware.disks), hardware.nics)
         // The image that the guest had inserted may have been deleted since.
         const inserted = withMedia(current, hardware, { ejects: true })
-        await disks.restoreMemory(virsh, memoryPath, withoutStartTime(withKeptClusters(inserted)))
+        await disks.restoreMemory(virsh, memoryPath, await withCaches(withoutStartTime(withKeptClusters(inserted))))
         await keepVariables(id)
       } catch (error) {
         throw asApiError(error)
@@ -107,6 +122,7 @@ export function libvirtSnapshots(virsh: Virsh): SnapshotVerbs {
       const failure =
         'The files could not be merged. The pool may be full: free up space, then delete the snapshot again.'
       await followJob(virsh, id, { first: disk, find, isDone, abort, failure, onMoved }, task)
+      await forgetCaches(virsh, id)
     },
 
     async saveFirmware(id, to) {

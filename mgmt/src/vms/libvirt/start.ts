@@ -4,6 +4,8 @@ import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { readKvmHost } from '../../system/machine/kvm-host.ts'
 import { withoutChains, withVariables } from '../domain-xml/patch.ts'
 import { forOneRun, upToDate } from '../domain-xml/start.ts'
+import { awaitStart, startMsOf } from './deadlines.ts'
+import { withCaches } from './disk-caches.ts'
 import { refuseNeededDevices } from './pci.ts'
 
 export const hostMemory = async () => ({ totalMiB: totalmem() / 1024 ** 2, availableMiB: freemem() / 1024 ** 2 })
@@ -20,10 +22,10 @@ export async function startDomain(
   await refuseNeededDevices(permanent)
   if (permanent !== xml) await virsh.define(permanent)
   const withNewVariables = withVariables(permanent)
-  const running = extend(forOneRun(permanent, await readKvmHost()))
-  const options = { newVariables: withNewVariables !== undefined, paused }
+  const running = extend(await withCaches(forOneRun(permanent, await readKvmHost())))
+  const options = { newVariables: withNewVariables !== undefined, paused, timeoutMs: startMsOf(running) }
   // Earlier versions could not change a definition that has the settings of the running VM.
   const start = running === permanent || isSaved ? virsh.start(id, options) : virsh.startOnce(running, options)
-  await start.catch(askForLockedImage)
+  await awaitStart(virsh, id, start, options.timeoutMs).catch(askForLockedImage)
   if (withNewVariables !== undefined) await virsh.define(withNewVariables)
 }

@@ -7,7 +7,7 @@ import { qemuCounters } from '../../system/libvirt/qemu-counters.ts'
 import { runningDomains } from '../../system/libvirt/running-domains.ts'
 import { storedIdOf } from '../../system/libvirt/stored-domains.ts'
 import { Virsh } from '../../system/libvirt/virsh.ts'
-import { isLeaving, isNotRunning } from '../../system/libvirt/virsh-error.ts'
+import { isLeaving } from '../../system/libvirt/virsh-error.ts'
 import { virshEvents } from '../../system/libvirt/virsh-events.ts'
 import { cryptPassword } from '../../system/openssl.ts'
 import { libvirtBackups } from '../backup/driver/backup.driver.libvirt.ts'
@@ -18,6 +18,7 @@ import { diskElement, takeTarget } from '../domain-xml/devices.ts'
 import { keepingClusters } from '../domain-xml/disk-space.ts'
 import { parseXml, writeXml } from '../domain-xml/el.ts'
 import { onIoThreads } from '../domain-xml/io-threads.ts'
+import { setCaches } from '../domain-xml/metadata-cache.ts'
 import { parseDomain } from '../domain-xml/parse.ts'
 import { patchDomain } from '../domain-xml/patch.ts'
 import { files, uniqueName } from '../domain-xml/spec.ts'
@@ -25,6 +26,8 @@ import { targetsOf } from '../domain-xml/targets.ts'
 import type { AgentCommand, VmDriver, VmDriverEvent, VmSpec } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
 import { libvirtBootOnce } from './boot-once.ts'
+import { stopDomain } from './deadlines.ts'
+import { chainOf } from './disk-caches.ts'
 import { libvirtMoves } from './disk-migration.ts'
 import { domainReader, isActive } from './domain-reader.ts'
 import { inheritFirmware } from './former-firmware.ts'
@@ -204,7 +207,7 @@ class LibvirtDriver implements VmDriver {
     const verbs: Record<VmAction, () => Promise<void>> = {
       start: () => startDomain(this.#virsh, id),
       shutdown: () => this.#virsh.shutdown(id),
-      stop: () => this.#virsh.destroy(id),
+      stop: () => stopDomain(this.#virsh, id),
       reboot: () => this.#virsh.reboot(id),
       reset: () => this.#virsh.reset(id),
       pause: () => this.#virsh.suspend(id),
@@ -213,7 +216,6 @@ class LibvirtDriver implements VmDriver {
     try {
       await verbs[action]()
     } catch (error) {
-      if (action === 'stop' && isNotRunning(error)) return
       throw asApiError(error)
     }
   }
@@ -225,7 +227,8 @@ class LibvirtDriver implements VmDriver {
   async attachDisk(id: string, disk: VmSpec['disks'][number]): Promise<void> {
     const live = await this.#virsh.dumpXml(id, 'live')
     if (parseDomain(live).hardware.disks.some(each => each.path === disk.path)) return
-    const device = diskElement(disk, takeTarget(disk.bus, new Set(targetsOf(live).values())))
+    const target = takeTarget(disk.bus, new Set(targetsOf(live).values()))
+    const device = setCaches(diskElement(disk, target), await chainOf(disk))
     try {
       await this.#virsh.attachDevice(id, writeXml(onIoThreads(parseXml(live), keepingClusters(device))))
     } catch (error) {

@@ -21,7 +21,7 @@ type Task = Pick<TaskContext, 'signal' | 'log' | 'progress'>
 
 function diskCopyOf({ file, layers = {} }: SentVolume): DiskCopy {
   const [topOf] = Object.entries(layers).find(([, copy]) => copy.path === file.path) ?? []
-  return { ...file, ...(topOf !== undefined && { topOf }) }
+  return { ...file, ...(topOf !== undefined && { topOf, layers }) }
 }
 
 /** The phase `sending` of a live migration. At any moment, at most one of both copies runs. */

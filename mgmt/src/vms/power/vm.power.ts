@@ -15,6 +15,8 @@ import { notingReboot } from './vm.reboot.ts'
 
 /** How long a guest may take to shut down before the task reports that it does not. */
 export const SHUTDOWN_MS = 120_000
+/** A guest with more memory gets more time in proportion: a database first has to write out its caches. */
+const SHUTDOWN_MIB = 32 * 1024
 
 const TITLES: Record<VmAction, string> = {
   start: 'Start',
@@ -116,8 +118,14 @@ export async function powerCycle(context: PowerContext, id: string, task: TaskCo
   })
 }
 
-/** True when the guest shut down, false when the VM was stopped in the meantime. */
-export async function shutDown(context: PowerContext, id: string, task: TaskContext, ms: number): Promise<boolean> {
+/** True when the guest shut down, false when the VM was stopped in the meantime. A large VM gets more than `baseMs`. */
+export function shutDown(context: PowerContext, id: string, task: TaskContext, baseMs: number): Promise<boolean> {
+  const memoryMiB = context.records.find(id)?.config.memoryMiB ?? 0
+  return shutDownWithin(context, id, task, baseMs * Math.max(1, memoryMiB / SHUTDOWN_MIB))
+}
+
+/** The same with a time that a user has chosen. */
+export async function shutDownWithin(context: PowerContext, id: string, task: TaskContext, ms: number) {
   const { driver, observer, shuttingDown, core } = context
   shuttingDown.add(id)
   task.unlock()

@@ -9,7 +9,7 @@ import { deleteVm } from '../lifecycle/vm.create.ts'
 import { refuseOriginal } from '../lifecycle/vm.original.ts'
 import { planDelete } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
-import { actOnVm, isOff, SHUTDOWN_MS, shutDown } from '../power/vm.power.ts'
+import { actOnVm, isOff, SHUTDOWN_MS, shutDownWithin } from '../power/vm.power.ts'
 import type { SnapshotService } from '../snapshots/snapshot.service.ts'
 import type { TestNetworks } from '../test-vms/networks.ts'
 import { createCaptures } from './captures.ts'
@@ -21,7 +21,7 @@ const controlOf = (context: BackupContext): VmControl => ({
   task: context.task,
   shutdownMs: SHUTDOWN_MS,
   start: (id, by) => actOnVm(context, context.require(id), 'start', by),
-  shutDown: (...how) => shutDown(context, ...how),
+  shutDown: (...how) => shutDownWithin(context, ...how),
   stop: id => context.driver.act(id, 'stop'),
   setConnected: (id, nicId, connected) => updateNic(context, context.require(id), nicId, { connected }),
   setStartLock(id, lock) {
