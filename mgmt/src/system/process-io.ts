@@ -1,4 +1,3 @@
-import type { ChildProcess } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 
@@ -34,14 +33,22 @@ export interface ReadLimit {
   pace(bytes: number): Promise<void>
 }
 
+interface Child {
+  pid?: number | undefined
+  exitCode: number | null
+  signalCode: NodeJS.Signals | null
+  kill(signal: NodeJS.Signals): boolean
+}
+
 const CHECK_MS = { limited: 20, unlimited: 500 }
 
 /** Suspends a program whenever it has read more than `limit` allows. Its data need not pass this process for that. */
-export async function throttle(child: ChildProcess, limit: ReadLimit): Promise<void> {
+export async function throttle(child: Child, limit: ReadLimit): Promise<void> {
   let counted = 0
-  while (child.exitCode === null && child.signalCode === null) {
+  // The first checks come sooner, or a short copy would be over before them.
+  for (let ms = 1; child.exitCode === null && child.signalCode === null; ms *= 2) {
     const isLimited = limit.bytesPerSecond() > 0
-    await delay(isLimited ? CHECK_MS.limited : CHECK_MS.unlimited, undefined, { ref: false })
+    await delay(isLimited ? Math.min(ms, CHECK_MS.limited) : CHECK_MS.unlimited, undefined, { ref: false })
     const read = Number(/^rchar: (\d+)/.exec((await countersOf(child.pid)) ?? '')?.[1] ?? counted)
     const allowed = limit.pace(isLimited ? read - counted : 0).then(() => true)
     counted = read

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { ExecError, exec } from '../exec.ts'
+import { ExecError, exec, STALL_MS } from '../exec.ts'
 import { convertToQcow2, createQcow2, measure, parsePercent, resize } from './qemu-img.ts'
 
 vi.mock('../exec.ts', { spy: true })
@@ -10,12 +10,16 @@ it('reads the last percentage in a piece of output', () => {
   expect(parsePercent('(1')).toBeUndefined()
 })
 
-it('allows more than the default half minute to measure a large disk', async () => {
-  const stdout = JSON.stringify({ required: 7, format: 'vmdk', 'virtual-size': 9, 'actual-size': 5 })
+it('has more time to measure a larger disk', async () => {
+  const stdout = JSON.stringify({ required: 7, format: 'vmdk', 'virtual-size': 2 ** 42, 'actual-size': 5 })
   vi.mocked(exec).mockResolvedValue({ stdout, stdoutBytes: Buffer.from(stdout), stderr: '' })
   const { signal } = new AbortController()
-  expect(await measure({ path: '/x', format: 'vmdk' }, signal)).toEqual({ virtualSizeBytes: 9, neededBytes: 7 })
-  expect(vi.mocked(exec).mock.calls.map(([, , options]) => options?.timeoutMs)).toEqual([1_800_000, 1_800_000])
+  expect(await measure({ path: '/x', format: 'vmdk' }, signal)).toEqual({ virtualSizeBytes: 2 ** 42, neededBytes: 7 })
+  expect(vi.mocked(exec).mock.lastCall).toEqual([
+    'prlimit',
+    expect.arrayContaining(['--cpu=180']),
+    { signal, stallMs: STALL_MS },
+  ])
 })
 
 it.each([
