@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Download, Trash2 } from 'lucide-react'
 import { useCallback, useState } from 'react'
-import type { Export, TaskAccepted } from '../../../../mgmt/api-types.ts'
+import type { Export, TaskAccepted, Vm, Volume } from '../../../../mgmt/api-types.ts'
 import { api, apiUrl } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { Ago } from '../../components/Ago.tsx'
@@ -52,15 +52,19 @@ function Row({ made }: { made: Export }) {
   )
 }
 
-type Props = {
-  of: { id: string; name: string; config: { hostId: string } | { poolId: string } }
-  kind: 'vms' | 'volumes'
-  onClose: () => void
-}
+type Props = { of: Vm | Volume; kind: 'vms' | 'volumes'; onClose: () => void }
 
 const TEXTS = {
   vms: 'An OVA with the VM’s hardware and disks, for import here or into other products. UEFI variables are not included.',
   volumes: 'A qcow2 file with the full contents of the volume.',
+}
+
+/** Empty for a volume in a shared pool: any host may export it, so only shared pools are offered. */
+function useExportingHostId({ config, state }: Vm | Volume): string {
+  const pools = useQuery(queries.pools()).data
+  if ('hostName' in state) return state.hostId
+  const pool = pools?.find(({ id }) => 'poolId' in config && id === config.poolId)?.config
+  return pool === undefined || pool.shared ? '' : pool.hostId
 }
 
 /** Exports a VM or a volume, and downloads the file when it is ready. */
@@ -68,10 +72,7 @@ export function ExportDialog({ of, kind, onClose }: Props) {
   const client = useQueryClient()
   const [begun, setBegun] = useState<TaskAccepted>()
   const [poolId, setPoolId] = useState<string | null>(null)
-  const { config } = of
-  const ownPool = useQuery(queries.pools()).data?.find(({ id }) => 'poolId' in config && id === config.poolId)?.config
-  // Any host may export a volume of a shared pool, so only shared pools are offered for it.
-  const hostId = 'hostId' in config ? config.hostId : ownPool?.shared === true ? '' : (ownPool?.hostId ?? '')
+  const hostId = useExportingHostId(of)
   const made = (useQuery(queries.exports()).data ?? []).filter(each => each.of.id === of.id)
   const start = useAction<void, TaskAccepted>({
     title: `Export ${of.name}`,
