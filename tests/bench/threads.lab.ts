@@ -3,7 +3,8 @@ import { basename } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { StandbyVm } from '../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
-import type { Volume } from '../../mgmt/src/storage/storage.schema.ts'
+import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
+import type { Pool, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { bootSecondSite, pairSites } from '../containers/lab/sites.ts'
 import { onContainers } from '../containers/lab/suite.ts'
@@ -11,7 +12,7 @@ import { sendBytes } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import type { Accepted } from '../system/backup-requests.ts'
 import { HOST_NAME, StageContext } from '../system/context.ts'
-import { BRAVO, CHARLIE } from '../system/three-hosts.ts'
+import { BRAVO, CHARLIE, soon } from '../system/three-hosts.ts'
 import { ofProcess, processesOf } from './host-processes.ts'
 import { sized } from './scale.ts'
 import { type Cost, costPerGiB, usageDuring } from './thread-usage.ts'
@@ -30,7 +31,10 @@ function processesOn(side: string, host: string): Record<string, number[]> {
     const program = ofProcess(() => basename(readlinkSync(`/proc/${pid}/exe`))) ?? 'ended'
     return `${side} ${service.includes(pid) ? 'service' : program.replace('limiquantixd', 'worker')}`
   }
-  return Object.fromEntries(Map.groupBy(processesOf(`${NAME}-${host}`, '*'), labelOf))
+  const byLabel = Map.groupBy(processesOf(`${NAME}-${host}`, '*'), labelOf)
+  // Only in a container does it forward packets itself. On a host, the kernel does.
+  byLabel.delete(`${side} ovs-vswitchd`)
+  return Object.fromEntries(byLabel)
 }
 
 onContainers('the threads of transfers', { name: NAME }, hosts => {
@@ -99,10 +103,12 @@ onContainers('the threads of transfers', { name: NAME }, hosts => {
 
   it('in a cold migration', { timeout: 3_600_000 }, async () => {
     await hosts.bootAndJoin(CHARLIE)
-    await measure(
-      'migration',
-      CHARLIE.name,
-      async vm => () => run(`vms/${vm.id}/actions/migrate`, { hostId: CHARLIE.name }),
-    )
+    const { id: hostId } = await hosts.named<Host>('hosts', CHARLIE.name)
+    const usablePool = async () =>
+      (await hosts.list<Pool>('pools')).find(
+        ({ config, state }) => config.hostId === hostId && state.status === 'online',
+      )
+    const { id: poolId } = await until('the new host has its pool', usablePool, soon)
+    await measure('migration', CHARLIE.name, async vm => () => run(`vms/${vm.id}/actions/migrate`, { hostId, poolId }))
   })
 })
