@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import { finished } from 'node:stream/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeEach, expect, it, vi } from 'vitest'
 import { appendStream } from './files.append.ts'
@@ -37,11 +38,7 @@ afterAll(() => rmSync(directory, { recursive: true }))
 
 const append = (body: Readable, idleMs = 60_000) => appendStream(path, 0, body, { maxBytes: 100 * MIB, idleMs })
 const chunksOf = (count: number, bytes: number) => Array.from({ length: count }, (_, at) => Buffer.alloc(bytes, at))
-const failWith = (code: string) => async () => {
-  // By then, the body has ended.
-  await delay(20)
-  throw Object.assign(new Error(code), { code })
-}
+const errorOf = (code: string) => Object.assign(new Error(code), { code })
 
 it('does not take a slow disk for a silent sender', async () => {
   beforeWrite.mockImplementation(() => delay(100))
@@ -106,12 +103,13 @@ it('continues a short write', async () => {
 })
 
 it('reports only what is on a disk that has become full', async () => {
-  beforeWrite.mockResolvedValueOnce(undefined).mockResolvedValueOnce(5).mockImplementation(failWith('ENOSPC'))
+  beforeWrite.mockResolvedValueOnce(undefined).mockResolvedValueOnce(5).mockRejectedValue(errorOf('ENOSPC'))
   expect(await append(Readable.from(chunksOf(3, MIB)))).toEqual({ offset: MIB, end: 'no-space' })
   expect(readFileSync(path)).toHaveLength(MIB)
 })
 
 it('does not blame the sender for an error of the disk after the last byte', async () => {
-  beforeWrite.mockImplementation(failWith('EIO'))
-  await expect(append(Readable.from(['one']))).rejects.toThrow('EIO')
+  const body = Readable.from(['one'])
+  beforeWrite.mockImplementation(() => finished(body).then(() => Promise.reject(errorOf('EIO'))))
+  await expect(append(body)).rejects.toThrow('EIO')
 })
