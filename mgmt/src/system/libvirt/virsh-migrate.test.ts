@@ -10,9 +10,11 @@ it('reads what a migration still has to send', () => {
     'Data remaining:   1.500 GiB',
     'Data total:       2.000 GiB',
     'Memory remaining: 1.000 MiB',
+    'Iteration:        7',
   ].join('\n')
-  expect(parseJobInfo(running)).toEqual({ remainingBytes: 1.5 * 1024 ** 3, totalBytes: 2 * 1024 ** 3 })
+  expect(parseJobInfo(running)).toEqual({ pass: 7, remainingBytes: 1.5 * 1024 ** 3, totalBytes: 2 * 1024 ** 3 })
   expect(parseJobInfo('Job type:         Unbounded   \nTime elapsed:     3  ms')).toEqual({
+    pass: 0,
     remainingBytes: 0,
     totalBytes: 0,
   })

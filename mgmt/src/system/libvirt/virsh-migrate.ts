@@ -139,7 +139,14 @@ export async function limitMigration(virsh: Virsh, domain: string, bytesPerSecon
   for (const { device } of jobs) await monitor(virsh, domain, 'block-job-set-speed', { device, speed })
 }
 
+/** Sets the longest pause with which a running migration may end. libvirt resets it afterwards. */
+export async function allowPause(virsh: Virsh, domain: string, ms: number): Promise<void> {
+  await virsh.inSession({ name: 'migrate-setmaxdowntime', args: [domain, String(ms)] })
+}
+
 export interface JobInfo {
+  /** How often it has begun to send the memory that the guest has changed; 0 while it copies disks. */
+  pass: number
   remainingBytes: number
   totalBytes: number
 }
@@ -154,7 +161,8 @@ export function parseJobInfo(text: string): JobInfo | undefined {
     const [, value = '0', unit = 'B'] = new RegExp(`^Data ${name}:\\s*([\\d.]+)\\s*(\\w+)`, 'm').exec(text) ?? []
     return Math.round(Number(value) * 1024 ** Math.max(0, UNITS.indexOf(unit)))
   }
-  return { remainingBytes: bytes('remaining'), totalBytes: bytes('total') }
+  const pass = Number(/^Iteration:\s*(\d+)/m.exec(text)?.[1] ?? 0)
+  return { pass, remainingBytes: bytes('remaining'), totalBytes: bytes('total') }
 }
 
 /** What a migration of this domain still has to send; undefined when there is none. */

@@ -11,6 +11,7 @@ import { disconnectClipboard, reconnectClipboard } from '../../system/libvirt/vi
 import { isNotRunning } from '../../system/libvirt/virsh-error.ts'
 import {
   abortMigration,
+  allowPause,
   isTransient,
   limitMigration,
   migrate,
@@ -28,6 +29,7 @@ import { withChains, withFiles, withMedia } from '../domain-xml/patch.ts'
 import { alias, files, uniqueName } from '../domain-xml/spec.ts'
 import { startTimeMetadata } from '../domain-xml/start-time.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
+import { FIRST_PAUSE, longerPause } from '../migration/pause.rules.ts'
 import type { CopyState, Destination, RunningMoves, SendTask } from '../vm.driver.ts'
 import { copiedChain } from './disk-caches.ts'
 import { asApiError } from './messages.ts'
@@ -46,11 +48,17 @@ const explained = <T>(work: Promise<T>): Promise<T> => work.catch(error => Promi
 /** The part of the driver that does live migration. */
 export function runningMoves(virsh: Virsh): RunningMoves {
   /**
-   * Reports the progress, has QEMU apply `limit`, and aborts a cancelled migration, which may not have begun when it is
-   * cancelled.
+   * Reports the progress, has QEMU apply `limit` and a growing pause, and aborts a cancelled migration, which may not
+   * have begun when it is cancelled.
    */
-  const follow = async (id: string, { signal, progress }: SendTask, limit: () => number, isOver: () => boolean) => {
+  const follow = async (
+    id: string,
+    { signal, progress, log }: SendTask,
+    limit: () => number,
+    isOver: () => boolean,
+  ) => {
     let wasLimited = false
+    let pause = FIRST_PAUSE
     for (await delay(POLL_MS); !isOver(); await delay(POLL_MS)) {
       try {
         const job = await migrationJob(virsh, id)
@@ -59,6 +67,11 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         wasLimited ||= limit() > 0
         if (signal.aborted) await abortMigration(virsh, id)
         else if (wasLimited) await limitMigration(virsh, id, limit())
+        const longer = longerPause(pause, job.pass)
+        if (longer === undefined || signal.aborted) continue
+        await allowPause(virsh, id, longer.ms)
+        pause = longer
+        log(`The guest changes its memory faster than it is sent. It may now be paused for up to ${longer.ms} ms`)
       } catch {
         // The VM may have just finished migrating.
       }
