@@ -27,9 +27,10 @@ test('a running VM has balanced nodes and its pinning, and is the same hardware 
   expect(parseDomain(xml).hardware).toEqual(hardwareOf(spec))
 })
 
-test('a VM without these settings starts with its definition', () => {
+test('a VM without these settings starts with its definition, closed to KSM', () => {
   const xml = buildDomain(testSpec({ sockets: 2 }))
-  expect(forOneRun(xml)).toBe(xml)
+  const closed = '  <memoryBacking>\n    <nosharepages/>\n  </memoryBacking>\n'
+  expect(forOneRun(xml)).toBe(xml.replace('</domain>', `${closed}</domain>`))
 })
 
 test('a VM with huge pages keeps all of them while it runs, and only then', () => {

@@ -57,6 +57,8 @@ export function readerXml(
       el('name', {}, `file-restore-${id.slice(-12)}`),
       el('uuid', {}, id),
       el('memory', { unit: 'MiB' }, String(READER_MIB)),
+      // It holds the files of any project, which KSM must not merge with those of others.
+      el('memoryBacking', {}, el('nosharepages')),
       el(
         'os',
         {},

@@ -3,6 +3,7 @@ import { testSpec } from '../../testing/domain-spec.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { buildDomain } from './build.ts'
 import { elements, find, parseXml } from './el.ts'
+import { parseDomain } from './parse.ts'
 import { patchDomain } from './patch.ts'
 import { forOneRun } from './start.ts'
 
@@ -45,4 +46,24 @@ test('the functions of a card share a slot, unless they were placed before', () 
   expect(other).toBeUndefined()
   const apart = xml.replace(/bus="\d+" slot="0" function="1"/, 'bus="9" slot="0" function="0"')
   expect(addresses(patchDomain(apart, spec))[0]).toMatchObject({ bus: '9', function: '0' })
+})
+
+test('a named CPU model gets the paravirtual features of the host model, under KVM and for one run only', () => {
+  const featuresOf = (xml: string) => xml.match(/<(pvspinlock|poll-control) state="on"|kvm-[\w-]+=on/g) ?? []
+  const defined = buildDomain(testSpec({ cpuModel: 'x86-64-v3', biosUuid: '01890000-0000-7000-8000-000000000001' }))
+  const running = forOneRun(defined)
+  expect([featuresOf(defined).length, featuresOf(running).length]).toEqual([0, 6])
+  expect(running).toContain('"-smbios"')
+  expect(forOneRun(running)).toBe(running)
+  expect(parseDomain(running).hardware).toEqual(parseDomain(defined).hardware)
+  for (const config of [{ cpuModel: 'host' }, { cpuModel: 'x86-64-v3', hardwareVirtualisation: false }] as const)
+    expect(featuresOf(forOneRun(buildDomain(testSpec(config))))).toEqual([])
+  const disabled = defined.replace('<acpi/>', '<acpi/><pvspinlock state="off"/><kvm><pv-ipi state="off"/></kvm>')
+  expect(featuresOf(forOneRun(disabled)).join()).not.toMatch(/pvspinlock|pv-ipi/)
+})
+
+test('the threads that allocate huge pages follow the size of the VM', () => {
+  const threads = (memoryMiB: number) =>
+    find(parseXml(forOneRun(buildDomain(testSpec({ hugePages: true, memoryMiB })))), 'memoryBacking', 'allocation')
+  expect([512, 8_192, 262_144].map(mib => threads(mib)?.attributes.threads)).toEqual(['1', '4', '16'])
 })

@@ -8,7 +8,9 @@ import { addEnlightenments } from './enlightenments.ts'
 import { useHugePages } from './huge-pages.ts'
 import { withMemoryHotplug } from './memory-hotplug.ts'
 import { setNesting } from './nesting.ts'
+import { addParavirtualFeatures } from './paravirtual.ts'
 import { setPartition } from './partition.ts'
+import { keepPagesPrivate } from './private-pages.ts'
 import { alias, aliasOf } from './spec.ts'
 import { removeStartTime } from './start-time.ts'
 
@@ -51,6 +53,8 @@ export const forOneRun = (xml: string, host: KvmHost = { hasNestedVtx: false }):
     addNumaNodes(root)
     pinCpus(root)
     useHugePages(root)
+    keepPagesPrivate(root)
+    addParavirtualFeatures(root)
     setNesting(root)
     addEnlightenments(root, host.hasNestedVtx)
     useHostAddressBits(root, host.iommuBits)
