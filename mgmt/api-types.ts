@@ -2291,11 +2291,13 @@ export type Host = {
       nodes?: string[] | undefined
     }
     memoryBytes: number
+    memory?: HostMemory | undefined
     disks: HostDiskSummary[]
     nics: HostNic[]
     usage: {
       cpuPercent: number
       memoryUsedBytes: number
+      memoryReclaimed?: ReclaimedMemory | undefined
       loadAverage: number[]
     }
     vms: {
@@ -2455,6 +2457,25 @@ export type HostMaintenancePreview = {
     /** why `returnVms` leaves it there */
     reason: string | null
   }> | undefined
+}
+
+export type HostMemory = {
+  /** the memory of its running VMs, with QEMU's overhead and caches */
+  promisedMiB: number
+  /** the part of it that cannot be overcommitted: huge pages, passthrough and minimums */
+  fixedMiB: number
+  /** what it may promise */
+  budgetMiB: number
+  /** null while the budget is not enforced */
+  limitPercent: number | null
+  /** what it keeps for itself, including cephMiB */
+  reservedMiB: number
+  /** for its Ceph daemons */
+  cephMiB: number
+  /** killed by the kernel for lack of memory in the last 24 hours */
+  killedVms: KilledVm[]
+  /** names of the VMs that must restart before KSM can run */
+  ksmBlockedBy: string[]
 }
 
 export type HostMirror = {
@@ -3470,6 +3491,13 @@ export type KeyboardConfig = {
   layout: string
 }
 
+export type KilledVm = {
+  /** Resource identifier (UUID) */
+  vmId: string
+  name: string
+  at: string
+}
+
 export type LastUpdate = {
   from: string
   to: string
@@ -3856,6 +3884,24 @@ export type MemoryModule = {
   partNumber: string
   /** Empty when not reported */
   serial: string
+}
+
+export type MemorySettings = {
+  /** of its memory for VMs that a host may promise; null only raises an alert above 100 */
+  limitPercent: number | null
+  /** merge identical pages of VMs in the default project when memory is short */
+  ksm: boolean
+  /** take memory that guests can spare when memory is short */
+  ballooning: boolean
+}
+
+export type MemorySettingsUpdate = {
+  /** of its memory for VMs that a host may promise; null only raises an alert above 100 */
+  limitPercent?: number | null | undefined
+  /** merge identical pages of VMs in the default project when memory is short */
+  ksm?: boolean | undefined
+  /** take memory that guests can spare when memory is short */
+  ballooning?: boolean | undefined
 }
 
 export type Metered = {
@@ -5112,6 +5158,13 @@ export type ReceiveVolumeResponse = {
   }
   sizeBytes: number
   provisioning?: Provisioning | undefined
+}
+
+export type ReclaimedMemory = {
+  /** saved by KSM */
+  ksmMiB: number
+  /** held by balloons */
+  balloonsMiB: number
 }
 
 export type Recommendation = {
@@ -7666,6 +7719,8 @@ export type VmConfig = {
   guestType: GuestType
   cpus: number
   memoryMiB: number
+  /** memory that is never overcommitted, and that ballooning leaves to it; by default the limit decides */
+  minMemoryMiB?: number | null | undefined
   /** CPUs that it can have without a restart */
   maxCpus?: number | undefined
   /** memory that it can have without a restart */
@@ -7747,6 +7802,8 @@ export type VmCreate = {
   guestType?: GuestType | undefined
   cpus?: number | undefined
   memoryMiB?: number | undefined
+  /** memory that is never overcommitted, and that ballooning leaves to it; by default the limit decides */
+  minMemoryMiB?: number | null | undefined
   /** CPUs that it can have without a restart */
   maxCpus?: number | undefined
   /** memory that it can have without a restart */
@@ -8098,6 +8155,8 @@ export type VmPreview = {
     guestType: GuestType
     cpus: number
     memoryMiB: number
+    /** memory that is never overcommitted, and that ballooning leaves to it; by default the limit decides */
+    minMemoryMiB?: number | null | undefined
     /** CPUs that it can have without a restart */
     maxCpus?: number | undefined
     /** memory that it can have without a restart */
@@ -8405,6 +8464,8 @@ export type VmSiteOptions = {
 export type VmStartPreview = {
   /** the host on which the VM would start */
   hostId: string
+  /** the start would exceed the memory budget of that host */
+  memoryWarning?: string | undefined
 }
 
 export type VmState = {
@@ -8448,6 +8509,8 @@ export type VmUpdate = {
   guestType?: GuestType | undefined
   cpus?: number | undefined
   memoryMiB?: number | undefined
+  /** memory that is never overcommitted, and that ballooning leaves to it; by default the limit decides */
+  minMemoryMiB?: number | null | undefined
   /** CPUs that it can have without a restart */
   maxCpus?: number | null | undefined
   /** memory that it can have without a restart */
@@ -10719,6 +10782,11 @@ export interface Operations {
       }
       response: LdapUser
     }
+    '/settings/memory': {
+      request: unknown
+      response: MemorySettings
+      etag: true
+    }
     '/settings/proxy': {
       request: unknown
       response: ProxySettings
@@ -12873,6 +12941,7 @@ export interface Operations {
         }
         query?: {
           dryRun?: 'true' | 'false' | '' | undefined
+          overrideMemoryLimit?: boolean | undefined
         }
         idempotencyKey?: string
       }
@@ -13354,6 +13423,13 @@ export interface Operations {
       response: LdapSettings
       etag: true
     }
+    '/settings/memory': {
+      request: {
+        body: MemorySettingsUpdate
+        ifMatch: string
+      }
+      response: MemorySettings
+    }
     '/settings/proxy': {
       request: {
         body: ProxyUpdate
@@ -13779,6 +13855,7 @@ export interface Operations {
         }
         query?: {
           dryRun?: 'true' | 'false' | '' | undefined
+          overrideMemoryLimit?: boolean | undefined
         }
         body: VmUpdate
         ifMatch: string

@@ -140,6 +140,7 @@ export const SUBGROUPS: Record<string, string> = {
   'settings customer-port': 'A separate port for customers',
   'settings downloads': 'Where hosts may download from',
   'settings ldap': 'Log in with LDAP or Active Directory',
+  'settings memory': 'The memory limit, KSM and ballooning',
   'settings proxy': 'The outgoing HTTP proxy',
   'settings saml': 'Single sign-on with SAML',
   'settings security': 'Rules for passwords, sessions and tokens',

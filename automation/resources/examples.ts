@@ -181,6 +181,7 @@ export const examples = (facts: Partial<Facts> = {}, nfs = NAS): Record<string, 
   project_quota: { values: { project_id: 'default', vms: 500 }, change: { storage_gib: 100_000 } },
   prices: { values: { currency: 'EUR', cpu: 0.01 }, change: { storage: 0.08 } },
   audit_retention: { values: { days: 400 }, change: { days: 500 } },
+  memory_settings: { values: { limit_percent: 400 }, change: { ballooning: true } },
   update_feed_settings: { values: { enabled: false }, change: { enabled: true } },
   download_settings: { values: { allow_private_addresses: true }, change: { allow_private_addresses: false } },
   proxy_settings: {

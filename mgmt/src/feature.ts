@@ -39,6 +39,7 @@ import type { GuestShutdownPort } from './host/guest-shutdown/guest-shutdown.por
 import type { HealthReport } from './host/health/health.schema.ts'
 import type { HealthCheck } from './host/health/index.ts'
 import type { MaintenanceModePort, MaintenancePort } from './host/maintenance/maintenance.port.ts'
+import type { MemoryPort, MemoryStatePort } from './host/memory/memory.port.ts'
 import type { HostNamePort, HostPort, HostPowerPort, HostStatePort, PlatformPort } from './host/overview/host.port.ts'
 import type { UpdatePort } from './host/updates/update.port.ts'
 import type { MonitoringPort } from './monitoring.port.ts'
@@ -63,7 +64,7 @@ import type { FailoverPort, LostStoragePort, TakeOverPreviewPort } from './vms/f
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
 import type { RecoverableVmPort } from './vms/recoverable/recoverable.port.ts'
-import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vms/vm.port.ts'
+import type { GuestPort, ImportPort, MemoryUsagePort, MeteringPort, UsagePort } from './vms/vm.port.ts'
 import type { MappingTargets } from './vmware/mapping/targets.port.ts'
 
 /** The context of every feature. */
@@ -120,7 +121,8 @@ export interface Ports {
   readonly imports: ImportPort
   readonly incomingVms: IncomingVmPort
   readonly recoverableVms: RecoverableVmPort
-  readonly guests: GuestPort & MeteringPort
+  readonly guests: GuestPort & MeteringPort & MemoryUsagePort
+  readonly memory: MemoryPort & MemoryStatePort
   readonly vmBackups: VmBackupPort
   readonly replication: ReplicationPort
   readonly replicas: ReplicaPort

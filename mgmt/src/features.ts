@@ -24,6 +24,7 @@ import { keyboardFeature } from './host/keyboard/index.ts'
 import { logsFeature } from './host/logs/index.ts'
 import { maintenanceFeature } from './host/maintenance/index.ts'
 import { managementFeature } from './host/management/index.ts'
+import { memoryFeature } from './host/memory/index.ts'
 import { mirrorFeature } from './host/mirror/index.ts'
 import { networkBootFeature } from './host/network-boot/index.ts'
 import { nvmeFeature } from './host/nvme/index.ts'
@@ -79,6 +80,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     incomingVms: () => vms.incoming,
     recoverableVms: () => vms.recoverable,
     guests: () => features.vms.service,
+    memory: () => features.memory.service,
     failover: () => features.vms.service.failover,
     protection: () => failover.service,
     vmBackups: () => features.vms.service.backups,
@@ -180,6 +182,8 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     hardware,
     // No VM may take the volumes of a standby.
     standbyStates,
+    // Its limit applies to the VMs that start with the host.
+    memory: memoryFeature(context, ports),
     vms,
     resourcePools: resourcePoolsFeature(context, ports),
     schedules: schedulesFeature(context, vms.service),

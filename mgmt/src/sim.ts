@@ -73,7 +73,7 @@ export interface Simulation {
     core: Core,
     ports: Pick<
       Ports,
-      'hosts' | 'maintenance' | 'placement' | 'peers' | 'protection' | 'storage' | 'networks' | 'connections'
+      'hosts' | 'maintenance' | 'placement' | 'peers' | 'protection' | 'storage' | 'networks' | 'connections' | 'memory'
     >,
   ): Promise<void>
 }

@@ -151,6 +151,8 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
     { ...patch('/standby-vms/old-standby', { keepAbandonedDays: 7 }), onlyRefused: true },
     post('/sites/actions/make-code', { accepts: { replicas: { poolIds: [poolId], failback: true } } }),
     { ...post('/sites/actions/make-code', { formerSite: 'north' }), onlyRefused: true },
+    put('/settings/memory', { limitPercent: 400 }),
+    post('/vms', { name: 'with-minimum', hostId, minMemoryMiB: 1024 }),
     put('/settings/downloads', { allowPrivateAddresses: true, cloudImages: [] }),
     {
       ...post('/vms', { name: 'from-catalogue', hostId, cloudImage: 'unlisted', disks: [{ sizeGiB: 1 }] }),

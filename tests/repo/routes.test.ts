@@ -124,6 +124,7 @@ describe('in a cluster', () => {
       'PUT /api/v1/settings/customer-port',
       'PUT /api/v1/settings/downloads',
       'PUT /api/v1/settings/ldap',
+      'PUT /api/v1/settings/memory',
       'PUT /api/v1/settings/proxy',
       'PUT /api/v1/settings/saml',
       'PUT /api/v1/settings/security',

@@ -22,6 +22,7 @@ import {
 import { clockJumpProblems, damageProblem, shortageProblems } from './host-state.rules.ts'
 import { keyProblems } from './keys.rules.ts'
 import { isLost, lostPoolProblem } from './lost-pool.rules.ts'
+import { memoryProblems } from './memory.rules.ts'
 import { channelProblems } from './notification.rules.ts'
 import * as problems from './problems.rules.ts'
 import { resourcePoolProblems } from './resource-pools.rules.ts'
@@ -60,6 +61,7 @@ export function sourcesOfHost(host: Host, port: MonitoringPort): Record<string, 
       every: MINUTE,
       check: () => problems.loadProblems(host, port.load(id, LOAD_SECONDS)),
     },
+    'memory budget': { kinds: ['memory'], every: 0, check: () => memoryProblems(host) },
     'host rules': hostRules(host, port),
     'boot mirror': {
       kinds: ['mirror'],

@@ -83,6 +83,9 @@ const protection: VmPorts['protection'] = {
   whyNotHere: async () => undefined,
 }
 
+/** A host of 128 GiB without a limit. */
+const memory: VmPorts['memory'] = { emptyAccount: () => ({ memoryMiB: 128 * 1024, givenMemoryMiB: 0 }) }
+
 const noStreams: StreamPort = {
   openStream: async () => {
     throw new ApiError('unavailable', 'There is no other host.')
@@ -175,6 +178,7 @@ export async function testVms(options: TestVmsOptions = {}) {
       connections,
       hosts,
       maintenance,
+      memory,
       protection: options.protection ?? protection,
       placement: { ...placement, otherHost, ...options.placement },
       peers: (wrapped ? undefined : options.laterStreams) ?? options.streams ?? noStreams,
@@ -196,7 +200,7 @@ export async function testVms(options: TestVmsOptions = {}) {
   await options.prepare?.({
     core,
     driver,
-    ports: { storage, networks, connections, hosts, maintenance, placement, protection, peers: noStreams },
+    ports: { storage, networks, connections, hosts, maintenance, memory, placement, protection, peers: noStreams },
   })
   if (!options.isStopped) await service.start()
   const services = [service]
@@ -256,6 +260,7 @@ export async function testVms(options: TestVmsOptions = {}) {
 /** The ports of the service of `t`. */
 export const simPorts = (t: { core: { hostId: string }; storage: StoragePort }): VmPorts => ({
   maintenance: { stateOf: () => 'off', whyNoVms: () => undefined },
+  memory,
   placement,
   protection,
   peers: noStreams,

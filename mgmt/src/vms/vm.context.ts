@@ -5,13 +5,14 @@ import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import type { MaintenancePort } from '../host/maintenance/maintenance.port.ts'
+import type { MemoryPort } from '../host/memory/memory.port.ts'
 import type { HostPort, PlatformPort } from '../host/overview/host.port.ts'
 import type { Virtualisation } from '../host/overview/host.schema.ts'
 import type { NetworkPort } from '../network/network.port.ts'
 import { candidateOf } from '../network/security/membership.rules.ts'
 import type { ConnectionPort } from '../network/security/security.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
-import { createTestMemory, type TestMemory } from './context/test-memory.ts'
+import { createMemoryClaims, type MemoryClaims } from './context/memory-claims.ts'
 import type { Checks } from './context/vm.checks.ts'
 import {
   AWAITING_REPAIR,
@@ -53,6 +54,7 @@ export interface VmPorts {
   connections: ConnectionPort
   hosts: HostPort & PlatformPort
   maintenance: MaintenancePort
+  memory: MemoryPort
   placement: PlacementPort
   peers: StreamPort
   protection: ProtectionPort
@@ -70,7 +72,7 @@ export interface VmContext extends VmLocks {
   readonly pendingInserts: Map<string, symbol>
   /** VMs whose guest was asked to shut down and has not done so yet. */
   readonly shuttingDown: Set<string>
-  readonly testMemory: TestMemory
+  readonly memory: MemoryClaims
   require(id: string): StoredVm
   /** Undefined for a VM that is deleted, or belongs to another host. */
   own(id: string): StoredVm | undefined
@@ -107,7 +109,7 @@ export type VmBasics = Pick<VmContext, 'core' | 'records' | 'driver' | 'observer
 
 /** What it takes to start and stop VMs. */
 export type PowerContext = VmBasics &
-  Pick<VmContext, 'checks' | 'require' | 'assertCan' | 'task' | 'shuttingDown' | 'virtualisation' | 'testMemory'> &
+  Pick<VmContext, 'checks' | 'require' | 'assertCan' | 'task' | 'shuttingDown' | 'virtualisation' | 'memory'> &
   Pick<VmContext, 'whyNotHere' | 'finishArrival' | 'needsDefinition' | 'awaitNetworks'>
 
 /** Null for unknown values. */
@@ -271,7 +273,7 @@ export function createContext(
       invalidateDefinition: id => void specs.delete(id),
     },
     shuttingDown,
-    testMemory: createTestMemory(sampler.residentMiB),
+    memory: createMemoryClaims({ core, records, observer, driver }, ports, sampler.residentMiB),
     pendingInserts: new Map(),
     view,
     powerOf: ({ id }) =>

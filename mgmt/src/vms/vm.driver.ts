@@ -74,6 +74,8 @@ export interface ObservedVm {
   problem: string | null
   /** The I/O error that has paused it: no space, or any other failure of its storage. */
   pausedFor?: 'space' | 'storage' | undefined
+  /** When the kernel killed it for lack of memory, in Unix milliseconds, if that is why it has crashed. */
+  oomKilledAt?: number | undefined
   /** Of its definition. */
   layout?: Layout | undefined
 }

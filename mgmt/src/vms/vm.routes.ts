@@ -16,7 +16,8 @@ import { folderRoutes } from './folders/folder.routes.ts'
 import { guestRoutes } from './guest/guest.routes.ts'
 import { updateRoutes } from './lifecycle/vm.update.routes.ts'
 import { VmMigrate, VmMoveOptions } from './migration/migration.schema.ts'
-import { VmStartPreview } from './power/start.schema.ts'
+import { overrideOf } from './power/memory-limit.routes.ts'
+import { MemoryLimitQuery, VmStartPreview } from './power/start.schema.ts'
 import { scheduleRoutes } from './schedule/schedule.routes.ts'
 import { snapshotRoutes } from './snapshots/snapshot.routes.ts'
 import {
@@ -219,15 +220,16 @@ export function vmRoutes(service: VmService): Routes {
           summary: ACTION_TEXT.start,
           description: 'A dry run responds with status 200, or with the error that the start or its task would have.',
           params: IdParams,
-          querystring: DryRunQuery,
+          querystring: MemoryLimitQuery,
           response: { 200: VmStartPreview, 202: TaskAccepted },
         },
         config: { permission: 'vms:power', audit: 'vm.start', dryRun: true },
       },
       async (request, reply) => {
         const { id } = request.params
-        if (isDryRun(request)) return await service.previewStart(id)
-        return accepted(reply, await service.power(id, 'start', requestorOf(request)), id)
+        const override = overrideOf(request)
+        if (isDryRun(request)) return await service.previewStart(id, override)
+        return accepted(reply, await service.power(id, 'start', { ...requestorOf(request), ...override }), id)
       },
     )
 

@@ -76,6 +76,10 @@ const RestartElsewhere = open(z.boolean().optional()).meta({
   description: 'false keeps it off when its host fails; by default, high availability starts it on another one',
 })
 
+const MinMemoryMiB = adminOnly(MemoryMiB).nullable().optional().meta({
+  description: 'memory that is never overcommitted, and that ballooning leaves to it; by default the limit decides',
+})
+
 const GenerationId = readOnly(z.guid().optional()).meta({
   description: 'VM generation ID; a revert and a clone get a new one',
   readOnly: true,
@@ -88,6 +92,8 @@ export const VmConfig = z.strictObject({
   guestType: GuestType.default('other'),
   cpus: Cpus,
   memoryMiB: MemoryMiB,
+  // Requires level 4.
+  minMemoryMiB: MinMemoryMiB,
   ...HardwareOptions.shape,
   // The CPU limit that an administrator has set last. Requires level 3.
   cpuLimitCeiling: z.number().int().optional(),
@@ -196,6 +202,7 @@ export const VmCreate = z.strictObject({
     .meta({ description: 'sets the clock, and the defaults of disks and adapters' }),
   cpus: open(Cpus).default(2),
   memoryMiB: open(MemoryMiB).default(2048),
+  minMemoryMiB: MinMemoryMiB,
   ...HardwareOptions.shape,
   firmware: open(Firmware).optional().meta({ description: 'when absent, UEFI where the image and the host allow it' }),
   hardwareVirtualisation: open(z.boolean().optional()).meta({
@@ -251,6 +258,7 @@ export const VmUpdate = z.strictObject({
   guestType: open(GuestType).optional(),
   cpus: open(Cpus).optional(),
   memoryMiB: open(MemoryMiB).optional(),
+  minMemoryMiB: MinMemoryMiB,
   ...HardwareUpdate.shape,
   firmware: open(Firmware).optional(),
   hardwareVirtualisation: open(z.boolean().optional()),

@@ -51,7 +51,7 @@ import { toMove } from './migration/migration.rules.ts'
 import { exportVm } from './ovf/vm.export.ts'
 import type { BootSource } from './power/boot-once.schema.ts'
 import { bootOnce } from './power/boot-once.ts'
-import type { VmStartPreview } from './power/start.schema.ts'
+import type { MemoryOverride, VmStartPreview } from './power/start.schema.ts'
 import { startVm } from './power/start.ts'
 import { createAutostart } from './power/vm.autostart.ts'
 import { actOnVm, previewStart, startForUser } from './power/vm.power.ts'
@@ -66,14 +66,21 @@ import { snapshotRecords } from './snapshots/snapshot.store.ts'
 import { createContext, type VmPorts } from './vm.context.ts'
 import type { VmDriver } from './vm.driver.ts'
 import { createObserver } from './vm.observer.ts'
-import type { GuestPort, ImportPort, MeteringPort, UsagePort } from './vm.port.ts'
+import type { GuestPort, ImportPort, MemoryUsagePort, MeteringPort, UsagePort } from './vm.port.ts'
 import type { PowerState, Vm, VmAction, VmClone, VmCreate, VmMoveDisks, VmPreview, VmUpdate } from './vm.schema.ts'
 import { type StoredVm, vmRecords } from './vm.store.ts'
 import { usageOf } from './vm.usage.ts'
 import { viewOfUnreachable } from './vm.view.ts'
 
 /** Use cases of VMs, and the part that other features use. All throw `ApiError` for what the user can correct. */
-export interface VmService extends Service, DeviceService, UsagePort, GuestPort, ImportPort, MeteringPort {
+export interface VmService
+  extends Service,
+    DeviceService,
+    UsagePort,
+    GuestPort,
+    ImportPort,
+    MeteringPort,
+    MemoryUsagePort {
   readonly snapshots: SnapshotService
   readonly schedules: ScheduleService
   readonly proxmoxBackups: ProxmoxBackups
@@ -106,16 +113,21 @@ export interface VmService extends Service, DeviceService, UsagePort, GuestPort,
   /** Creates an OVA for download. */
   export(id: string, by: Requestor, poolId?: string): Promise<{ task: Task; exportId: string }>
   /** With a `task` when an image for a CD drive has to be copied from another host first: it is inserted after that. */
-  update(id: string, change: VmUpdate, revision: number, by?: Requestor): Promise<VmWithRevision & { task?: Task }>
+  update(
+    id: string,
+    change: VmUpdate,
+    revision: number,
+    by?: Requestor & MemoryOverride,
+  ): Promise<VmWithRevision & { task?: Task }>
   /** Validates like `update`, and returns the result without storing it. */
-  previewUpdate(id: string, change: VmUpdate): Promise<Vm>
+  previewUpdate(id: string, change: VmUpdate, override?: MemoryOverride): Promise<Vm>
   /** The custom cloud-config of a VM. */
   userData(id: string): string
   clone(id: string, wanted: VmClone, by: Requestor): Promise<{ task: Task; vmId: string }>
   remove(id: string, deleteVolumes: boolean, by: Requestor): Promise<Task>
-  power(id: string, action: VmAction, by: Requestor): Promise<Task>
+  power(id: string, action: VmAction, by: Requestor & MemoryOverride): Promise<Task>
   /** Throws what a start would, or its task. */
-  previewStart(id: string): Promise<VmStartPreview>
+  previewStart(id: string, override?: MemoryOverride): Promise<VmStartPreview>
   bootOnce(id: string, source: BootSource, by: Requestor): Promise<Task>
   /** Moves all of its disks to another pool. */
   moveDisks(id: string, to: VmMoveDisks, by: Requestor): Promise<Task>
@@ -276,6 +288,7 @@ export function createVmService(
       // Without the hypervisor the repair waits, and the rest of the service does not.
       if (observer.known) await repaired.promise
       for (const { id } of ownRecords()) await learnDefinition(context, id)
+      context.follow(context.memory.noteKill)
       sampler.start()
       metricsMoves.start()
       guestAddresses.start()
@@ -324,7 +337,7 @@ export function createVmService(
       const task = await insertLater(context, context.require(id), remote, by)
       return { ...view(id), task }
     },
-    previewUpdate: async (id, change) => await previewUpdate(context, context.require(id), change),
+    previewUpdate: async (id, change, override) => await previewUpdate(context, context.require(id), change, override),
     userData: id => context.require(id).config.cloudInit?.userData ?? '',
     clone: async (id, wanted, by) =>
       await cloneTo(context, { snapshots, placement, migration }, context.require(id), wanted, by),
@@ -335,8 +348,8 @@ export function createVmService(
       if (action === 'start') return await startForUser(context, record, by, migration.startElsewhere)
       return await actOnVm(context, record, action, by, options.shutdownMs)
     },
-    previewStart: async id =>
-      await previewStart(context, context.require(id), vm =>
+    previewStart: async (id, override = {}) =>
+      await previewStart(context, context.require(id), override, vm =>
         placement.hostToStartOn(toMove(vm, snapshotStore.ofVm(id))),
       ),
     bootOnce: async (id, source, by) => await bootOnce(context, context.require(id), source, by),
@@ -356,6 +369,8 @@ export function createVmService(
     },
 
     ...usage,
+    chargesOn: context.memory.chargesOn,
+    killedOn: context.memory.killedOn,
     growOpenVolume: (volumeId, sizeBytes) => growDisk(context, volumeId, sizeBytes),
     ...frozenCopier(context, snapshots),
     running: hostId => runningOn(context, hostId),

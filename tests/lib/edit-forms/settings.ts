@@ -14,6 +14,12 @@ export const SETTINGS_FORMS: Record<string, EditForm> = {
     mine: ['Feed URL', 'https://localhost/feed', { url: 'https://localhost/feed' }],
     theirs: ['PUT', '/settings/update-feed', { enabled: false, url: null }],
   },
+  'the memory settings': {
+    source: 'settings/MemoryTab',
+    open: ['/settings?tab=memory'],
+    mine: ['Memory limit', '400', { limitPercent: 400 }],
+    theirs: ['PUT', '/settings/memory', { ksm: true }],
+  },
   'the retention of the audit log': {
     source: 'audit/RetentionDialog',
     open: ['/audit', 'Retention'],

@@ -100,7 +100,9 @@ export function ActionProvider({ children }: { children: ReactNode }) {
         if (!(await confirmRequest(catalog, action, { items, item, skipped }, options))) return
         setBusy(now => new Map([...now, ...items.map(({ id }) => [id, action] as const)]))
         try {
-          await sendRequest(catalog, action, items, options)
+          const run = action.prepare ? await action.prepare(items) : action.run
+          if (run === undefined) return
+          await sendRequest(catalog, { ...action, run }, items, options)
           options.onDone?.()
         } finally {
           const ids = new Set(items.map(({ id }) => id))

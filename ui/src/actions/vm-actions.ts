@@ -27,6 +27,7 @@ import {
 import type { Vm, VmUpdate } from '../../../mgmt/api-types.ts'
 import { VM_RULES, type VmVerb, whyNot } from '../../../mgmt/src/vms/vm.rules.ts'
 import type { VmAction } from '../../../mgmt/src/vms/vm.schema.ts'
+import { askAboutMemory, demandOf } from '../pages/vms/memory-question.ts'
 import { whyNotMove } from '../pages/vms/move/move-plan.ts'
 import { whyNoSnapshot } from '../pages/vms/snapshots/snapshot-draft.ts'
 import { vmApi } from '../pages/vms/vm-api.ts'
@@ -60,6 +61,10 @@ const POWER = {
     icon: Play,
     synonyms: ['power on', 'boot'],
     done: 'Starting',
+    async prepare(vms) {
+      const query = await askAboutMemory(vms.map(demandOf), 'Start')
+      return query && (vm => vmApi.start(vm.id, query))
+    },
     harmless: 'singly',
     selection: 'button',
   },

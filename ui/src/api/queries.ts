@@ -136,6 +136,7 @@ export const queries = {
       ...readItems(['cloud-images'], '/cloud-images'),
       staleTime: Number.POSITIVE_INFINITY,
     }),
+  memorySettings: () => readTagged(['settings', 'one', 'memory'], '/settings/memory'),
   downloadSettings: () => readTagged(['settings', 'one', 'downloads'], '/settings/downloads'),
 
   networks: () => list('networks'),

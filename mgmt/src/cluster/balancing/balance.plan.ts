@@ -1,3 +1,4 @@
+import { type Charge, charged, fits, type MemoryAccount, spareMiB } from '../../host/memory/ledger.rules.ts'
 import { concerns, type LocatedVm, type Rule } from '../affinity/affinity.rules.ts'
 import type { BalancingThreshold } from './balancing.schema.ts'
 import { type Violations, violationsOf } from './violations.rules.ts'
@@ -5,26 +6,22 @@ import { type Violations, violationsOf } from './violations.rules.ts'
 /** Plans live migrations that balance the load. Pure and deterministic. */
 
 /** A host with its measured load. */
-export interface LoadedHost {
+export interface LoadedHost extends MemoryAccount {
   readonly id: string
   readonly name: string
   /** Load is only balanced within a zone. */
   readonly zone?: string | undefined
   readonly threads: number
-  readonly memoryMiB: number
   /** Threads that are busy. */
   readonly cpuUse: number
   readonly memoryUse: number
-  /** Memory that its VMs may use. */
-  readonly givenMemoryMiB: number
   /** False while no VM may be placed there. */
   readonly accepts: boolean
 }
 
 /** A running VM with its measured load. */
-export interface LoadedVm extends LocatedVm {
+export interface LoadedVm extends LocatedVm, Charge {
   readonly cpus: number
-  readonly memoryMiB: number
   readonly cpuUse: number
   readonly memoryUse: number
   /** The VM was migrated or started recently, so it is not migrated now. */
@@ -69,7 +66,6 @@ const GOAL = 0.8
 const GAIN = 0.04
 /** A "should" rule does not justify filling a host beyond this. */
 const FULL = 0.95
-const HOST_MEMORY_MIB = 1_024
 const CPUS_PER_THREAD = 4
 
 type Load = Pick<LoadedHost, 'threads' | 'memoryMiB' | 'cpuUse' | 'memoryUse'>
@@ -79,10 +75,9 @@ const memoryOf = ({ memoryUse, memoryMiB }: Load) => memoryUse / Math.max(1, mem
 export const pressureOf = (load: Load): number => Math.max(cpuOf(load), memoryOf(load))
 
 const withVm = (host: LoadedHost, vm: LoadedVm, sign: 1 | -1): LoadedHost => ({
-  ...host,
+  ...charged(host, [vm], sign),
   cpuUse: Math.max(0, host.cpuUse + sign * vm.cpuUse),
   memoryUse: Math.max(0, host.memoryUse + sign * vm.memoryUse),
-  givenMemoryMiB: host.givenMemoryMiB + sign * vm.memoryMiB,
 })
 
 const percent = (share: number) => `${Math.round(100 * share)} %`
@@ -137,12 +132,14 @@ class Draft {
     const from = this.hosts.get(vm.hostId)
     if (from === undefined || vm.isResting || vm.isBusy) return
     for (const to of this.hosts.values()) {
-      const isFull = to.givenMemoryMiB + vm.memoryMiB > to.memoryMiB - HOST_MEMORY_MIB
-      if (to.id === from.id || !to.accepts || isFull || vm.cpus > to.threads * CPUS_PER_THREAD) continue
+      if (to.id === from.id || !to.accepts || !fits(to, vm) || vm.cpus > to.threads * CPUS_PER_THREAD) continue
       if (this.#barred.has(moveKey(vm.id, to.id))) continue
-      const after = Math.max(pressureOf(withVm(from, vm, -1)), pressureOf(withVm(to, vm, 1)))
-      const isKept = this.#recommended.has(moveKey(vm.id, to.id)) && pressureOf(withVm(to, vm, 1)) <= FULL
-      yield { vm, to, rules: this.violations.change(vm, to.id), after, isKept }
+      const [filled, rules] = [withVm(to, vm, 1), this.violations.change(vm, to.id)]
+      // Only an affinity rule is worth the alert of a host above its budget.
+      if (spareMiB(filled) < 0 && rules >= 0) continue
+      const after = Math.max(pressureOf(withVm(from, vm, -1)), pressureOf(filled))
+      const isKept = this.#recommended.has(moveKey(vm.id, to.id)) && pressureOf(filled) <= FULL
+      yield { vm, to, rules, after, isKept }
     }
   }
 

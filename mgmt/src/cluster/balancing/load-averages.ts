@@ -1,5 +1,6 @@
 import type { Host } from '../../host/overview/host.schema.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
+import { chargeOfVm } from '../placement/charge.rules.ts'
 import { capacitiesOf } from '../placement/placement.ts'
 import type { LoadedHost, LoadedVm } from './balance.plan.ts'
 
@@ -60,10 +61,10 @@ export function createLoadAverages({ most, restMs }: { most: number; restMs: num
       if (measured.length < 2) return undefined
       const capacities = capacitiesOf(measured, on, [])
       return {
-        hosts: capacities.map(({ id, name, threads, memoryMiB, givenMemoryMiB, problem }) => {
-          const samples = hostSamples.get(id) ?? []
+        hosts: capacities.map(host => {
+          const samples = hostSamples.get(host.id) ?? []
           const [cpuUse, memoryUse] = [mean(samples, each => each.cpu), mean(samples, each => each.memory)]
-          return { id, name, threads, memoryMiB, givenMemoryMiB, accepts: problem === null, cpuUse, memoryUse }
+          return { ...host, accepts: host.problem === null, cpuUse, memoryUse }
         }),
         vms: on.map(({ id, name, config, state }) => {
           const { samples = [], restsUntil = 0 } = vmSamples.get(id) ?? {}
@@ -78,7 +79,7 @@ export function createLoadAverages({ most, restMs }: { most: number; restMs: num
             isResting,
             isBusy: state.taskId !== null,
             cpus: config.cpus,
-            memoryMiB: config.memoryMiB,
+            ...chargeOfVm({ id, config, state }),
             cpuUse: mean(samples, each => each.cpu),
             memoryUse: mean(samples, each => each.memory),
           }

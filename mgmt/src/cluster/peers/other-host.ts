@@ -11,6 +11,7 @@ import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import { whyHostCannotRun } from '../../vms/hardware/presets.rules.ts'
 import type { Vm, VmConfig } from '../../vms/vm.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
+import { chargeOfPlanned } from '../placement/charge.rules.ts'
 import { withRules } from '../placement/placement.affinity.ts'
 import { imagesMissingOn, neededImages } from '../placement/placement.images.ts'
 import type { IncomingVm, MoveChoices, MoveTo, MovingVm, PlacementPort } from '../placement/placement.port.ts'
@@ -177,11 +178,11 @@ async function olderTransferThan(store: Store, source: string): Promise<(hostId:
 const isOlder = (host: Host | undefined, hosts: readonly Host[], than: string): boolean =>
   compareVersions(host?.state.version ?? '', hosts.find(({ id }) => id === than)?.state.version ?? '') < 0
 
-const needsOf = ({ config }: MovingVm) => ({
+const needsOf = ({ id, config }: MovingVm, { vms }: Lists) => ({
   cpus: config.cpus,
   cpuLevel: neededCpuLevel(config),
   cpuLayout: config,
-  memoryMiB: config.memoryMiB,
+  ...chargeOfPlanned(id, config, vms),
   diskGiB: 0,
   only: [],
 })
@@ -219,7 +220,7 @@ export async function chooseOtherHost(
   ).filter(({ id }) => (hostId ?? onlyId ?? id) === id && !downIds.includes(id))
   if (candidates.length === 0)
     throw refuse(hostId === undefined ? 'there is no other host.' : 'there is no such other host.')
-  const placement = placeVm(needsOf(vm), candidates, 'spread')
+  const placement = placeVm(needsOf(vm, lists), candidates, 'spread')
   if (placement.hostId === undefined) throw refuse(`${placement.refusals.join('; ')}.`)
   const chosen = candidates.find(({ id }) => id === placement.hostId)
   const name = chosen?.name ?? placement.hostId
@@ -267,8 +268,8 @@ export async function judgeOtherHosts(
     return { ...candidate, problem: candidate.problem ?? problem, poolIds, whileRunning }
   })
   const able = running ? candidates.filter(({ whileRunning }) => whileRunning === null) : []
-  const best = placeVm(needsOf(vm), able, 'spread')
-  const placement = best.hostId === undefined ? placeVm(needsOf(vm), candidates, 'spread') : best
+  const best = placeVm(needsOf(vm, lists), able, 'spread')
+  const placement = best.hostId === undefined ? placeVm(needsOf(vm, lists), candidates, 'spread') : best
   const sentence = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
   const sources = await Promise.all(idsOf(copied).map(async id => (await placed(store, 'volumes', id))?.config.poolId))
   const images = await Promise.all(imagesOf(vm.config).map(async id => ({ id, at: await neededImages(store, [id]) })))
@@ -276,7 +277,7 @@ export async function judgeOtherHosts(
     bound: bound === undefined ? null : sentence(bound),
     hosts: candidates.map(candidate => {
       const { id, name, poolIds, whileRunning } = candidate
-      const reason = whyNotOn(candidate, needsOf(vm))
+      const reason = whyNotOn(candidate, needsOf(vm, lists))
       const [problem, liveProblem] = [reason, reason ?? whileRunning].map(text => (text ? `${name} ${text}.` : null))
       const missing = images.filter(({ at }) => imagesMissingOn(hostOf(id), at, lists.hosts).copies > 0)
       const copiedImages = missing.length > 0 && { copiedImageIds: missing.map(image => image.id) }

@@ -1,6 +1,7 @@
 import { formatSize } from '../../core/lib/size.ts'
+import { charged, freeMiB } from '../../host/memory/ledger.rules.ts'
 import type { FailoverCapacity } from './failover-capacity.schema.ts'
-import { freeMiB, type HostCapacity, type Needs, whyNotOn } from './placement.rules.ts'
+import { type HostCapacity, type Needs, whyNotOn } from './placement.rules.ts'
 
 /** A running VM that another host restarts when its own fails. */
 export interface ProtectedVm extends Needs {
@@ -43,7 +44,7 @@ function strandedBy(failed: readonly HostCapacity[], { hosts, vms }: Load): Prot
     const fullness = (host: HostCapacity) => (host.givenMemoryMiB + vm.memoryMiB) / host.memoryMiB
     const [best] = others.filter(host => whyNotOn(host, vm) === undefined).sort((a, b) => fullness(a) - fullness(b))
     if (best === undefined) stranded.push(vm)
-    else best.givenMemoryMiB += vm.memoryMiB
+    else Object.assign(best, charged(best, [vm]))
   }
   return stranded
 }

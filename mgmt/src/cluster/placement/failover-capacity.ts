@@ -2,6 +2,7 @@ import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openSingleton } from '../../core/kinds/record-store.ts'
 import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
+import { chargeOf } from '../../host/memory/ledger.rules.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
@@ -58,8 +59,8 @@ function loadOf([hosts, all, zones]: Lists, starting: readonly StartingVm[] = []
     ]
       .sort((a, b) => positionOf(a) - positionOf(b))
       .map(({ config, hostId }) => {
-        const { cpus, memoryMiB } = config
-        return { hostId, cpus, memoryMiB, cpuLevel: neededCpuLevel(config), diskGiB: 0, only: [] }
+        const { cpus } = config
+        return { hostId, cpus, ...chargeOf(config), cpuLevel: neededCpuLevel(config), diskGiB: 0, only: [] }
       }),
   }
 }

@@ -59,7 +59,7 @@ describe('placing a VM', () => {
       {},
       'b',
     ],
-    ['keeps memory for the host itself', 'spread', [capacity('a', { memoryMiB: 5_000 })], {}, undefined],
+    ['keeps memory for the host itself', 'spread', [capacity('a', { memoryMiB: 4_600 })], {}, undefined],
     ['leaves out who has too little storage', 'pack', [capacity('a', { freePoolGiB: 19 }), capacity('b')], {}, 'b'],
     ['leaves out who has too few CPUs', 'pack', [capacity('a', { threads: 2 }), capacity('b')], { cpus: 12 }, 'b'],
     ['leaves out older processors', 'pack', [capacity('a', { cpuLevel: 2 }), capacity('b')], { cpuLevel: 3 }, 'b'],

@@ -3,6 +3,7 @@ import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { idsByName, readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
+import { charged, chargeOf } from '../../host/memory/ledger.rules.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import { networkKind } from '../../network/network.kind.ts'
 import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
@@ -15,6 +16,7 @@ import type { Vm } from '../../vms/vm.schema.ts'
 import type { Choice } from '../peers/chosen.ts'
 import type { Others } from '../peers/others.ts'
 import { runsVms } from '../roles/role.rules.ts'
+import { chargeOfVm } from './charge.rules.ts'
 import { withRules } from './placement.affinity.ts'
 import { imagesMissingOn, neededImages } from './placement.images.ts'
 import { judgeReservations } from './placement.resource-pools.ts'
@@ -35,7 +37,15 @@ const Wanted = z.object({
   projectId: z.string().optional(),
   cpus: z.number().default(2),
   memoryMiB: z.number().default(2048),
-  ...HardwareOptions.pick({ cpuModel: true, sockets: true, numa: true, pinnedCpus: true }).shape,
+  ...HardwareOptions.pick({
+    cpuModel: true,
+    sockets: true,
+    numa: true,
+    pinnedCpus: true,
+    hugePages: true,
+    pciDevices: true,
+  }).shape,
+  minMemoryMiB: z.number().nullish(),
   hardwareVirtualisation: z.boolean().optional(),
   disks: z
     .array(
@@ -182,7 +192,7 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
     const problems = { ...HOST_PROBLEMS, online: null }
     const isInMaintenance = state.maintenance === 'on' || state.maintenance === 'entering'
     const problem = problems[state.status] ?? (isInMaintenance ? problems.maintenance : null)
-    return {
+    const empty = {
       id,
       name,
       problem,
@@ -192,10 +202,13 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
       vms: own.length,
       givenCpus: on.reduce((sum, vm) => sum + sizeOnHost(vm).cpus, 0),
       memoryMiB: state.memoryBytes / MIB,
-      givenMemoryMiB: on.reduce((sum, vm) => sum + sizeOnHost(vm).memoryMiB, 0),
+      givenMemoryMiB: 0,
+      reservedMiB: state.memory?.reservedMiB,
+      limitPercent: state.memory?.limitPercent,
       poolGiB: (pool?.capacityBytes ?? 0) / GIB,
       freePoolGiB: (pool?.availableBytes ?? 0) / GIB,
     }
+    return charged(empty, on.map(chargeOfVm))
   })
 }
 
@@ -225,8 +238,8 @@ async function judgeHosts(
     if (poolId === undefined) diskGiB += sizeGiB
     else sizes.set(poolId, (sizes.get(poolId) ?? 0) + sizeGiB)
   }
-  const { cpus, memoryMiB } = wanted
-  const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), cpuLayout: wanted, memoryMiB, diskGiB, only }
+  const { cpus } = wanted
+  const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), cpuLayout: wanted, ...chargeOf(wanted), diskGiB, only }
   const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
   const away = await unreachablePools(store, [...references, ...stored], pools)

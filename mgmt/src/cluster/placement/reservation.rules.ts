@@ -1,3 +1,5 @@
+import { charged } from '../../host/memory/ledger.rules.ts'
+import { chargeOfPlanned, type ListedVm } from './charge.rules.ts'
 import type { HostStatus, IncomingVm } from './placement.port.ts'
 import type { HostCapacity } from './placement.rules.ts'
 import type { Reservation } from './reservation.kind.ts'
@@ -24,7 +26,7 @@ export function distinct(incoming: readonly IncomingVm[], exceptId: string | und
 export function withIncoming(
   host: HostCapacity,
   incoming: readonly IncomingVm[],
-  vms: readonly { id: string; state: { hostId: string; power: string } }[],
+  vms: readonly (ListedVm & { state: { hostId: string; power: string } })[],
 ): HostCapacity {
   const arriving = incoming.filter(({ hostId }) => hostId === host.id)
   if (arriving.length === 0) return host
@@ -32,10 +34,10 @@ export function withIncoming(
   const starting = arriving.filter(
     ({ vmId = '', isOn = true }) => isOn && ['off', 'crashed'].includes(powers.get(vmId) ?? 'off'),
   )
+  const charges = starting.map(({ vmId, cpus, memoryMiB }) => chargeOfPlanned(vmId, { cpus, memoryMiB }, vms))
   return {
-    ...host,
+    ...charged(host, charges),
     vms: host.vms + arriving.filter(({ vmId = '' }) => !powers.has(vmId)).length,
     givenCpus: starting.reduce((sum, { cpus }) => sum + cpus, host.givenCpus),
-    givenMemoryMiB: starting.reduce((sum, { memoryMiB }) => sum + memoryMiB, host.givenMemoryMiB),
   }
 }

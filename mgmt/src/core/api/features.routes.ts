@@ -123,6 +123,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'ceph-mixed-disks': 1,
   'snapshot-disk-clone': 1,
   'recovery-mappings': 4,
+  'memory-overcommitment': 4,
 }
 
 const ApiInfo = z

@@ -78,7 +78,8 @@ async function judgeOwn(context: PlanContext, standbyIds: readonly string[], wan
     for (const { volumeId } of held.disks) await ports.storage.refuseIncomplete(volumeId, undefined)
     await vms.copies.checkStart(vm, earlier).catch(error => {
       // The test VMs are in the way of their own successors.
-      if (!(hasTests && error instanceof ApiError && error.details?.isOvercommitted)) throw error
+      const { isOvercommitted, exceedsMemoryLimit } = (error instanceof ApiError && error.details) || {}
+      if (!(hasTests && (isOvercommitted || exceedsMemoryLimit))) throw error
     })
     earlier.push(vm)
     Object.assign(verdict, { claims, problem: gap })

@@ -3,6 +3,7 @@ import { HostName } from '../../auth/auth.schema.ts'
 import { HostRole } from '../../cluster/roles/role.schema.ts'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 import { ConfirmWithin } from '../changes/change.schema.ts'
+import { HostMemory, ReclaimedMemory } from '../memory/memory.schema.ts'
 
 export const HostDiskSummary = z.strictObject({
   name: z.string(),
@@ -69,11 +70,14 @@ export const Host = z.strictObject({
       nodes: z.array(z.string()).optional().meta({ description: 'CPUs of each NUMA node, such as `0-15,32-47`' }),
     }),
     memoryBytes: z.number(),
+    /** Hosts of earlier versions do not report it. */
+    memory: HostMemory.optional(),
     disks: z.array(HostDiskSummary),
     nics: z.array(HostNic),
     usage: z.strictObject({
       cpuPercent: z.number(),
       memoryUsedBytes: z.number(),
+      memoryReclaimed: ReclaimedMemory.optional(),
       loadAverage: z.array(z.number()),
     }),
     vms: z.strictObject({ total: z.number().int(), running: z.number().int() }),

@@ -22,6 +22,8 @@ const guestShutdown: GuestShutdownPort = {
   },
 }
 const maintenance = { stateOf: () => 'off' as const }
+const ledger = { promisedMiB: 0, fixedMiB: 0, budgetMiB: 1, limitPercent: null, reservedMiB: 0, cephMiB: 0 }
+const memory = { stateOf: () => ({ ...ledger, killedVms: [], ksmBlockedBy: [] }), reclaimed: () => undefined }
 const usage = { vmsOnHost: () => ({ total: 4, running: running.length }) }
 
 const coreOf = (hosts: readonly { id: string }[]) => ({
@@ -34,7 +36,7 @@ async function startService(names = ['alpha', 'bravo', 'charlie']): Promise<Host
   driver = createSimHostDriver({ version: '1', now: () => clock.now, downMs: 20_000, names })
   const hosts = await driver.hosts()
   const options = { sampleMs: 0, graceMs: 0 }
-  const made = createHostService(coreOf(hosts), driver, { usage, guestShutdown, maintenance }, options)
+  const made = createHostService(coreOf(hosts), driver, { usage, guestShutdown, maintenance, memory }, options)
   await made.start()
   return made
 }
@@ -81,7 +83,7 @@ describe('hosts', () => {
     const second = createHostService(
       coreOf(hosts),
       { ...driver, hosts: async () => hosts },
-      { usage, guestShutdown, maintenance },
+      { usage, guestShutdown, maintenance, memory },
     )
     await second.start()
     expect(second.hostName(id)).toBe(`alpha-${id.slice(-6)}`)

@@ -12,6 +12,7 @@ import type { HostCounters } from '../../monitoring.port.ts'
 import type { HostUsagePort } from '../../vms/vm.port.ts'
 import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
 import type { MaintenancePort } from '../maintenance/maintenance.port.ts'
+import type { MemoryStatePort } from '../memory/memory.port.ts'
 import type { HostDriver } from './host.driver.ts'
 import { HostMonitor } from './host.monitor.ts'
 import { offlineView } from './host.offline.ts'
@@ -24,6 +25,7 @@ export interface HostPorts {
   usage: HostUsagePort
   guestShutdown: GuestShutdownPort
   maintenance: Pick<MaintenancePort, 'stateOf'>
+  memory: MemoryStatePort
 }
 
 const GUEST_CPU_RETRY_MS = 60_000
@@ -103,7 +105,10 @@ export function createHostService(
     const state = known.monitor.state()
     if (state === undefined) return undefined
     const { id, name, config, createdAt, updatedAt } = known.record
+    const memoryReclaimed = ports.memory.reclaimed(id)
     const more = {
+      memory: ports.memory.stateOf(id, state.memoryBytes),
+      usage: { ...state.usage, ...(memoryReclaimed && { memoryReclaimed }) },
       virtualisation: virtualisation(known),
       vms: ports.usage.vmsOnHost(id),
       maintenance: ports.maintenance.stateOf(id),

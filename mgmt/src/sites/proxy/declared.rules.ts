@@ -49,6 +49,7 @@ export const OPEN_TO_SITES = operations(
   'getHighAvailability updateHighAvailability getClusterIscsi addClusterIscsiTarget removeClusterIscsiTarget',
   'getClusterKeys getClusterMap removeClusterMember updateClusterMember removeLostClusterMember',
   'reconnectClusterMember recoverVms removeBmc setBmc testBmc previewHostFailure previewClusterMemberRemoval',
+  'getMemorySettings setMemorySettings',
   'previewVmRecovery getMigrationSettings updateMigrationSettings previewVmPlacement listPlacementRules',
   'createPlacementRule deletePlacementRule getPlacementRule updatePlacementRule discardRollingRestart',
   'getRollingRestart startRollingRestart continueRollingRestart stopRollingRestart checkRollingRestart',

@@ -19,6 +19,8 @@ export interface RunningDomain {
   readonly interfaces: readonly { name: string; isTap: boolean }[]
   /** A program in the guest has opened the channel of the guest agent. */
   readonly isAgentConnected: boolean
+  /** Its QEMU was started with all its memory closed to KSM. */
+  readonly isPrivate: boolean
 }
 
 /** Undefined until its process has started. */
@@ -38,6 +40,7 @@ export function parseStatus(name: string, xml: string): RunningDomain | undefine
     aliases: new Map([...disks].map(([, target = '', alias = '']) => [target, alias])),
     interfaces: [...adapters].map(([, type, device = '']) => ({ name: device, isTap: type !== 'direct' })),
     isAgentConnected: /name='org\.qemu\.guest_agent\.0'(?! state='disconnected')/.test(xml),
+    isPrivate: xml.includes('<nosharepages/>'),
   })
 }
 

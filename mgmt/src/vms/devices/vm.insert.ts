@@ -8,7 +8,10 @@ import type { VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 
 type Context = VmBasics &
-  Pick<VmContext, 'checks' | 'pendingInserts' | 'require' | 'view' | 'presets' | 'assertCan' | 'task' | 'edit'>
+  Pick<
+    VmContext,
+    'checks' | 'pendingInserts' | 'require' | 'view' | 'presets' | 'assertCan' | 'task' | 'edit' | 'memory'
+  >
 
 /** Images for the CD drives of a VM that only other hosts have. */
 export type RemoteMedia = { [Key in Drive]?: string }

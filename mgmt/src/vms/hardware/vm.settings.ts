@@ -78,6 +78,6 @@ export function withSettings(
     .map(([key, value]) => [key, value ?? defaults[key]] as const)
     .filter(([key, value]) => isChosen(key) || !isDeepStrictEqual(value, effective[key]))
   const config: VmConfig = { ...before, ...raisedMaximums(before, next), ...Object.fromEntries(changes) }
-  for (const key of MAXIMUMS) if (config[key] === undefined) delete config[key]
+  for (const key of [...MAXIMUMS, 'minMemoryMiB'] as const) if (config[key] === undefined) delete config[key]
   return config
 }

@@ -10,12 +10,16 @@ import { pendingChanges } from '../hardware/hardware.ts'
 import type { ObservedVm, VmDriver } from '../vm.driver.ts'
 import { kvmFailureOf } from './kvm-failure.ts'
 import { hasIoError, ioErrorOf, powerOf, problemOf } from './messages.ts'
+import { oomKills } from './oom-kills.ts'
 import { NOT_RESPONDING } from './silence.rules.ts'
 
 /** While a domain is busy, libvirt delays each of its two definitions by 30 s. That must count as no response. */
 const READ_MS = 55_000
 /** A list waits this long for the next response, before it takes the remaining domains from libvirt's files. */
 const LIST_MS = 10_000
+
+const OOM_KILLED =
+  'It stopped unexpectedly: the kernel killed it because the host ran out of memory. Free up memory, then start it again.'
 
 export const isActive = (stats: DomainStats): boolean => !['off', 'crashed'].includes(powerOf(stats))
 
@@ -32,6 +36,7 @@ export function domainReader(
   virsh: Pick<Virsh, 'ping' | 'listWhenReady' | 'describe' | 'unlessGone' | 'diskErrors'>,
   ids: Map<string, string>,
   readFiles = storedDomains,
+  kills = oomKills(),
 ): Pick<VmDriver, 'get' | 'list'> {
   const parsers = { inactive: domainParser(), live: domainParser() }
   const forgetNames = (id: string) => {
@@ -67,6 +72,8 @@ export function domainReader(
     const vm = await definitionOf(id, { inactive, live: isActive(stats) ? live : undefined })
     // The domain may have been stopped since.
     const pausedFor = hasIoError(stats) ? ioErrorOf(await virsh.diskErrors(id).catch(() => '')) : undefined
+    const oomKilledAt = await kills.killedAt(id, powerOf(stats))
+    if (oomKilledAt !== undefined) return { ...vm, power: 'crashed', problem: OOM_KILLED, oomKilledAt }
     const problem = problemOf(stats, vm.hardware.options.watchdog, pausedFor) ?? (await kvmFailureOf(stats))
     return { ...vm, power: powerOf(stats), problem, pausedFor }
   })

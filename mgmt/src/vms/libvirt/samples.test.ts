@@ -16,6 +16,7 @@ function testVm(name: string) {
     aliases,
     interfaces: [],
     isAgentConnected: false,
+    isPrivate: true,
   }
   const kernel: KernelCounters = {
     isBlocked: false,

@@ -35,6 +35,7 @@ import { adjustLive } from './live-changes.ts'
 import { runningMoves } from './live-migration.ts'
 import { changeMedia } from './media.ts'
 import { agentError, asApiError, powerOf } from './messages.ts'
+import { oomKills } from './oom-kills.ts'
 import { checkPciDevices } from './pci.ts'
 import { libvirtSamples } from './samples.ts'
 import { libvirtSecureBoot } from './secure-boot.ts'
@@ -95,7 +96,8 @@ class LibvirtDriver implements VmDriver {
   constructor(virsh: Virsh, detachMs: number) {
     this.#virsh = virsh
     this.#detachMs = detachMs
-    const reader = domainReader(virsh, this.#ids)
+    const kills = oomKills()
+    const reader = domainReader(virsh, this.#ids, undefined, kills)
     this.list = reader.list
     this.get = reader.get
     this.backups = libvirtBackups(virsh)
@@ -125,7 +127,10 @@ class LibvirtDriver implements VmDriver {
     this.openChannel = running.openChannel
     this.endExpecting = running.endExpecting
     const counters = qemuCounters()
-    this.samples = libvirtSamples(virsh, () => counters(this.#running()))
+    this.samples = libvirtSamples(virsh, () => {
+      kills.sample()
+      return counters(this.#running())
+    })
   }
 
   async close(): Promise<void> {

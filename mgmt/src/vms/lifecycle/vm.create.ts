@@ -87,6 +87,7 @@ async function newConfig(context: Context, wanted: VmCreate) {
     guestType,
     cpus,
     memoryMiB,
+    ...(wanted.minMemoryMiB && { minMemoryMiB: wanted.minMemoryMiB }),
     ...presetGrowth(wanted),
     ...presetSecurity({ guestType, firmware: platform.firmware }),
     ...presets,

@@ -10,6 +10,7 @@ import { changedDevices, checkChangedDevices, deviceVerbs, refuseChanged } from 
 import { busOf } from '../devices/devices.rules.ts'
 import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { withSettings } from '../hardware/vm.settings.ts'
+import type { MemoryOverride } from '../power/start.schema.ts'
 import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
 import { keepCounting } from '../resource-pools/held-sizes.ts'
 import { setsCeilings, withCeilings } from '../restrictions/ceilings.ts'
@@ -21,6 +22,7 @@ import { notingChange } from './vm.defining.ts'
 import { forPreview, requireLevelFor } from './vm.level.ts'
 
 type Context = VmBasics & Pick<VmContext, 'checks' | 'view' | 'presets' | 'assertCan' | 'edit'>
+type UpdateContext = Context & Pick<VmContext, 'memory'>
 
 const HARDWARE = [
   ...Object.keys(HardwareOptions.shape),
@@ -126,6 +128,7 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
     context.checks.platform(config, record.hostId)
   const options = Object.entries(HardwareOptions.strip().parse(config)).filter(([key]) => changed.has(key))
   requireLevelFor(context.core.level, Object.fromEntries(options))
+  if (changed.has('minMemoryMiB')) requireLevelFor(context.core.level, { minMemoryMiB: config.minMemoryMiB })
   if (['cpus', 'sockets', 'numa', 'pinnedCpus'].some(key => changed.has(key)))
     context.checks.cpuLayout(config, record.hostId)
   context.checks.memory(config)
@@ -141,9 +144,29 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
   return changes
 }
 
+/** Checks and claims the memory that a change gives to a running VM. Call the returned function when it is stored. */
+async function claimGrowth(
+  { memory, observer }: UpdateContext,
+  record: StoredVm,
+  { config, changed }: Changes,
+  { overridesLimit }: MemoryOverride,
+): Promise<() => void> {
+  if (!observer.get(record.id)?.live || !(changed.has('memoryMiB') || changed.has('minMemoryMiB'))) return () => {}
+  const grown = { ...record, config }
+  return await memory.claim(grown, { check: overridesLimit ? undefined : () => memory.check(grown) })
+}
+
 /** The VM with the config that `updateVm` would give it, and its current state. */
-export async function previewUpdate(context: Context, record: StoredVm, update: VmUpdate): Promise<Vm> {
-  const { name, config } = await checkedChanges(forPreview(context), record, update)
+export async function previewUpdate(
+  context: UpdateContext,
+  record: StoredVm,
+  update: VmUpdate,
+  override: MemoryOverride = {},
+): Promise<Vm> {
+  const changes = await checkedChanges(forPreview(context), record, update)
+  const { name, config } = changes
+  const release = await claimGrowth(context, record, changes, override)
+  release()
   context.checks.name({ ...record, name })
   return { ...context.view({ ...record, name, config }), state: context.view(record).state }
 }
@@ -153,24 +176,30 @@ export async function previewUpdate(context: Context, record: StoredVm, update: 
  * other hosts have: they are not inserted yet. Throws `etag_mismatch`, `illegal_state`.
  */
 export async function updateVm(
-  context: Context,
+  context: UpdateContext,
   record: StoredVm,
   update: VmUpdate,
   revision: number,
-  by: Requestor,
+  by: Requestor & MemoryOverride,
 ): Promise<{ [Key in Drive]?: string }> {
   const changes = await checkedChanges(context, record, update)
   const { name, changed } = changes
   const remote = await insertAvailable(context, record.config, changes)
   const config = setsCeilings(context.core, by) ? withCeilings(record.config, changes.config) : changes.config
   const verbs = verbsFor(record.config, changes)
-  await context.edit(record.id, verbs, 'its settings are being changed', async () => {
+  const store = async () => {
     if (verbs.length === 0) return await context.records.update(record.id, { config }, revision)
     if (changed.has('cpus') || changed.has('memoryMiB'))
       await keepCounting(context.core, record.id, heldSizeOf(config, (await context.observer.refresh(record.id))?.live))
     if (removesCloudInit(changes)) await removeSeed(context, record)
     return await redefine(context, record, { name, config }, revision, changed.has('cdromImageId'))
-  })
+  }
+  const release = await claimGrowth(context, record, changes, by)
+  try {
+    await context.edit(record.id, verbs, 'its settings are being changed', store)
+  } finally {
+    release()
+  }
   return remote
 }
 

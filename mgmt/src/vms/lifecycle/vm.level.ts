@@ -9,6 +9,7 @@ import type { VmContext } from '../vm.context.ts'
 
 /** The settings that a request gives a VM. */
 export interface VmSettings extends Identity, HardwareOptions {
+  minMemoryMiB?: number | null | undefined
   disks?: readonly { bus?: DiskBus | undefined }[]
   nics?: readonly {
     model?: NicModel | undefined
@@ -53,6 +54,7 @@ function ofLevel2(settings: VmSettings): string | undefined {
 
 /** Throws `illegal_state` for settings that the feature level does not allow yet. */
 export function requireLevelFor(level: Level, settings: VmSettings): void {
+  if (settings.minMemoryMiB) level.require(4, 'Setting the minimum memory')
   if (settings.nics?.some(({ addresses }) => addresses?.some(each => each.includes('/'))))
     level.require(3, 'Declaring a subnet for a network adapter')
   const format = rawFormatOf(settings.cloudInit)

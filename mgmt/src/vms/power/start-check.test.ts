@@ -34,7 +34,7 @@ it('allows overcommitment, and reports it for a batch', async () => {
   const second = context.require(await t.make({ name: 'b', memoryMiB: 100 * GIB }))
   const refusal = await whyNotStart(context, second, { reason: 'user', earlier: [first] })
   expect(refusal?.details).toEqual({ isOvercommitted: true })
-  expect(await t.service.previewStart(second.id)).toEqual({ hostId: t.core.hostId })
+  expect(await t.service.previewStart(second.id)).toEqual({ hostId: t.core.hostId, memoryWarning: refusal?.message })
   expect(context.powerOf(second)).toBe('off')
   expect(await t.ended(t.service.power(second.id, 'start', BY))).toMatchObject({ status: 'succeeded' })
 })

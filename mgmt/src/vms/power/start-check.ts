@@ -1,28 +1,22 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { overMemoryLimit } from '../context/memory-claims.ts'
 import { AWAITING_REPAIR, NOT_IMPORTED, NOT_REPAIRED, STREAMING, startLockOf } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
 import { whyHostCannotRun } from '../hardware/presets.rules.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import { IS_TEMPLATE, START_LOCKS } from '../vm.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
-import {
-  memoryOfAll,
-  type PlannedVm,
-  type StartReason,
-  whyBatchTooLarge,
-  whyNoMemoryForTests,
-  whyTooLarge,
-} from './start.rules.ts'
+import { memoryOfAll, type PlannedVm, type StartReason, whyNoMemoryForTests, whyTooLarge } from './start.rules.ts'
 
 /** All refusals of a start. `startVm` runs the same checks as the dry run. */
 
-export type StartCheckContext = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'whyNotHere' | 'testMemory'>
+export type StartCheckContext = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'whyNotHere' | 'memory'>
 
 export interface StartQuestion {
   /** `failover` asks only for what would follow the VM to any other host, and reads nothing. */
   reason: StartReason | 'failover'
   /**
-   * The VMs that the same batch starts first. If they only exceed the memory of the host together, the error has
+   * The VMs that the same batch starts first. If they exceed a memory budget that is not enforced, the error has
    * `details.isOvercommitted`: each start would succeed, but the kernel would end guests that use their memory.
    */
   earlier?: readonly PlannedVm[]
@@ -92,13 +86,15 @@ const CHECKS = {
   }),
   reservations: ({ tools }, vm, { earlier }) => tools.gate.checkReservations(vm, earlier),
   admission: ({ tools }, vm, { earlier }) => tools.gate.checkAdmission(vm, earlier),
-  async freeMemory({ driver, testMemory }, vm, { earlier }) {
-    const neededMiB = memoryOfAll(onHostOf(vm, earlier)) + testMemory.unusedMiB()
+  async freeMemory({ driver, memory }, vm, { earlier }) {
+    const neededMiB = memoryOfAll(onHostOf(vm, earlier)) + memory.unusedByTestsMiB()
     refuse(whyNoMemoryForTests(neededMiB, (await driver.hostMemory()).availableMiB))
   },
-  async batch({ driver }, vm, { earlier }) {
-    const batch = onHostOf(vm, earlier)
-    refuse(batch.length > 1 && whyBatchTooLarge(batch, (await driver.hostMemory()).totalMiB), { isOvercommitted: true })
+  async budget({ memory }, vm, { earlier, reason }) {
+    const verdict = await memory.judge(vm, earlier)
+    if (verdict?.isRefused) throw overMemoryLimit(verdict)
+    // Tests have just been judged by the memory that is really free.
+    refuse(reason !== 'test' && onHostOf(vm, earlier).length > 1 && verdict?.message, { isOvercommitted: true })
   },
 } satisfies Record<string, Check>
 
@@ -109,11 +105,11 @@ const ON_ITS_HOST = [...ON_ANY_HOST, 'owner', 'maintenance', 'host', 'files', 'r
 
 /** Only users are subject to admission control; see `docs/failover-capacity.md`. */
 const BY_REASON: Record<StartQuestion['reason'], readonly StartCheck[]> = {
-  user: ['repair', ...ON_ITS_HOST, 'admission', 'batch'],
-  automatic: ['repair', ...ON_ITS_HOST, 'batch'],
+  user: ['repair', ...ON_ITS_HOST, 'admission', 'budget'],
+  automatic: ['repair', ...ON_ITS_HOST, 'budget'],
   reboot: ['repair', ...ON_ITS_HOST],
-  revert: ON_ITS_HOST,
-  test: ['freeMemory', 'maintenance', 'host', 'reservations'],
+  revert: [...ON_ITS_HOST, 'budget'],
+  test: ['freeMemory', 'maintenance', 'host', 'reservations', 'budget'],
   failover: ON_ANY_HOST,
 }
 

@@ -30,11 +30,6 @@ export function whyTooLarge(config: VmConfig, hostMiB: number): string | undefin
   return `The host does not have enough free memory: the VM needs ${size(config.memoryMiB)}, and the host has ${size(hostMiB)} in total. Reduce the memory of the VM, or choose another host.`
 }
 
-export function whyBatchTooLarge(batch: readonly PlannedVm[], hostMiB: number): string | undefined {
-  if (memoryOfAll(batch) <= hostMiB) return undefined
-  return `This VM and those that start before it need ${size(memoryOfAll(batch))} of memory, and the host has ${size(hostMiB)} in total. Reduce their memory, or start some of them on another host.`
-}
-
 /** An unattended test must not make the kernel kill another VM, so tests do not overcommit. */
 export function whyNoMemoryForTests(neededMiB: number, availableMiB: number): string | undefined {
   if (neededMiB + SPARE_MIB <= availableMiB) return undefined

@@ -15,6 +15,8 @@ export interface Start {
   reason: StartReason
   /** A user has chosen Start, and so vouches that the VM runs nowhere else. */
   isManual?: boolean
+  /** The memory limit applies although no user has asked for the start. It never keeps a VM off that was running. */
+  isLimited?: boolean
   /** What it needs besides its disks: the NBD socket behind those that are incomplete, a file with its memory, or a device to boot from. */
   from?: { socket?: string | undefined; memoryPath?: string | undefined; source?: BootSource }
   /** The caller has just created its files and its definition. */
@@ -22,6 +24,9 @@ export interface Start {
   /** That definition, if it does not follow from the record. */
   spec?: VmSpec
 }
+
+/** How long a started VM keeps its claim on memory while the hypervisor has not reported it. */
+const REPORT_MS = 10_000
 
 /** Completes the changes that have waited for the VM to be off. */
 async function finishChanges(context: PowerContext, id: string): Promise<void> {
@@ -69,8 +74,8 @@ async function startAsOwner(
 
 /** The only way to start a VM ([ADR 170](../../../../adr/0170-one-admission-one-start.md)). The caller has locked it. */
 export async function startVm(context: PowerContext, id: string, start: Start): Promise<void> {
-  const { core, tools } = context
-  const { reason, from = {}, isDefined = false } = start
+  const { core, tools, memory, observer } = context
+  const { reason, from = {}, isDefined = false, isLimited = reason === 'user' } = start
   const hasExport = from.socket !== undefined
   if (!isDefined) await finishChanges(context, id)
   const vm = context.require(id)
@@ -79,17 +84,23 @@ export async function startVm(context: PowerContext, id: string, start: Start): 
     context,
     vm,
     { reason },
-    { admission: true, freeMemory: true, reservations: true, files: isDefined, streaming: hasExport },
+    { admission: true, freeMemory: true, reservations: true, budget: true, files: isDefined, streaming: hasExport },
   )
-  const release = reason === 'user' ? await tools.gate.admit(vm) : undefined
+  const releaseMemory = await memory.claim(vm, { check: isLimited ? () => memory.check(vm) : undefined })
+  let release: (() => void) | undefined
   try {
+    if (reason === 'user') release = await tools.gate.admit(vm)
     if (!isDefined) await updateDefinition(context, vm)
     // Saved memory comes with its CPU.
     if (from.memoryPath === undefined) await tools.prepareCpu(vm, start.spec)
     if (reason === 'test') await startDomain(context, vm, from)
     else if (hasExport || !core.tasks.hasHold(id, RESTORING)) await startAsOwner(context, vm, start)
     else await tools.resumeRestore(id, socket => startAsOwner(context, vm, { ...start, from: { socket } }))
+    observer.until(id, seen => Boolean(seen?.live), REPORT_MS, core.workers.signal).then(releaseMemory, releaseMemory)
     await context.awaitNetworks(id)
+  } catch (error) {
+    releaseMemory()
+    throw error
   } finally {
     release?.()
   }

@@ -57,6 +57,8 @@ export function createAutostart(context: PowerContext & Pick<VmContext, 'own' | 
   const stored = waitingVms(core)
   /** The waiting VMs, each with the time until which those after it wait too. */
   const deadlines = new Map<string, number>()
+  /** VMs that start because of their autostart, and not because they were running before. */
+  const limited = new Set<string>()
   /** The end of the start delay of the last VM. */
   let notBefore = 0
   const ownOf = (ids: Iterable<string>) => inStartOrder([...new Set(ids)].flatMap(id => context.own(id) ?? []))
@@ -67,7 +69,7 @@ export function createAutostart(context: PowerContext & Pick<VmContext, 'own' | 
     let isTooEarly = false
     const run = async () => {
       try {
-        await startVm(context, vm.id, { reason: 'automatic' })
+        await startVm(context, vm.id, { reason: 'automatic', isLimited: limited.has(vm.id) })
       } catch (error) {
         isTooEarly = error instanceof StorageNotReady
         throw error
@@ -142,7 +144,9 @@ export function createAutostart(context: PowerContext & Pick<VmContext, 'own' | 
         const due = [...records.all()].filter(
           vm => core.owns(vm) && vm.config.autostart && context.whyNoVms(vm.hostId) === undefined,
         )
-        const ids = [...idsOf(due), ...(await stored.ids())]
+        const interrupted = await stored.ids()
+        for (const { id } of due) if (!interrupted.includes(id)) limited.add(id)
+        const ids = [...idsOf(due), ...interrupted]
         const waiting = await startAll(ownOf(ids), signal)
         await stored.add(waiting)
         await stored.remove(ids.filter(id => !waiting.includes(id)))
@@ -152,6 +156,7 @@ export function createAutostart(context: PowerContext & Pick<VmContext, 'own' | 
     },
 
     async startAgain(ids, signal) {
+      for (const id of ids) limited.delete(id)
       const { on = [], off = [] } = Object.groupBy(ownOf(ids), ({ id }) => (isOff(observer.get(id)) ? 'off' : 'on'))
       const waiting = await startAll(off, signal)
       await Promise.all(on.map(({ id }) => observer.until(id, isOff, SHUTDOWN_MS, signal)))

@@ -8,7 +8,7 @@ import type { PowerContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import type { VmStartPreview } from './start.schema.ts'
+import type { MemoryOverride, VmStartPreview } from './start.schema.ts'
 import { startVm } from './start.ts'
 import { checkStart, refuseElsewhere } from './start-check.ts'
 import { notingReboot } from './vm.reboot.ts'
@@ -64,13 +64,22 @@ export async function actOnVm(
 export async function startForUser(
   context: PowerContext,
   record: StoredVm,
-  by: Requestor,
+  by: Requestor & MemoryOverride,
   elsewhere: (vm: StoredVm, by: Requestor) => Promise<Task | undefined>,
 ): Promise<Task> {
   context.assertCan('start', record)
-  const release = await context.tools.gate.admit(record)
+  const { memory, tools } = context
+  const claims = [await tools.gate.admit(record)]
+  const release = () => {
+    for (const each of claims) each()
+  }
+  const here = async () => {
+    claims.push(await memory.claim(record, { check: by.overridesLimit ? undefined : () => memory.check(record) }))
+    const because = by.overridesLimit ? 'An administrator has overridden the memory limit' : by.because
+    return await actOnVm(context, record, 'start', { ...by, because })
+  }
   try {
-    const task = (await elsewhere(record, by)) ?? (await actOnVm(context, record, 'start', by))
+    const task = (await elsewhere(record, by)) ?? (await here())
     context.core.tasks.wait(task.id).then(release, release)
     return task
   } catch (error) {
@@ -83,13 +92,16 @@ export async function startForUser(
 export async function previewStart(
   context: PowerContext,
   vm: StoredVm,
+  { overridesLimit = false }: MemoryOverride,
   otherHost: (vm: StoredVm) => Promise<string | undefined>,
 ): Promise<VmStartPreview> {
   context.assertCan('start', vm)
   const hostId = (await otherHost(vm)) ?? vm.hostId
   // The choice of another host includes that it can run the VM.
-  await checkStart(context, vm, { reason: 'user' }, { host: hostId !== vm.hostId })
-  return { hostId }
+  const isElsewhere = hostId !== vm.hostId
+  await checkStart(context, vm, { reason: 'user' }, { host: isElsewhere, budget: isElsewhere || overridesLimit })
+  const verdict = isElsewhere ? undefined : await context.memory.judge(vm)
+  return { hostId, ...(verdict && { memoryWarning: verdict.message }) }
 }
 
 export const isOff = (vm: ObservedVm | undefined): boolean =>

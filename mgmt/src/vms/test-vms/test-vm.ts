@@ -123,13 +123,14 @@ export async function startTestVm(
   context: BackupContext,
   test: TestVm,
 ): Promise<{ task: Task; vmId: string; result: Promise<BootTestResult> }> {
-  const { core, checks, testMemory } = context
+  const { core, checks, memory } = context
   const { record } = test.plan
   for (const { mac } of record.config.nics) checks.mac(mac, [])
-  await testMemory.claim(record.id, record.config.memoryMiB, () => checkStart(context, record, { reason: 'test' }))
+  const check = () => checkStart(context, record, { reason: 'test' })
+  const release = await memory.claim(record, { check, isTest: true })
   const run = (vm: StoredVm, task: TaskContext) =>
     test.withDisks(vm, task, bootOf(context, test, task)).finally(() => {
-      testMemory.release(vm.id)
+      release()
       return test.network?.bridges.detach(vm.id)
     })
   try {
@@ -139,7 +140,7 @@ export async function startTestVm(
     )
     return { ...started, vmId: record.id }
   } catch (error) {
-    testMemory.release(record.id)
+    release()
     throw error
   }
 }

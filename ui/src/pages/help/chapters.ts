@@ -32,6 +32,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'guest-agent',
       'vm-hardware',
       'large-vms',
+      'memory',
       'passthrough',
       'snapshots',
       'schedules',

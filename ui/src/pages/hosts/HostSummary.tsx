@@ -8,6 +8,7 @@ import { Meter } from '../../ui/Meter.tsx'
 import { PropertiesTable } from '../../ui/PropertiesTable.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatBytes, plural } from '../../util/units.ts'
+import { MemoryCard } from './MemoryCard.tsx'
 
 const VIRTUALISATION: Record<Host['state']['virtualisation'], string> = {
   hardware: 'Hardware (KVM)',
@@ -72,6 +73,7 @@ export function HostSummary({ host }: { host: Host }) {
           ]}
         />
       </Card>
+      {runsVms(state) && <MemoryCard host={host} />}
     </div>
   )
 }

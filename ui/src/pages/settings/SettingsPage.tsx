@@ -8,6 +8,7 @@ import { visitedSite } from '../../util/visited-site.ts'
 import { PermissionsTab } from '../permissions/PermissionsTab.tsx'
 import { CertificateTab } from './CertificateTab.tsx'
 import { DownloadsTab } from './DownloadsTab.tsx'
+import { MemoryTab } from './MemoryTab.tsx'
 import { PrometheusTab } from './PrometheusTab.tsx'
 import { LdapTab } from './providers/LdapTab.tsx'
 import { SamlTab } from './providers/SamlTab.tsx'
@@ -30,6 +31,7 @@ const CONTENT: Record<SettingsTab, ReactNode> = {
   security: <SecurityTab />,
   certificate: <CertificateTab />,
   secrets: <SecretsTab />,
+  memory: <MemoryTab />,
   downloads: <DownloadsTab />,
   prometheus: <PrometheusTab />,
 }

@@ -12,6 +12,7 @@ export const SETTINGS_TABS = [
   { id: 'security', label: 'Security', group: 'Security', words: 'hardening recommended hsts ciphers trusted proxies' },
   { id: 'certificate', label: 'Certificate', group: 'Security', words: 'tls ssl https acme' },
   { id: 'secrets', label: 'Secrets', group: 'Security', words: 'key rotation' },
+  { id: 'memory', label: 'Memory', group: 'Hosts', words: 'overcommitment limit budget ksm ballooning ram' },
   { id: 'downloads', label: 'Downloads', group: 'Connections', words: 'http proxy update feed' },
   { id: 'prometheus', label: 'Prometheus', group: 'Connections', words: 'metrics grafana zabbix' },
 ] as const

@@ -10,6 +10,7 @@ import type {
 import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
 import { byId } from '../../api/current.ts'
+import type { MemoryQuery } from './memory-question.ts'
 
 /** A disk to add: an existing volume, or a new one. */
 export type DiskRequest =
@@ -39,8 +40,10 @@ export const vmApi = {
       body: { poolId, volumeIds: volumeIds && [...volumeIds] },
     }),
   act: (id: string, action: VmAction) => api('POST', `/vms/{id}/actions/${action}`, { params: { id } }),
+  start: (id: string, query: MemoryQuery) => api('POST', '/vms/{id}/actions/start', { params: { id }, query }),
   read: byId('/vms/{id}'),
-  update: (id: string, body: VmUpdate, ifMatch: string) => api('PATCH', '/vms/{id}', { params: { id }, body, ifMatch }),
+  update: (id: string, body: VmUpdate, ifMatch: string, query: MemoryQuery = {}) =>
+    api('PATCH', '/vms/{id}', { params: { id }, query, body, ifMatch }),
   /** The user has confirmed the VM by name, so any ETag is accepted. */
   delete: (id: string, deleteVolumes: boolean) =>
     api('DELETE', '/vms/{id}', { params: { id }, query: { deleteVolumes }, ifMatch: '*' }),

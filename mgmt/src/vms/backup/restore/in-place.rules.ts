@@ -4,7 +4,7 @@ import type { VmConfig } from '../../vm.schema.ts'
 /** How a VM is organised and operated, as opposed to what its guest sees. */
 const KEPT = [
   ...['description', 'tags', 'folderId', 'template', 'protected'],
-  ...['autostart', 'startOrder', 'restartElsewhere', 'resourcePoolId'],
+  ...['autostart', 'startOrder', 'restartElsewhere', 'resourcePoolId', 'minMemoryMiB'],
 ]
 
 /** The restored disks, and in their former positions those that were excluded from the backup and that the VM still has. */

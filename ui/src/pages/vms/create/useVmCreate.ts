@@ -8,6 +8,7 @@ import { explainPreset, presetPlatform } from '../../../../../mgmt/src/vms/hardw
 import { useMayEverywhere } from '../../../api/can.ts'
 import { fieldErrors, toFailure } from '../../../api/errors.ts'
 import { queries } from '../../../api/queries.ts'
+import { isRecording } from '../../../api/recording.ts'
 import { defaultHostId, useComputeHosts } from '../../../api/useComputeHosts.ts'
 import { useIdempotent } from '../../../api/useIdempotent.ts'
 import { focusFirstError } from '../../../components/focus.ts'
@@ -16,6 +17,7 @@ import { useAction } from '../../../components/useAction.ts'
 import { freeName, takenNames, vmNameFrom } from '../../names.ts'
 import { firstNetwork } from '../../networks/first-network.ts'
 import { firstLogins } from '../cloud-init/FirstLogin.tsx'
+import { askAboutMemory } from '../memory-question.ts'
 import { vmApi } from '../vm-api.ts'
 import { guessInstallation, windowsIssues, windowsRefusals } from '../windows/draft.ts'
 import { cloudInitState, newPassword, withLogin } from './cloud-init.ts'
@@ -173,7 +175,11 @@ export function useVmCreate(
     if (Object.keys({ ...issues, ...cloudInit.issues, ...setupIssues }).length > 0) return focusFirstError()
     // A suggested name would move on to the next free one as soon as the VM is listed.
     dispatch({ type: 'name', name: draft.name })
-    create.mutate(start)
+    // Where the cluster chooses the host, it prefers one within its budget.
+    if (!start || host === undefined || isRecording()) return create.mutate(start)
+    const { cpus = 1, memoryMiB = 0, disks } = request(start)
+    const demand = { hostId: host.id, config: { cpus, memoryMiB, disks } }
+    void askAboutMemory([demand], 'Create', { mayOverride: false }).then(query => query && create.mutate(start))
   }
   return {
     draft,

@@ -13,7 +13,7 @@ import { PciRow } from './PciRow.tsx'
 import { PendingChanges } from './PendingChanges.tsx'
 import { PerformanceRows } from './PerformanceRows.tsx'
 import { PlatformRows } from './PlatformRows.tsx'
-import { CpuRow, MemoryRow } from './SizeRows.tsx'
+import { CpuRow, MemoryRow, MinimumMemoryRow } from './SizeRows.tsx'
 import { UsbRow } from './UsbRow.tsx'
 import { VirtioCard } from './VirtioCard.tsx'
 
@@ -49,6 +49,7 @@ export function HardwareTab({ vm }: { vm: Tagged<Vm> }) {
           <PlatformRows vm={vm} />
           <ProcessorOptions vm={vm} />
           <PerformanceRows vm={vm} />
+          {seesHosts && <MinimumMemoryRow vm={vm} />}
           <SecurityOptions vm={vm} />
         </ul>
       </details>

@@ -5,14 +5,27 @@ import { withPresets } from '../../../../../mgmt/src/vms/hardware/hardware.rules
 import { whyNot } from '../../../../../mgmt/src/vms/vm.rules.ts'
 import { useDenied } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
+import { isRecording } from '../../../api/recording.ts'
 import { CardForm } from '../../../forms/CardForm.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { Button } from '../../../ui/Button.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
+import { askAboutMemory } from '../memory-question.ts'
 import { changedText, vmApi } from '../vm-api.ts'
 
 const configOf = ({ config }: Vm) => ({ ...config, ...withPresets(config) })
 type Config = ReturnType<typeof configOf>
+
+const takesMemory = ({ state }: Vm, update: VmUpdate) =>
+  !['off', 'crashed'].includes(state.power) && ('memoryMiB' in update || 'minMemoryMiB' in update)
+
+function askAboutGrowth({ config, state }: Vm, update: VmUpdate) {
+  const { memoryMiB = config.memoryMiB, minMemoryMiB = config.minMemoryMiB } = update
+  return askAboutMemory(
+    [{ hostId: state.hostId, config: { ...config, memoryMiB, minMemoryMiB }, instead: config }],
+    'Save',
+  )
+}
 
 export type RowProps<D> = {
   vm: Tagged<Vm>
@@ -67,7 +80,9 @@ function Editor<D extends object>({
     async save(draft, { current, ifMatch }) {
       const update = change(draft, configOf(current))
       if (typeof update === 'string') throw new Error(update)
-      return changedText(await vmApi.update(vm.id, update, ifMatch), update, `${label} saved`)
+      const query = takesMemory(current, update) && !isRecording() ? await askAboutGrowth(current, update) : {}
+      if (query === undefined) throw new Error('Nothing was changed.')
+      return changedText(await vmApi.update(vm.id, update, ifMatch, query), update, `${label} saved`)
     },
     done: message => message,
     refresh: [['vms']],

@@ -1,6 +1,7 @@
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { isWithin, LIMITS } from '../../../../../mgmt/src/vms/hardware/limits.rules.ts'
 import type { Tagged } from '../../../api/client.ts'
+import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { formatMiB, plural } from '../../../util/units.ts'
@@ -77,6 +78,40 @@ export function MemoryRow({ vm }: { vm: Tagged<Vm> }) {
         return maximum === maxMemoryMiB
           ? { memoryMiB: wanted }
           : { memoryMiB: wanted, maxMemoryMiB: Math.max(wanted, maximum) }
+      }}
+    />
+  )
+}
+
+export function MinimumMemoryRow({ vm }: { vm: Tagged<Vm> }) {
+  const { minMemoryMiB } = vm.config
+  return (
+    <SettingRow
+      vm={vm}
+      label="Minimum memory"
+      value={minMemoryMiB ? formatMiB(minMemoryMiB) : 'Automatic'}
+      draft={({ minMemoryMiB, memoryMiB }) => ({
+        isSet: Boolean(minMemoryMiB),
+        minimum: memoryOf(minMemoryMiB ?? memoryMiB),
+      })}
+      fields={(draft, set) => (
+        <>
+          <Checkbox
+            label="Guarantee a minimum"
+            hint="It is never overcommitted, and ballooning leaves it to the guest. Otherwise the memory limit decides."
+            checked={draft.isSet}
+            onChange={isSet => set({ isSet })}
+          />
+          {draft.isSet && (
+            <Field label="Minimum">
+              <MemoryInput label="Unit of the minimum" value={draft.minimum} onChange={minimum => set({ minimum })} />
+            </Field>
+          )}
+        </>
+      )}
+      change={({ isSet, minimum }) => {
+        if (!isSet) return { minMemoryMiB: null }
+        return isWithin(memoryMiB(minimum), LIMITS.memoryMiB) ? { minMemoryMiB: memoryMiB(minimum) } : MEMORY_PROBLEM
       }}
     />
   )
