@@ -233,5 +233,5 @@ const hasNumber = (error: unknown, number: number) => error instanceof ExecError
 export const isSilent = (error: unknown): boolean =>
   hasNumber(error, 110) || (error instanceof ExecError && error.timedOut)
 
-/** The cluster would lose data, or stop. */
-const isRefusedForNow = (error: unknown): boolean => hasNumber(error, 16)
+/** The cluster would lose data, or cannot tell: placement groups that have just moved have not reported yet. */
+const isRefusedForNow = (error: unknown): boolean => hasNumber(error, 16) || hasNumber(error, 11) || isSilent(error)

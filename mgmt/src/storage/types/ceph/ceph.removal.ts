@@ -114,8 +114,11 @@ export async function removeDisks(pool: PoolRef, removal: Removal, task: PoolTas
 async function untilSafe(ids: readonly string[], { signal, progress }: PoolTask): Promise<void> {
   const isSafe = async () => {
     if (await ceph.areSafeToDestroy(administration, ids, signal)) return true
-    const { pgmap } = await ceph.status(administration, signal)
-    progress(Math.floor(ceph.completeness(pgmap) * 100), 100)
+    // The monitors do not respond during an election, which must not undo hours of copying.
+    const status = await ceph.status(administration, signal).catch(error => {
+      if (!ceph.isSilent(error)) throw error
+    })
+    if (status) progress(Math.floor(ceph.completeness(status.pgmap) * 100), 100)
     return false
   }
   await poll(isSafe, Number.POSITIVE_INFINITY, signal)
