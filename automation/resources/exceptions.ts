@@ -80,7 +80,7 @@ export const EXCEPTIONS: Record<string, Exception> = {
     more: [setting('file', 'string', 'a local file to upload, instead of `url`')],
   },
   '/networks/{id}': { settings: { type: { update: false } } },
-  '/pools/{id}': { settings: { unlockAutomatically: { option: true } } },
+  '/pools/{id}': { settings: { unlockAutomatically: { option: true }, allowMixedDisks: { option: true } } },
   '/security-groups/{id}': { emptiedFirst: ['vmIds', 'tags'] },
   '/settings/proxy': { without: ['hasPassword'] },
   '/sites/{id}': {

@@ -9,7 +9,7 @@ import type { VolumeClone } from '../storage.schema.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeClones {
-  /** Clones a volume, or its state in a snapshot. While its VM is running, the clone is a point-in-time copy, and the VM keeps running. */
+  /** Clones a volume, or its state in a snapshot. A running VM keeps running, and the clone is a point-in-time copy. */
   clone(id: string, wanted: VolumeClone, requestor: Requestor): Promise<{ task: Task; volumeId: string }>
 }
 
