@@ -3,6 +3,7 @@ import type { FailoverState } from '../../mgmt/src/cluster/failover/failover.sch
 import type { ForceQuorumPreview } from '../../mgmt/src/cluster/quorum/quorum.schema.ts'
 import { HOST_NAME } from '../system/context.ts'
 import { BRAVO, CHARLIE } from '../system/three-hosts.ts'
+import { lqxOn } from './lab/lqx.ts'
 import { onContainers } from './lab/suite.ts'
 import { type Administrator, administratorAt, domainsOn, LONG, POLL, QUORUM_FAULTS, sharedPool } from './quorum/site.ts'
 
@@ -40,17 +41,19 @@ onContainers('three hosts, of which two fail', { name: 'forced-quorum', tolerate
   })
 
   it('after the second, the alert names the next step, and quorum is forced with a preview', LONG, async () => {
+    const lqx = await lqxOn(hosts.first)
     await hosts.machineOf(BRAVO).off()
     await alpha.lost('bravo')
     const advice = async () => (await alpha.alert(`The cluster is read-only on ${HOST_NAME}`)).message
     await expect.poll(advice, POLL).toContain('boot or reconnect bravo or charlie')
-    const preview = await alpha.api.get<ForceQuorumPreview>('/api/v1/cluster/force-quorum-preview')
+    expect(await lqx('cluster preview-force-quorum')).toMatch(/bravo.*spare/s)
+    const preview: ForceQuorumPreview = JSON.parse(await lqx('cluster preview-force-quorum --json'))
     expect(preview.problem).toBeNull()
     expect(preview.hosts.find(({ name }) => name === 'bravo')).toMatchObject({
       responds: false,
       vms: [{ name: 'app' }, { name: 'spare' }],
     })
-    await alpha.forceQuorum()
+    await lqx(`cluster force-quorum --yes --confirm-name '${(await alpha.cluster()).name}'`)
     await alpha.untilVm('web', { hostName: HOST_NAME, power: 'running' })
   })
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import type { JoinPlan } from '../../mgmt/src/cluster/cluster.schema.ts'
+import type { Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import { files } from '../../mgmt/src/vms/domain-xml/spec.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { HOST_NAME } from '../system/context.ts'
@@ -42,6 +43,7 @@ onContainers('two hosts without high availability', { name: 'removed-host', tole
     const nat = networks.find(({ state, config }) => state.hostId === hostId && config.type === 'nat')
     await alpha.createVm('behind-nat', 'bravo', { start: false, autostart: false, nics: [{ networkId: nat?.id }] })
     for (const name of ['db', 'mail']) await alpha.createVm(name, 'bravo')
+    await alpha.run(`vms/${(await alpha.vm('db')).id}/snapshots`, { name: 'base' })
     const losses = async () => (await alpha.recoveryPreview('bravo')).vms.find(vm => vm.id === id)
     await expect.poll(losses, POLL).toMatchObject({ reason: null, changes: [] })
   })
@@ -74,7 +76,15 @@ onContainers('two hosts without high availability', { name: 'removed-host', tole
 
   it('it is added again, and reclaims the volume that no other VM uses', LONG, async () => {
     expect(await obstacles(alpha, bravo)).toEqual([expect.stringContaining('Both "db" on bravo and "heir"')])
+    const volumeId = (await bravo.vm('db')).config.disks[0]?.volumeId
+    const path = `/api/v1/volumes/${volumeId}`
+    const { files: chain } = (await alpha.api.get<Volume>(path)).state
+    expect(chain).toHaveLength(2)
     await deleteAndKeepDisks(bravo, 'db')
+    const attaching = bravo.createVm('twin', 'bravo', { disks: [{ volumeId }] })
+    await expect(attaching).rejects.toThrow('former cluster')
+    await taskDone(bravo.api, await bravo.api.change('DELETE', path), BUSY_MS)
+    expect(await hosts.first.sh(`ls ${chain.join(' ')}`)).toMatchObject({ code: 0 })
     await add(alpha, bravo)
     await alpha.run(`vms/${(await alpha.vm('mail')).id}/actions/start`)
     expect(await domainsOn(second(), 'state-running')).toEqual(['mail'])

@@ -4,8 +4,9 @@ import { until } from '../../lib/wait.ts'
 import { talk } from '../../system/terminal.ts'
 import { BRAVO } from '../../system/three-hosts.ts'
 import { tolerate } from '../lab/health.ts'
+import { lqxOn } from '../lab/lqx.ts'
 import { chooseInMenu } from '../lab/menu.ts'
-import { type CephSite, LONG, SLOWLY } from './site.ts'
+import { type CephSite, ERASING_FAULT, LONG, SLOWLY } from './site.ts'
 
 /** A disk goes bad in a pool on two hosts with two disks each. The OSDs 0 and 1 are on the first host. */
 export function repairsStage(site: CephSite, { allFailures }: { allFailures: boolean }): void {
@@ -31,13 +32,12 @@ export function repairsStage(site: CephSite, { allFailures }: { allFailures: boo
     await damage('filled-1')
     const problem = await site.problem('PG_DAMAGED')
     expect(problem).toMatchObject({ repairable: true, advice: expect.stringMatching(/^This concerns disk 0 /) })
-    await site.act(hosts.first, 'repair', {})
+    await (await lqxOn(hosts.first))('pool repair mirror')
     expect(await ceph('pg ls')).not.toContain('inconsistent')
   })
 
   it('replace a failed disk without a spare one', LONG, async () => {
-    // udev cannot probe an erased disk that is only a file.
-    tolerate(/^systemd: limiquantix-run-\S+ Failed with result/)
+    tolerate(ERASING_FAULT)
     await expect(site.act(hosts.first, 'remove-disk', { disk: 0 })).rejects.toThrow('Add a disk first')
     await hosts.first.sh('systemctl stop limiquantix-ceph@osd.0')
     await site.problem('OSD_DOWN')

@@ -3,7 +3,8 @@ import { CEPH_DISKS } from '../../../image/containers/ceph.ts'
 import { nameOfHost } from '../../../mgmt/src/storage/types/ceph/ceph.rules.ts'
 import { until } from '../../lib/wait.ts'
 import { BRAVO } from '../../system/three-hosts.ts'
-import { type CephSite, LONG, SLOWLY } from './site.ts'
+import { tolerate } from '../lab/health.ts'
+import { type CephSite, LONG, removedMonitorFault, SLOWLY } from './site.ts'
 
 /** The first host fails, and then bravo is lost with the only current copies. Each test ends with its return. */
 export function secondFailureStage(site: CephSite): void {
@@ -32,6 +33,7 @@ export function secondFailureStage(site: CephSite): void {
     expect(await site.texts(hosts.first)).toBe('old')
     await site.untilStatus(hosts.first, 'online')
 
+    tolerate(removedMonitorFault(nameOfHost(id)))
     await bravo().boot()
     await until('bravo leaves the pool', async () => (await bravo().sh('ls /var/lib/ceph/pool')).code !== 0, SLOWLY)
     await site.untilStatus(bravo(), 'online')

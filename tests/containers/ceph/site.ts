@@ -14,8 +14,17 @@ import type { ContainerHosts } from '../lab/container-hosts.ts'
 
 export const SLOWLY = { deadlineMs: 480_000, everyMs: 4_000 }
 export const LONG = { timeout: 1_800_000 }
-/** Daemons end, and are restarted, while their host has no address yet or finds no monitor. */
-export const CEPH_FAULTS = [/^systemd: limiquantix-ceph@\S+: (Failed with result 'exit-code'|Scheduled restart)/]
+export const CEPH_FAULTS = [
+  // Daemons end, and are restarted, while their host has no address yet or finds no monitor.
+  /^systemd: limiquantix-ceph@\S+: (Failed with result 'exit-code'|Scheduled restart)/,
+  // A removed one is stopped just as it restarts. A crash has a line of its own.
+  /^systemd: limiquantix-ceph@\S+: (Control process exited, code=killed, status=15|Failed with result 'signal')/,
+]
+/** The monitor of a removed host can abort when it meets the others, before that host deletes it. */
+export const removedMonitorFault = (name: string) =>
+  new RegExp(`^systemd: limiquantix-ceph@mon\\.${name}\\.service: Main process exited, code=killed, status=6`)
+/** udev cannot probe an erased disk that is only a file. */
+export const ERASING_FAULT = /^systemd: limiquantix-run-\S+ Failed with result/
 /** As in client.py: so many writes of each queue reach all of its objects. */
 const [QUEUES, OBJECTS] = [4, 12]
 
@@ -77,7 +86,7 @@ export class CephSite {
     return members.find(({ addresses }) => addresses.includes(address)) ?? expect.fail(`no member has ${address}`)
   }
 
-  async run(from: Container, path: string, body: object): Promise<string> {
+  async run(from: Container, path: string, body: object | undefined): Promise<string> {
     const api = await this.apiOf(from)
     const accepted = await api.post<{ taskId: string; resourceId: string }>(`/api/v1${path}`, body)
     const hasEnded = async () => (await api.get<{ endedAt: string | null }>(`/api/v1/tasks/${accepted.taskId}`)).endedAt
@@ -96,11 +105,11 @@ export class CephSite {
     await this.run(this.hosts.first, `/hosts/${id}/pools/${this.poolId}/actions/add-disks`, { disks })
   }
 
-  /** With four copies, on these disks of the first host and of the others. */
-  async createPool(others: readonly Container[], disks: readonly string[]): Promise<void> {
+  /** On these disks of the first host and of the others. */
+  async createPool(others: readonly Container[], disks: readonly string[], copies = 4): Promise<void> {
     const otherHosts = []
     for (const host of others) otherHosts.push({ hostId: (await this.memberOf(host)).id, disks })
-    const source = { type: 'ceph', disks, otherHosts, copies: 4 }
+    const source = { type: 'ceph', disks, otherHosts, copies }
     this.poolId = await this.run(this.hosts.first, '/pools', { name: 'mirror', source })
   }
 

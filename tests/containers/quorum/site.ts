@@ -2,6 +2,7 @@ import { afterAll, expect } from 'vitest'
 import type { Alert } from '../../../mgmt/src/alerts/alert.schema.ts'
 import type { Cluster, JoinCode } from '../../../mgmt/src/cluster/cluster.schema.ts'
 import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
+import type { Change } from '../../../mgmt/src/host/changes/change.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { VmRecoveryPreview } from '../../../mgmt/src/vms/failover/recovery.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
@@ -104,6 +105,17 @@ export async function administratorAt(host: Container) {
   }
 }
 export type Administrator = Awaited<ReturnType<typeof administratorAt>>
+
+/** Sets a new address on the page of the host itself, and confirms it there. */
+export async function moveHost(host: Container, address: string): Promise<void> {
+  const { api, cluster } = await administratorAt(host)
+  const config = { method: 'static', addresses: [`${address}/24`], gateway: '10.0.2.2', dns: ['10.0.2.3'] }
+  const path = `/api/v1/hosts/${(await cluster()).hostId}/management-network`
+  const { id } = await api.change<Change>('PUT', path, { config, confirmWithinSeconds: 600 })
+  host.address = address
+  const moved = await until('it responds at its new address', () => administratorAt(host), soon)
+  await until('it is confirmed', () => moved.api.post(`/api/v1/changes/${id}/actions/confirm`).then(() => true), soon)
+}
 
 /** Returns the function that creates the pool `nas`, and waits until `count` hosts use it. */
 export function sharedPool(hosts: ContainerHosts) {
