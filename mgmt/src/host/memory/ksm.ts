@@ -41,7 +41,9 @@ export function createKsm(core: Pick<Core, 'store' | 'tasks' | 'owns'>, driver: 
     const open = guests.filter(({ run }) => known.get(run) !== false)
     // Closing a guest leaves its video memory and its firmware as they were at its start.
     const blockers = guests.filter(({ isPrivate, isTrusted }) => !isPrivate && !isTrusted)
-    Object.assign(state, { savedMiB, blockedBy: isEnabled ? blockers.map(({ name }) => name).sort() : [] })
+    state.blockedBy = isEnabled ? blockers.map(({ name }) => name).sort() : []
+    // The kernel only corrects its count while it scans.
+    state.savedMiB = open.length > 0 ? savedMiB : 0
 
     const exposed = open.filter(({ isTrusted }) => !isTrusted)
     const mayRun = isEnabled && blockers.length === 0 && exposed.length === 0 && needsKsm(load, isRunning)

@@ -1,7 +1,16 @@
 import { expect, it } from 'vitest'
 import { judgeCapacity } from '../../cluster/placement/failover-capacity.rules.ts'
 import { type HostCapacity, placeVm } from '../../cluster/placement/placement.rules.ts'
-import { budgetMiB, charged, chargeOf, fits, judgeMemory, judgeShortage, systemReserveMiB } from './ledger.rules.ts'
+import {
+  budgetMiB,
+  type Charge,
+  charged,
+  chargeOf,
+  fits,
+  judgeChange,
+  judgeShortage,
+  systemReserveMiB,
+} from './ledger.rules.ts'
 
 const GIB = 1024
 const host = (name: string, memoryGiB: number, more: Partial<HostCapacity> = {}): HostCapacity => ({
@@ -46,6 +55,7 @@ it('the limit multiplies only what can be overcommitted', () => {
 })
 
 it('warns about VMs that exceed the budget together, and refuses them under a limit', () => {
+  const judgeMemory = (before: HostCapacity, vms: Charge[]) => judgeChange('a', before, charged(before, vms))
   const two = [vm(15 * GIB), vm(15 * GIB)]
   expect(judgeMemory(host('a', 24), two.slice(1))).toBeUndefined()
   expect(judgeMemory(host('a', 24), two)).toMatchObject({ isRefused: false, fact: expect.stringMatching(/by 8.8 GiB/) })

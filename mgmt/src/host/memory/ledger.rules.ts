@@ -134,12 +134,6 @@ export function judgeChange(name: string, before: MemoryAccount, after: MemoryAc
   return verdictOf(hasLimit(after), fact)
 }
 
-/** Whether these VMs could start together on a host. */
-export const judgeMemory = (
-  host: MemoryAccount & { readonly name: string },
-  charges: readonly Charge[],
-): MemoryVerdict | undefined => judgeChange(host.name, host, charged(host, charges))
-
 /** Overcommitment relies on memory that guests do not use, so it ends when they have used it up. */
 export function judgeShortage(name: string, after: MemoryAccount, availableMiB: number): MemoryVerdict | undefined {
   if (!hasLimit(after) || promisedMiB(after) <= usableMiB(after)) return undefined
