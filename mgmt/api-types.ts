@@ -5310,6 +5310,13 @@ export type RecoveryPlanTest = {
   minutes?: number | undefined
 }
 
+export type RecoveryPlanUndo = {
+  /** turns the VM at this site into a replica again, which loses all that it has written; otherwise it is kept, locked */
+  discardChanges?: boolean | undefined
+  /** only these VMs of the plan, by name or id */
+  vms?: string[] | undefined
+}
+
 export type RecoveryPlanUpdate = {
   /** started in this order, shut down in reverse */
   groups?: RecoveryGroupInput[] | undefined
@@ -5375,7 +5382,7 @@ export type RecoveryRun = {
   /** Resource identifier (UUID) */
   id: string
   number: number
-  type: 'test' | 'planned' | 'unplanned' | 'reverse'
+  type: 'test' | 'planned' | 'unplanned' | 'reverse' | 'undo'
   /** testing: the report of a test is complete, and its VMs are still running */
   status: 'running' | 'testing' | 'succeeded' | 'failed' | 'cancelled' | 'interrupted'
   error: string | null
@@ -5396,7 +5403,7 @@ export type RecoveryRunSummary = {
   /** Resource identifier (UUID) */
   id: string
   number: number
-  type: 'test' | 'planned' | 'unplanned' | 'reverse'
+  type: 'test' | 'planned' | 'unplanned' | 'reverse' | 'undo'
   /** testing: the report of a test is complete, and its VMs are still running */
   status: 'running' | 'testing' | 'succeeded' | 'failed' | 'cancelled' | 'interrupted'
   error: string | null
@@ -8333,6 +8340,13 @@ export type VmRestore = {
   instant?: boolean | undefined
 }
 
+export type VmReverseReplication = {
+  /** you have checked that the VMs work here; required for those whose guest agent does not respond */
+  confirmed?: boolean | undefined
+  /** required if a superseded VM has snapshots or unreplicated writes, or is protected; implies `confirmed` */
+  discardChanges?: boolean | undefined
+}
+
 export type VmSchedule = {
   /** Resource identifier (UUID) */
   id: string
@@ -8450,6 +8464,17 @@ export type VmShownNic = {
   pciSlot?: number | undefined
 }
 
+export type VmSiteFailover = {
+  /** failed-over: this site has taken it from the other, and does not replicate it there yet */
+  status: 'none' | 'failing-over' | 'superseded' | 'failed-over'
+  /** the other site */
+  siteId: string | null
+  /** it is superseded by the VM that it was replicated from */
+  isUndone: boolean
+  /** both sites have taken it over; allow starts of the one to keep */
+  isContested: boolean
+}
+
 export type VmSiteOptions = {
   /** why the VM cannot be migrated to that site now */
   problem: string | null
@@ -8501,6 +8526,11 @@ export type VmState = {
     protected: boolean
     reason: string | null
   } | undefined
+}
+
+export type VmUndoFailover = {
+  /** turns the VM at this site into a replica again, which loses all that it has written; otherwise it is kept, locked */
+  discardChanges?: boolean | undefined
 }
 
 export type VmUpdate = {
@@ -11170,6 +11200,14 @@ export interface Operations {
       }
       response: VmSecureBoot
     }
+    '/vms/{id}/site-failover': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmSiteFailover
+    }
     '/vms/{id}/site-options': {
       request: {
         params: {
@@ -12501,6 +12539,16 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/recovery-plans/{id}/actions/undo-failover': {
+      request: {
+        params: {
+          id: string
+        }
+        body: RecoveryPlanUndo
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/replications': {
       request: {
         body: ReplicationCreate
@@ -12925,6 +12973,16 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/vms/{id}/actions/reverse-replication': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmReverseReplication
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/vms/{id}/actions/shutdown': {
       request: {
         params: {
@@ -12974,6 +13032,16 @@ export interface Operations {
         idempotencyKey?: string
       }
       response: undefined
+    }
+    '/vms/{id}/actions/undo-failover': {
+      request: {
+        params: {
+          id: string
+        }
+        body: VmUndoFailover
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
     }
     '/vms/{id}/actions/undo-virtio': {
       request: {

@@ -153,6 +153,7 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
     { ...post('/sites/actions/make-code', { formerSite: 'north' }), onlyRefused: true },
     put('/settings/memory', { limitPercent: 400 }),
     post('/vms', { name: 'with-minimum', hostId, minMemoryMiB: 1024 }),
+    { ...post('/vms/old-raw/actions/undo-failover', {}), onlyRefused: true },
     put('/settings/downloads', { allowPrivateAddresses: true, cloudImages: [] }),
     {
       ...post('/vms', { name: 'from-catalogue', hostId, cloudImage: 'unlisted', disks: [{ sizeGiB: 1 }] }),

@@ -1,7 +1,8 @@
 import { statSync } from 'node:fs'
 import type { Locator } from 'playwright-core'
 import { beforeAll, expect, it } from 'vitest'
-import type { RecoveryRun } from '../../mgmt/src/disaster-recovery/recovery-plans/plan.schema.ts'
+import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
+import type { RecoveryPlan, RecoveryRun } from '../../mgmt/src/disaster-recovery/recovery-plans/plan.schema.ts'
 import type { Replication } from '../../mgmt/src/disaster-recovery/replication/replication.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
@@ -52,16 +53,27 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
   }
   const running = (site: StageContext) => site.virsh('list --name | sort | xargs')
 
-  const inPlanDialog = async (opener: string, action: string, fillIn: (dialog: Locator) => Promise<void>) => {
-    await using visitor = await administratorAt(dr.machine.url, TASK_MS)
+  const inPlanDialog = async (
+    opener: string,
+    action: string,
+    fillIn: (dialog: Locator) => Promise<void>,
+    site = dr,
+  ) => {
+    const before = (await lastRun(site))?.id
+    await using visitor = await administratorAt(site.machine.url, TASK_MS)
     const { click } = controlsOf({ visitor })
     await visitor.page.goto('/backups?tab=plans')
     await click(opener)
     await fillIn(visitor.page.getByRole('dialog'))
+    await visitor.screenshot(`dialog ${action}`)
     await click(action)
     await visitor.page.getByRole('dialog', { name: 'Reports of shop' }).waitFor()
-    const taskId = await until('the run has begun', async () => (await lastRun(dr))?.taskId, PATIENT)
-    await taskDone(dr.api, { taskId }, PATIENT.deadlineMs)
+    const taskId = await until(
+      'the run has begun',
+      () => lastRun(site).then(run => run?.id !== before && run?.taskId),
+      PATIENT,
+    )
+    await taskDone(site.api, { taskId }, PATIENT.deadlineMs)
     await visitor.screenshot(`plan ${action}`)
   }
 
@@ -230,22 +242,62 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
     expect((await hq.poolFiles()).join()).not.toContain(config.disks[0]?.volumeId)
   })
 
+  const linkOfDb = async (state: 'up' | 'down') => {
+    const { id, config } = await dr.vm('db')
+    const read = () => dr.virsh(`domif-getlink ${id} ${config.nics[0]?.mac}`)
+    await until(`its link is ${state}`, async () => (await read()).endsWith(state), PATIENT)
+  }
+
   it('disconnects a superseded VM that is still running, until a user allows it', async () => {
     const { id, config } = await dr.vm('db')
-    const linkIs = (state: string) =>
-      until(
-        `its link is ${state}`,
-        async () => (await dr.virsh(`domif-getlink ${id} ${config.nics[0]?.mac}`)).endsWith(state),
-        PATIENT,
-      )
     await done(hq, '/standby-vms/db/actions/fail-over', { start: false })
-    await linkIs('down')
+    await linkOfDb('down')
+    const adapter = `/api/v1/vms/${id}/nics/${config.nics[0]?.id}`
+    const { body } = await dr.api.call('PATCH', adapter, { body: { connected: true }, headers: { 'if-match': '*' } })
+    expect(body).toMatchObject({ message: expect.stringContaining('stay disconnected') })
     await using visitor = await administratorAt(dr.machine.url, TASK_MS)
     const { click } = controlsOf({ visitor })
     await visitor.page.goto(`/vms/${id}`)
     await click('Allow starts…')
     await visitor.page.getByRole('alertdialog').getByRole('textbox').fill('db')
     await click('Allow starts')
-    await linkIs('up')
+    await linkOfDb('up')
+    await expect(hq.act('db', 'start')).rejects.toThrow('over to another site')
+  })
+
+  it('a user reverses the replication of a single VM', async () => {
+    await using visitor = await administratorAt(dr.machine.url, TASK_MS)
+    const { click } = controlsOf({ visitor })
+    await visitor.page.goto(`/vms/${(await dr.vm('db')).id}`)
+    await click('Reverse replication…')
+    await visitor.page.getByRole('checkbox', { name: /^Discard/ }).check()
+    await visitor.screenshot('vm reverse')
+    await click('Reverse replication')
+    const findTask = async () =>
+      (await get<{ items: Task[] }>(dr, '/tasks')).items.find(({ kind }) => kind === 'vm.reverse-replication')?.id
+    await taskDone(dr.api, { taskId: await until('the reversal has begun', findTask, PATIENT) }, PATIENT.deadlineMs)
+    expect((await get<RecoveryPlan>(hq, PLAN)).state.vms).toMatchObject([{ name: 'db', status: 'ready' }])
+  })
+
+  it('a user undoes a failover, which discards what the new VM has written', async () => {
+    await done(hq, `${PLAN}/actions/fail-over`, { type: 'unplanned' })
+    await linkOfDb('down')
+    await writeNote(hq, 'db', 'by-mistake')
+    const discard = async (dialog: Locator) => {
+      await dialog.getByText('Discard the changes', { exact: true }).click()
+      await dialog.getByRole('textbox').fill('shop')
+    }
+    await inPlanDialog('Undo failover…', 'Undo failover', discard, hq)
+    await linkOfDb('up')
+    expect(await running(hq)).toBe('')
+    const { lastComparison } = (await get<Replication>(dr, '/replications/db')).state
+    expect(lastComparison?.sentBytes).toBeLessThan(statSync(GUESTS.disk).size / 50)
+  })
+
+  it('disconnects the source of a replica that has outlived its replication', async () => {
+    await dr.api.change('DELETE', '/api/v1/replications/db')
+    await done(hq, `${PLAN}/actions/fail-over`, { type: 'unplanned' })
+    await linkOfDb('down')
+    expect(await noteOf(hq, 'db')).toBe('written-at-dr')
   })
 })

@@ -2,6 +2,8 @@ import type { ResourceRef } from '../core/api/common.schema.ts'
 import { readKind } from '../core/kinds/kind-reader.ts'
 import { openRecords } from '../core/kinds/record-store.ts'
 import type { Store } from '../core/store/store.ts'
+import { holdingRecord } from '../disaster-recovery/recovery-plans/holder/holder.kind.ts'
+import { identityOf, lockOf, partnerOf } from '../disaster-recovery/recovery-plans/holder/holder.rules.ts'
 import { planKind, startLockRecord, takeoverRecord } from '../disaster-recovery/recovery-plans/plan.kind.ts'
 import { memberIdsOf } from '../disaster-recovery/recovery-plans/plan.rules.ts'
 import { replicationKind } from '../disaster-recovery/replication/replication.kind.ts'
@@ -32,5 +34,9 @@ export async function dependentsBySite(store: Store): Promise<Map<string, Resour
   for (const { value } of await openRecords(store, takeoverRecord).listReadable())
     if (value.vm) await addVm(value.siteId, value.vm.vmId)
   for (const { id, value } of await openRecords(store, startLockRecord).listReadable()) await addVm(value.siteId, id)
+  const locked = (await openRecords(store, holdingRecord).listReadable()).filter(({ value }) => lockOf(value))
+  const partners = new Map(locked.map(({ id, value }) => [id, partnerOf(value)]))
+  for (const vm of partners.size > 0 ? await readKind(store, vmKind).list() : [])
+    add(partners.get(identityOf(vm)), 'vms', vm)
   return new Map([...bySite].map(([siteId, refs]) => [siteId, [...refs.values()]]))
 }

@@ -45,7 +45,7 @@ export function atStep(
   const { call } = sites
   let calls = 0
   vi.spyOn(sites, 'call').mockImplementation(async (siteId, operation, ...rest) => {
-    const isDue = operation.name === `recovery.${step}` && ++calls === nth
+    const isDue = operation.name.endsWith(`.${step}`) && ++calls === nth
     if (isDue && when === 'before') await fault()
     const response = await call(siteId, operation, ...rest)
     if (isDue && when === 'after') await fault()

@@ -82,4 +82,5 @@ export const UNHELD_OPERATIONS = {
   ],
   'is refused for the disk of a VM': ['deleteVolume', 'transferVolume'],
   'ends a hold': ['allowVmStarts'],
+  'has steps that take the lock themselves': ['reverseVmReplication', 'undoVmFailover'],
 }

@@ -124,6 +124,9 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'snapshot-disk-clone': 1,
   'recovery-mappings': 4,
   'memory-overcommitment': 4,
+  'failover-epochs': 4,
+  'undo-failover': 4,
+  'vm-reverse-replication': 3,
 }
 
 const ApiInfo = z

@@ -4,7 +4,7 @@ import { atStep, done, ended, lastRun, post, problemsOf, recoverySites, refusal,
 import { pairSites, testSite, untilStatus } from '../../testing/sites.ts'
 import { startAfterFailure } from '../../vms/failover/start.ts'
 import { hash01 } from '../../vms/sim/load.ts'
-import { TARGET_WAIT_MS } from './source/start-locks.ts'
+import { TARGET_WAIT_MS } from './holder/holders.ts'
 import { takeoverStore } from './takeover.store.ts'
 
 vi.setConfig({ testTimeout: 180_000 })

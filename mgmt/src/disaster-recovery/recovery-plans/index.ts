@@ -5,17 +5,20 @@ import type { ReplicationPort } from '../replication/replication.port.ts'
 import type { StandbyContext } from '../standby/standby.context.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { serveDryRuns } from './dry-run.ts'
+import { createHolders } from './holder/holders.ts'
 import { serveHostSteps } from './host-steps.ts'
 import { planRoutes, sourceVmRoutes } from './plan.routes.ts'
 import { createPlanService } from './plan.service.ts'
-import { serveMirroredPlans } from './runs/reverse.ts'
+import { serveMirroredPlans } from './runs/mirror.ts'
 import { createRuns } from './runs/runs.ts'
+import { serveUndo } from './runs/undo.ts'
 import { serveSource } from './source/handlers.ts'
 import { createSiteMigration } from './source/migrate.ts'
-import { createStartLocks } from './source/start-locks.ts'
 import { takeoverStore } from './takeover.store.ts'
 import { serveTarget } from './target.ts'
 import { serveTestVms } from './test-vms.ts'
+import { vmFailoverRoutes } from './vm-failover.routes.ts'
+import { createVmFailovers } from './vm-failover.ts'
 
 type Parts = { standbys: StandbyService; replication: ReplicationPort }
 
@@ -31,16 +34,17 @@ export function recoveryPlansFeature(
   const context = { ...shared, core: { ...core, workers }, sites: shared.ports.sites, replication }
   const screenshots = screenshotsIn(join(config.poolDir, 'recovery-tests'))
 
-  const locks = createStartLocks(context)
-  const source = serveSource(context, locks)
-  const migration = createSiteMigration(context, locks)
+  const holders = createHolders(context)
+  const source = serveSource(context, holders)
+  const migration = createSiteMigration(context, holders)
   const target = serveTarget(context, sim ? ARRIVAL_SECONDS.simulated : ARRIVAL_SECONDS.real)
   const runs = createRuns(context)
-  const plans = createPlanService(context, runs, target, standbys)
+  const plans = createPlanService(context, runs, target, standbys, holders)
   serveDryRuns(context)
   serveHostSteps(context, standbys)
   serveTestVms(context, standbys, screenshots)
   serveMirroredPlans(context)
+  serveUndo(context, holders)
 
   const recover = async () => {
     await target.settleAll()
@@ -50,7 +54,7 @@ export function recoveryPlansFeature(
     await takeoverStore(core).forgetUnused()
   }
   const start = async () => {
-    await locks.start()
+    await holders.start()
     workers.recover('recovery-runs', {
       title: 'Closing interrupted runs of recovery plans',
       mayHang: true,
@@ -60,13 +64,17 @@ export function recoveryPlansFeature(
 
   return {
     service: {
-      ...locks.gate,
+      ...holders.port,
       ...source,
       withReadiness: plans.withReadiness,
       standbyOf: context.standbys.holderOf,
-      problems: async () => [...(await plans.problems()), ...(await locks.problems())],
+      problems: async () => [...(await plans.problems()), ...(await holders.problems())],
     },
-    routes: [planRoutes(plans, screenshots.read), sourceVmRoutes(migration, locks)],
+    routes: [
+      planRoutes(plans, screenshots.read),
+      sourceVmRoutes(migration, holders),
+      vmFailoverRoutes(createVmFailovers(context, holders)),
+    ],
     background: { 'recovery-plans': { start, close: workers.close } },
   }
 }

@@ -1,10 +1,8 @@
 import { readKind } from '../../core/kinds/kind-reader.ts'
-import { openRecords } from '../../core/kinds/record-store.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
 import { type Held, type StoredStandby, standbyKind } from '../standby/standby.kind.ts'
 import { networksOf } from '../standby/standby.rules.ts'
 import type { PlanContext } from './plan.context.ts'
-import { startLockRecord } from './plan.kind.ts'
 import type { RecoveryGroup, RecoveryNetworkMapping, RecoveryPlanVm } from './plan.schema.ts'
 import { takeoverStore } from './takeover.store.ts'
 
@@ -63,8 +61,7 @@ async function memberOf(context: PlanContext, id: string, group: number): Promis
   if (vm === undefined) return { ...gone, name: takeover.name }
   const { siteId } = takeover
   const here = { id, group, name: vm.name, hostId: vm.hostId, siteId, vmId: vm.id, stateTime: takeover.vm.stateTime }
-  const lock = await openRecords(core.store, startLockRecord).get(vm.id)
-  if (lock?.value.status === 'superseded') return { ...here, status: 'failed-back' }
+  if ((await context.ports.recovery.lockOf(vm)) === 'superseded') return { ...here, status: 'failed-back' }
   return { ...here, status: (await replication.ofVm(vm.id))?.config.siteId === siteId ? 'reversed' : 'failed-over' }
 }
 

@@ -1,7 +1,8 @@
 import { z } from 'zod'
 import { Id, Name, Timestamp } from '../../core/api/common.schema.ts'
+import { BiosUuid } from '../../vms/devices/devices.schema.ts'
 import { pointFields } from '../standby/points.schema.ts'
-import { keptSettings } from './plan.kind.ts'
+import { Claim, keptSettings } from './plan.kind.ts'
 import { MAX_PLAN_VMS, RecoveryGroup, RecoveryPlanConfig, shutdownFields, VmMigrateToSite } from './plan.schema.ts'
 
 /** What hosts and sites ask of each other for a failover. */
@@ -45,6 +46,29 @@ const boot = { status: z.enum(['succeeded', 'unconfirmed', 'failed']), message: 
 const Verdict = z.enum(['none', 'pending', 'stalled', 'superseded'])
 export type Verdict = z.infer<typeof Verdict>
 
+export const MAX_CLAIMS = 2_000
+const claim = z.object({ ...Claim.shape, holder: z.enum(['sender', 'receiver', 'other']) })
+const proofs = z.array(z.string().max(50)).max(10_000)
+/** False below level 4. The claims are then null, and so they are for a VM about which the caller has no say. */
+const countsEpochs = z.boolean()
+
+/** Between any two sites that have copies of a VM. */
+export const HOLDER = {
+  exchange: operation(
+    'exchange-claims',
+    { claims: z.array(z.object({ identity: BiosUuid, claim })).max(MAX_CLAIMS) },
+    { countsEpochs, claims: z.array(claim.nullable()).max(MAX_CLAIMS) },
+  ),
+  /** To the host of the VM, which acts on the claim before it responds. `yields`: it would accept a later one. */
+  settle: operation(
+    'settle-claim',
+    { identity: BiosUuid, claim: claim.nullable(), standbyId: Id.nullable() },
+    { countsEpochs, claim: claim.nullable(), vmId: Id.nullable(), isLive: z.boolean(), yields: z.boolean() },
+  ),
+  /** Lets two sites that were paired again recognise each other by their copies. */
+  introduce: operation('introduce', { proofs }, { proofs }),
+}
+
 /** From the target, to the host of the source VM. */
 export const SOURCE = {
   sync: operation('sync', { ...replica, lastOfAttemptId: Id.nullable() }, {}),
@@ -54,6 +78,11 @@ export const SOURCE = {
   },
   /** Has it ask for the verdict now, and act on it. */
   review: operation('review', replica, { isRunning: z.boolean() }),
+  /** After an undo: creates the replication again that the failover has ended, and waits for its first cycle. */
+  resume: {
+    ...operation('resume-replication', { ...replica, seedVmId: Id }, {}),
+    auditTarget: ({ vmId }: { vmId: string }) => `vms/${vmId}`,
+  },
   describeSuperseded: operation(
     'describe-superseded',
     { vmId: Id, attemptId: Id.nullable(), discardChanges: z.boolean() },
@@ -119,6 +148,8 @@ export const HOST = {
   endTests: operation('end-tests', { runId: Id }, {}),
   forgetScreenshots: operation('forget-screenshots', { runId: Id }, {}),
   replicate: operation('replicate', { vmId: Id, replicationId: Id }, { sentBytes: z.number() }),
+  giveBack: operation('give-back', { vmId: Id, discardChanges: z.boolean() }, { message: boot.message }),
+  retire: operation('retire', { vmId: Id, discardChanges: z.boolean(), requestor }, { message: boot.message }),
   /** To the host that coordinates it. */
   probeRun: operation('probe-run', { runId: Id, endsTest: z.boolean() }, { isActive: z.boolean() }),
 }

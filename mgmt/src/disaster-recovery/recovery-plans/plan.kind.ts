@@ -32,6 +32,18 @@ export const runRecord = defineRecord({
   scope: { follows: 'recovery-plans' },
 })
 
+/** The right to run a VM (adr/0196). */
+export const Claim = z.strictObject({
+  epoch: z.number().int().min(0),
+  /** Sorts by time, and so decides between two claims of one epoch. */
+  id: z.string().max(40),
+  /** Another site has claimed the VM without knowing of this claim, and no administrator has chosen since. */
+  isContested: z.boolean(),
+  /** The VM was running at the site that has given it back. */
+  startsVm: z.boolean(),
+})
+export type Claim = z.infer<typeof Claim>
+
 const Takeover = z.strictObject({
   /** A planned failover is `prepared` before its source is locked, and can be abandoned until it is `promoting`. */
   status: z.enum(['prepared', 'promoting', 'done']),
@@ -44,10 +56,12 @@ const Takeover = z.strictObject({
   sourceVmId: Id,
   /** What the standby becomes; null while the failover is only prepared. */
   vm: z.strictObject({ vmId: Id, hasAgent: z.boolean(), stateTime: Timestamp }).nullable(),
+  /** Chosen before the promotion, so that a host that settles it late cannot overrule a later claim. Requires level 4. */
+  claim: Claim.optional(),
 })
 export type Takeover = z.infer<typeof Takeover>
 
-/** At the target, by the id of the standby. It alone decides at which site a VM may run (adr/0167). */
+/** At the target, by the id of the standby. The journal of a failover (adr/0167), by which plans find their VMs. */
 export const takeoverRecord = defineRecord({ key: 'settings/takeover-', schema: Takeover, scope: 'shared' })
 
 /** A reversed replication keeps these. */
@@ -72,7 +86,7 @@ const StartLock = z.strictObject({
 })
 export type StartLock = z.infer<typeof StartLock>
 
-/** At the source, by the id of the VM. */
+/** At the source, by the id of the VM. It stands in for a holding below level 4 (adr/0196). */
 export const startLockRecord = defineRecord({
   key: 'settings/start-lock-',
   schema: StartLock,

@@ -7,12 +7,14 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { homeOf } from '../../sites/proxy/access.rules.ts'
+import type { Holders } from './holder/holders.ts'
 import {
   RecoveryPlan,
   RecoveryPlanCreate,
   RecoveryPlanFailover,
   RecoveryPlanReverse,
   RecoveryPlanTest,
+  RecoveryPlanUndo,
   RecoveryPlanUpdate,
   RecoveryRunList,
   RecoveryScreenshotQuery,
@@ -22,11 +24,13 @@ import {
 } from './plan.schema.ts'
 import type { PlanService } from './plan.service.ts'
 import type { SiteMigration } from './source/migrate.ts'
-import type { StartLocks } from './source/start-locks.ts'
 
 type ReadScreenshot = (runId: string, standbyId: string) => Promise<Buffer | undefined>
 
-const starterOf = (request: FastifyRequest) => ({ ...requestorOf(request), homeSiteId: homeOf(request.principal) })
+export const starterOf = (request: FastifyRequest) => ({
+  ...requestorOf(request),
+  homeSiteId: homeOf(request.principal),
+})
 
 export function planRoutes(plans: PlanService, readScreenshot: ReadScreenshot): Routes {
   const resources = resourceRoutes(plans.resources, {
@@ -111,6 +115,20 @@ export function planRoutes(plans: PlanService, readScreenshot: ReadScreenshot): 
         accepted(reply, await plans.reverse(request.params.id, request.body, starterOf(request))),
     )
 
+    api.post(
+      '/recovery-plans/:id/actions/undo-failover',
+      {
+        schema: {
+          ...runs,
+          operationId: 'undoRecoveryPlanFailover',
+          summary: 'Give the VMs that have failed over back to their former site, as they were there',
+          body: RecoveryPlanUndo,
+        },
+        config: writes('undo-failover'),
+      },
+      async (request, reply) => accepted(reply, await plans.undo(request.params.id, request.body, starterOf(request))),
+    )
+
     api.get(
       '/recovery-plans/:id/runs',
       {
@@ -147,7 +165,7 @@ export function planRoutes(plans: PlanService, readScreenshot: ReadScreenshot): 
   }
 }
 
-export function sourceVmRoutes(migration: SiteMigration, locks: StartLocks): Routes {
+export function sourceVmRoutes(migration: SiteMigration, holders: Holders): Routes {
   const common = { tags: ['vms'], params: IdParams }
   return api => {
     api.get(
@@ -187,13 +205,13 @@ export function sourceVmRoutes(migration: SiteMigration, locks: StartLocks): Rou
         schema: {
           ...common,
           operationId: 'allowVmStarts',
-          summary: 'Unlock a VM that a failover to another site keeps from starting',
+          summary: 'Let a VM run at this site that a failover has locked, and lock the one at the other site',
           response: { 204: z.null() },
         },
         config: { permission: 'backups:write', audit: 'vm.allow-starts' },
       },
       async (request, reply) => {
-        await locks.allowStarts(request.params.id)
+        await holders.allowStarts(request.params.id)
         return reply.code(204).send(null)
       },
     )

@@ -1,10 +1,8 @@
 import type { Problem } from '../../alerts/problems.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import type { Site } from '../../sites/site.schema.ts'
 import type { PointChoice } from '../standby/points.schema.ts'
 import { isNamed, standbyRef } from '../standby/standby.rules.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'
-import type { StartLock } from './plan.kind.ts'
 import {
   MAX_PLAN_VMS,
   type RecoveryGroup,
@@ -16,14 +14,13 @@ import {
 type Named = { id: string; name: string }
 
 const KEPT_RUNS = 10
-/** A planned failover that takes longer is probably stuck. */
-const OVERDUE_MS = 30 * 60_000
 
 const RUN_NOUNS: Record<RecoveryRun['type'], string> = {
   test: 'Test',
   planned: 'Planned failover',
   unplanned: 'Unplanned failover',
   reverse: 'Reversal of the replication',
+  undo: 'Undoing the failover',
 }
 
 export { isNamed }
@@ -51,7 +48,9 @@ export function checkPlan({ groups, networkMappings }: RecoveryPlanConfig, produ
 /** Why a VM cannot take part in such a run. A repeated failover only starts the VMs that are here already. */
 export function whyNotIn(type: RecoveryRun['type'], { status, siteId }: RecoveryPlanVm): string | undefined {
   if (status === 'deleted') return 'It has been deleted. Remove it from the plan.'
-  if (status === 'failed-back') return 'It has failed back. Reverse the replication at the site that runs it.'
+  if (type === 'undo') return siteId === null ? 'It is not replicated from another site.' : undefined
+  if (status === 'failed-back')
+    return 'Its former site holds it again. Undo the failover, or reverse the replication at that site.'
   const isHere = status === 'failed-over' || status === 'reversed'
   const needsSite = type === 'reverse' || (type === 'planned' && !isHere)
   if (needsSite && siteId === null) return 'It is not replicated from another site.'
@@ -122,35 +121,3 @@ export const standbyReadinessProblem = (standby: Named, message: string): Proble
   resource: standbyRef(standby),
   page: '/backups?tab=standby',
 })
-
-export function lockProblem(
-  { id, name }: Named,
-  lock: StartLock,
-  site: Site | undefined,
-  now: number,
-): Problem | undefined {
-  const there = site?.name ?? 'another site'
-  const about = {
-    kind: 'backup',
-    subject: `${id} ${lock.status}`,
-    resource: { kind: 'vms', id, name },
-    page: `/vms/${id}`,
-  } as const
-  if (lock.status === 'superseded') {
-    const wasRunning = lock.nicIds.length > 0
-    const effect = wasRunning
-      ? 'It was still running here, so its network adapters were disconnected.'
-      : 'It does not start here.'
-    const message = `${effect} Reverse the replication at ${there}, or delete this VM.`
-    return {
-      ...about,
-      severity: wasRunning ? 'critical' : 'warning',
-      title: `${name} has failed over to ${there}`,
-      message,
-    }
-  }
-  const isStuck = site?.state.status !== 'connected' || now - Date.parse(lock.since) > OVERDUE_MS
-  if (lock.status !== 'failing-over' || !isStuck) return undefined
-  const message = `It stays off until ${there} reports whether it has taken over. If it does not run there, allow starts on the page of the VM.`
-  return { ...about, severity: 'critical', title: `The failover of ${name} is undecided`, message }
-}

@@ -66,7 +66,7 @@ export type RecoveryRunVm = z.infer<typeof RecoveryRunVm>
 export const RecoveryRun = z.strictObject({
   id: Id,
   number: z.number().int(),
-  type: z.enum(['test', 'planned', 'unplanned', 'reverse']),
+  type: z.enum(['test', 'planned', 'unplanned', 'reverse', 'undo']),
   status: z.enum(['running', 'testing', 'succeeded', 'failed', 'cancelled', 'interrupted']).meta({
     description: 'testing: the report of a test is complete, and its VMs are still running',
   }),
@@ -165,6 +165,30 @@ export const RecoveryPlanReverse = z.strictObject({
   }),
 })
 export type RecoveryPlanReverse = z.infer<typeof RecoveryPlanReverse>
+
+export const VmReverseReplication = RecoveryPlanReverse.omit({ vms: true })
+export type VmReverseReplication = z.infer<typeof VmReverseReplication>
+
+export const VmUndoFailover = z.strictObject({
+  discardChanges: z.boolean().default(false).meta({
+    description:
+      'turns the VM at this site into a replica again, which loses all that it has written; otherwise it is kept, locked',
+  }),
+})
+export type VmUndoFailover = z.infer<typeof VmUndoFailover>
+
+export const RecoveryPlanUndo = VmUndoFailover.extend({ vms: selection })
+export type RecoveryPlanUndo = z.infer<typeof RecoveryPlanUndo>
+
+export const VmSiteFailover = z.strictObject({
+  status: z.enum(['none', 'failing-over', 'superseded', 'failed-over']).meta({
+    description: 'failed-over: this site has taken it from the other, and does not replicate it there yet',
+  }),
+  siteId: Id.nullable().meta({ description: 'the other site' }),
+  isUndone: z.boolean().meta({ description: 'it is superseded by the VM that it was replicated from' }),
+  isContested: z.boolean().meta({ description: 'both sites have taken it over; allow starts of the one to keep' }),
+})
+export type VmSiteFailover = z.infer<typeof VmSiteFailover>
 
 export const RecoveryScreenshotQuery = z.strictObject({
   run: z.coerce.number().int().min(1).meta({ description: 'number of the run' }),

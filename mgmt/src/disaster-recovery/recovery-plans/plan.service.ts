@@ -3,6 +3,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
 import { checkMappings } from '../standby/mappings.rules.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
+import type { Holders } from './holder/holders.ts'
 import { findStandby, mappedNetworks, membersOf } from './members.ts'
 import type { PlanContext } from './plan.context.ts'
 import { planKind, type StoredPlan } from './plan.kind.ts'
@@ -13,19 +14,23 @@ import type {
   RecoveryPlanFailover,
   RecoveryPlanReverse,
   RecoveryPlanTest,
+  RecoveryPlanUndo,
   RecoveryRun,
 } from './plan.schema.ts'
 import { createReadiness } from './readiness.ts'
+import type { Execution } from './runs/execution.ts'
+import { returnToPlans } from './runs/mirror.ts'
 import { rehearse } from './runs/rehearsal.ts'
 import { reverse } from './runs/reverse.ts'
 import type { RunSpec, Runs } from './runs/runs.ts'
+import { undo } from './runs/undo.ts'
 import { takeoverStore } from './takeover.store.ts'
 import type { Target } from './target.ts'
 
 export type PlanService = ReturnType<typeof createPlanService>
 
 /** `homeSiteId` is that of a user who has come through a link. */
-type Starter = Requestor & { homeSiteId?: string | undefined }
+export type Starter = Requestor & { homeSiteId?: string | undefined }
 
 function summaryOf(run: RecoveryRun | undefined) {
   if (run === undefined) return null
@@ -33,7 +38,13 @@ function summaryOf(run: RecoveryRun | undefined) {
   return summary
 }
 
-export function createPlanService(context: PlanContext, runs: Runs, target: Target, standbys: StandbyService) {
+export function createPlanService(
+  context: PlanContext,
+  runs: Runs,
+  target: Target,
+  standbys: StandbyService,
+  holders: Holders,
+) {
   const readiness = createReadiness(context, standbys, runs)
 
   const check = async (config: RecoveryPlanConfig) => {
@@ -118,9 +129,16 @@ export function createPlanService(context: PlanContext, runs: Runs, target: Targ
       const plan = await store.require(id)
       return await start(
         plan,
-        { ...wanted, type: 'reverse', work: execution => reverse(context, execution, plan, wanted) },
+        { ...wanted, type: 'reverse', work: execution => reverse(context, holders, execution, plan, wanted) },
         by,
       )
+    },
+
+    async undo(id: string, wanted: RecoveryPlanUndo, by: Starter) {
+      context.core.level.require(4, 'Undoing a failover')
+      await returnToPlans(context)
+      const work = (execution: Execution) => undo(context, execution, wanted)
+      return await start(await store.require(id), { ...wanted, type: 'undo', work }, by)
     },
 
     async remove(id: string) {

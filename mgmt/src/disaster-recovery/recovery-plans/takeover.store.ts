@@ -28,6 +28,10 @@ export function takeoverStore(core: Pick<Core, 'store' | 'hostId'>) {
   return {
     records,
     get: async (id: string) => (await records.get(id))?.value,
+    /** What a member of a plan has become. A run for a single VM names that VM itself. */
+    vmIdOf: async (id: string) => (await records.get(id))?.value.vm?.vmId ?? id,
+    ofVm: async (vmId: string) =>
+      (await records.listReadable()).findLast(({ value }) => value.vm?.vmId === vmId)?.value,
     /** After any commit, the copy has all earlier ones. */
     catchUp: async () => void (await confirmed('none')),
     getConfirmed: async (id: string) => (await confirmed(id))?.value,
@@ -57,12 +61,16 @@ export function takeoverStore(core: Pick<Core, 'store' | 'hostId'>) {
         if (!isPaired && !planned.includes(id)) await records.delete(id, revision)
       }
     },
-    async promote(standby: StoredStandby, attemptId: string | null, vm: Takeover['vm']): Promise<void> {
+    async promote(
+      standby: StoredStandby,
+      attemptId: string | null,
+      outcome: Pick<Takeover, 'vm' | 'claim'>,
+    ): Promise<void> {
       await confirmed(standby.id)
       await records.change(standby.id, current => {
         if (attemptId !== null && current?.value.attemptId !== attemptId)
           throw new ApiError('illegal_state', `The planned failover of "${standby.name}" has been abandoned.`)
-        return { ...begun(standby), status: 'promoting', attemptId, vm }
+        return { ...begun(standby), status: 'promoting', attemptId, ...outcome }
       })
     },
   }

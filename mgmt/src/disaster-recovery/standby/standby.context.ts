@@ -8,7 +8,7 @@ export interface StandbyContext {
   readonly core: Core
   readonly vms: RecoverableVmPort
   readonly standbys: StandbyStates
-  readonly ports: Pick<Ports, 'replicas' | 'placement' | 'sites' | 'storage' | 'networks' | 'repositories'>
+  readonly ports: Pick<Ports, 'replicas' | 'recovery' | 'placement' | 'sites' | 'storage' | 'networks' | 'repositories'>
 }
 
 export const BY_THE_SERVICE = { name: 'system' }

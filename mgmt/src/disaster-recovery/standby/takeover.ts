@@ -1,7 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { parseContents } from '../../vms/backup/contents.rules.ts'
-import { SOURCE } from '../recovery-plans/operations.ts'
+import { identityOf } from '../recovery-plans/holder/holder.rules.ts'
 import { takeoverStore } from '../recovery-plans/takeover.store.ts'
 import type { StandbyContext } from './standby.context.ts'
 import { type Held, type StoredStandby, standbyKind } from './standby.kind.ts'
@@ -10,8 +10,6 @@ import { isOfVm } from './update.ts'
 
 /** A planned failover. Its source has been off since this time, by the clock of the standby's host. */
 export type Attempt = { id: string; offSince: string }
-
-const NOTIFY_MS = 5_000
 
 /** Records how a promotion has ended. The caller has the lock of the standby. */
 export async function settleTakeover(context: StandbyContext, standbyId: string): Promise<void> {
@@ -27,6 +25,8 @@ export async function settleTakeover(context: StandbyContext, standbyId: string)
     (takeover.siteId !== null ||
       !standby ||
       allVolumeIds(await context.standbys.get(standby)).some(id => isOfVm(context, id)))
+  if (isDone && takeover.vm && (takeover.siteId || takeover.claim))
+    await context.ports.recovery.claim(takeover.vm.vmId, takeover.claim)
   if (isDone) await takeovers.records.put(standbyId, { ...takeover, status: 'done' })
   else await takeovers.records.delete(standbyId)
 }
@@ -43,17 +43,16 @@ export async function recordingTakeover(
   // A replica with a damaged log goes back to an earlier state.
   if (attempt && stateTime < attempt.offSince)
     throw new ApiError('illegal_state', `The replica of "${standby.name}" has lost its last changes. Try again.`)
-  const { hasAgent } = parseContents(contents)
-  await takeoverStore(context.core).promote(standby, attempt?.id ?? null, { vmId, hasAgent, stateTime })
+  const parsed = parseContents(contents)
+  const claim = await context.ports.recovery.prepareClaim(identityOf(parsed), standby)
+  const vm = { vmId, hasAgent: parsed.hasAgent, stateTime }
+  await takeoverStore(context.core).promote(standby, attempt?.id ?? null, { vm, ...(claim && { claim }) })
   await promote().finally(() => settleTakeover(context, standby.id))
 }
 
-/** Lets a source that still responds disconnect its VM before the new one starts. A silent one asks by itself later. */
-export async function announceTakeover(context: StandbyContext, { id, config }: StoredStandby): Promise<void> {
-  if (!config.replication?.siteId) return
-  await settleTakeover(context, id)
-  const source = { vmId: config.sourceVmId, standbyId: id }
-  await context.ports.sites
-    .call(config.replication.siteId, SOURCE.review, source, { timeoutMs: NOTIFY_MS })
-    .catch(() => {})
+/** Makes this site the holder, and lets a source that still responds disconnect its VM before the new one starts. */
+export async function announceTakeover(context: StandbyContext, standby: StoredStandby): Promise<void> {
+  await settleTakeover(context, standby.id)
+  const { vm } = (await takeoverStore(context.core).get(standby.id)) ?? {}
+  if (vm) await context.ports.recovery.announce(vm.vmId, standby)
 }

@@ -79,6 +79,7 @@ export const OPEN_TO_SITES = operations(
   // VMs
   'listFolders createFolder deleteFolder getFolder updateFolder getVmHeatMap listVmLoads listProxmoxBackups',
   'listSnapshots listVms createVm importVm importProxmoxBackups previewVmImport readOvf deleteVm getVm updateVm',
+  'getVmSiteFailover reverseVmReplication undoVmFailover undoRecoveryPlanFailover',
   'allowVmStarts bootVmOnce cloneVm discardVmWindowsSetup exportVm migrateVm migrateVmToSite moveVmDisks pauseVm',
   'prepareVmForVirtio rebootVm resetVm resumeVm shutdownVm startVm stopVm switchVmToVirtio undoVmVirtioSwitch',
   'updateVmCertificates getVmUserData openSerialConsole openVncConsole getVmDiagnosis addVmDisk removeVmDisk',

@@ -6,6 +6,7 @@ import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
+import { startLockOf } from '../context/vm.locks.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
@@ -150,12 +151,20 @@ export async function addNic(context: Context, record: StoredVm, wanted: NewNic)
   context.assertCan('editHardware', record)
   if (record.config.nics.length >= LIMITS.nics.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.nics.max} network adapters.`)
+  if (wanted.connected !== false) refuseSuperseded(context, record)
   requireLevelFor(context.core.level, { nics: [wanted] })
   checkNames(context, 'network adapter', [...record.config.nics, wanted], record.config.nics)
   const nic = await newNic(context, { projectId: record.projectId, nics: record.config.nics }, wanted)
   return await context.edit(record.id, ['editHardware'], 'a network adapter is being added', () =>
     redefine(context, record, current => ({ config: { ...current.config, nics: [...current.config.nics, nic] } })),
   )
+}
+
+/** The VM at the other site has the same addresses. */
+function refuseSuperseded({ core }: Context, { id }: StoredVm): void {
+  if (startLockOf(core, id) !== 'superseded') return
+  const message = 'It has failed over to another site, so its network adapters stay disconnected. Allow starts first.'
+  throw new ApiError('illegal_state', message)
 }
 
 /** Connects a network adapter to another network, or connects or disconnects its cable. */
@@ -166,6 +175,7 @@ export async function updateNic(
   change: VmNicUpdate,
 ): Promise<StoredVm> {
   if (!record.config.nics.some(nic => nic.id === nicId)) throw notFound('network adapter', nicId)
+  if (change.connected) refuseSuperseded(context, record)
   return await updateDevices(context, record, config => ({
     ...config,
     nics: config.nics.map(nic => (nic.id === nicId ? changedNic(nic, change) : nic)),

@@ -52,6 +52,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'recovery-points',
       'recovery-plans',
       'recovery-mappings',
+      'failback',
       'site-loss',
     ],
   },

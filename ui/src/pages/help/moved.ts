@@ -72,6 +72,8 @@ const MOVED = new Map(
     'operations#support-bundle': 'logs#support-bundle',
     'operations#time': 'time',
     'placement#load-balancing': 'placement#balance-vms-across-hosts',
+    'recovery-plans#failback': 'failback#fail-back',
+    'recovery-plans#superseded-vms': 'failback#which-site-runs-a-vm',
     'secure-boot#switching-it-on': 'secure-boot#turn-it-on',
     'secure-boot#what-the-tab-says': 'secure-boot#what-the-tab-shows',
     'secure-boot#what-to-know-before': 'secure-boot#before-you-turn-it-on',

@@ -4,16 +4,17 @@ import { api } from '../../api/client.ts'
 import { useAction } from '../../components/useAction.ts'
 import { confirm } from '../../stores/confirm.ts'
 import { Button } from '../../ui/Button.tsx'
+import { FAILOVER_KEY } from './plan-queries.ts'
 
 /** The way out for a VM that a failover to another site has locked. */
 export function AllowStarts({ vm: { id, name } }: { vm: Vm }) {
   const denied = useDenied('backups:write')
   const title = `Allow starts of ${name}`
   const run = () => api('POST', '/vms/{id}/actions/allow-starts', { params: { id } })
-  const allow = useAction({ title, run, refresh: [['vms']] })
+  const allow = useAction({ title, run, refresh: [['vms'], FAILOVER_KEY] })
   const ask = async () => {
     const message =
-      'Make sure that it is off at the other site: both VMs have the same MAC and IP addresses. This one lacks whatever was written there. Adapters that the failover has disconnected are connected again.'
+      'The VM at the other site is locked and disconnected, and the adapters of this one are connected again. It lacks whatever was written there. If that site is not responding, make sure that its VM is off: both have the same MAC and IP addresses.'
     if (await confirm({ title: `${title}?`, message, action: 'Allow starts', typeName: name })) allow.mutate()
   }
   return (

@@ -18,7 +18,7 @@ import { EditPlan } from './EditPlan.tsx'
 import { PlanPreview } from './PlanPreview.tsx'
 import { RUN_STATUS, RUN_TYPES, VM_STATUS } from './plan-labels.ts'
 import { PLAN_KEYS } from './plan-queries.ts'
-import { FailOverPlan, ReversePlan, TestPlan } from './RunDialogs.tsx'
+import { FailOverPlan, ReversePlan, TestPlan, UndoPlan } from './RunDialogs.tsx'
 import { RunReports } from './RunReports.tsx'
 
 function LastRuns({ state: { lastRun, lastTest } }: Pick<RecoveryPlan, 'state'>) {
@@ -58,7 +58,7 @@ const cellsOf = ({ group, name, vmId, status, problem, stateTime }: RecoveryPlan
 export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: readonly StandbyVm[] }) {
   const { id, name, state } = plan
   const denied = useDenied('backups:write')
-  const [dialog, setDialog] = useState<'edit' | 'preview' | 'test' | 'fail-over' | 'reverse' | 'reports'>()
+  const [dialog, setDialog] = useState<'edit' | 'preview' | 'test' | 'fail-over' | 'reverse' | 'undo' | 'reports'>()
   const close = () => setDialog(undefined)
   const run = { plan, onClose: close, onStarted: () => setDialog('reports') }
   const remove = useAction({
@@ -73,6 +73,7 @@ export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: rea
   const busy = state.lastRun?.endedAt === null ? 'The plan is running' : null
   const notReady = state.vms.some(vm => vm.status === 'ready') ? null : 'None of its standby VMs is ready'
   const canReverse = state.vms.some(vm => vm.siteId !== null && ['failed-over', 'reversed'].includes(vm.status))
+  const canUndo = state.vms.some(vm => vm.siteId !== null && ['failed-over', 'failed-back'].includes(vm.status))
   const actions = (
     <span className="flex flex-wrap gap-1">
       <Button size="sm" disabledReason={state.lastRun ? null : 'It has not run yet'} onClick={run.onStarted}>
@@ -90,6 +91,11 @@ export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: rea
       {canReverse && (
         <Button size="sm" disabledReason={denied ?? busy} onClick={() => setDialog('reverse')}>
           Reverse replication…
+        </Button>
+      )}
+      {canUndo && (
+        <Button size="sm" disabledReason={denied ?? busy} onClick={() => setDialog('undo')}>
+          Undo failover…
         </Button>
       )}
       <Menu trigger={<IconButton size="sm" label={`Actions for ${name}`} icon={<Ellipsis />} />}>
@@ -116,6 +122,7 @@ export function PlanCard({ plan, standbys }: { plan: RecoveryPlan; standbys: rea
       {dialog === 'test' && <TestPlan {...run} />}
       {dialog === 'fail-over' && <FailOverPlan {...run} />}
       {dialog === 'reverse' && <ReversePlan {...run} />}
+      {dialog === 'undo' && <UndoPlan {...run} />}
       {dialog === 'reports' && <RunReports plan={plan} onClose={close} />}
     </Card>
   )

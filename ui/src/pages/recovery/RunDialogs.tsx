@@ -11,6 +11,7 @@ import { formatDateTime } from '../../util/time.ts'
 import { plural } from '../../util/units.ts'
 import { NumberField, Section } from '../backups/FormDialog.tsx'
 import { usePointPicker } from '../backups/standby/PointPicker.tsx'
+import { useReversal, useUndo } from './failback-fields.tsx'
 import { VM_STATUS } from './plan-labels.ts'
 import { PLAN_KEYS } from './plan-queries.ts'
 import { DEFAULT_SHUTDOWN, ShutdownFields } from './ShutdownFields.tsx'
@@ -144,36 +145,30 @@ export function ReversePlan({ plan, onStarted, onClose }: Props) {
   const { ids, field, reason } = useSelection(plan, vm =>
     vm.siteId === null ? NOT_A_REPLICA : unless(vm, 'failed-over', 'reversed'),
   )
-  const [discardChanges, setDiscard] = useState(false)
-  const [confirmed, setConfirmed] = useState(false)
-  const body = { vms: ids, confirmed, discardChanges }
-  const title = `Reverse the replication of ${plan.name}`
-  const run = () => api('POST', '/recovery-plans/{id}/actions/reverse', { params: { id: plan.id }, body })
-  const reverse = useAction({ title, quiet: true, run, refresh: PLAN_KEYS, onSuccess: onStarted })
+  const { body, fields, dialog } = useReversal(plan.name)
+  const run = () =>
+    api('POST', '/recovery-plans/{id}/actions/reverse', { params: { id: plan.id }, body: { ...body, vms: ids } })
+  const reverse = useAction({ title: dialog.title, quiet: true, run, refresh: PLAN_KEYS, onSuccess: onStarted })
   return (
-    <FormDialog
-      title={title}
-      description="The superseded VMs at the former site become replicas, and only the differences are sent. That site gets a matching plan: to fail back, run its planned failover."
-      action="Reverse replication"
-      danger={discardChanges}
-      reason={reason}
-      submit={reverse}
-      onClose={onClose}
-    >
-      <Notice tone="warn">Until the disks have been compared, the former site has no copy that it could start.</Notice>
-      <Checkbox
-        label="I have checked that the VMs work here"
-        hint="Required for VMs whose guest agent does not respond, because their former disks are overwritten."
-        checked={confirmed}
-        onChange={setConfirmed}
-      />
-      <Checkbox
-        label="Discard what only the superseded VMs have"
-        hint="Their snapshots and, after an unplanned failover, their last writes. Also required for VMs that are protected there."
-        checked={discardChanges}
-        onChange={setDiscard}
-      />
+    <FormDialog {...dialog} reason={reason} submit={reverse} onClose={onClose}>
+      {fields}
       {field}
+    </FormDialog>
+  )
+}
+
+export function UndoPlan({ plan, onStarted, onClose }: Props) {
+  const { ids, field, reason } = useSelection(plan, vm =>
+    vm.siteId === null ? NOT_A_REPLICA : unless(vm, 'failed-over', 'failed-back'),
+  )
+  const { body, fields, dialog } = useUndo(plan.name)
+  const run = () =>
+    api('POST', '/recovery-plans/{id}/actions/undo-failover', { params: { id: plan.id }, body: { ...body, vms: ids } })
+  const undo = useAction({ title: dialog.title, quiet: true, run, refresh: PLAN_KEYS, onSuccess: onStarted })
+  return (
+    <FormDialog {...dialog} reason={reason ?? dialog.reason} submit={undo} onClose={onClose}>
+      {field}
+      {fields}
     </FormDialog>
   )
 }

@@ -8,6 +8,7 @@ export const RUN_TYPES: Record<RecoveryRun['type'], string> = {
   planned: 'Planned failover',
   unplanned: 'Unplanned failover',
   reverse: 'Reverse replication',
+  undo: 'Undo failover',
 }
 
 export const RUN_STATUS: Record<RecoveryRun['status'] | RecoveryRunVm['status'], Look> = {

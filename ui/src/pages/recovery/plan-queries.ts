@@ -3,6 +3,7 @@ import { list } from '../../api/list-queries.ts'
 import { readItems } from '../../api/query.ts'
 
 export const PLAN_KEYS = [['recovery-plans'], ['standby-vms'], ['tasks']]
+export const FAILOVER_KEY = ['vm-site-failover']
 
 /** The replicas of a plan change without an event of the plan. */
 const INTERVAL_MS = 10_000

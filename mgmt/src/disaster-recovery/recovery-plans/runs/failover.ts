@@ -25,6 +25,7 @@ export async function failOver(
   const patiently = { ...UNTIL_DONE, signal: execution.signal }
   const stopped = new Set<RecoveryRunVm>()
   const prepared = new Set<RecoveryRunVm>()
+  const undone = new Map<RecoveryRunVm, { vmId: string; message: string }>()
   const attempts = new Map<RecoveryRunVm, Attempt>()
 
   /** Of the replicas that have yet to fail over. */
@@ -64,6 +65,14 @@ export async function failOver(
   /** Undefined when the source does not respond: it then asks by itself. */
   const notify = ({ siteId, ...source }: Source) => sites.call(siteId, SOURCE.review, source).catch(() => undefined)
 
+  /** The VM of a planned failover that has never started equals its source, so undoing that loses nothing. */
+  const giveBack = async (vm: RecoveryRunVm, vmId: string) => {
+    const { signal } = core.workers
+    if ((await onHost(vm, HOST.readPower, { vmId }, signal)).isRunning) return
+    const { message } = await onHost(vm, HOST.giveBack, { vmId, discardChanges: true }, signal)
+    undone.set(vm, { vmId, message })
+  }
+
   /** Cancelling does not interrupt this, which would leave the VM off at both sites. */
   const takeOver = async (vm: RecoveryRunVm) => {
     const { signal } = core.workers
@@ -75,14 +84,24 @@ export async function failOver(
     )
     const { vmId } = result
     report(vm, { vmId })
-    if (start) await onHost(vm, HOST.start, { vmId, requestor }, signal)
-    else report(vm, { status: 'succeeded', message: 'It has been created, and stays off.' })
+    if (!start) report(vm, { status: 'succeeded', message: 'It has been created, and stays off.' })
+    else
+      await onHost(vm, HOST.start, { vmId, requestor }, signal).catch(async error => {
+        // With a source that is silent or too old, it stays here, and the report says so.
+        if (attempts.has(vm)) await succeeds(giveBack(vm, vmId))
+        throw error
+      })
     return result
   }
 
   /** Gives a VM back to its source unless it has been promoted, and says where it is. */
   const whereIs = async (vm: RecoveryRunVm, source: Source): Promise<string> => {
     const site = siteName(context, source.siteId)
+    const { vmId, message } = undone.get(vm) ?? {}
+    if (vmId !== undefined) {
+      const retired = await onHost(vm, HOST.retire, { vmId, discardChanges: true, requestor }).catch(() => undefined)
+      return `The failover was undone. ${message} ${retired?.message ?? 'Undo it once more to replicate it again.'}`
+    }
     if (prepared.has(vm)) await takeovers.abandon(vm.id, run.id)
     const takeover = await takeovers.getConfirmed(vm.id)
     if (takeover?.status === 'done') return `It has failed over, and does not start at ${site}.`

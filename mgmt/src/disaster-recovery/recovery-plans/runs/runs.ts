@@ -22,6 +22,7 @@ const TITLES: Record<RecoveryRun['type'], string> = {
   planned: 'Run a planned failover of',
   unplanned: 'Run an unplanned failover of',
   reverse: 'Reverse the replication of',
+  undo: 'Undo the failover of',
 }
 
 export interface RunSpec extends PointChoice {

@@ -5,13 +5,13 @@ import type { TaskContext, TaskControl } from '../../../core/tasks/task-engine.t
 import type { StoredVm } from '../../../vms/recoverable/recoverable.port.ts'
 import type { VmVerb } from '../../../vms/vm.rules.ts'
 import { sameName } from '../../standby/standby.rules.ts'
+import type { Holders } from '../holder/holders.ts'
 import { TARGET, UNTIL_DONE } from '../operations.ts'
 import { copyPatiently, type PlanContext, reasonOf, siteName, succeeded } from '../plan.context.ts'
 import type { VmMigrateToSite, VmSiteOptions } from '../plan.schema.ts'
-import type { StartLocks } from './start-locks.ts'
 
 /** Migration to another site: a replication, a planned failover, and the deletion of the source once that is confirmed. */
-export function createSiteMigration(context: PlanContext, locks: StartLocks) {
+export function createSiteMigration(context: PlanContext, locks: Holders) {
   const { core, sites, replication, vms } = context
   const migrating = new Set<string>()
 

@@ -4,6 +4,7 @@ import { useMayEverywhere } from '../../../api/can.ts'
 import type { Tagged } from '../../../api/client.ts'
 import { Notice } from '../../../ui/Notice.tsx'
 import { AllowStarts } from '../../recovery/AllowStarts.tsx'
+import { SiteFailoverNotice } from '../../recovery/SiteFailoverNotice.tsx'
 import { BottlenecksCard } from '../diagnosis/BottlenecksCard.tsx'
 import { SlowNotice } from '../diagnosis/SlowNotice.tsx'
 import { PendingChanges } from '../hardware/PendingChanges.tsx'
@@ -32,6 +33,7 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
           {vm.state.problem}
         </Notice>
       )}
+      <SiteFailoverNotice vm={vm} />
       <CustomisationNotice vm={vm} />
       <WindowsSetupNotice vm={vm} />
       <CertificatesNotice vm={vm} />
