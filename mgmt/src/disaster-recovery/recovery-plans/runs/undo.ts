@@ -24,9 +24,10 @@ export async function undo(context: PlanContext, execution: Execution, { discard
   const completeReplica = async (vm: RecoveryRunVm) => {
     const standby = await findStandby(context, vm.id)
     if (standby === undefined) throw new ApiError('not_found', 'It has been deleted.')
-    if ((await context.standbys.get(standby)).held === null)
-      await context.ports.replicas.requestCycle(standby, execution.signal)
-    report(vm, { status: 'succeeded', message: 'It is replicated to this site.' })
+    const isEmpty = (await context.standbys.get(standby)).held === null
+    if (isEmpty) await context.ports.replicas.requestCycle(standby, execution.signal)
+    const idle = 'This site has only its standby VM. If its source is locked, allow starts there.'
+    report(vm, { status: 'succeeded', message: isEmpty ? 'It is replicated to this site.' : idle })
   }
 
   for (const { vms } of execution.groups)
