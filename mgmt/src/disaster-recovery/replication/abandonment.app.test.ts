@@ -107,6 +107,23 @@ it.each([
   expect(await alertsOf(name, 7300_000)).toEqual([])
 })
 
+it('keeps the copy of a disk that the source has removed, with an alert', async () => {
+  const { hq, dr } = sites
+  await sites.createVm('trimmed')
+  await done(hq, '/vms/trimmed/actions/stop')
+  await done(hq, '/vms/trimmed/disks', { name: 'data', sizeGiB: 1 })
+  await replicate('trimmed')
+  await done(hq, '/replications/trimmed/actions/run')
+  const [, removed] = (await standby('trimmed')).state.disks
+  expect(await alertsOf('trimmed')).not.toContainEqual(expect.stringContaining('copy of the disk'))
+  await hq.api.completed(hq.api.send('DELETE', '/vms/trimmed/disks/data'))
+  // This also applies the logs, and deletes what is no longer needed.
+  await done(dr, '/standby-vms/trimmed/actions/refresh')
+  expect((await standby('trimmed')).state.disks).toHaveLength(1)
+  expect((await dr.api.send('GET', `/volumes/${removed?.volumeId}`)).statusCode).toBe(200)
+  expect(await alertsOf('trimmed')).toContainEqual(expect.stringContaining('copy of the disk'))
+})
+
 it('keeps the standby below feature level 4 too, and stores nothing new', async () => {
   await replicated('early')
   setLevel(sites.dr, 3)
