@@ -5,4 +5,4 @@ import '../bench/replication.lab.ts'
 import { RESULT, replicationFigures } from '../bench/replication.ts'
 
 it('the part replication of the bench yields its figures', () =>
-  expectFigures(replicationFigures(readResult(RESULT)), 3))
+  expectFigures(replicationFigures(readResult(RESULT)), 4))
