@@ -6,6 +6,7 @@ import type {
 import { REASONS } from '../../mgmt/src/disaster-recovery/replication/source/cycle.rules.ts'
 import type { StandbyVm } from '../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
+import { groupMicroseconds, groupOf } from '../bench/host-processes.ts'
 import { controlsOf } from '../lib/controls.ts'
 import { until } from '../lib/wait.ts'
 import { administratorAt } from '../system/administrator.ts'
@@ -56,7 +57,8 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     await vm.power(true)
     await change({ bandwidthMiBps: 1 })
     const accepted = await source.post('/replications/shop/actions/run')
-    const hasLog = async () => (await target.context.run('find /srv/local/replica-logs -type f -size +900k')) !== ''
+    const hasLog = async () =>
+      (await target.context.run('find /srv/local/replica-logs -name incoming -size +900k')) !== ''
     await until('data arrives', hasLog, OFTEN)
     return accepted
   }
@@ -200,6 +202,21 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     await until('its task has ended', async () => (await target.vm(vm.id)).state.taskId === null, OFTEN)
     await target.context.act(vm.id, 'start')
     expect(visitor.problems).toEqual([])
+  })
+
+  it('spends no work on the holes of a huge disk', async () => {
+    const [site] = await hosts.list<{ id: string }>('sites')
+    const disks = [{ sizeGiB: 4096, bus: 'virtio' as const }]
+    const { id: vmId } = await source.context.createVm({ name: 'huge', memoryMiB: 64, disks })
+    await source.post('/replications', { name: 'huge', vmId, siteId: site?.id, enabled: false })
+    const cpuSeconds = () => ['alpha', 'bravo'].map(host => groupMicroseconds(groupOf(`replication-${host}`)) / 1e6)
+    const before = cpuSeconds()
+    await source.done(source.post('/replications/huge/actions/run'))
+    const used = cpuSeconds().map((seconds, at) => seconds - (before[at] ?? 0))
+    console.log(`CPU seconds of the source and the target: ${used.map(seconds => seconds.toFixed(1))}`)
+    // Asking for each window took 75 s. The bench has the exact goal.
+    expect(used.reduce((sum, seconds) => sum + seconds)).toBeLessThan(25)
+    expect(await standby('huge')).toMatchObject({ disks: [{ sizeBytes: 4 * 2 ** 40 }] })
   })
 
   it('replicates from one NFS pool to another, also during a test, and fails over', async () => {
