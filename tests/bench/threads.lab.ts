@@ -26,12 +26,14 @@ const SELDOM = { deadlineMs: 900_000, everyMs: sized(3_000, 500) }
 
 /** The service of a host, and its other processes by their program. Workers run the executable of the service. */
 function processesOn(side: string, host: string): Record<string, number[]> {
-  const service = processesOf(`${NAME}-${host}`, 'limiquantixd.service', 'limiquantixd')
+  const service = Math.min(...processesOf(`${NAME}-${host}`, 'limiquantixd.service', 'limiquantixd'))
   const labelOf = (pid: number) => {
     const program = ofProcess(() => basename(readlinkSync(`/proc/${pid}/exe`))) ?? 'ended'
-    return `${side} ${service.includes(pid) ? 'service' : program.replace('limiquantixd', 'worker')}`
+    return `${side} ${pid === service ? 'service' : program.replace('limiquantixd', 'worker')}`
   }
   const byLabel = Map.groupBy(processesOf(`${NAME}-${host}`, '*'), labelOf)
+  // The threads of a process that is ending keep the label that they had.
+  byLabel.delete(`${side} ended`)
   // Only in a container does it forward packets itself. On a host, the kernel does.
   byLabel.delete(`${side} ovs-vswitchd`)
   return Object.fromEntries(byLabel)
