@@ -34,7 +34,7 @@ export interface Differences {
 }
 
 interface Changes extends Pick<Differences, 'targets' | 'isShallow'> {
-  change(xml: string): string
+  change(xml: string, isLive: boolean): string
 }
 
 interface Options<D> {
@@ -90,7 +90,10 @@ export async function migrate(
   if (differences === undefined) return await run()
   const { change, ...disks } = differences
   const read = async (...which: string[]) =>
-    change(await virsh.inSession({ name: 'dumpxml', options: ['--migratable', ...which], args: [domain] }))
+    change(
+      await virsh.inSession({ name: 'dumpxml', options: ['--migratable', ...which], args: [domain] }),
+      !which.length,
+    )
   await virsh.withFile(await read(), async liveXml => {
     await virsh.withFile(await read('--inactive'), inactiveXml => run({ ...disks, liveXml, inactiveXml }))
   })

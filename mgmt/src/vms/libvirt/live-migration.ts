@@ -131,8 +131,8 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     return {
       targets: moved.map(({ target }) => target),
       isShallow: [...copies.values()].every(({ topOf }) => topOf !== undefined),
-      change: (definition: string) => {
-        const changed = withChains(withFiles(definition, files), chains)
+      change: (definition: string, isLive: boolean) => {
+        const changed = withChains(withFiles(definition, files), isLive ? chains : [])
         return media === undefined ? changed : withMedia(changed, media)
       },
     }
