@@ -1,23 +1,12 @@
 import { expect, it } from 'vitest'
-import type { Change } from '../../mgmt/src/host/changes/change.schema.ts'
 import { until } from '../lib/wait.ts'
-import { BRAVO, CHARLIE, soon } from '../system/three-hosts.ts'
-import type { Container } from './lab/container.ts'
+import { administratorAt as inBrowser } from '../system/administrator.ts'
+import { BRAVO, BUSY_MS, CHARLIE, soon } from '../system/three-hosts.ts'
+import { lqxOn } from './lab/lqx.ts'
 import { onContainers } from './lab/suite.ts'
-import { type Administrator, administratorAt, LONG, POLL, QUORUM_FAULTS, sharedPool } from './quorum/site.ts'
+import { type Administrator, administratorAt, LONG, moveHost, POLL, QUORUM_FAULTS, sharedPool } from './quorum/site.ts'
 
 const PORTS = { cluster: '2379-2381, 7946', discovery: '5353' }
-
-/** Sets a new address on the page of the host itself, and confirms it there. */
-async function move(host: Container, address: string): Promise<void> {
-  const { api, cluster } = await administratorAt(host)
-  const config = { method: 'static', addresses: [`${address}/24`], gateway: '10.0.2.2', dns: ['10.0.2.3'] }
-  const path = `/api/v1/hosts/${(await cluster()).hostId}/management-network`
-  const { id } = await api.change<Change>('PUT', path, { config, confirmWithinSeconds: 600 })
-  host.address = address
-  const moved = await until('it responds at its new address', () => administratorAt(host), soon)
-  await until('it is confirmed', () => moved.api.post(`/api/v1/changes/${id}/actions/confirm`).then(() => true), soon)
-}
 
 /** "Move a cluster to other addresses" in `docs/quorum.md`. */
 onContainers('two hosts and a witness', { name: 'cluster-move', tolerated: QUORUM_FAULTS }, hosts => {
@@ -38,7 +27,7 @@ onContainers('two hosts and a witness', { name: 'cluster-move', tolerated: QUORU
       const { cluster } = await until('it admits a login', () => administratorAt(host), soon)
       await until('it is read-only', async () => (await cluster()).readOnlyReason !== null, soon)
     }
-    await Promise.all(hosts.all.map((host, index) => move(host, `10.0.2.${first + index}`)))
+    await Promise.all(hosts.all.map((host, index) => moveHost(host, `10.0.2.${first + index}`)))
     alpha = await administratorAt(hosts.first)
     for (const name of ['bravo', 'charlie']) await alpha.lost(name)
     await filter('delete table inet test_cluster')
@@ -65,13 +54,27 @@ onContainers('two hosts and a witness', { name: 'cluster-move', tolerated: QUORU
   })
 
   it('without multicast DNS, are reconnected at the addresses that the administrator enters', LONG, async () => {
+    const lqx = await lqxOn(hosts.first)
     await block('discovery')
     await moveAll(40)
     expect((await alpha.cluster()).readOnlyReason).not.toBeNull()
-    for (const other of [BRAVO, CHARLIE]) {
-      const path = `/api/v1/cluster/members/${(await alpha.member(other.name)).id}/actions/reconnect`
-      await until('it is found', () => alpha.api.post(path, { address: hosts.machineOf(other).url }), soon)
+    await using visitor = await inBrowser(hosts.first.url, BUSY_MS)
+    const { page } = visitor
+    await page.goto('/cluster')
+    await page.getByRole('button', { name: 'Reconnect bravo' }).click()
+    const dialog = page.getByRole('dialog', { name: 'Reconnect bravo' })
+    const enter = async (address: string) => {
+      await dialog.getByLabel('New address').fill(address)
+      await dialog.getByRole('button', { name: 'Reconnect', exact: true }).click()
     }
+    await enter('10.0.2.49')
+    await dialog.getByRole('alert').waitFor()
+    await visitor.screenshot('reconnect at a wrong address')
+    await enter(hosts.machineOf(BRAVO).address)
+    await dialog.waitFor({ state: 'hidden' })
+
+    const command = `cluster member reconnect charlie --address ${hosts.machineOf(CHARLIE).address}`
+    await until('it is found', () => lqx(command).then(() => true), soon)
     await expectMoved()
   })
 })
