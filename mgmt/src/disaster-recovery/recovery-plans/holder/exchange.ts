@@ -66,7 +66,7 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
   const hear = async (identity: string, told: ToldClaim | null, siteId: string): Promise<ToldClaim | null> => {
     const before = store.countsEpochs() ? await store.get(identity) : undefined
     if (before === undefined || !siteIdsOf(before).includes(siteId)) return null
-    if (told === null || (!outranks(told, before.claim) && merged(before, told, null) === before))
+    if (told === null || (!outranks(told, before.claim) && merged(before, told, null, new Date()) === before))
       return tell(before, siteId)
     const holderId = told.holder === 'receiver' ? null : siteId
     const isUnwelcome = holderId !== null && before.siteId === null && !mayDisplace(before, sites.find(siteId))
@@ -77,7 +77,7 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
       if (now === undefined) return undefined
       return resists && now.siteId === null && outranks(told, now.claim)
         ? outbid(now, told, newId())
-        : merged(now, told, holderId)
+        : merged(now, told, holderId, new Date())
     })
     await enforcer.show(identity)
     return tell(after ?? before, siteId)
@@ -101,7 +101,7 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
       if (verdict === 'superseded' && !isCounted)
         await store.change(identity, now => {
           if (!now?.copies.some(copy => copy.id === id && !copy.isSpent)) return undefined
-          return heldBy(now, siteId, claimOf(now.claim.epoch + 1, afterCopy(id)))
+          return heldBy(now, siteId, claimOf(now.claim.epoch + 1, afterCopy(id)), new Date())
         })
       // A handover that began after the question belongs to a later attempt.
       else if (verdict === 'none' && attemptId !== undefined)

@@ -17,8 +17,6 @@ const MAX_LEAP = 1_000
 /** A planned failover that takes longer is probably stuck. */
 const OVERDUE_MS = 30 * 60_000
 
-const now = () => new Date().toISOString()
-
 export const identityOf = (vm: { id: string; config: { biosUuid?: string | undefined } }) => vm.config.biosUuid ?? vm.id
 
 export const claimOf = (epoch: number, id: string): Claim => ({ epoch, id, isContested: false, startsVm: false })
@@ -76,11 +74,12 @@ export const relinked = (holding: Holding, formerId: string, siteId: string): Ho
 })
 
 /** Every change of the holder: a failover, an undo, or allowing starts. */
-export function heldBy(holding: Holding, siteId: string | null, claim: Claim): Holding {
+export function heldBy(holding: Holding, siteId: string | null, claim: Claim, at: Date): Holding {
   if (siteId === null && holding.siteId === null) return { ...holding, claim }
-  const next = { ...holding, claim, siteId, since: now(), startUntil: null, isDiscarded: false }
+  const since = at.toISOString()
+  const next = { ...holding, claim, siteId, since, startUntil: null, isDiscarded: false }
   if (siteId === null)
-    return { ...next, handover: null, startUntil: claim.startsVm || holding.handover?.wasRunning ? now() : null }
+    return { ...next, handover: null, startUntil: claim.startsVm || holding.handover?.wasRunning ? since : null }
   const copies = holding.copies.map(copy =>
     copy.siteId === siteId && !copy.isHere ? { ...copy, isSpent: true } : copy,
   )
@@ -98,13 +97,13 @@ export const outranks = (a: Claim, b: Claim) => a.epoch > b.epoch || (a.epoch ==
  * The higher epoch wins. Two claims of one epoch were both forced while the sites were apart: the later one wins, so that
  * only one VM is on the network, and stays contested until an administrator takes the next epoch.
  */
-export function merged(holding: Holding, told: Claim, holderId: string | null): Holding {
+export function merged(holding: Holding, told: Claim, holderId: string | null, at: Date): Holding {
   const own = holding.claim
   const { id, startsVm } = told
   const isRival = told.epoch === own.epoch && own.epoch > 0 && (id !== own.id || told.isContested)
   if (!outranks(told, own)) return isRival ? { ...holding, claim: { ...own, isContested: true } } : holding
   const epoch = Math.min(told.epoch, own.epoch + MAX_LEAP)
-  return heldBy(holding, holderId, { epoch, id, startsVm, isContested: isRival || told.isContested })
+  return heldBy(holding, holderId, { epoch, id, startsVm, isContested: isRival || told.isContested }, at)
 }
 
 /** Takes the epoch after a claim that this site does not accept, and leaves the decision to an administrator. */
@@ -160,6 +159,7 @@ export function holderProblem(
   { id, name }: { id: string; name: string },
   holding: Holding,
   site: Site | undefined,
+  now: number,
 ): Problem | undefined {
   const there = site?.name ?? 'another site'
   const lock = lockOf(holding)
@@ -187,7 +187,7 @@ export function holderProblem(
       message: `${effect} Reverse the replication at ${there}, or delete this VM.`,
     }
   }
-  const isStuck = site?.state.status !== 'connected' || Date.now() - Date.parse(holding.since) > OVERDUE_MS
+  const isStuck = site?.state.status !== 'connected' || now - Date.parse(holding.since) > OVERDUE_MS
   if (lock === undefined || !isStuck) return undefined
   const message = `It stays off until ${there} reports whether it has taken over. If it does not run there, allow starts on the page of the VM.`
   return { ...about, title: `The failover of ${name} is undecided`, message }

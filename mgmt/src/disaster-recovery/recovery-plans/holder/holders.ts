@@ -111,7 +111,10 @@ export function createHolders(context: PlanContext) {
     },
 
     async claim(vmId, claim) {
-      await change(identityOfVm(vmId), holding => holding && merged(holding, claim ?? nextClaim(holding), null))
+      await change(
+        identityOfVm(vmId),
+        holding => holding && merged(holding, claim ?? nextClaim(holding), null, new Date()),
+      )
     },
 
     async announce(vmId, { id: standbyId, config }) {
@@ -184,7 +187,7 @@ export function createHolders(context: PlanContext) {
         identity,
         holding =>
           holding && {
-            ...heldBy(holding, null, nextClaim(holding)),
+            ...heldBy(holding, null, nextClaim(holding), new Date()),
             handover: null,
             startUntil: null,
             since: new Date().toISOString(),
@@ -205,7 +208,8 @@ export function createHolders(context: PlanContext) {
       const holding = await change(identity, now => {
         if (now === undefined || lockOf(now) === 'failing-over' || (now.siteId ?? siteId) !== siteId)
           throw refusal('Another failover of the VM has begun since.')
-        return { ...(now.siteId === null ? heldBy(now, siteId, { ...nextClaim(now), startsVm }) : now), isDiscarded }
+        const claim = { ...nextClaim(now), startsVm }
+        return { ...(now.siteId === null ? heldBy(now, siteId, claim, new Date()) : now), isDiscarded }
       })
       await enforcer.run(identity)
       return holding?.claim
@@ -216,7 +220,7 @@ export function createHolders(context: PlanContext) {
       if (holdings.size === 0) return []
       return [...vms.all()].flatMap(vm => {
         const holding = vm.phase === 'ready' ? holdings.get(identityOf(vm)) : undefined
-        return (holding && holderProblem(vm, holding, sites.find(partnerOf(holding) ?? ''))) ?? []
+        return (holding && holderProblem(vm, holding, sites.find(partnerOf(holding) ?? ''), Date.now())) ?? []
       })
     },
   }
