@@ -39,10 +39,14 @@ it('a program is suspended while it has read more than its limit allows', async 
   const allowed = Promise.withResolvers<void>()
   const ending = new AbortController()
   const pid = Promise.withResolvers<Buffer>()
-  const readLimit = { bytesPerSecond: () => 1, pace: () => allowed.promise }
+  // The limit must not strike before the shell has printed its id.
+  let pacing = Promise.resolve()
+  const readLimit = { bytesPerSecond: () => 1, pace: () => pacing }
   const options = { readLimit, signal: ending.signal, onStdout: pid.resolve }
   const running = exec('/bin/sh', ['-c', 'echo $$; exec sleep 100'], options).catch(() => {})
-  const isSuspended = async () => /\) T /.test(await readFile(`/proc/${Number(await pid.promise)}/stat`, 'utf8'))
+  const stat = `/proc/${Number(await pid.promise)}/stat`
+  pacing = allowed.promise
+  const isSuspended = async () => /\) T /.test(await readFile(stat, 'utf8'))
   await expect.poll(isSuspended, { timeout: 20_000 }).toBe(true)
   allowed.resolve()
   await expect.poll(isSuspended, { timeout: 20_000 }).toBe(false)
