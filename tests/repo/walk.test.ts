@@ -10,13 +10,15 @@ const EXEMPT: Record<string, string> = {
   'vm.receive': 'locks no VM',
   'vm.seed': 'locks no VM',
   'vm.insert-media': 'unlocks the VM at once',
+  'vm.undo-failover': 'unlocks the VM at once, and needs a second site',
+  'vm.reverse-replication': 'unlocks the VM at once, and needs a second site',
   'volume.clean': 'locks only a volume',
   'vm.migrate-to-site': 'needs a second site, which the walk does not have',
 }
 
 /** The kinds of tasks in a source file that may lock a VM. */
 function kindsIn(text: string): string[] {
-  const locksVms = /\btargets\b.*(usersOfVolume|kind: 'vms')/.test(text)
+  const locksVms = /\btargets\b.*(usersOfVolume|\.\.\.users\b|kind: 'vms')/.test(text)
   const patterns = [
     /\.task\(\s*['`]([a-z-]+\.[^'`]+)/g,
     locksVms ? /\bkind: '([a-z-]+\.[a-z-]+)'/g : /\bkind: '(vm\.[a-z-]+)'/g,
