@@ -2,6 +2,7 @@ import { afterAll, expect, it } from 'vitest'
 import type { Replication } from '../../mgmt/src/disaster-recovery/replication/replication.schema.ts'
 import type { RecoveryPointList } from '../../mgmt/src/disaster-recovery/standby/points.schema.ts'
 import type { StandbyVm } from '../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
 import { until } from '../lib/wait.ts'
@@ -216,6 +217,10 @@ onContainers('the replica of a guest that writes to two disks', { name: 'replica
     // About 4 MiB stay free.
     const directory = `/run/limiquantix-pools/${poolId}`
     await target.run(`mount -o remount,size=$(($(df -k --output=used ${directory} | tail -1) + 4096))k ${directory}`)
+    // A host measures the space of a shared pool every few seconds.
+    const isMeasured = async () =>
+      ((await target.api.get<Pool>(`/api/v1/pools/${poolId}`)).state.capacityBytes ?? Infinity) < 2 ** 30
+    await until('the target has measured the pool', isMeasured, soon)
     await large.scramble()
     await small.writeElsewhere()
     await expect(send('large')).rejects.toThrow('The pool of the replica is too full')
