@@ -5,11 +5,12 @@ import { until } from '../lib/wait.ts'
 import { restartAllHosts } from '../system/stages/rolling-restart.ts'
 import { BRAVO, CHARLIE, DELTA, ECHO } from '../system/three-hosts.ts'
 import { loseEachOther, losePower, type Side } from './ceph/failures.ts'
-import { CEPH_FAULTS, CephSite, LONG, SLOWLY } from './ceph/site.ts'
+import { CEPH_FAULTS, CephSite, ERASING_FAULT, LONG, SLOWLY } from './ceph/site.ts'
 import { twoHostsStage } from './ceph/two-hosts.ts'
 import type { Container } from './lab/container.ts'
 import { killed, tolerate } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
+import { administratorAt } from './quorum/site.ts'
 
 const FULL = process.env.FULL === '1'
 
@@ -18,8 +19,8 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
   twoHostsStage(site, { allFailures: FULL })
   if (!FULL) return
 
-  const east = (): Side => [hosts.first, hosts.machineOf(BRAVO)]
-  const west = (): Side => [hosts.machineOf(DELTA), hosts.machineOf(ECHO)]
+  const east = (): Side => [hosts.first, hosts.machineOf(DELTA)]
+  const west = (): Side => [hosts.machineOf(BRAVO), hosts.machineOf(ECHO)]
   const removeFromCluster = async (host: Container) => {
     const { id, name } = await site.memberOf(host)
     await until(`${name} is missed`, async () => (await site.memberOf(host)).status !== 'online', SLOWLY)
@@ -67,8 +68,25 @@ onContainers('two hosts and a witness', { name: 'ceph', tolerated: CEPH_FAULTS, 
     await site.whole(3)
   })
 
+  it('replace a working host', LONG, async () => {
+    tolerate(ERASING_FAULT)
+    const bravo = hosts.machineOf(BRAVO)
+    const { id } = await site.memberOf(bravo)
+    await hosts.bootAndJoin(DELTA)
+    await site.addDisks(hosts.machineOf(DELTA), CEPH_DISKS)
+    await site.run(hosts.first, `/hosts/${id}/pools/${site.poolId}/actions/remove-all-disks`, undefined)
+    expect((await bravo.sh('ls -A /var/lib/lab-groups')).output).toBe('')
+    expect(await hosts.api.call('DELETE', `/api/v1/cluster/members/${id}`)).toMatchObject({ status: 202 })
+    await (await administratorAt(bravo)).untilStandalone()
+    await until('the cluster has lost it', async () => !('bravo' in (await hosts.statuses())), SLOWLY)
+    await bravo.off()
+    expect(await site.whole(3)).toMatchObject({ tolerates: 'host', disks: [{}, {}, {}, {}] })
+    await site.expectNothingLost(hosts.machineOf(DELTA))
+  })
+
   it('grow to two zones, with two copies and two monitors in each', LONG, async () => {
-    for (const other of [DELTA, ECHO]) await hosts.bootAndJoin(other)
+    hosts.replace(BRAVO)
+    for (const other of [BRAVO, ECHO]) await hosts.bootAndJoin(other)
     for (const [zone, side] of Object.entries({ east: east(), west: west() }))
       for (const host of side)
         await hosts.api.call('PATCH', `/api/v1/cluster/members/${(await site.memberOf(host)).id}`, { body: { zone } })
