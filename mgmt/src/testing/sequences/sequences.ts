@@ -14,6 +14,13 @@ const ROUNDS = 7
 
 export const batchOf = (seed: number) => Math.floor(seed / BATCH)
 
+/** With the result of its dry run. */
+async function planAt({ api }: TestSite, name: string): Promise<RecoveryPlan | undefined> {
+  const read = async () => (await api.send('GET', `/recovery-plans/${name}`)).json()
+  const plan = await vi.waitUntil(() => read().then(each => each.state?.isReady !== null && each), SOON)
+  return plan.state && plan
+}
+
 /** Returns how often each action has succeeded. */
 export async function runSequences(seeds: readonly number[]): Promise<Map<string, number>> {
   const fate = randomFrom(1_000_003 + 7919 * batchOf(seeds[0] ?? 0))
@@ -89,9 +96,14 @@ export async function runSequences(seeds: readonly number[]): Promise<Map<string
     const choice = random.pick(choices)
     if (choice === undefined) return
     const { action, run, at, site } = choice
+    const mustSucceed = isStrict && action === 'unplanned failover' && (await planAt(site, name))?.state.isReady
     const failure = await run({ site, name, random })
     trace.push(`${at}: ${action}: ${failure ?? 'done'}`)
     if (failure === undefined) count(action)
+    if (mustSucceed) {
+      expect(failure, `a ready plan, ${told(sequence)}`).toBeUndefined()
+      count('fail a ready plan over')
+    }
     if (isStrict) expect(both.every(each => isLive(each, name)) && told(sequence), 'two live copies').toBe(false)
   }
 
@@ -146,9 +158,8 @@ export async function runSequences(seeds: readonly number[]): Promise<Map<string
     await connect()
     for (const site of both) {
       const ofSequence = async (sequence: (typeof sequences)[number]) => {
-        const read = async () => (await site.api.send('GET', `/recovery-plans/${sequence.name}`)).json()
-        const plan = await vi.waitUntil(() => read().then(each => each.state?.isReady !== null && each), SOON)
-        return plan.state ? () => failOverIfReady(sequence, site, plan) : () => undefined
+        const plan = await planAt(site, sequence.name)
+        return plan ? () => failOverIfReady(sequence, site, plan) : () => undefined
       }
       await Promise.all((await Promise.all(sequences.map(ofSequence))).map(failOver => failOver()))
       expect(doubles()).toEqual([])
