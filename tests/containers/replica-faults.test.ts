@@ -218,8 +218,7 @@ onContainers('the replica of a guest that writes to two disks', { name: 'replica
     const directory = `/run/limiquantix-pools/${poolId}`
     await target.run(`mount -o remount,size=$(($(df -k --output=used ${directory} | tail -1) + 4096))k ${directory}`)
     // A host measures the space of a shared pool every few seconds.
-    const isMeasured = async () =>
-      ((await target.api.get<Pool>(`/api/v1/pools/${poolId}`)).state.capacityBytes ?? Infinity) < 2 ** 30
+    const isMeasured = async () => (await target.api.get<Pool>(`/api/v1/pools/${poolId}`)).state.capacityBytes < 2 ** 30
     await until('the target has measured the pool', isMeasured, soon)
     await large.scramble()
     await small.writeElsewhere()
