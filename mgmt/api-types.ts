@@ -8045,6 +8045,8 @@ export type VmMigrate = {
   start?: boolean | undefined
   /** shut down a running VM, and start it on the target host; without `live` or this, a running VM is refused */
   shutDown?: boolean | undefined
+  /** with `live`, for disks in shared pools: when the guest changes its memory faster than it is sent, run it on the target host before all of it has arrived; the failure of either host then crashes the guest */
+  postCopy?: boolean | undefined
   /** replaces the cluster's bandwidth limit for this migration; 0 for none */
   bandwidthMiBPerSecond?: number | undefined
   /** the reason for the migration, for the log of the task */

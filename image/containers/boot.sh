@@ -45,6 +45,14 @@ if [ -e /sys/class/net/san ]; then
   done
 fi
 
+# For post-copy. On a host, libvirt gives each QEMU this device in a namespace of its own.
+minor=$(awk '$2 == "userfaultfd" { print $1 }' /proc/misc)
+if [ -n "$minor" ]; then
+  mount --mkdir -t tmpfs -o mode=700 tmpfs "$host/devices"
+  mknod -m 666 "$host/devices/userfaultfd" c 10 "$minor"
+  set -- "$@" --bind="$host/devices/userfaultfd:/dev/userfaultfd"
+fi
+
 # That tells systemd-nspawn not to wait for udev, which does not run in a lab.
 mount -o remount,bind,ro /sys
 

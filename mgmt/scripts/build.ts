@@ -98,6 +98,7 @@ const replicationWorker = await bundle(
   'replication-worker.cjs',
   WRAPPER,
 )
+const tunnel = await bundle('src/vms/libvirt/tunnel/tunnel.main.ts', 'tunnel.cjs', WRAPPER)
 const vmdkWriter = await bundle('src/system/disks/vmdk/writer.main.ts', 'vmdk-writer.cjs', WRAPPER)
 const parsers = await bundle('src/parsers.main.ts', 'parsers.cjs', WRAPPER)
 const lqx = join(out, 'lqx.cjs')
@@ -109,6 +110,7 @@ const path = await executable(main, service, {
   guard,
   backupWorker,
   replicationWorker,
+  tunnel,
   vmdkWriter,
   parsers,
   lqx,

@@ -7,6 +7,7 @@ const scriptOf = (name: string) => Buffer.from(getRawAsset(name)).toString('lati
 if (process.argv[2] === 'guard') launch(scriptOf('guard'))
 else if (process.argv[2] === 'backup-worker') launch(scriptOf('backupWorker'))
 else if (process.argv[2] === 'replication-worker') launch(scriptOf('replicationWorker'))
+else if (process.argv[2] === 'tunnel') launch(scriptOf('tunnel'))
 else if (process.argv[2] === 'vmdk-writer') launch(scriptOf('vmdkWriter'))
 else if (process.argv[2] === 'parsers') launch(scriptOf('parsers'))
 else if (process.argv[2] === 'lqx') {

@@ -154,6 +154,7 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
     put('/settings/memory', { limitPercent: 400 }),
     post('/vms', { name: 'with-minimum', hostId, minMemoryMiB: 1024 }),
     { ...post('/vms/old-raw/actions/undo-failover', {}), onlyRefused: true },
+    { ...post('/vms/old-raw/actions/migrate', { live: true, postCopy: true }), onlyRefused: true },
     put('/settings/downloads', { allowPrivateAddresses: true, cloudImages: [] }),
     {
       ...post('/vms', { name: 'from-catalogue', hostId, cloudImage: 'unlisted', disks: [{ sizeGiB: 1 }] }),

@@ -56,15 +56,18 @@ it('the evacuated VMs return within the migration limits', async () => {
   await until('all tasks have ended', async () => (await list<Task>('tasks')).every(({ endedAt }) => endedAt))
 })
 
-it('a migration overrides the bandwidth limit', async () => {
+it('a migration overrides the bandwidth limit, and allows post-copy', async () => {
   const { page } = at.visitor
   await page.goto('/vms')
   await page.getByRole('button', { name: 'Actions for web-1' }).click()
   await page.getByRole('menuitem', { name: /^Migrate/ }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Bandwidth limit').fill('500')
+  await dialog.getByRole('checkbox', { name: /^Allow post-copy.*crashes the guest/ }).check()
   await at.visitor.screenshot('a migration with a bandwidth limit')
+  const request = page.waitForRequest(/actions\/migrate$/)
   await dialog.getByRole('button', { name: 'Migrate', exact: true }).click()
+  expect((await request).postDataJSON()).toMatchObject({ live: true, postCopy: true })
   const isLimited = async () =>
     (await list<Task>('tasks')).some(({ log }) => log.some(({ message }) => message === 'Bandwidth limit: 500 MiB/s'))
   await until('its task has the limit', isLimited)

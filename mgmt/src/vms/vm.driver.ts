@@ -173,16 +173,26 @@ export interface WindowsSetupDriver {
   removeCd(id: string): Promise<void>
 }
 
-/** One of the two copies of a migrating VM. `switching`: the migration holds it paused. */
-export type CopyState = 'absent' | 'off' | 'running' | 'paused' | 'switching'
+/**
+ * One of the two copies of a migrating VM. `switching`: the migration holds it paused. `incomplete`: in post-copy, where
+ * neither copy has all the memory.
+ */
+export type CopyState = 'absent' | 'off' | 'running' | 'paused' | 'switching' | 'incomplete'
 
-/** The hypervisor on which `expectVm` was called. */
-export interface Destination {
+/** The way to the hypervisor on which `expectVm` was called. */
+export interface Route {
   /** Leads to its `openChannel`, or with `isRelayed` to its `relayChannel`. */
   connect(channel: MoveChannel, how?: { isRelayed: boolean }): Promise<Duplex>
   canRelay: boolean
   /** For memory and disks together; 0 is no limit. */
   bandwidth: { bytesPerSecond(): number; pace: Pace }
+  /** Aborted when no further connection can be made. */
+  ended?: AbortSignal
+}
+
+export interface Destination extends Route {
+  /** The migration may switch to post-copy. The target has opened its tunnel. */
+  postCopy?: boolean | undefined
   /** The one that `expectVm` returned. Hosts with an earlier version return none, and the VM keeps its own. */
   name?: string | undefined
   /** By disk id: files of the same size on the target, to which the disks are copied. */
@@ -199,8 +209,26 @@ export interface SendTask {
   progress(done: number, total: number, unit: 'bytes'): void
 }
 
+/** `broken`: its process has ended, and the migration cannot continue. */
+export type TunnelState = 'none' | 'open' | 'broken'
+
+/** A tunnel on each host keeps a migration alive without the services, and without a link (ADR 209). */
+export interface PostCopy {
+  /** On the target, after `expectVm`. All channels then lead to the tunnel. */
+  openTunnel(id: string): Promise<void>
+  tunnelState(id: string): Promise<TunnelState>
+  /** `endSending` and `endExpecting` do this too. */
+  closeTunnel(id: string): Promise<void>
+  /** On the source: true from just before the switch to post-copy until `endSending`. */
+  hasBegun(id: string): Promise<boolean>
+  /** Continues `sendVm`. Resolves with true when nothing more can be sent, and with false when the route has ended. */
+  continueSending(id: string, route: Route, task: SendTask): Promise<boolean>
+}
+
 /** Live migration between two hypervisors. */
 export interface RunningMoves {
+  /** The simulator has none: its migrations always converge. */
+  readonly postCopy?: PostCopy | undefined
   /**
    * Live migrates a VM. However that ends, `endSending` tells what is left of it here. It only keeps running here if it
    * has never run on the target.

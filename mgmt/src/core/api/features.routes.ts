@@ -126,6 +126,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'memory-overcommitment': 4,
   'failover-epochs': 4,
   'undo-failover': 4,
+  'post-copy': 4,
   'vm-reverse-replication': 3,
 }
 

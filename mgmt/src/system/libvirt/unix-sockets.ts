@@ -29,13 +29,17 @@ export async function listenOn(
   }
 }
 
-/** Creates an empty directory in which only QEMU's user can create sockets. */
-export async function makeForQemu(directory: string): Promise<void> {
+export async function giveToQemu(path: string): Promise<void> {
   const [, uid = '', gid = ''] = /^libvirt-qemu:[^:]*:(\d+):(\d+):/m.exec((await readText('/etc/passwd')) ?? '') ?? []
   if (uid === '') throw new Error('this host has no user for QEMU')
+  await chown(path, Number(uid), Number(gid))
+}
+
+/** Creates an empty directory in which only QEMU's user can create sockets. */
+export async function makeForQemu(directory: string): Promise<void> {
   await rm(directory, { recursive: true, force: true })
   // QEMU's user has to get through the directory above, but not to read it.
   await mkdir(dirname(directory), { recursive: true, mode: 0o711 })
   await mkdir(directory, { mode: 0o700 })
-  await chown(directory, Number(uid), Number(gid))
+  await giveToQemu(directory)
 }

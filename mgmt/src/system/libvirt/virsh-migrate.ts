@@ -28,21 +28,19 @@ export interface Differences {
   targets: readonly string[]
   /** Those files have the backing files of the disks, so only the data of the top files is copied. */
   isShallow?: boolean
-  /** Files with the definitions that the domain gets there: for now, and for the next start. */
+  /** The definitions that the domain gets there: for now, and for the next start. virsh takes them as files. */
   liveXml: string
   inactiveXml: string
 }
 
-interface Changes extends Pick<Differences, 'targets' | 'isShallow'> {
-  change(xml: string, isLive: boolean): string
-}
-
-interface Options<D> {
-  differences?: D | undefined
+export interface MigrationOptions {
+  differences?: Differences | undefined
   /** Of the domain on the other host. */
   name?: string | undefined
   /** Otherwise the domain stays paused on the other host. */
   targetResumes?: boolean | undefined
+  /** Allows `startPostCopy`. */
+  postCopy?: boolean | undefined
 }
 
 const uriOf = (socket: string) => `qemu+unix:///system?socket=${socket}`
@@ -51,7 +49,7 @@ const uriOf = (socket: string) => `qemu+unix:///system?socket=${socket}`
 export const migrateArgs = (
   domain: string,
   { control, memory, disks }: MigrationSockets,
-  { differences, name, targetResumes }: Options<Differences> = {},
+  { differences, name, targetResumes, postCopy }: MigrationOptions = {},
 ): string[] => [
   // No `--p2p`: libvirtd would resume the guest here when the last response of the other host is lost.
   ...['--live', '--persistent', '--undefinesource'],
@@ -59,6 +57,7 @@ export const migrateArgs = (
   targetResumes ? '--abort-on-error' : '--suspend',
   // Auto-converge: a guest that dirties its memory faster than it can be sent is throttled.
   '--auto-converge',
+  ...(postCopy ? ['--postcopy'] : []),
   // No `--parallel`, and so no zstd: with it, QEMU before 11.0 can abort when the connection breaks (ADR 39).
   ...(differences?.targets.length
     ? [
@@ -71,15 +70,12 @@ export const migrateArgs = (
   ...['--migrateuri', `unix://${memory}`, domain, uriOf(control)],
 ]
 
-/**
- * Resolves when the domain is on the other host, and unknown on this one. With `differences`, that host gets the
- * definitions that `change` returns.
- */
+/** Resolves when the domain is on the other host, and unknown on this one. */
 export async function migrate(
   virsh: Virsh,
   domain: string,
   sockets: MigrationSockets,
-  { differences, ...options }: Options<Changes>,
+  { differences, ...options }: MigrationOptions,
 ): Promise<void> {
   // With keepalive, virsh would give up on the other host while it still reaches this one.
   const connection = ['--keepalive-interval', '0', '--connect', uriOf(sockets.source)]
@@ -88,16 +84,30 @@ export async function migrate(
     await virsh.alone('migrate', args, { timeoutMs: MOVE_MS }, connection)
   }
   if (differences === undefined) return await run()
-  const { change, ...disks } = differences
-  const read = async (...which: string[]) =>
-    change(
-      await virsh.inSession({ name: 'dumpxml', options: ['--migratable', ...which], args: [domain] }),
-      !which.length,
-    )
-  await virsh.withFile(await read(), async liveXml => {
-    await virsh.withFile(await read('--inactive'), inactiveXml => run({ ...disks, liveXml, inactiveXml }))
+  await virsh.withFile(differences.liveXml, async liveXml => {
+    await virsh.withFile(differences.inactiveXml, inactiveXml => run({ ...differences, liveXml, inactiveXml }))
   })
 }
+
+/** The definition that a migration would send. */
+export const migratableXml = (virsh: Virsh, domain: string, which: 'live' | 'inactive'): Promise<string> =>
+  virsh.inSession({
+    name: 'dumpxml',
+    options: ['--migratable', ...(which === 'live' ? [] : ['--inactive'])],
+    args: [domain],
+  })
+
+/** From then on, the guest runs on the other host, and fetches the memory that it lacks. This cannot be undone. */
+export async function startPostCopy(virsh: Virsh, domain: string): Promise<void> {
+  await virsh.inSession({ name: 'migrate-postcopy', args: [domain] })
+}
+
+/** Whether an incoming migration of this domain is under way. libvirt only tells by an error. */
+export const isReceiving = (virsh: Virsh, domain: string): Promise<boolean> =>
+  migrationJob(virsh, domain).then(
+    () => false,
+    error => (error instanceof VirshError && /only on the source host/.test(error.reason)) || Promise.reject(error),
+  )
 
 /** Sets an element in the metadata of a running domain only. It migrates with the domain. */
 export async function setLiveMetadata(

@@ -30,9 +30,15 @@ export function numberOf(stats: DomainStats, key: string): number | undefined {
   return text === undefined || !/^\d+$/.test(text) ? undefined : Number(text)
 }
 
-/** VIR_DOMAIN_PAUSED, for the reason VIR_DOMAIN_PAUSED_MIGRATION. */
+const stateWithReason = (stats: DomainStats) => `${numberOf(stats, 'state.state')}.${numberOf(stats, 'state.reason')}`
+
+/** VIR_DOMAIN_RUNNING_POSTCOPY and VIR_DOMAIN_PAUSED_POSTCOPY, and both with _FAILED. */
+export const isInPostCopy = (stats: DomainStats): boolean =>
+  ['1.10', '1.11', '3.12', '3.13'].includes(stateWithReason(stats))
+
+/** VIR_DOMAIN_PAUSED_MIGRATION, or the source of a post-copy migration. */
 export const isPausedByMigration = (stats: DomainStats): boolean =>
-  numberOf(stats, 'state.state') === 3 && numberOf(stats, 'state.reason') === 2
+  ['3.2', '3.12', '3.13'].includes(stateWithReason(stats))
 
 /**
  * Sum of `<group>.<n>.<field>` over all n, for example `rd.bytes` of all disks. Null when one is missing: libvirt

@@ -20,7 +20,7 @@ export interface WorkerLauncher {
   stopExport(id: string): Promise<void>
 }
 
-const EXECUTABLE = '/usr/lib/limiquantix/limiquantixd'
+export const EXECUTABLE = '/usr/lib/limiquantix/limiquantixd'
 /** A host that has never seen a large repository loads its index first. */
 const EXPORT_START_SECONDS = 3600
 
@@ -73,7 +73,7 @@ function unitArgs(
   ]
 }
 
-async function stop(unit: string): Promise<void> {
+export async function stopTransient(unit: string): Promise<void> {
   try {
     await exec('systemctl', ['stop', unit], { timeoutMs: 60_000 })
   } catch (error) {
@@ -91,7 +91,7 @@ export const backupUnits: WorkerLauncher = {
     const args = ['--pipe', '--wait', ...unitArgs(unit, rights, [...IN_BACKGROUND, 'Slice=backups.slice'])]
     return {
       child: start('systemd-run', args, { signal: client.signal, env: PATIENT }),
-      kill: () => stop(unit).finally(() => client.abort()),
+      kill: () => stopTransient(unit).finally(() => client.abort()),
     }
   },
   async startExport(id, directory, rights, signal) {
@@ -115,13 +115,13 @@ export const backupUnits: WorkerLauncher = {
     })
   },
   exportRuns: id => isUnderWay(exportUnit(id)),
-  stopExport: id => stop(exportUnit(id)),
+  stopExport: id => stopTransient(exportUnit(id)),
 }
 
 /** Starts the worker for all replications of this host. Its unit has a fixed name, so that no two use the same logs. */
 export async function startReplicationUnit(directory: string): Promise<ReturnType<typeof start>> {
   const unit = 'limiquantix-replication.service'
-  await stop(unit)
+  await stopTransient(unit)
   const rights = { writablePaths: [directory], network: false, env: {} }
   const args = ['--pipe', '--wait', ...unitArgs(unit, rights, IN_BACKGROUND, 'replication-worker'), directory]
   return start('systemd-run', args, { signal: new AbortController().signal, env: PATIENT })

@@ -8,18 +8,22 @@ import { storeBitmaps } from '../../system/libvirt/store-bitmaps.ts'
 import { makeForQemu } from '../../system/libvirt/unix-sockets.ts'
 import type { Virsh } from '../../system/libvirt/virsh.ts'
 import { disconnectClipboard, reconnectClipboard } from '../../system/libvirt/virsh-clipboard.ts'
-import { isNotRunning } from '../../system/libvirt/virsh-error.ts'
+import { isNotRunning, VirshError } from '../../system/libvirt/virsh-error.ts'
 import {
   abortMigration,
   allowPause,
+  isReceiving,
   isTransient,
   limitMigration,
+  type MigrationOptions,
+  migratableXml,
   migrate,
   migrationJob,
   resumeAfterMigration,
   setLiveMetadata,
+  startPostCopy,
 } from '../../system/libvirt/virsh-migrate.ts'
-import { isPausedByMigration, numberOf } from '../../system/libvirt/virsh-output.ts'
+import { isInPostCopy, isPausedByMigration, numberOf } from '../../system/libvirt/virsh-output.ts'
 import { offerRelay } from '../../system/network/relay.ts'
 import { writeSeedOf } from '../cloud-init/seed.libvirt.ts'
 import { connectConsole } from '../console/socket.ts'
@@ -30,10 +34,12 @@ import { alias, files, uniqueName } from '../domain-xml/spec.ts'
 import { startTimeMetadata } from '../domain-xml/start-time.ts'
 import { targetsOf } from '../domain-xml/targets.ts'
 import { FIRST_PAUSE, longerPause } from '../migration/pause.rules.ts'
-import type { CopyState, Destination, RunningMoves, SendTask } from '../vm.driver.ts'
+import type { CopyState, Destination, MoveChannel, Route, RunningMoves, SendTask } from '../vm.driver.ts'
 import { copiedChain } from './disk-caches.ts'
 import { asApiError } from './messages.ts'
-import { LIBVIRTD, serveSockets, socketsOf } from './migration-sockets.ts'
+import { type Channels, channelsTo, LIBVIRTD, serveSockets, socketsOf } from './migration-sockets.ts'
+import { tunnelFiles } from './tunnel/protocol.ts'
+import * as tunnel from './tunnel/tunnel.ts'
 import { writeSetupCd } from './windows-setup.ts'
 
 const POLL_MS = 1_000
@@ -43,53 +49,82 @@ const ENDING = { everyMs: 100, maxEveryMs: POLL_MS, forMs: 90_000 }
 /** By virDomainState. In all others, QEMU exists and the guest does not run. */
 const STATES: Readonly<Record<number, CopyState>> = { 1: 'running', 5: 'off' }
 
+const TOO_FAST = 'The guest changes its memory faster than it is sent'
+
+/** Where a channel leads on the target host. */
+async function socketFor(id: string, channel: MoveChannel): Promise<string> {
+  if (channel !== 'disks' && (await tunnel.hasTunnel(id))) return tunnelFiles(id).links[channel]
+  return channel === 'control' ? LIBVIRTD : socketsOf(id)[channel]
+}
+
 const explained = <T>(work: Promise<T>): Promise<T> => work.catch(error => Promise.reject(asApiError(error)))
 
 /** The part of the driver that does live migration. */
 export function runningMoves(virsh: Virsh): RunningMoves {
   /**
-   * Reports the progress, has QEMU apply `limit` and a growing pause, and aborts a cancelled migration, which may not
-   * have begun when it is cancelled.
+   * Reports the progress, has QEMU apply the limit, and aborts a cancelled migration, which may not have begun when it is
+   * cancelled. One that does not converge gets a growing pause, or switches to post-copy.
    */
-  const follow = async (
-    id: string,
-    { signal, progress, log }: SendTask,
-    limit: () => number,
-    isOver: () => boolean,
-  ) => {
-    let wasLimited = false
+  const follow = (id: string, to: Route & { postCopy?: boolean | undefined }, channels: Channels, task: SendTask) => {
+    const { signal, progress, log } = task
+    let [wasLimited, isOver, isPostCopy] = [false, false, false]
     let pause = FIRST_PAUSE
-    for (await delay(POLL_MS); !isOver(); await delay(POLL_MS)) {
-      try {
-        const job = await migrationJob(virsh, id)
-        if (job === undefined) continue
-        if (job.totalBytes > 0) progress(job.totalBytes - job.remainingBytes, job.totalBytes, 'bytes')
-        wasLimited ||= limit() > 0
-        if (signal.aborted) await abortMigration(virsh, id)
-        else if (wasLimited) await limitMigration(virsh, id, limit())
-        const longer = longerPause(pause, job.pass)
-        if (longer === undefined || signal.aborted) continue
-        await allowPause(virsh, id, longer.ms)
-        pause = longer
-        log(`The guest changes its memory faster than it is sent. It may now be paused for up to ${longer.ms} ms`)
-      } catch {
-        // The VM may have just finished migrating.
+    const step = async () => {
+      const job = await migrationJob(virsh, id)
+      if (job === undefined || isOver) return
+      if (job.totalBytes > 0) progress(job.totalBytes - job.remainingBytes, job.totalBytes, 'bytes')
+      if (isPostCopy) return
+      if (to.postCopy && (await tunnel.hasSwitched(id))) {
+        await startPostCopy(virsh, id)
+        isPostCopy = true
+        return
       }
+      const limit = channels.isRelayed() ? to.bandwidth.bytesPerSecond() : 0
+      wasLimited ||= limit > 0
+      if (signal.aborted) return await abortMigration(virsh, id)
+      if (wasLimited) await limitMigration(virsh, id, limit)
+      const longer = longerPause(pause, job.pass)
+      if (longer === undefined || isOver) return
+      if (to.postCopy) {
+        await tunnel.noteSwitch(id)
+        log(`${TOO_FAST}. Switching to post-copy: the migration can no longer be cancelled`)
+        return await step()
+      }
+      await allowPause(virsh, id, longer.ms)
+      pause = longer
+      log(`${TOO_FAST}. It may now be paused for up to ${longer.ms} ms`)
+    }
+    let current: Promise<void> | undefined
+    const poll = async () => {
+      for (await delay(POLL_MS); !isOver; await delay(POLL_MS)) {
+        // The VM may have just finished migrating.
+        current = step().catch(() => {})
+        await current
+      }
+    }
+    void poll()
+    return {
+      async [Symbol.asyncDispose]() {
+        isOver = true
+        // Whoever continues must know whether it has switched.
+        if (to.postCopy) await current
+      },
     }
   }
 
-  const transfer = async (id: string, to: Destination, task: SendTask, options: Parameters<typeof migrate>[3]) => {
-    await using sockets = await serveSockets(id, to, task.log)
-    let isOver = false
-    const limit = () => (sockets.isRelayed() ? to.bandwidth.bytesPerSecond() : 0)
-    void follow(id, task, limit, () => isOver)
+  const transfer = async (id: string, to: Destination, task: SendTask, options: MigrationOptions) => {
+    const channels = channelsTo(to, task.log)
+    await using _ = follow(id, to, channels, task)
+    if (to.postCopy) {
+      await tunnel.openSourceTunnel(id, { ...options, postCopy: true })
+      return await tunnel.linkTunnel(id, channels, to)
+    }
+    await using sockets = await serveSockets(id, channels)
     try {
       await migrate(virsh, id, sockets.paths, options)
     } catch (cause) {
-      if (!sockets.isBroken()) throw cause
+      if (!channels.isClosed()) throw cause
       throw new ApiError('unavailable', 'The connection between the hosts was interrupted.', { cause })
-    } finally {
-      isOver = true
     }
   }
 
@@ -99,12 +134,13 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     const [stats] = found
     // It was removed just after the lookup.
     if (stats === undefined) return 'switching'
+    if (isInPostCopy(stats)) return 'incomplete'
     if (isPausedByMigration(stats)) return 'switching'
     return STATES[numberOf(stats, 'state.state') ?? 0] ?? 'paused'
   }
 
-  /** The definition for the target host; undefined when it needs no changes. */
-  const differencesOf = async (xml: string, { copies, media }: Pick<Destination, 'copies' | 'media'>) => {
+  /** Checks the disks, and returns what reads the definitions for the target host; undefined when they need no changes. */
+  const differencesOf = async (id: string, xml: string, { copies, media }: Pick<Destination, 'copies' | 'media'>) => {
     const { disks, cdromPath, driversPath } = parseDomain(xml).hardware
     const names = targetsOf(xml)
     const moved = [...copies].map(([diskId, { topOf, layers, ...file }]) => {
@@ -128,21 +164,40 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     if (moved.length === 0 && !hasOtherMedia) return undefined
     const files = moved.map(({ disk }) => disk)
     const chains = await Promise.all(moved.map(({ original, disk, layers }) => copiedChain(original, disk, layers)))
-    return {
+    const changed = async (which: 'live' | 'inactive') => {
+      const definition = withFiles(await migratableXml(virsh, id, which), files)
+      const complete = withChains(definition, which === 'live' ? chains : [])
+      return media === undefined ? complete : withMedia(complete, media)
+    }
+    return async () => ({
       targets: moved.map(({ target }) => target),
       isShallow: [...copies.values()].every(({ topOf }) => topOf !== undefined),
-      change: (definition: string, isLive: boolean) => {
-        const changed = withChains(withFiles(definition, files), isLive ? chains : [])
-        return media === undefined ? changed : withMedia(changed, media)
-      },
-    }
+      liveXml: await changed('live'),
+      inactiveXml: await changed('inactive'),
+    })
   }
 
   return {
+    postCopy: {
+      openTunnel: tunnel.openTargetTunnel,
+      tunnelState: tunnel.tunnelState,
+      closeTunnel: tunnel.closeTunnel,
+      hasBegun: tunnel.hasSwitched,
+      async continueSending(id, route, task) {
+        const channels = channelsTo(route, task.log)
+        await using _ = follow(id, { ...route, postCopy: true }, channels, task)
+        return await tunnel.linkTunnel(id, channels, route).then(
+          () => true,
+          error => error instanceof VirshError,
+        )
+      },
+    },
+
     async sendVm(id, to, task) {
       try {
+        await tunnel.closeTunnel(id)
         const xml = (await virsh.findXml(id, 'live')) ?? '<domain/>'
-        const differences = await differencesOf(xml, to)
+        const differences = await differencesOf(id, xml, to)
         const domain = parseDomain(xml)
         const since = domain.startedAt === undefined ? await startedAt(domain.name) : null
         if (since !== null) await setLiveMetadata(virsh, id, startTimeMetadata(since))
@@ -151,7 +206,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
         if (domain.hardware.disks.length > to.copies.size) await storeBitmaps(virsh, id)
         task.signal.throwIfAborted()
         await transfer(id, to, task, {
-          differences,
+          differences: await differences?.(),
           name: to.name === domain.name ? undefined : to.name,
           targetResumes: to.targetResumes,
         })
@@ -162,9 +217,10 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     },
 
     async endSending(id) {
+      await tunnel.closeTunnel(id)
       const settled = async () => {
         const state = await stateOf(id)
-        if (state === 'absent') return state
+        if (state === 'absent' || state === 'incomplete') return state
         // The migration may have completed after all.
         if ((await migrationJob(virsh, id)) === undefined) return await stateOf(id)
         await abortMigration(virsh, id)
@@ -184,7 +240,9 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       const state = await explained(stateOf(id))
       // libvirt is still starting an incoming copy, or already discarding it.
       const isPassing = (state === 'off' || state === 'paused') && (await explained(isTransient(virsh, id)))
-      return isPassing ? 'switching' : state
+      if (isPassing) return 'switching'
+      // An I/O error replaces the reason that tells of post-copy.
+      return state === 'paused' && (await explained(isReceiving(virsh, id))) ? 'incomplete' : state
     },
 
     resumeCopy: id => explained(resumeAfterMigration(virsh, id)),
@@ -206,6 +264,7 @@ export function runningMoves(virsh: Virsh): RunningMoves {
     },
 
     async expectVm(spec) {
+      await tunnel.closeTunnel(spec.id)
       await writeSeedOf(spec)
       await writeSetupCd(spec)
       await makeForQemu(files.moveSockets(spec.id))
@@ -213,12 +272,12 @@ export function runningMoves(virsh: Virsh): RunningMoves {
       return isTaken ? uniqueName(spec) : spec.name
     },
 
-    openChannel: (id, channel, signal) =>
-      connectConsole(channel === 'control' ? LIBVIRTD : socketsOf(id)[channel], signal),
-    relayChannel: (id, channel, stream) => offerRelay(stream, socketsOf(id)[channel]),
+    openChannel: async (id, channel, signal) => await connectConsole(await socketFor(id, channel), signal),
+    relayChannel: async (id, channel, stream) => await offerRelay(stream, await socketFor(id, channel)),
     isExpecting: async id => (await modifiedAt(files.moveSockets(id))) !== undefined,
 
     async endExpecting(id) {
+      await tunnel.closeTunnel(id)
       await removeTree(files.moveSockets(id))
     },
   }

@@ -76,6 +76,7 @@ class LibvirtDriver implements VmDriver {
   readonly saveFirmware: SnapshotVerbs['saveFirmware']
   readonly firmwareVersion: SnapshotVerbs['firmwareVersion']
   readonly restoreFirmware: SnapshotVerbs['restoreFirmware']
+  readonly postCopy: VmDriver['postCopy']
   readonly sendVm: VmDriver['sendVm']
   readonly copyState: VmDriver['copyState']
   readonly resumeCopy: VmDriver['resumeCopy']
@@ -115,6 +116,7 @@ class LibvirtDriver implements VmDriver {
     this.firmwareVersion = snapshots.firmwareVersion
     this.restoreFirmware = snapshots.restoreFirmware
     const running = runningMoves(virsh)
+    this.postCopy = running.postCopy
     this.sendVm = running.sendVm
     this.copyState = running.copyState
     this.resumeCopy = running.resumeCopy

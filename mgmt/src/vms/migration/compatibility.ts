@@ -16,6 +16,8 @@ import { OUTCOMES } from './switchover.rules.ts'
 
 /** From this feature level on, no version can come back that would resume a paused source without asking its target. */
 export const SWITCHOVER_LEVEL = 3
+/** From this level on, no version can come back that would take a copy in post-copy for a complete one. */
+export const POST_COPY_LEVEL = 4
 
 const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
 const firmware = { variables: z.string().optional(), tpm: z.string().optional() }
@@ -30,6 +32,8 @@ export const StoredMigration = z.strictObject({
   sentTo: Id.optional(),
   /** That host resumes the guest as soon as it can. Requires `SWITCHOVER_LEVEL`. */
   targetResumes: z.literal(true).optional(),
+  /** It may switch to post-copy. Requires `POST_COPY_LEVEL`. */
+  postCopy: z.literal(true).optional(),
   copies: z
     .record(Id, z.looseObject({ poolId: Id, file: DiskFile, layers: z.record(z.string(), DiskFile).optional() }))
     .optional(),
@@ -62,7 +66,17 @@ export const incomingRecord = defineRecord({
 })
 
 export function decode(stored: StoredMigration): Migration {
-  const { hostId, from: sourceName, start, afterFailure = false, sentTo, copies = {}, left, targetResumes } = stored
+  const {
+    hostId,
+    from: sourceName,
+    start,
+    afterFailure = false,
+    sentTo,
+    copies = {},
+    left,
+    targetResumes,
+    postCopy,
+  } = stored
   const hostState = left ?? {}
   if (sentTo === hostId) return { phase: 'resuming', hostId, sourceName, hostState }
   if (sentTo !== undefined)
@@ -74,6 +88,7 @@ export function decode(stored: StoredMigration): Migration {
       targetId: sentTo,
       copies,
       ...(targetResumes && { targetResumes }),
+      ...(postCopy && { postCopy }),
     }
   if (left === undefined && start) return { phase: 'starting', hostId, sourceName, afterFailure }
   return { phase: 'defining', hostId, sourceName, hostState, start, afterFailure }
@@ -83,13 +98,14 @@ export function encode(migration: Migration): StoredMigration {
   const common = { hostId: migration.hostId, from: migration.sourceName, start: false }
   switch (migration.phase) {
     case 'sending': {
-      const { targetId: sentTo, hostState: left, copies, targetResumes } = migration
+      const { targetId: sentTo, hostState: left, copies, targetResumes, postCopy } = migration
       return {
         ...common,
         sentTo,
         left,
         ...(Object.keys(copies).length > 0 && { copies }),
         ...(targetResumes && { targetResumes }),
+        ...(postCopy && { postCopy }),
       }
     }
     case 'resuming':
@@ -109,8 +125,20 @@ export function encode(migration: Migration): StoredMigration {
  * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended, and `cleanup` deletes the
  * volumes of a failed migration at once; release 6e324a39 closes the connections of these two, and of `track`.
  * `outcome` ends the session, and tells what has become of the copy. It requires `SWITCHOVER_LEVEL`.
+ * `tunnel` prepares a session for post-copy, and `rejoin` replaces that session. They require `POST_COPY_LEVEL`.
  */
-const REQUESTS = ['images', 'receive', 'resume', 'drop', 'unlocked', 'cleanup', 'track', 'outcome'] as const
+const REQUESTS = [
+  'images',
+  'receive',
+  'resume',
+  'drop',
+  'unlocked',
+  'cleanup',
+  'track',
+  'outcome',
+  'tunnel',
+  'rejoin',
+] as const
 export type PeerRequest = (typeof REQUESTS)[number]
 
 export const isRequest = (what: string): what is PeerRequest => REQUESTS.some(each => each === what)
@@ -146,5 +174,7 @@ export const PeerReply = z.object({
   /** The session has relayed channels. */
   canRelay: z.boolean().optional(),
   outcome: z.enum(OUTCOMES).optional(),
+  /** The copy that has arrived no longer runs. */
+  isOff: z.boolean().optional(),
 })
 export type PeerResult = Omit<z.infer<typeof PeerReply>, 'error'>

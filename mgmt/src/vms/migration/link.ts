@@ -58,13 +58,19 @@ export async function ask(peers: Peers, targetId: string, vmId: string, what: Pe
 }
 
 /** Opens the session of a transfer, over the migration network. Its channels end with it. `signal` only ends the opening. */
-export async function openSession(peers: Peers, targetId: string, vmId: string, signal: AbortSignal) {
+export async function openSession(
+  peers: Peers,
+  targetId: string,
+  vmId: string,
+  signal: AbortSignal,
+  what: 'receive' | 'rejoin' = 'receive',
+) {
   signal.throwIfAborted()
   const bulk: Peers = { openStream: (hostId, path, until) => peers.openStream(hostId, path, until, 'migration') }
   const ending = new AbortController()
   const cancel = () => ending.abort(signal.reason)
   signal.addEventListener('abort', cancel, { once: true })
-  const opening = request(bulk, targetId, pathOf(vmId, 'receive'), ending.signal)
+  const opening = request(bulk, targetId, pathOf(vmId, what), ending.signal)
   const { stream, media, canRelay = false } = await opening.finally(() => signal.removeEventListener('abort', cancel))
   let refusal: ApiError | undefined
   readReply(stream).catch(error => {
@@ -78,6 +84,7 @@ export async function openSession(peers: Peers, targetId: string, vmId: string, 
     connect,
     media,
     canRelay,
+    ended: ending.signal,
     name: media?.name,
     /** Why the target host has ended it. */
     refusal: () => refusal,

@@ -25,6 +25,7 @@ export type Migration = { hostId: string; sourceName: string } & (
       targetId: string
       copies: Record<string, SentVolume>
       targetResumes?: true
+      postCopy?: true
     }
   | { phase: 'resuming'; hostState: HostState }
   /** `afterFailure`: the source host has failed, and may still hold locks on the disks. */

@@ -17,6 +17,10 @@ export const VmMigrate = z.strictObject({
     description:
       'shut down a running VM, and start it on the target host; without `live` or this, a running VM is refused',
   }),
+  postCopy: z.boolean().optional().meta({
+    description:
+      'with `live`, for disks in shared pools: when the guest changes its memory faster than it is sent, run it on the target host before all of it has arrived; the failure of either host then crashes the guest',
+  }),
   bandwidthMiBPerSecond: bandwidthLimit.optional().meta({
     description: "replaces the cluster's bandwidth limit for this migration; 0 for none",
   }),

@@ -9,7 +9,7 @@ import { afterAdoption, type Migration } from './migration.plan.ts'
 import { migrationStore, ownerOf } from './migration.store.ts'
 import type { SnapshotStates } from './snapshot-states.ts'
 import type { LiveSource } from './source.live.ts'
-import { STOPPED } from './source.resolve.ts'
+import { RESTARTED, STOPPED } from './source.resolve.ts'
 import type { LiveTarget } from './target.live.ts'
 import type { Target } from './target.ts'
 
@@ -21,8 +21,11 @@ const TARGET_MS = 120_000
 const RESOLUTIONS = {
   stayed: 'The VM stayed on this host',
   stopped: STOPPED,
+  restarted: RESTARTED,
   migrated: 'The VM is now on the target host',
 }
+
+const hasLeft = (resolution: keyof typeof RESOLUTIONS) => resolution === 'migrated' || resolution === 'restarted'
 
 /**
  * Drives each migration whose record names this host from its phase to its end. A handover from another host and a
@@ -67,7 +70,7 @@ export function createRecovery(
     if (migration.phase === 'starting') return
     if (migration.phase === 'sending') {
       const task = { signal: workers.signal, log() {} }
-      if ((await liveSource.resolve(vmId, task, TARGET_MS)) !== 'migrated') return
+      if (!hasLeft(await liveSource.resolve(vmId, task, TARGET_MS))) return
     } else {
       if (await target.adopt(vm, migration)) return
       const owner = await ownerOf(core.store, 'vms', vmId)
@@ -82,7 +85,7 @@ export function createRecovery(
     if (migration.phase === 'sending') {
       const outcome = await liveSource.resolve(vmId, task)
       task.log(RESOLUTIONS[outcome])
-      if (outcome === 'migrated') await removeTraces(vmId)
+      if (hasLeft(outcome)) await removeTraces(vmId)
       return
     }
     await finishArrival(vmId)

@@ -13,6 +13,7 @@ import { ask, openSession, request } from './link.ts'
 import type { InPhase } from './migration.plan.ts'
 import { migrationStore } from './migration.store.ts'
 import type { Bandwidth } from './queue/bandwidth.ts'
+import { routeOf } from './source.post-copy.ts'
 import { createResolve, type Resolve, STOPPED } from './source.resolve.ts'
 
 const IMAGES_MS = 24 * 3600 * 1000
@@ -32,16 +33,15 @@ export interface LiveSource {
   tryRequest(vmId: string, targetId: string, what: PeerRequest): Promise<void>
   prepareTracking(vm: StoredVm, disks: CopiedDisks, task: Task): Promise<TrackingTransfer>
   /**
-   * Resolves when the VM runs on the target host. Throws when it stays here. Its memory waits for `onCopied`,
+   * Resolves when the VM belongs to the target host. Throws when it stays here. Its memory waits for `onCopied`,
    * which is called when the copies of its disks have caught up.
    */
   send(
     vm: StoredVm,
     migration: InPhase<'sending'>,
     task: Task,
-    bandwidth: Bandwidth,
-    onCopied: () => Promise<void>,
-  ): Promise<void>
+    how: { bandwidth: Bandwidth; postCopy: boolean; onCopied(): Promise<void> },
+  ): Promise<'migrated' | 'restarted'>
   resolve: Resolve
 }
 
@@ -63,7 +63,7 @@ export function createLiveSource(
       stream.destroy()
     },
 
-    async send(vm, migration, task, bandwidth, onCopied) {
+    async send(vm, migration, task, { bandwidth, onCopied, ...wanted }) {
       const { id, config } = vm
       const targetResumes = core.level.current() >= SWITCHOVER_LEVEL
       if (targetResumes) core.level.require(SWITCHOVER_LEVEL, 'This live migration')
@@ -83,12 +83,21 @@ export function createLiveSource(
           return copy === undefined ? [] : [[disk.id, diskCopyOf(copy)] as const]
         }),
       )
+      // The writes to copied disks would be lost with the target host.
+      const hasCopies = Object.keys(migration.copies).length > 0
+      if (wanted.postCopy && hasCopies) task.log('Post-copy is not used, because disks are copied too')
+      const postCopy = wanted.postCopy && !hasCopies && driver.postCopy !== undefined
+      if (postCopy) (await request(peers, migration.targetId, pathOf(id, 'tunnel'), task.signal)).stream.destroy()
       try {
-        await migrationStore(core).put(id, { ...migration, ...(targetResumes && { targetResumes }) })
-        const to = { ...session, connect, copies, targetResumes, bandwidth }
+        await migrationStore(core).put(id, {
+          ...migration,
+          ...(targetResumes && { targetResumes }),
+          ...(postCopy && { postCopy }),
+        })
+        const to = { ...routeOf(session, bandwidth, task.signal), connect, copies, targetResumes, postCopy }
         const failure = await driver.sendVm(id, to, task).catch((error: unknown) => error)
         const resolution = await resolve(id, task)
-        if (resolution === 'migrated') return
+        if (resolution === 'migrated' || resolution === 'restarted') return resolution
         if (resolution === 'stopped') throw new ApiError('unavailable', STOPPED)
         throw (
           session.refusal() ??

@@ -17,6 +17,7 @@ import type { Bandwidth } from './queue/bandwidth.ts'
 import type { Recovery } from './recovery.ts'
 import { MIGRATED_PARTS, type SnapshotStates } from './snapshot-states.ts'
 import type { LiveSource } from './source.live.ts'
+import { RESTARTED } from './source.resolve.ts'
 
 type Context = PowerContext & Pick<VmContext, 'forget'>
 
@@ -41,18 +42,20 @@ interface Run {
   /** The task that has locked the VM and its volumes. */
   task: TaskContext
   bandwidth: Bandwidth
+  postCopy: boolean
 }
 
 type Executors = { [Kind in MoveStep['kind']]: (step: Extract<MoveStep, { kind: Kind }>) => Promise<void> }
 
 const until = (isOver: () => boolean | Promise<boolean>) => pollUntil(isOver, { everyMs: POLL_MS, forMs: TARGET_MS })
 
-function executors(context: Context, parts: SourceTools, { vm, target, task, bandwidth }: Run): Executors {
+function executors(context: Context, parts: SourceTools, { vm, target, task, bandwidth, postCopy }: Run): Executors {
   const { core, records, driver, tools } = context
   const { id, hostId } = vm
   const migrations = migrationStore(core)
   /** The configurations of the volumes that were transferred so far. */
   const copies: Record<string, SentVolume> = {}
+  let wasRestarted = false
 
   /** What the target host needs besides the records of the VM and its volumes, whether the VM is running or not. */
   const collectHostState = async (): Promise<HostState> => {
@@ -114,8 +117,9 @@ function executors(context: Context, parts: SourceTools, { vm, target, task, ban
       const migration = { phase: 'sending', hostId, sourceName, hostState, targetId: target.id, copies } as const
       // The handover makes the old files garbage, but `finish` still has to read their changed blocks.
       using _oldFiles = tools.storage.moves.keepOldFiles(Object.keys(copies))
-      await parts.live.send(vm, migration, task, bandwidth, tracking.begin)
-      task.log(`The VM is now running on ${target.name}`)
+      const resolution = await parts.live.send(vm, migration, task, { bandwidth, postCopy, onCopied: tracking.begin })
+      wasRestarted = resolution === 'restarted'
+      if (!wasRestarted) task.log(`The VM is now running on ${target.name}`)
       await driver.undefine(id)
       await tracking.finish()
     },
@@ -166,6 +170,7 @@ function executors(context: Context, parts: SourceTools, { vm, target, task, ban
     /** Cancelling the task only ends the waiting. */
     async awaitTarget() {
       const isOver = await until(async () => task.signal.aborted || (await migrations.get(id)) === undefined)
+      if (wasRestarted) throw new ApiError('unavailable', RESTARTED)
       if (!isOver) return task.log(`${target.name} will complete the migration when it responds`)
       // The task that has deleted the record still locks the VM for a moment.
       if (!task.signal.aborted) await parts.live.tryRequest(id, target.id, 'unlocked')

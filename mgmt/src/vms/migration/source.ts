@@ -12,6 +12,7 @@ import { largerOf } from '../resource-pools/held-size.rules.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { POST_COPY_LEVEL } from './compatibility.ts'
 import { describeCopies, whySnapshotsStay } from './disks/local-disks.ts'
 import { type MoveMode, planMove } from './migration.plan.ts'
 import { runningCpuOf, toMove, volumesOf, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
@@ -158,6 +159,7 @@ export function createSource(
 
     async migrate(vm, wanted, by, { isEvacuation = false, isUrgent = false } = {}) {
       const { poolId, live, shutDown, start = false, reason } = wanted
+      if (wanted.postCopy) core.level.require(POST_COPY_LEVEL, 'Post-copy')
       const isRunning = context.powerOf(vm) === 'running'
       context.assertCan(verbsOf(isRunning && live ? 'live' : isRunning && shutDown ? 'restart' : 'offline', start), vm)
       refuseBound(vm)
@@ -199,7 +201,7 @@ export function createSource(
           const limit = mode === 'live' || plan.transfers.length > 0 ? describeLimit(bandwidth) : undefined
           if (limit !== undefined) task.log(limit)
           hasBegun = true
-          await runMove(context, parts, plan, { vm, target, task, bandwidth })
+          await runMove(context, parts, plan, { vm, target, task, bandwidth, postCopy: wanted.postCopy === true })
           hasArrived = true
           await afterwards().catch(error =>
             core.log.warn({ err: error, vm: vm.name }, 'a VM still counts as evacuated'),

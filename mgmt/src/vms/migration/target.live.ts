@@ -8,7 +8,7 @@ import { imagesOf } from '../context/vm.media.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
-import type { MoveChannel } from '../vm.driver.ts'
+import type { CopyState, MoveChannel } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { isChannel, isRequest, type PeerRequest, type PeerResult, parsePath } from './compatibility.ts'
 import { receiveConnections } from './connections.ts'
@@ -157,6 +157,21 @@ export function createLiveTarget(context: Context): LiveTarget {
   type Request = (vmId: string, from: string, stream: Duplex) => Promise<PeerResult | undefined>
   const requests: Record<PeerRequest, Request> = {
     receive,
+    async tunnel(vmId, from) {
+      if (sessions.get(vmId)?.from !== from) throw illegal('The source host has cancelled the migration.')
+      await driver.postCopy?.openTunnel(vmId)
+    },
+    async rejoin(vmId, from, stream) {
+      const record = records.find(vmId)
+      const isExpected = record?.hostId === from && (await incoming.sourceOf(vmId)) === from
+      if (!isExpected || (await driver.postCopy?.tunnelState(vmId)) !== 'open')
+        throw illegal('The target host no longer receives this VM.')
+      // A request that was given up must not end the session that has replaced it, nor count as a refusal.
+      if (stream.destroyed) return
+      sessions.get(vmId)?.end()
+      beginSession(record, stream)
+      return { canRelay }
+    },
     async images(vmId, from, stream) {
       const record = records.find(vmId)
       if (record?.hostId !== from) throw illegal('This VM belongs to another host.')
@@ -179,10 +194,17 @@ export function createLiveTarget(context: Context): LiveTarget {
       // The source host has missed a failover.
       if ((await ownerOf(core.store, 'vms', vmId))?.hostId !== from) return { outcome: 'arrived' }
       sessions.get(vmId)?.end()
+      await driver.postCopy?.closeTunnel(vmId)
       const hasRebooted = (await incoming.sourceOf(vmId)) !== undefined && !(await driver.isExpecting(vmId))
-      return {
-        outcome: await pollUntil(async () => outcomeOf(await driver.copyState(vmId), { hasRebooted }), SETTLING),
+      let state: CopyState | undefined
+      const settled = async () => {
+        state = await driver.copyState(vmId)
+        return outcomeOf(state, { hasRebooted })
       }
+      const outcome = await pollUntil(settled, SETTLING)
+      // The rest of its memory can no longer arrive. The source host asks again.
+      if (state === 'incomplete') await driver.stopCopy(vmId)
+      return { outcome, isOff: state === 'off' }
     },
     track: (...what) => trackReceived(context, ...what),
     async cleanup() {
@@ -225,7 +247,7 @@ export function createLiveTarget(context: Context): LiveTarget {
         serveRequest(what, vmId, hostId, stream).then(
           result => {
             reply(stream, result)
-            if (what !== 'receive') stream.end()
+            if (what !== 'receive' && what !== 'rejoin') stream.end()
           },
           error => {
             if (!(error instanceof ApiError)) core.log.error({ err: error, vm: vmId }, 'a VM cannot be received')
@@ -240,9 +262,10 @@ export function createLiveTarget(context: Context): LiveTarget {
       if (session?.from !== hostId || !isChannel(what)) return void stream.destroy()
       session.streams.add(stream)
       stream.once('close', () => session.streams.delete(stream))
-      serveChannel(vmId, session, stream, what, isRelayed).catch(error => {
+      serveChannel(vmId, session, stream, what, isRelayed).catch(async error => {
         core.log.warn({ err: error, vm: vmId, channel: what }, 'a connection of a migration has failed')
         stream.destroy()
+        if ((await driver.postCopy?.tunnelState(vmId).catch(() => {})) === 'broken') session.end()
       })
     },
     resume: vmId =>

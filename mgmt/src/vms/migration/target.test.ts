@@ -7,14 +7,14 @@ import { testVms } from '../../testing/vms.ts'
 import { incomingStore, migrationStore } from './migration.store.ts'
 
 type Vms = Awaited<ReturnType<typeof testVms>>
-const arrive = async ({ core }: Vms, vmId: string) =>
+const arrive = async ({ core }: Vms, vmId: string, { afterFailure = false } = {}) =>
   await migrationStore(core).put(vmId, {
     phase: 'defining',
     hostId: core.hostId,
     sourceName: 'alpha',
     hostState: {},
     start: true,
-    afterFailure: false,
+    afterFailure,
   })
 const arriving = async ({ core }: Vms) => (await migrationStore(core).vmIds()).length
 
@@ -38,6 +38,28 @@ test('a VM starts on its new host as soon as the pools with its disks are availa
   isAway = false
   await expect.poll(() => t.service.get(id).vm.state.power).toBe('running')
   await expect.poll(() => arriving(t)).toBe(0)
+})
+
+test.each([
+  ['running', []],
+  ['incomplete', ['stop', 'start']],
+] as const)('a copy that is %s when its source host fails gets the actions %j', async (state, expected) => {
+  const actions: string[] = []
+  await using t = await testVms({
+    wrapDriver: driver => ({
+      ...driver,
+      copyState: async () => state,
+      act(id, action) {
+        actions.push(action)
+        return driver.act(id, action)
+      },
+    }),
+  })
+  const id = await t.make({ start: true })
+  actions.length = 0
+  await arrive(t, id, { afterFailure: true })
+  await expect.poll(() => arriving(t)).toBe(0)
+  expect([actions, (await t.driver.get(id))?.power]).toEqual([expected, 'running'])
 })
 
 test('nothing is left of a VM that was deleted before it arrived', async () => {

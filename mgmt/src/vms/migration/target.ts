@@ -38,11 +38,11 @@ export function createTarget(
 
   /**
    * The source host may have failed during a live migration to this one. A copy that runs was resumed by it, and is
-   * complete. A paused one is outdated if the guest continued on the source host.
+   * complete unless it is in post-copy. A paused one is outdated if the guest continued on the source host.
    */
   const survivingCopy = async (vmId: string, { afterFailure }: InPhase<'defining'>) => {
     const copy = afterFailure ? await driver.get(vmId) : undefined
-    if (copy?.power === 'running') return copy
+    if (copy?.power === 'running' && (await driver.copyState(vmId)) === 'running') return copy
     if (!isOff(copy)) await driver.act(vmId, 'stop')
     return undefined
   }

@@ -117,6 +117,7 @@ export function MoveToHost({ hostId, destination, onClose, onMoved, ...props }: 
   const [vms] = useState(props.vms)
   const [choice, setChoice] = useState<Choice>({ hostId: hostId ?? null, poolId: null })
   const [start, setStart] = useState(false)
+  const [postCopy, setPostCopy] = useState(false)
   const [bandwidthText, setBandwidth] = useState('')
   const move = useMove()
   const check = useCandidates(vms, !move.isPending && !move.isSuccess)
@@ -132,6 +133,8 @@ export function MoveToHost({ hostId, destination, onClose, onMoved, ...props }: 
       : null
   const hasTraffic = plan.live.length > 0 || plan.copiedDisks > 0
   const bandwidth = hasTraffic ? parseBandwidth(bandwidthText) : undefined
+  const isShared = plan.pools.find(({ id }) => id === plan.poolId)?.shared === true
+  const canPostCopy = plan.live.some(({ options }) => options.copies.length === 0 || isShared)
   const invalid = noPool ?? (bandwidth === null ? 'Correct the bandwidth limit' : null)
   return (
     <PlanDialog
@@ -143,7 +146,14 @@ export function MoveToHost({ hostId, destination, onClose, onMoved, ...props }: 
       reason={plan.able.length === 0 ? 'Remove the obstacles first' : invalid}
       submit={move}
       onSubmit={() =>
-        move.mutate({ plan, steps: shown.steps, hostId: choice.hostId, start, bandwidth: bandwidth ?? undefined })
+        move.mutate({
+          plan,
+          steps: shown.steps,
+          hostId: choice.hostId,
+          start,
+          postCopy: postCopy && canPostCopy,
+          bandwidth: bandwidth ?? undefined,
+        })
       }
       started={move.data}
       onClose={() => {
@@ -162,6 +172,14 @@ export function MoveToHost({ hostId, destination, onClose, onMoved, ...props }: 
         {hasTraffic && <Bandwidth text={bandwidthText} onChange={setBandwidth} />}
       </div>
       <UnencryptedNotice volumeIds={volumeIdsOf(vms)} poolId={plan.poolId} />
+      {canPostCopy && (
+        <Checkbox
+          label="Allow post-copy"
+          hint="A guest that changes its memory faster than it is sent then moves before all of it has arrived. Until it has, the failure of either host crashes the guest, and a broken link freezes it."
+          checked={postCopy}
+          onChange={setPostCopy}
+        />
+      )}
       {plan.able.length > plan.live.length + plan.shutDown.length && (
         <Checkbox label="Start after migration" checked={start} onChange={setStart} />
       )}

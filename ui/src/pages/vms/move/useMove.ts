@@ -40,20 +40,23 @@ type Wanted = {
   start: boolean
   /** In MiB/s; the cluster's limit applies without it. */
   bandwidth: number | undefined
+  postCopy: boolean
 }
 
 /** Queues the migrations in order: the placement of each considers those before it. */
 export function useMove() {
   return useAction({
     title: 'Migrate',
-    run: async ({ plan: { able, live, poolId }, steps, hostId, start, bandwidth }: Wanted) => {
+    run: async ({ plan: { able, live, poolId }, steps, hostId, start, bandwidth, postCopy }: Wanted) => {
       const moves = able.map(candidate => ({ ...candidate, id: candidate.vm.id, isLive: live.includes(candidate) }))
       const outcomes = await startEach(moves, ({ vm, options, isLive }) =>
         vmApi.migrate(vm.id, {
           ...(hostId !== null && { hostId }),
           ...(options.copies.length > 0 && poolId !== null && { poolId }),
           ...(bandwidth !== undefined && { bandwidthMiBPerSecond: bandwidth }),
-          ...(isLive ? { live: true } : { start, shutDown: vm.state.power === 'running' }),
+          ...(isLive
+            ? { live: true, ...(postCopy && { postCopy }) }
+            : { start, shutDown: vm.state.power === 'running' }),
         }),
       )
       return { steps: withOutcomes(steps, id => outcomes.get(id)) }

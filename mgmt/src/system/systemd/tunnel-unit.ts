@@ -1,0 +1,42 @@
+import { exec } from '../exec.ts'
+import { EXECUTABLE, stopTransient } from './backup-unit.ts'
+import { CLIENT_ENV } from './run-outside.ts'
+
+/** The transient unit of a migration's tunnel, which outlives the service (ADR 209). */
+
+const START_SECONDS = 180
+
+const PROPERTIES = [
+  'Type=notify',
+  'NotifyAccess=all',
+  `TimeoutStartSec=${START_SECONDS}s`,
+  // The socket for the memory belongs to QEMU's user.
+  'CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE',
+  'NoNewPrivileges=yes',
+  'ProtectSystem=strict',
+  'ReadWritePaths=/run/limiquantix',
+  'InaccessiblePaths=-/var/lib/limiquantix',
+  'PrivateTmp=yes',
+  'RestrictAddressFamilies=AF_UNIX',
+  'SystemCallArchitectures=native',
+  'SystemCallFilter=@system-service',
+  'SystemCallErrorNumber=EPERM',
+  'LimitCORE=0',
+  // A guest in post-copy does not survive it.
+  'OOMScoreAdjust=-1000',
+  'LogLevelMax=notice',
+]
+
+const unitOf = (vmId: string) => `limiquantix-tunnel-${vmId}.service`
+
+/** Resolves when it listens. */
+export async function startTunnelUnit(vmId: string, side: 'source' | 'target'): Promise<void> {
+  const unit = ['--collect', '--quiet', `--unit=${unitOf(vmId)}`, ...PROPERTIES.map(each => `--property=${each}`)]
+  await exec('systemd-run', [...unit, '--', EXECUTABLE, 'tunnel', side, vmId], {
+    env: CLIENT_ENV,
+    timeoutMs: START_SECONDS * 1000,
+    shownAs: unitOf(vmId),
+  })
+}
+
+export const stopTunnelUnit = (vmId: string): Promise<void> => stopTransient(unitOf(vmId))
