@@ -94,6 +94,20 @@ onContainers('post-copy', { name: 'post-copy', tolerated: [KILLED_SERVICE, INTER
     await guest.expectSameMemory()
   })
 
+  it('is awaited by maintenance mode on its target, which then sends the guest back', async () => {
+    const { source, target } = guest
+    await guest.migrateUntilPostCopy()
+    const entering = await hosts.api.post<{ taskId: string }>(
+      `/api/v1/hosts/${target.id}/actions/enter-maintenance?moveVms=true`,
+    )
+    await guest.untilLogged(/Waiting for a post-copy migration/)
+    await guest.limit(0)
+    await taskDone(hosts.api, entering, BUSY_MS)
+    await taskDone(hosts.api, await hosts.api.post(`/api/v1/hosts/${target.id}/actions/exit-maintenance`), BUSY_MS)
+    expect(await guest.settled()).toBe(source)
+    await guest.expectSameMemory()
+  })
+
   it.each(['source', 'target'] as const)('restarts the VM on the target when the tunnel of the %s dies', async side => {
     const { target } = guest
     const unit = `limiquantix-tunnel-${guest.id}`

@@ -73,17 +73,18 @@ export async function busyGuest(hosts: ThreeHosts, { source }: NfsExport) {
       hosts.api.post<{ taskId: string }>(`${path}/actions/migrate`, { hostId: guest.target.id, live: true, postCopy }),
 
     async untilLogged(pattern: RegExp) {
-      const isLogged = async () =>
-        (await hosts.list<Task>('tasks')).some(
-          ({ endedAt, log }) => !endedAt && log.some(line => pattern.test(line.message)),
-        )
-      await until(`a task logs ${pattern}`, isLogged, { ...soon, everyMs: 300 })
+      const outcome = async () => {
+        const running = (await hosts.list<Task>('tasks')).filter(({ endedAt }) => endedAt === null)
+        if (running.length === 0) return 'all tasks have ended'
+        return running.some(({ log }) => log.some(({ message }) => pattern.test(message))) && 'logged'
+      }
+      expect(await until(`a task logs ${pattern}`, outcome, { ...soon, everyMs: 300 })).toBe('logged')
     },
 
     /** Leaves it in post-copy for about a minute, or until the limit is lifted. */
-    async migrateUntilPostCopy() {
+    async migrateUntilPostCopy(mibPerSecond = SLOW_MIB) {
       await guest.work()
-      await guest.limit(SLOW_MIB)
+      await guest.limit(mibPerSecond)
       const accepted = await guest.migrate()
       await guest.untilLogged(/Switching to post-copy/)
       await guest.limit(0.2)

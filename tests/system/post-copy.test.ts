@@ -15,7 +15,7 @@ onHosts(
       nfs = await hosts.startNfs('post-copy')
       const guest = await busyGuest(hosts, nfs)
       const { target } = guest
-      const accepted = await guest.migrateUntilPostCopy()
+      const accepted = await guest.migrateUntilPostCopy(2.5)
       const qemu = '$(cat /run/libvirt/qemu/busy.pid)'
       expect(await guest.on(target, `cat /proc/${qemu}/attr/current`)).toBe(`libvirt-${guest.id} (enforce)`)
       expect(await guest.on(target, `stat -c %U /proc/${qemu}`)).toBe('libvirt-qemu')

@@ -62,6 +62,8 @@ export interface GuestPort {
   running(
     hostId: string,
   ): Promise<{ id: string; name: string; isPaused: boolean; startPosition?: number | undefined }[]>
+  /** Waits until the VMs that come to this host by post-copy are among `running`, or for `forMs`. */
+  awaitArrivals(hostId: string, task: Pick<TaskContext, 'signal' | 'log'>, forMs?: number): Promise<void>
   /** `shutdown` asks the guest and may not return until it has shut down; `stop` forces it off. */
   act(vmId: string, action: 'resume' | 'shutdown' | 'stop'): Promise<void>
   /**

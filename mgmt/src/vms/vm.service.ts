@@ -374,6 +374,7 @@ export function createVmService(
     growOpenVolume: (volumeId, sizeBytes) => growDisk(context, volumeId, sizeBytes),
     ...frozenCopier(context, snapshots),
     running: hostId => runningOn(context, hostId),
+    awaitArrivals: migration.awaitArrivals,
     runningVms: () => runningVms(context),
     async act(id, action) {
       await driver.act(id, action)

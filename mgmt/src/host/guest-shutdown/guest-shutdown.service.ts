@@ -39,6 +39,8 @@ export function createGuestShutdownService(
     },
     async end(hostId, task, elsewhere) {
       const { timeoutSeconds } = await driver.read(hostId)
+      // With `elsewhere`, the power is about to fail.
+      if (elsewhere === undefined) await ports.guests.awaitArrivals(hostId, task, timeoutSeconds * 1000)
       await endGuests(ports.guests, hostId, task, { deadlineMs: timeoutSeconds * 1000 }, elsewhere)
     },
   }

@@ -107,6 +107,7 @@ export function createMaintenanceService(
     let hasAskedGuests = current.has(hostId)
     const task = await begin({ hostId, name, requestor }, spec, async task => {
       const running = async () => (await ports.guests.running(hostId)).map(({ id }) => id)
+      await ports.guests.awaitArrivals(hostId, task)
       // An exit without quorum has left the list of an earlier evacuation.
       if (!current.has(hostId)) await ports.vmMoves.returns.forget(hostId)
       const { vmIds } = current.get(hostId) ?? { vmIds: await running() }

@@ -39,6 +39,7 @@ function create(): MaintenanceService {
     hosts: { hostIds: () => [core.hostId], hostName: () => 'alpha' },
     guests: {
       running: async () => running.map(name => ({ id: name, name, isPaused: false })),
+      awaitArrivals: async () => {},
       act: async () => {},
       moveRunning: async () => {},
       preview: async (_hostId, { vmIds = running } = {}) =>

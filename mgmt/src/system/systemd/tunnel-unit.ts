@@ -24,6 +24,8 @@ const PROPERTIES = [
   'LimitCORE=0',
   // A guest in post-copy does not survive it.
   'OOMScoreAdjust=-1000',
+  // In a shutdown of the host, it stops after the guests.
+  'Before=libvirt-guests.service',
   'LogLevelMax=notice',
 ]
 

@@ -8,7 +8,9 @@ import { createObstacles, type Obstacles } from '../obstacles/obstacles.ts'
 import type { ScheduleService } from '../schedule/schedule.service.ts'
 import type { SnapshotRecords } from '../snapshots/snapshot.store.ts'
 import type { VmContext } from '../vm.context.ts'
+import type { GuestPort } from '../vm.port.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { arrivalsIn } from './arrivals.ts'
 import type { DiskMoves } from './disks/disk-moves.ts'
 import { createEvacuation, type Evacuation } from './evacuation.ts'
 import type { VmMovePort } from './migration.port.ts'
@@ -25,6 +27,7 @@ import { createTarget, type StartAfterFailure } from './target.ts'
 
 export interface MigrationService extends VmMovePort, Pick<Recovery, 'start'>, Evacuation {
   readonly obstacles: Obstacles
+  readonly awaitArrivals: GuestPort['awaitArrivals']
   /** Starts a VM on another host, if an affinity rule keeps it from running here. Throws `illegal_state`. */
   startElsewhere(vm: StoredVm, by: Requestor): Promise<Task | undefined>
   /** Migrates a VM that is off to any other host, ahead of the queue. */
@@ -82,6 +85,7 @@ export function createMigrationService(
   return {
     ...createEvacuation(context, { migrate, optionsOf: optionsAfterTask }),
     obstacles,
+    awaitArrivals: arrivalsIn(context.core),
     returns: createReturns(context, parts.members),
     async start() {
       peers.serveStreams(liveTarget.serve)
