@@ -1,15 +1,7 @@
 import { expect, it } from 'vitest'
 import { GUEST_MS, type StageContext } from './context.ts'
-import {
-  balloonStage,
-  CACHING,
-  fillCache,
-  hostState,
-  mergeableMappings,
-  procOf,
-  SLOW,
-  setMemory,
-} from './stages/memory.ts'
+import { guestConsole } from './guest-console.ts'
+import { balloonStage, CACHING, hostState, mergeableMappings, procOf, SLOW, setMemory } from './stages/memory.ts'
 import { onSavedHost } from './suite.ts'
 
 const BALLAST = '/run/ballast'
@@ -26,6 +18,13 @@ async function setUsed(context: StageContext, percent: number): Promise<void> {
   await context.run(`fallocate -l ${(await meminfoMiB(context, 'MemAvailable')) - leftMiB}M ${BALLAST}/file`, GUEST_MS)
 }
 
+/** Not with zeros: the kernel frees those when it splits a huge page, and KSM does not count them. */
+async function fillWithEqualPages(context: StageContext): Promise<void> {
+  using serial = await guestConsole(context, await context.vm(CACHING))
+  const fill = 'yes | head -c 1048576 >/tmp/one; for n in $(seq 160); do cat /tmp/one; done >/tmp/equal'
+  await serial.command(`sh ${fill}; echo filled=$?`, /filled=0/, 2 * GUEST_MS)
+}
+
 /** Containers share their kernel, and must not enable KSM. */
 function ksmStage(context: StageContext): void {
   const ksm = async (name: string) => Number(await context.run(`cat /sys/kernel/mm/ksm/${name}`))
@@ -36,7 +35,7 @@ function ksmStage(context: StageContext): void {
     projectId = (await context.api.post<{ id: string }>('/api/v1/projects', { name: 'customer' })).id
     await context.createVm({ name: 'theirs', projectId, memoryMiB: 32, start: true })
     await context.act('theirs', 'pause')
-    await fillCache(context)
+    await fillWithEqualPages(context)
     await setMemory(context, { ksm: true })
     expect(await ksm('run')).toBe(0)
 

@@ -23,7 +23,7 @@ export const mergeableMappings = async (context: StageContext, name: string) =>
   Number(await context.run(`awk '/^VmFlags:.* mg/ { count++ } END { print count + 0 }' ${procOf(name)}/smaps`))
 
 /** Fills the guest's file cache with empty blocks of its disk. The cache of a device lasts while that is open. */
-export async function fillCache(context: StageContext): Promise<void> {
+async function fillCache(context: StageContext): Promise<void> {
   using serial = await guestConsole(context, await context.vm(CACHING))
   const read = 'dd if=/dev/vda of=/dev/null bs=1M skip=100 count=240'
   await serial.command(`sh sleep 9999 </dev/vda >/dev/null 2>&1 & ${read}; echo filled=$?`, /filled=0/, GUEST_MS)
