@@ -5276,7 +5276,7 @@ export type RecoveryPlanFailover = {
   vms?: string[] | undefined
   /** starts from the last recovery point at or before this time, instead of the newest */
   at?: string | undefined
-  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at` */
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, and for a paused replica */
   keepPoints?: boolean | undefined
   /** how long a guest may take to shut down */
   shutdownSeconds?: number | undefined
@@ -5295,7 +5295,7 @@ export type RecoveryPlanReverse = {
   vms?: string[] | undefined
   /** you have checked that the VMs work here; required for those whose guest agent does not respond */
   confirmed?: boolean | undefined
-  /** required if a superseded VM has snapshots or unreplicated writes, or is protected; implies `confirmed` */
+  /** required if a superseded VM has snapshots or unreplicated writes, or is protected */
   discardChanges?: boolean | undefined
 }
 
@@ -5337,7 +5337,7 @@ export type RecoveryPlanVm = {
   group: number
   /** reversed: it has failed over, and is replicated to its former site */
   status: 'empty' | 'ready' | 'failed-over' | 'reversed' | 'failed-back' | 'deleted'
-  /** why it could not fail over, although it has data */
+  /** why it is not ready; absent while its first copy is under way */
   problem?: string | undefined
   preview?: FailoverPreview | undefined
   hostId: string | null
@@ -5367,14 +5367,14 @@ export type RecoveryPointList = {
 export type RecoveryPointRetention = {
   /** how far back the points reach */
   hours: number
-  /** cycles are refused above it; null for twice the size of the disks, and at least 1 GiB */
+  /** cycles are refused above it; null for twice the size of the disks that the points have, and at least 1 GiB */
   maxBytes: number | null
 }
 
 export type RecoveryPointRetentionInput = {
   /** how far back the points reach */
   hours: number
-  /** cycles are refused above it; null for twice the size of the disks, and at least 1 GiB */
+  /** cycles are refused above it; null for twice the size of the disks that the points have, and at least 1 GiB */
   maxBytes?: number | null | undefined
 }
 
@@ -7010,7 +7010,7 @@ export type StandbyVmFailover = {
   update?: boolean | undefined
   /** starts from the last recovery point at or before this time, instead of the newest */
   at?: string | undefined
-  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at` */
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, and for a paused replica */
   keepPoints?: boolean | undefined
   /** of the VM; that of the standby when absent */
   name?: string | undefined
@@ -8345,7 +8345,7 @@ export type VmRestore = {
 export type VmReverseReplication = {
   /** you have checked that the VMs work here; required for those whose guest agent does not respond */
   confirmed?: boolean | undefined
-  /** required if a superseded VM has snapshots or unreplicated writes, or is protected; implies `confirmed` */
+  /** required if a superseded VM has snapshots or unreplicated writes, or is protected */
   discardChanges?: boolean | undefined
 }
 

@@ -28,6 +28,10 @@ const DB = { vms: ['db'] }
 /** The guest has no agent, so a user vouches for it. */
 const CHECKED = { ...DB, confirmed: true }
 
+async function confirmAndDiscard(within: Pick<Locator, 'getByRole'>) {
+  for (const name of [/^I have checked/, /^Discard/]) await within.getByRole('checkbox', { name }).check()
+}
+
 const get = <T>({ api }: StageContext, path: string) => api.get<T>(`/api/v1${path}`)
 const post = <T = { taskId: string }>({ api }: StageContext, path: string, body?: object) =>
   api.post<T>(`/api/v1${path}`, body)
@@ -211,9 +215,7 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
     expect(await running(hq)).toBe('web')
     await reconnected()
     await expect(done(dr, `${PLAN}/actions/reverse`, CHECKED)).rejects.toThrow('never replicated')
-    await inPlanDialog('Reverse replication…', 'Reverse replication', dialog =>
-      dialog.getByRole('checkbox', { name: /^Discard/ }).check(),
-    )
+    await inPlanDialog('Reverse replication…', 'Reverse replication', confirmAndDiscard)
   })
 
   it('a user migrates a VM to the other site', async () => {
@@ -270,7 +272,7 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
     const { click } = controlsOf({ visitor })
     await visitor.page.goto(`/vms/${(await dr.vm('db')).id}`)
     await click('Reverse replication…')
-    await visitor.page.getByRole('checkbox', { name: /^Discard/ }).check()
+    await confirmAndDiscard(visitor.page)
     await visitor.screenshot('vm reverse')
     await click('Reverse replication')
     const findTask = async () =>

@@ -3,6 +3,7 @@ import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineKind, defineRecord, type Resource } from '../../core/kinds/declarations.ts'
 import { ReplicationConfig } from '../replication/replication.schema.ts'
 import { tenancyReferences } from '../standby/mappings.rules.ts'
+import { StandbyVmConfig } from '../standby/standby.schema.ts'
 import { RecoveryPlanConfig, RecoveryRun } from './plan.schema.ts'
 
 export type StoredPlan = Resource<RecoveryPlanConfig>
@@ -44,6 +45,17 @@ export const Claim = z.strictObject({
 })
 export type Claim = z.infer<typeof Claim>
 
+/** What the administrator of the target has chosen for a replica. Parsing drops its other settings. */
+export const TargetSettings = StandbyVmConfig.pick({
+  networkMappings: true,
+  projectMappings: true,
+  securityGroupMappings: true,
+  recoveryPoints: true,
+  keepAbandonedDays: true,
+  maxLagHours: true,
+  maxLagSeconds: true,
+}).strip()
+
 const Takeover = z.strictObject({
   /** A planned failover is `prepared` before its source is locked, and can be abandoned until it is `promoting`. */
   status: z.enum(['prepared', 'promoting', 'done']),
@@ -58,6 +70,8 @@ const Takeover = z.strictObject({
   vm: z.strictObject({ vmId: Id, hasAgent: z.boolean(), stateTime: Timestamp }).nullable(),
   /** Chosen before the promotion, so that a host that settles it late cannot overrule a later claim. Requires level 4. */
   claim: Claim.optional(),
+  /** For the standby that the VM becomes after an undo or a failback. Requires level 4. */
+  settings: TargetSettings.strict().optional(),
 })
 export type Takeover = z.infer<typeof Takeover>
 

@@ -59,11 +59,19 @@ export function whyNotIn(type: RecoveryRun['type'], { status, siteId }: Recovery
   return type === 'test' && isHere ? 'It has already failed over.' : undefined
 }
 
+const whyNoUpdates = ({ problem, status }: StandbyVm['state']) =>
+  problem ?? (status === 'paused' ? 'Its standby VM is paused.' : 'It gets no updates.')
+
 /** Why a standby that has data does not follow its source. Its status is that of the list of standby VMs. */
 export function whyNotCurrent(state: StandbyVm['state'] | undefined): string | undefined {
   if (state === undefined || state.status === 'ready') return undefined
-  const reason = state.problem ?? (state.status === 'paused' ? 'Its standby VM is paused.' : 'It gets no updates.')
-  return `${reason} An unplanned failover starts it from the data that is here.`
+  return `${whyNoUpdates(state)} An unplanned failover starts it from the data that is here.`
+}
+
+/** Why a standby without data is not just making its first copy. */
+export function whyStillEmpty(state: StandbyVm['state'] | undefined): string | undefined {
+  if (state === undefined || state.status === 'empty' || state.backupTime !== null) return undefined
+  return `It has no complete copy. ${whyNoUpdates(state)}`
 }
 
 /** A planned failover is refused as a whole. Other runs go on without the VMs that cannot take part. */

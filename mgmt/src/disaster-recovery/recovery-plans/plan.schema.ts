@@ -89,7 +89,7 @@ export const RecoveryPlanVm = z.strictObject({
   status: z.enum(['empty', 'ready', 'failed-over', 'reversed', 'failed-back', 'deleted']).meta({
     description: 'reversed: it has failed over, and is replicated to its former site',
   }),
-  problem: z.string().optional().meta({ description: 'why it could not fail over, although it has data' }),
+  problem: z.string().optional().meta({ description: 'why it is not ready; absent while its first copy is under way' }),
   preview: FailoverPreview.optional(),
   hostId: Id.nullable(),
   siteId: Id.nullable().meta({ description: 'the site that replicates it; null for other standby VMs' }),
@@ -160,8 +160,7 @@ export const RecoveryPlanReverse = z.strictObject({
     description: 'you have checked that the VMs work here; required for those whose guest agent does not respond',
   }),
   discardChanges: z.boolean().default(false).meta({
-    description:
-      'required if a superseded VM has snapshots or unreplicated writes, or is protected; implies `confirmed`',
+    description: 'required if a superseded VM has snapshots or unreplicated writes, or is protected',
   }),
 })
 export type RecoveryPlanReverse = z.infer<typeof RecoveryPlanReverse>

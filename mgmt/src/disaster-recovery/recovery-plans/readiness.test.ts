@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ApiError } from '../../core/api/errors.ts'
 import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { setLevel } from '../../testing/api-client.ts'
 import { done, ended, lastRun, post, problemsOf, recoverySites, refusal, SOON } from '../../testing/recovery.ts'
@@ -67,6 +68,26 @@ describe('Ready', () => {
     await change(sites.dr, '/standby-vms/big-1', { enabled: true })
     await expectProblems('big', null)
     expect(await problemsOf(sites.dr)).toEqual([])
+  })
+
+  it('is lost with an alert for a VM that is deleted or gets no first copy, and without one during that copy', async () => {
+    const { hq, dr, siteId } = sites
+    await hq.api.createVm({ name: 'late', memoryMiB: 256, disks: [{ sizeGiB: 1 }] })
+    const { service } = hq.deps.features.sites
+    const never = Promise.withResolvers<never>()
+    never.promise.catch(() => {})
+    vi.spyOn(service, 'openStream').mockReturnValue(never.promise)
+    await post(hq, '/replications', { name: 'late', vmId: 'late', siteId })
+    await createPlan('late', ['late'])
+    expect([(await stateOf('late')).isReady, await problemsOf(dr)]).toEqual([false, []])
+    await change(dr, '/standby-vms/late', { enabled: false })
+    await expectProblems('late', /no complete copy.*paused/)
+    never.reject(new ApiError('unavailable', 'The link is down.'))
+    await dr.api.send('DELETE', '/standby-vms/late')
+    await expectProblems('late', /has been deleted/)
+    expect(await problemsOf(dr)).toEqual(['Recovery plan late is not ready'])
+    await dr.api.send('DELETE', '/recovery-plans/late')
+    await hq.api.send('DELETE', '/replications/late')
   })
 
   it('is the same dry run for a single standby', async () => {
@@ -237,7 +258,7 @@ describe('new addresses', () => {
   it('are undone by the failback', async () => {
     const { hq, dr } = sites
     const commands = commandsAt(hq)
-    await done(dr, action('moved', 'reverse'), { discardChanges: true })
+    await done(dr, action('moved', 'reverse'), { confirmed: true, discardChanges: true })
     await done(hq, action('moved'), { type: 'planned' })
     expect(commands).toEqual([[['-c', 'set 10.1.0.8'], false]])
     expect((await configOf(hq, 'legacy')).nics).toMatchObject([{ addresses: ['10.1.0.8'], connected: true }])

@@ -10,7 +10,14 @@ import { dryRun, type Readiness } from './dry-run.ts'
 import { findStandby, membersOf } from './members.ts'
 import type { PlanContext } from './plan.context.ts'
 import { planKind, type StoredPlan } from './plan.kind.ts'
-import { mappingsIn, memberIdsOf, standbyReadinessProblem, whyNotCurrent } from './plan.rules.ts'
+import {
+  mappingsIn,
+  memberIdsOf,
+  standbyReadinessProblem,
+  whyNotCurrent,
+  whyNotIn,
+  whyStillEmpty,
+} from './plan.rules.ts'
 import type { RecoveryPlan } from './plan.schema.ts'
 import type { Runs } from './runs/runs.ts'
 
@@ -104,9 +111,12 @@ export function createReadiness(context: PlanContext, standbys: StandbyService, 
     async ofPlan(plan: StoredPlan, { isExact = false } = {}): Promise<Pick<RecoveryPlan['state'], 'vms' | 'isReady'>> {
       const result = await resultOf(plan.id, { isExact })
       const checked = (await membersOf(context, plan.config.groups)).map(async vm => {
-        const standby = vm.status === 'ready' ? await findStandby(context, vm.id) : undefined
+        if (vm.status === 'deleted') return { ...vm, problem: whyNotIn('unplanned', vm) }
+        const standby = ['ready', 'empty'].includes(vm.status) ? await findStandby(context, vm.id) : undefined
         if (standby === undefined) return vm
-        const { preview, problem = whyNotCurrent(await standbys.stateOf(standby)) } = result?.vms.get(vm.id) ?? {}
+        const state = await standbys.stateOf(standby)
+        if (vm.status === 'empty') return { ...vm, problem: whyStillEmpty(state) }
+        const { preview, problem = whyNotCurrent(state) } = result?.vms.get(vm.id) ?? {}
         return { ...vm, ...(problem && { problem }), ...(preview && { preview }) }
       })
       const vms = await Promise.all(checked)

@@ -64,7 +64,7 @@ export function takeoverStore(core: Pick<Core, 'store' | 'hostId'>) {
     async promote(
       standby: StoredStandby,
       attemptId: string | null,
-      outcome: Pick<Takeover, 'vm' | 'claim'>,
+      outcome: Pick<Takeover, 'vm' | 'claim' | 'settings'>,
     ): Promise<void> {
       await confirmed(standby.id)
       await records.change(standby.id, current => {

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
 import { done, ended, post, recoverySites, refusal, SOON } from '../../testing/recovery.ts'
+import { takeoverStore } from '../recovery-plans/takeover.store.ts'
 import type { RecoveryPointList } from '../standby/points.schema.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'
 
@@ -56,7 +57,7 @@ describe('an earlier recovery point', () => {
   it('is tested with its settings and its removed disk', async () => {
     const { dr } = sites
     times = await withHistory('web')
-    expect(await pointsOf('web')).toMatchObject({ hours: 24, maxBytes: 2 * 2 ** 30 })
+    expect(await pointsOf('web')).toMatchObject({ hours: 24, maxBytes: 4 * 2 ** 30 })
     const { resourceId } = await post(dr, action('web', 'test'), { at: times.first })
     await expect.poll(() => dr.api.get(`/vms/${resourceId}`), SOON).toMatchObject({ state: { power: 'running' } })
     await expectVm(resourceId, 1, 2)
@@ -76,7 +77,7 @@ describe('an earlier recovery point', () => {
     expect(await failOver({ at: times.first })).toContain('takes a copy of the disks')
   })
 
-  it('leaves no copies when its failover fails', async () => {
+  it('leaves no copies, and no paused standby, when its failover fails', async () => {
     const { clone } = layers()
     vi.spyOn(layers(), 'clone')
       .mockImplementationOnce(clone)
@@ -85,6 +86,7 @@ describe('an earlier recovery point', () => {
     expect(error?.message).toContain('The pool is offline.')
     await expect.poll(() => volumesOf('web'), SOON).toHaveLength(2)
     expect(await timesOf('web')).toEqual(Object.values(times))
+    expect((await standbyOf('web')).config.enabled).toBe(true)
   })
 
   it('fails over on copies, so that another one can be tried', async () => {
@@ -113,6 +115,41 @@ describe('an earlier recovery point', () => {
     expect((await volumesOf('mail')).map(({ id }) => id)).toEqual(volumes.map(({ id }) => id))
     expect((await sites.dr.api.send('GET', '/standby-vms/mail')).statusCode).toBe(404)
   })
+})
+
+it('pauses the standby of a failover that was interrupted when its VM had the copies', async () => {
+  const { dr } = sites
+  const { first } = await withHistory('cut')
+  vi.spyOn(dr.deps.features.standbyStates.service, 'pause').mockRejectedValueOnce(new ApiError('unavailable', 'Cut.'))
+  await ended(dr, action('cut', 'fail-over'), { at: first, networkMappings, start: false })
+  await expectVm('cut', 1, 2)
+  await expect.poll(() => standbyOf('cut'), SOON).toMatchObject({ config: { enabled: false } })
+})
+
+it('keeps the points of a paused standby, and its place in a plan beside a second one', async () => {
+  const { dr, hq, siteId } = sites
+  const times = await withHistory('held')
+  const { id } = (await dr.api.send('PATCH', '/standby-vms/held', { enabled: false })).json()
+  await post(dr, '/recovery-plans', { name: 'held', groups: [{ standbyVmIds: [id] }], networkMappings })
+  await hq.api.send('DELETE', '/replications/held')
+  const second = await post(hq, '/replications', { name: 'held', vmId: 'held', siteId, enabled: false })
+  expect(second.state.standby.id).not.toBe(id)
+  const planOf = () => dr.api.get('/recovery-plans/held')
+  const full = vi.spyOn(layers(), 'space').mockResolvedValue({ sizeBytes: 0, availableBytes: 0, spareBytes: -1 })
+  await dr.api.send('PATCH', '/standby-vms/held', { networkMappings })
+  await expect.poll(async () => (await planOf()).state.vms[0].problem, SOON).toContain('takes a copy of the disks')
+  full.mockRestore()
+
+  await done(dr, action('held', 'fail-over'), { start: false })
+  await expectVm('held', 2, 1)
+  expect(await timesOf('held')).toEqual(Object.values(times))
+  await dr.api.completed(dr.api.send('DELETE', '/vms/held'))
+  await dr.api.send('PATCH', '/standby-vms/held', { maxLagHours: 48 })
+  await expect.poll(() => takeoverStore(dr.deps.core).get(id), SOON).toBeUndefined()
+  expect((await planOf()).state.vms).toMatchObject([{ id, status: 'ready' }])
+
+  await done(dr, action('held', 'fail-over'), { keepPoints: false, start: false })
+  expect((await dr.api.send('GET', `/standby-vms/${id}`)).statusCode).toBe(404)
 })
 
 describe('a plan', () => {
@@ -164,6 +201,7 @@ it('keeps the points for their hours while cycles arrive, and a removed disk as 
   await cycleAfter(25)
   expect(await timesOf('old')).not.toContain(times.second)
   await expect.poll(() => volumesOf('old'), SOON).toHaveLength(1)
+  expect((await pointsOf('old')).maxBytes).toBe(2 * 2 ** 30)
   await dr.api.send('PATCH', '/standby-vms/old', { recoveryPoints: { hours: 0 } })
   await expect.poll(() => timesOf('old'), SOON).toHaveLength(1)
 })

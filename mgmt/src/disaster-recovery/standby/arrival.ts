@@ -92,7 +92,7 @@ export async function planArrival(
     holdingProjectId,
     former:
       formerVm && formerVm.projectId !== holdingProjectId
-        ? { projectId: projectIdOf(formerVm), groupIds: lists.map(({ id }) => id) }
+        ? { projectId: projectIdOf(formerVm), groupIds: lists.map(({ id }) => id), tags: formerVm.config.tags }
         : undefined,
   })
   const { projectId, tags, groups } = tenancy

@@ -9,7 +9,10 @@ export const RecoveryPointRetention = z.strictObject({
     .min(1024 ** 2)
     .nullable()
     .default(null)
-    .meta({ description: 'cycles are refused above it; null for twice the size of the disks, and at least 1 GiB' }),
+    .meta({
+      description:
+        'cycles are refused above it; null for twice the size of the disks that the points have, and at least 1 GiB',
+    }),
 })
 export type RecoveryPointRetention = z.infer<typeof RecoveryPointRetention>
 
@@ -33,7 +36,7 @@ export const pointFields = {
   }),
   keepPoints: z.boolean().optional().meta({
     description:
-      'the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`',
+      'the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, and for a paused replica',
   }),
 }
 export type PointChoice = z.infer<z.ZodObject<typeof pointFields>>

@@ -8,6 +8,8 @@ import { pointFields, RecoveryPointRetention } from './points.schema.ts'
 /** Clients rely on each standby having a `backupTargetId`, so a replica has the nil UUID. */
 export const NO_BACKUP_TARGET = '00000000-0000-0000-0000-000000000000'
 
+export const MAX_NETWORK_MAPPINGS = 100
+
 export const MaxLagSeconds = z.number().int().min(10).max(31_536_000)
 
 export const StandbyVmConfig = z.strictObject({
@@ -43,7 +45,7 @@ export const StandbyVmConfig = z.strictObject({
         ...addressField,
       }),
     )
-    .max(100)
+    .max(MAX_NETWORK_MAPPINGS)
     .meta({
       description: 'a network that is not listed maps to the one with its name, except for a replica from another site',
     }),

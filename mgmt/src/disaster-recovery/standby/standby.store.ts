@@ -82,6 +82,11 @@ export function standbyStates(core: Core) {
       return next
     },
 
+    /** Without cycles, no recovery point expires. */
+    async pause({ id }: StoredStandby): Promise<void> {
+      await standbys.update(id, ({ config }) => ({ config: { ...config, enabled: false } }))
+    },
+
     /** Leaves its volumes alone. One commit, because a replica without its state would write to them again. */
     async forget({ id }: StoredStandby): Promise<void> {
       for (let current = await standbys.get(id); current !== undefined; current = await standbys.get(id))

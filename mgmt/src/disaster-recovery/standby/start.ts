@@ -38,7 +38,7 @@ export async function startTest(context: StandbyContext, standby: StoredStandby,
   const { standbys } = context
   const { kind, seconds, end, ofPlan } = test
   const { points } = context.ports.replicas
-  const point = await points.choose(standby, { at: test.at })
+  const point = await points.choose(standby, { at: test.at, keepPoints: false })
   const { held } = point
   const sent = { ...parseContents(held.contents), name: standby.name }
   const { contents, arrival } = await planArrival(context, standby, sent, ofPlan?.mappings ?? {})

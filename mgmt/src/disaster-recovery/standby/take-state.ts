@@ -1,9 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
-import { openKind } from '../../core/kinds/kind-store.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { PointChoice } from './points.schema.ts'
 import type { StandbyContext } from './standby.context.ts'
-import { type Held, type StoredStandby, standbyKind } from './standby.kind.ts'
+import type { Held, StoredStandby } from './standby.kind.ts'
 import { finishUpdate, isHandedOver } from './update.ts'
 
 /** The disks that a failover gives to its VM: those of the standby, or copies of them. */
@@ -34,16 +33,18 @@ export async function takeState(
   choice: PointChoice,
   task: TaskContext,
 ): Promise<TakenState> {
-  const { core, standbys } = context
+  const { standbys } = context
   const { replicas } = context.ports
   if (standby.config.replication) await replicas.seal(standby)
   // What has already failed over is refused by `finishUpdate`.
   const point = (await isHandedOver(context, standby)) ? undefined : await replicas.points.choose(standby, choice)
   if (point?.keepsPoints) {
-    // Without cycles, no point expires.
-    await openKind(core, standbyKind).update(standby.id, ({ config }) => ({ config: { ...config, enabled: false } }))
-    const held = await replicas.points.copy(standby, point, task)
-    return { held, release: async () => task.log('The standby is paused. Delete it when the VM has proven good') }
+    // Until the VM has the copies, the seal keeps cycles out, and so keeps points from expiring.
+    const release = async () => {
+      await standbys.pause(standby)
+      task.log('The standby is paused. Delete it when the VM has proven good')
+    }
+    return { held: await replicas.points.copy(standby, point, task), release }
   }
   if (point && !point.isNewest) await replicas.points.rewind(standby, point, task)
   await finishUpdate(context, standby, task).catch(standby.config.replication ? withWayOut : undefined)

@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { identityOf } from '../recovery-plans/holder/holder.rules.ts'
+import { TargetSettings } from '../recovery-plans/plan.kind.ts'
 import { takeoverStore } from '../recovery-plans/takeover.store.ts'
 import type { StandbyContext } from './standby.context.ts'
 import { type Held, type StoredStandby, standbyKind } from './standby.kind.ts'
@@ -46,7 +47,9 @@ export async function recordingTakeover(
   const parsed = parseContents(contents)
   const claim = await context.ports.recovery.prepareClaim(identityOf(parsed), standby)
   const vm = { vmId, hasAgent: parsed.hasAgent, stateTime }
-  await takeoverStore(context.core).promote(standby, attempt?.id ?? null, { vm, ...(claim && { claim }) })
+  const mayReturn = standby.config.replication?.siteId && context.core.level.current() >= 4
+  const outcome = { vm, ...(claim && { claim }), ...(mayReturn && { settings: TargetSettings.parse(standby.config) }) }
+  await takeoverStore(context.core).promote(standby, attempt?.id ?? null, outcome)
   await promote().finally(() => settleTakeover(context, standby.id))
 }
 

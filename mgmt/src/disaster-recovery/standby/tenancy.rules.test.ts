@@ -54,6 +54,10 @@ it('needs a mapping for each group that does not contain the VM anyway', () => {
 it("keeps a customer's tags from selecting the rules of the operator", () => {
   const projectMappings = [{ from: 'acme', projectId: DEFAULT_PROJECT_ID }]
   expect(arrive({ projectMappings })).toMatchObject({ tags: ['db'], groups: [] })
+  const former = { projectId: DEFAULT_PROJECT_ID, groupIds: [], tags: ['db'] }
+  expect(arrive({ projectMappings }, { origin }, former)).toMatchObject({ tags: ['db'], groups: [] })
+  const elsewhere = { projectId: 'acme-here', groupIds: [], tags: ['web'] }
+  expect(arrive({ projectMappings }, { origin }, elsewhere).tags).toEqual(['db'])
 })
 
 it('gives a VM that fails back what it had, but no counterpart for a group that it has joined since', () => {
@@ -62,13 +66,13 @@ it('gives a VM that fails back what it had, but no counterpart for a group that 
     { id: 'b', name: 'acme:joined' },
   ]
   const sent = { origin: { ...origin, securityGroups } }
-  expect(arrive({}, sent, { projectId: 'acme-here', groupIds: ['admins'] })).toMatchObject({
+  expect(arrive({}, sent, { projectId: 'acme-here', groupIds: ['admins'], tags: [] })).toMatchObject({
     projectId: 'acme-here',
     groups: ['mail', 'db', 'admins'],
     unmapped: ['acme:joined'],
   })
   expect(arrive(toAcme, sent).unmapped).toEqual(['acme:arrived', 'acme:joined'])
-  expect(arrive({}, sent, { projectId: DEFAULT_PROJECT_ID, groupIds: [] }).tags).toEqual(['web', 'db'])
+  expect(arrive({}, sent, { projectId: DEFAULT_PROJECT_ID, groupIds: [], tags: ['web'] }).tags).toEqual(['web', 'db'])
 })
 
 it('maps by name for a migration and for backups', () => {

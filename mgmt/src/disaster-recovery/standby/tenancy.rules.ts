@@ -15,7 +15,7 @@ export interface Surroundings {
   /** For the VMs whose project has no mapping. Nobody is a member of it, and it has no groups for tags to select. */
   holdingProjectId: string
   /** What the VM had when it last ran here. */
-  former: { projectId: string; groupIds: readonly string[] } | undefined
+  former: { projectId: string; groupIds: readonly string[]; tags: readonly string[] } | undefined
 }
 
 const DEFAULT_PROJECT = { id: DEFAULT_PROJECT_ID, name: 'default' }
@@ -47,10 +47,11 @@ export function tenancyOf(manifest: Manifest, mappings: Mappings, here: Surround
     group.config.mandatory ? isMemberWith([])(group) : projectIdOf(group) === projectId,
   )
   // A customer has chosen these tags, so they must not select the rules of the operator.
-  const isGuest = source !== DEFAULT_PROJECT && projectId === DEFAULT_PROJECT_ID && !isBack
+  const isGuest = source !== DEFAULT_PROJECT && projectId === DEFAULT_PROJECT_ID
+  const hadHere = (tag: string) => isBack && here.former?.tags.includes(tag)
   const selects = (tag: string) => usable.some(group => !group.config.mandatory && isMemberWith([tag])(group))
   const { kept: tags = [], dropped: droppedTags = [] } = Object.groupBy(manifest.config.tags, tag =>
-    isGuest && selects(tag) ? 'dropped' : 'kept',
+    isGuest && selects(tag) && !hadHere(tag) ? 'dropped' : 'kept',
   )
   const automatic = usable.filter(isMemberWith(tags))
 

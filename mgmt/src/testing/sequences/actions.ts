@@ -12,7 +12,9 @@ export interface Turn {
   random: Random
 }
 
-export const vmAt = ({ deps }: TestSite, name: string) => deps.features.vms.service.list().find(vm => vm.name === name)
+/** A standby that is created beside a paused one gets a suffix, and so does its VM. */
+export const vmAt = ({ deps }: TestSite, name: string) =>
+  deps.features.vms.service.list().find(vm => vm.name.replace(/(-[0-9a-f]{6})+$/, '') === name)
 export const linkOf = ({ deps }: TestSite) => deps.features.sites.service.list()[0]
 
 export function isLive(site: TestSite, name: string): boolean {
@@ -52,6 +54,11 @@ const toggle = (list: string) => async (turn: Turn) => {
 }
 const remove = (list: string) => (turn: Turn) => attempt(turn.site, 'DELETE', `/${list}/${turn.name}`)
 const discarding = ({ random }: Turn) => ({ discardChanges: !random.oneIn(4) })
+/** A careless user also vouches for a VM that is off. */
+const reversing = (turn: Turn) => {
+  const { discardChanges } = discarding(turn)
+  return { discardChanges, confirmed: discardChanges }
+}
 
 async function replicate(turn: Turn) {
   const { site, name } = turn
@@ -75,7 +82,7 @@ const ACTIONS: [name: string, need: Need, weight: number, run: (turn: Turn) => P
   ['allow starts', 'locked', 10, act('vms', 'allow-starts')],
   ['connect the adapter', 'locked', 2, connect],
   ['undo for the VM', 'unreplicated', 2, act('vms', 'undo-failover', discarding)],
-  ['reverse for the VM', 'unreplicated', 2, act('vms', 'reverse-replication', discarding)],
+  ['reverse for the VM', 'unreplicated', 2, act('vms', 'reverse-replication', reversing)],
   ['replicate', 'unreplicated', 2, replicate],
   ['migrate', 'vm', 1, act('vms', 'migrate-to-site', ({ site }) => ({ siteId: linkOf(site)?.id, keepSource: true }))],
   ['run a cycle', 'replication', 1, act('replications', 'run')],
@@ -93,7 +100,7 @@ const ACTIONS: [name: string, need: Need, weight: number, run: (turn: Turn) => P
   ['planned failover', 'plan', 3, act('recovery-plans', 'fail-over', () => ({ type: 'planned' }))],
   ['unplanned failover', 'plan', 4, act('recovery-plans', 'fail-over', () => ({ type: 'unplanned' }))],
   ['undo for the plan', 'plan', 2, act('recovery-plans', 'undo-failover', discarding)],
-  ['reverse for the plan', 'plan', 2, act('recovery-plans', 'reverse', discarding)],
+  ['reverse for the plan', 'plan', 2, act('recovery-plans', 'reverse', reversing)],
 ]
 
 /** The actions that are worth trying at a site, each as often as its weight. */

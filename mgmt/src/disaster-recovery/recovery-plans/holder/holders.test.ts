@@ -18,6 +18,7 @@ import { isLive, linkOf } from '../../../testing/sequences/actions.ts'
 import { pairSites, testSite, untilStatus } from '../../../testing/sites.ts'
 import { HOLDER } from '../operations.ts'
 import { startLockRecord } from '../plan.kind.ts'
+import { takeoverStore } from '../takeover.store.ts'
 import { holdingRecord } from './holder.kind.ts'
 import { claimOf } from './holder.rules.ts'
 
@@ -88,9 +89,9 @@ describe('one site runs a VM', () => {
     await expect.poll(() => problemsOf(hq), SOON).toContain('Both this site and dr have taken both over')
     await done(dr, '/vms/both/actions/stop')
     await post(hq, '/vms/both/actions/allow-starts')
-    expect((await ended(hq, '/vms/both/actions/reverse-replication', DISCARD)).error?.message).toContain(
-      'Administrator',
-    )
+    expect(
+      (await ended(hq, '/vms/both/actions/reverse-replication', { ...DISCARD, confirmed: true })).error?.message,
+    ).toContain('Administrator')
     await post(dr, '/vms/both/actions/allow-starts')
     await done(dr, '/vms/both/actions/start')
   })
@@ -151,6 +152,41 @@ describe('undoing a failover', () => {
     expect([statesOf('oops'), await statusIn('oops')]).toEqual([['running', 'absent'], 'ready'])
   })
 
+  it('gives the new standby the settings of the former one, without mappings to what is gone', async () => {
+    const { dr } = sites
+    await post(dr, '/projects', { name: 'gone' })
+    const addresses = { sourceSubnet: '10.1.0.0/24', targetSubnet: '10.2.0.0/24' }
+    const projectMappings = ['default', 'gone'].map(name => ({ from: `${name}-there`, projectId: name }))
+    const response = await dr.api.send('PATCH', '/standby-vms/oops', {
+      networkMappings: [{ from: 'lan', networkId: 'dr-lan', addresses }],
+      projectMappings,
+      securityGroupMappings: [{ from: 'admins', securityGroupId: null }],
+      recoveryPoints: { hours: 72 },
+      keepAbandonedDays: null,
+      maxLagSeconds: 7200,
+    })
+    expect(response.statusCode, response.body).toBe(200)
+    const { replication: _, ...config } = response.json().config
+    await failOver('oops')
+    expect((await dr.api.send('DELETE', '/projects/gone')).statusCode).toBe(204)
+    await done(dr, action('oops', 'undo-failover'), DISCARD)
+    expect((await dr.api.get('/standby-vms/oops')).config).toMatchObject({
+      ...config,
+      projectMappings: config.projectMappings.slice(0, 1),
+    })
+  })
+
+  it('puts the new standby into the plan when the paused one has stayed', async () => {
+    const { dr } = sites
+    await protect('frozen', 'frozen')
+    const { id } = (await dr.api.send('PATCH', '/standby-vms/frozen', { enabled: false })).json()
+    await failOver('frozen')
+    await done(dr, action('frozen', 'undo-failover'), DISCARD)
+    const [member] = (await dr.api.get('/recovery-plans/frozen')).state.vms
+    expect([member.id === id, member.status]).toEqual([false, 'ready'])
+    expect((await dr.api.get(`/standby-vms/${id}`)).state.status).toBe('paused')
+  })
+
   it('works for a single VM, as does a reversal, after which there is nothing to go back to', async () => {
     const { hq, dr } = sites
     await dr.api.send('DELETE', '/recovery-plans/oops')
@@ -185,6 +221,8 @@ it('level 3 stores only its own records, and level 4 goes on from them', async (
   expect(await refusal(hq, '/vms/early/actions/allow-starts')).toContain('still running at dr')
   expect(await refusal(dr, action('early', 'undo-failover'), {})).toContain('requires feature level 4')
   expect(await holdingsOf(id)).toEqual([false, false])
+  const takeover = await takeoverStore(dr.deps.core).ofVm(id)
+  expect([takeover?.status, takeover?.settings]).toEqual(['done', undefined])
 
   setLevel(dr, 4)
   expect((await ended(dr, action('early', 'undo-failover'), {})).error?.message).toContain('Update hq first')

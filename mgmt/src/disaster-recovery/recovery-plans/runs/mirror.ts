@@ -21,8 +21,20 @@ export const mapMembers = (groups: readonly RecoveryGroup[], map: (id: string) =
 /** `seeds` name the standby that each VM has become, for a VM whose id is not the same at both sites. */
 type Seeds = { siteId: string; seeds: readonly { vmId: string; standbyId: string }[] }
 
+/** A standby that has kept its recovery points only gives way to one that its VM has become. */
+async function successorOf({ core, standbys }: PlanContext, id: string, siteId: string, vmIds: readonly string[]) {
+  const replicas = (await readKind(core.store, standbyKind).list()).filter(
+    ({ config }) => config.replication?.siteId === siteId && vmIds.includes(config.sourceVmId),
+  )
+  if (!replicas.some(each => each.id === id)) return replicas.at(-1)?.id
+  for (const replica of replicas.toReversed())
+    if (replica.id !== id && (await standbys.get(replica)).formerVm) return replica.id
+  return id
+}
+
 /** When a VM that had failed over is gone, the replica of the same source takes its place in the plans. */
-export async function returnToPlans({ core }: PlanContext, told?: Seeds): Promise<void> {
+export async function returnToPlans(context: PlanContext, told?: Seeds): Promise<void> {
+  const { core } = context
   const plans = openKind(core, planKind)
   const { records: takeovers } = takeoverStore(core)
   for (const { id, value, revision } of await takeovers.listReadable()) {
@@ -30,9 +42,7 @@ export async function returnToPlans({ core }: PlanContext, told?: Seeds): Promis
     if (status !== 'done' || !siteId || !vm || (await readKind(core.store, vmKind).has(vm.vmId))) continue
     const successorId =
       (told?.siteId === siteId && told.seeds.find(({ vmId }) => vmId === vm.vmId)?.standbyId) ||
-      (await readKind(core.store, standbyKind).list()).findLast(
-        ({ config }) => config.replication?.siteId === siteId && [sourceVmId, vm.vmId].includes(config.sourceVmId),
-      )?.id
+      (await successorOf(context, id, siteId, [sourceVmId, vm.vmId]))
     if (successorId === undefined) continue
     const replace = (groups: readonly RecoveryGroup[]) =>
       mapMembers(groups, each => (each !== id ? each : memberIdsOf(groups).includes(successorId) ? [] : successorId))

@@ -48,7 +48,7 @@ export async function reverse(
       isStandbyUnknown ||= current.state.standby === null
       return
     }
-    await requireConfirmed(context, vmId, { confirmed, discardChanges })
+    await requireConfirmed(context, vmId, confirmed)
     const seed = await sites
       .call(siteId, SOURCE.describeSuperseded, { vmId: seedVmId, attemptId, discardChanges })
       .catch(error => {

@@ -13,6 +13,7 @@ import { ATTACH, type Attachment, DETACH, FIND_STANDBY, LIST_TARGETS } from '../
 import type { ReplicationContext } from '../replication.context.ts'
 import { createAbandonment, plannedIds } from './abandonment.ts'
 import { choosePlace, type Place, placesFor, requireBytes, requireGrant, requirePools } from './admission.rules.ts'
+import { formerSettings } from './former-settings.ts'
 import { bytesBeside, replicasOf } from './volumes.ts'
 
 /** Bounds the records that another site can add to the store. */
@@ -104,7 +105,9 @@ export function serveAttachments(context: ReplicationContext, parts: AttachmentP
     const replication = { id, siteId: caller.siteId, maxLagSeconds }
     // A disk with a mapping would not follow a later change of the pool.
     const diskMappings = mappings?.diskMappings.filter(each => each.poolId !== poolId) ?? []
-    const config: StandbyVmConfig = { ...defaults, ...mappings, diskMappings, poolId, replication }
+    const former =
+      seed && mappings && (await formerSettings(context, { ...mappings, vmId: seed.id, siteId: caller.siteId }))
+    const config: StandbyVmConfig = { ...defaults, ...mappings, ...former, diskMappings, poolId, replication }
     return await withFreeName(name, id, free => store.create({ id, name: free, config, hostId, phase: 'ready' }))
   }
 

@@ -5,7 +5,6 @@ import { forEachDisk } from '../../../core/tasks/for-each-disk.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import { noSpace } from '../../../storage/storage.rules.ts'
 import { volumeName } from '../../../vms/vm.rules.ts'
-import { retentionOf } from '../../standby/points.rules.ts'
 import type { Held, StoredStandby } from '../../standby/standby.kind.ts'
 import { standbyRef, volumeOf } from '../../standby/standby.rules.ts'
 import type { ReplicationContext } from '../replication.context.ts'
@@ -29,7 +28,7 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
     return {
       items: items.map(({ timeMs, changedBytes }) => ({ at: isoOf(timeMs), changedBytes })),
       usedBytes: sizeBytes,
-      ...retentionOf(standby.config, held?.disks ?? []),
+      ...(await states.retentionOf(standby, held?.disks ?? [])),
     }
   }
 
@@ -88,7 +87,9 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
 
     async choose(standby, { at, keepPoints }) {
       const newest = await standbys.requireHeld(standby)
-      if (at === undefined && !keepPoints) return { held: newest, isNewest: true, keepsPoints: false }
+      // Whoever has paused a standby distrusts its source, so the newest state may be the damaged one.
+      const keepsPoints = keepPoints ?? (at !== undefined || (!standby.config.enabled && core.level.current() >= 4))
+      if (at === undefined && !keepsPoints) return { held: newest, isNewest: true, keepsPoints: false }
       core.level.require(4, 'Choosing a recovery point')
       const timeMs = at === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(at)
       if (!standby.config.replication) {
@@ -100,7 +101,7 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
       const { commit, note, isNewest } = point
       // Cycles without changes have confirmed the newest point since it was captured.
       const backupTime = isNewest && Date.parse(newest.backupTime) <= timeMs ? newest.backupTime : commit.capturedAt
-      return { held: { ...heldOf(commit, note), backupTime }, commit, isNewest, keepsPoints: keepPoints ?? true }
+      return { held: { ...heldOf(commit, note), backupTime }, commit, isNewest, keepsPoints }
     },
 
     async requireRoom({ held, keepsPoints }) {

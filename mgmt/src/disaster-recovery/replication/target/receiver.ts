@@ -10,7 +10,6 @@ import { type Contents, parseContents, volumeIn } from '../../../vms/backup/cont
 import { diskName } from '../../../vms/backup/disk-name.rules.ts'
 import { LIMITS } from '../../../vms/hardware/limits.rules.ts'
 import { withSourceLimit } from '../../standby/abandonment.rules.ts'
-import { retentionOf } from '../../standby/points.rules.ts'
 import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
 import { isHandedOver, isOfVm } from '../../standby/update.ts'
 import type { ReplicaDisk, ReplicaState } from '../engine/engine.driver.ts'
@@ -100,7 +99,11 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     if (standby === undefined || !(await store.has(id))) return await removeRemains(id)
     const before = await standbys.get(standby)
     try {
-      if ((await engine.state(id)).isSealed) await engine.setSealed(id, false)
+      if ((await engine.state(id)).isSealed) {
+        // A failover may have been interrupted just after its VM had taken copies of the disks.
+        if (before.spareVolumeIds.some(volumeId => isOfVm(context, volumeId))) await standbys.pause(standby)
+        await engine.setSealed(id, false)
+      }
       await states.settle(standby, signal)
       if (before.error !== null) await standbys.change(standby, { error: null })
     } catch (cause) {
@@ -140,7 +143,7 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
   /** What makes a commit a recovery point. An earlier version could not read its log. */
   const pointOptions = async (standby: StoredStandby, disks: ReplicaDisk[], how: Pick<How, 'isFrozen' | 'signal'>) => {
     if (core.level.current() < 4) return {}
-    const { hours, maxBytes } = retentionOf(standby.config, disks)
+    const { hours, maxBytes } = await states.retentionOf(standby, disks)
     const maxPointBytes = hours === 0 ? Number.MAX_SAFE_INTEGER : maxBytes
     return { maxPointBytes, keyVolumeId: await provideKey(standby, disks, how) }
   }

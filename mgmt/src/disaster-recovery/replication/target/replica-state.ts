@@ -77,6 +77,15 @@ export function replicaStates(context: ReplicationContext) {
     publish,
     expire,
 
+    /** With a removed disk for as long as points have it, because its overwritten blocks stay as long. */
+    async retentionOf(standby: StoredStandby, disks: readonly { volumeId: string; sizeBytes: number }[]) {
+      const { keyVolumeIds = [] } = await standbys.get(standby)
+      const former = (await engine.state(standby.id)).volumeIds
+        .filter(id => !keyVolumeIds.includes(id) && !disks.some(({ volumeId }) => volumeId === id))
+        .flatMap(id => context.ports.storage.describeVolume(id) ?? [])
+      return retentionOf(standby.config, [...disks, ...former])
+    },
+
     addSpare: (standby: StoredStandby, volumeIds: string[], { isKey = false } = {}) =>
       inTurn(standby.id, async () => {
         const { spareVolumeIds, keyVolumeIds = [] } = await standbys.get(standby)

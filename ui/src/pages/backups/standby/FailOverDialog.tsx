@@ -66,7 +66,7 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
     <FormDialog
       title={title}
       description={
-        point.choice.keepPoints
+        point.keepsPoints
           ? 'An ordinary VM is created from the standby.'
           : 'The standby becomes an ordinary VM, and is no longer updated.'
       }

@@ -1,6 +1,7 @@
-import { useQueries } from '@tanstack/react-query'
+import { useQueries, useQuery } from '@tanstack/react-query'
 import { ChevronLeft, ChevronRight } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
+import { queries } from '../../../api/queries.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
@@ -18,7 +19,11 @@ const BARS = 96
 const MAX_STANDBYS = 25
 
 const STARTS = [
-  { value: 'newest', label: 'Newest state', description: 'A failover to it discards the other points.' },
+  {
+    value: 'newest',
+    label: 'Newest state',
+    description: 'A failover to it discards the other points, unless the standby is paused.',
+  },
   { value: 'earlier', label: 'Earlier point', description: 'From before an attack or a mistake.' },
 ] as const
 
@@ -113,6 +118,10 @@ export function usePointPicker(
   const [chosenMs, setChosenMs] = useState(initialAt ? Date.parse(initialAt) : undefined)
   const [keepPoints, setKeepPoints] = useState(true)
   const isEarlier = start === 'earlier' && standbyIds.length > 0
+  const standbys = useQuery(standbyQueries.list()).data
+  const hasPaused = standbys?.some(({ id, config }) => standbyIds.includes(id) && config.replication && !config.enabled)
+  const hasPoints = (useQuery(queries.cluster()).data?.level.current ?? 4) >= 4
+  const mayKeep = canKeep && (isEarlier || (hasPaused && hasPoints))
   const lists = useQueries({ queries: (isEarlier ? standbyIds : []).slice(0, MAX_STANDBYS).map(standbyQueries.points) })
   const error = lists.find(list => list.error)?.error
   const points = lists.some(({ isPending }) => isPending) ? [] : mergePoints(lists.flatMap(({ data }) => data ?? []))
@@ -128,9 +137,9 @@ export function usePointPicker(
       )}
       {isEarlier && points.length === 0 && !error && <Skeleton className="h-40" />}
       {isEarlier && points.length > 0 && <Timeline points={points} timeMs={timeMs ?? 0} onChange={setChosenMs} />}
-      {isEarlier && canKeep && (
+      {mayKeep && (
         <Checkbox
-          label="Keep the recovery points"
+          label={isEarlier ? 'Keep the recovery points' : 'Keep the recovery points of paused standbys'}
           hint="The disks are copied, and the standby stays, paused, so that you can try another point. Without it, the failover is faster and needs no space, but all other points are lost."
           checked={keepPoints}
           onChange={setKeepPoints}
@@ -138,11 +147,15 @@ export function usePointPicker(
       )}
     </>
   )
-  const choice: { at?: string; keepPoints?: boolean } =
-    isEarlier && isValid ? { at: isoOf(timeMs), ...(canKeep && { keepPoints }) } : {}
+  // The service keeps them by default in both cases, and decides for each standby of a plan.
+  const choice = {
+    ...(isEarlier && isValid && { at: isoOf(timeMs) }),
+    ...(mayKeep && !keepPoints && { keepPoints }),
+  }
   return {
     field,
     isEarlier,
+    keepsPoints: mayKeep && keepPoints,
     choice,
     reason: isEarlier && !isValid ? 'Choose a time that has a recovery point' : null,
   }
