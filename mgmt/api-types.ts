@@ -5293,7 +5293,7 @@ export type RecoveryPlanList = {
 export type RecoveryPlanReverse = {
   /** only these VMs of the plan, by name or id */
   vms?: string[] | undefined
-  /** you have checked that the VMs work here; required for those whose guest agent does not respond */
+  /** you have checked that the VMs work here; required for those whose guest agent does not respond. By default the same as `discardChanges` */
   confirmed?: boolean | undefined
   /** required if a superseded VM has snapshots or unreplicated writes, or is protected */
   discardChanges?: boolean | undefined
@@ -8343,7 +8343,7 @@ export type VmRestore = {
 }
 
 export type VmReverseReplication = {
-  /** you have checked that the VMs work here; required for those whose guest agent does not respond */
+  /** you have checked that the VMs work here; required for those whose guest agent does not respond. By default the same as `discardChanges` */
   confirmed?: boolean | undefined
   /** required if a superseded VM has snapshots or unreplicated writes, or is protected */
   discardChanges?: boolean | undefined

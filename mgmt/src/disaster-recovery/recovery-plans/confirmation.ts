@@ -6,7 +6,7 @@ const AGENT_SECONDS = 5
 
 /**
  * Precedes a reversal, which overwrites the former copy of a VM. A running QEMU proves nothing: either the guest agent
- * responds now, or a user has checked the VM. Consent to discard changes is no such check (adr/0202).
+ * responds now, or a user has checked the VM (adr/0202).
  */
 export async function requireConfirmed({ sites }: PlanContext, vmId: string, confirmed: boolean): Promise<void> {
   if (confirmed) return

@@ -28,10 +28,11 @@ it('compares the whole disks while the guest still runs, before a planned failov
 
 it('overwrites the former disks of a VM without a guest agent only when a user has confirmed it', async () => {
   const path = '/recovery-plans/plain/actions/reverse'
+  const unchecked = { discardChanges: true, confirmed: false }
   expect((await ended(sites.dr, path, {})).error?.message).toContain('No guest agent responds')
-  expect((await ended(sites.dr, path, { discardChanges: true })).error?.message).toContain('No guest agent responds')
+  expect((await ended(sites.dr, path, unchecked)).error?.message).toContain('No guest agent responds')
   await done(sites.dr, `/vms/${NO_AGENT}/actions/stop`)
-  expect((await ended(sites.dr, path, { discardChanges: true })).error?.message).toContain('It is not running here')
+  expect((await ended(sites.dr, path, unchecked)).error?.message).toContain('It is not running here')
   await done(sites.dr, `/vms/${NO_AGENT}/actions/start`)
   expect(statesOf(NO_AGENT)).toEqual(['off superseded', 'running'])
   await done(sites.dr, path, { confirmed: true })

@@ -156,8 +156,9 @@ export type RecoveryPlanFailover = z.infer<typeof RecoveryPlanFailover>
 
 export const RecoveryPlanReverse = z.strictObject({
   vms: selection,
-  confirmed: z.boolean().default(false).meta({
-    description: 'you have checked that the VMs work here; required for those whose guest agent does not respond',
+  confirmed: z.boolean().optional().meta({
+    description:
+      'you have checked that the VMs work here; required for those whose guest agent does not respond. By default the same as `discardChanges`',
   }),
   discardChanges: z.boolean().default(false).meta({
     description: 'required if a superseded VM has snapshots or unreplicated writes, or is protected',

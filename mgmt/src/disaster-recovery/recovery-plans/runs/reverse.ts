@@ -48,7 +48,8 @@ export async function reverse(
       isStandbyUnknown ||= current.state.standby === null
       return
     }
-    await requireConfirmed(context, vmId, confirmed)
+    // As released, `discardChanges` alone also overrides a VM that is off. The UI asks for both.
+    await requireConfirmed(context, vmId, confirmed ?? discardChanges)
     const seed = await sites
       .call(siteId, SOURCE.describeSuperseded, { vmId: seedVmId, attemptId, discardChanges })
       .catch(error => {
