@@ -36,8 +36,8 @@ onContainers('a pool on one disk', options, hosts => {
     const pool = await sh('ceph osd pool ls 2>/dev/null | grep limiquantix')
     const key = await sh('ceph auth get-key client.limiquantix 2>/dev/null')
     const source = { type: 'ceph', monitors: [hosts.first.address], user: 'limiquantix', pool }
-    await site.run(hosts.first, '/pools', { name: 'again', source, key })
+    site.poolId = await site.run(hosts.first, '/pools', { name: 'again', source, key })
     // Recovering volumes maps them, which containers cannot do.
-    expect(await site.texts(hosts.first)).toBe('kept')
+    expect(await sh(`CEPH_POOL=${pool} ${site.client} texts 2>/dev/null`)).toBe('kept')
   })
 })

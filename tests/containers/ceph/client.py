@@ -5,6 +5,8 @@ usage: client.py POOL_ID write LOG      writes until it is ended, and logs each 
        client.py POOL_ID fill TEXT      writes the text to each of 40 objects
        client.py POOL_ID texts          prints the different texts that those objects have
        client.py POOL_ID latency COUNT  prints the milliseconds of durable 4 KiB writes, in the pool and in the local one
+
+CEPH_POOL names the pool of an existing Ceph cluster.
 """
 import functools, itertools, json, mmap, os, sys, threading, time
 import rados
@@ -14,7 +16,7 @@ FILLED = [f'filled-{number}' for number in range(40)]
 pool_id, verb, *arguments = sys.argv[1:]
 cluster = rados.Rados(conffile=f'/var/lib/ceph/clients/{pool_id}.conf', name='client.limiquantix')
 cluster.connect()
-pool = cluster.open_ioctx(f'limiquantix-{pool_id[-12:]}')
+pool = cluster.open_ioctx(os.environ.get('CEPH_POOL', f'limiquantix-{pool_id[-12:]}'))
 
 
 def record(log, queue, number):
