@@ -73,12 +73,11 @@ export async function busyGuest(hosts: ThreeHosts, { source }: NfsExport) {
       hosts.api.post<{ taskId: string }>(`${path}/actions/migrate`, { hostId: guest.target.id, live: true, postCopy }),
 
     async untilLogged(pattern: RegExp) {
-      const outcome = async () => {
-        const running = (await hosts.list<Task>('tasks')).filter(({ endedAt }) => endedAt === null)
-        if (running.length === 0) return 'all tasks have ended'
-        return running.some(({ log }) => log.some(({ message }) => pattern.test(message))) && 'logged'
-      }
-      expect(await until(`a task logs ${pattern}`, outcome, { ...soon, everyMs: 300 })).toBe('logged')
+      const isLogged = async () =>
+        (await hosts.list<Task>('tasks')).some(
+          ({ endedAt, log }) => endedAt === null && log.some(({ message }) => pattern.test(message)),
+        )
+      await until(`a task logs ${pattern}`, isLogged, { ...soon, everyMs: 300 })
     },
 
     /** Leaves it in post-copy for about a minute, or until the limit is lifted. */
