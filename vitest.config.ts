@@ -86,6 +86,20 @@ export default defineConfig({
       },
       {
         test: {
+          name: 'kernel',
+          env: { REQUEST_MS: '240000', OWN_KERNELS: '1' },
+          include: ['tests/kernel/*.test.ts'],
+          globalSetup: ['tests/kernel/lab/setup.ts'],
+          setupFiles: ['tests/system/cleanup.ts'],
+          pool: labPool,
+          testTimeout: 1_200_000,
+          hookTimeout: 1_200_000,
+          expect: { poll: { timeout: 300_000, interval: 1_000 } },
+          maxWorkers: 1,
+        },
+      },
+      {
+        test: {
           name: 'system',
           // On a busy machine, an emulated host needs more than a minute for its setup.
           env: { REQUEST_MS: '240000' },

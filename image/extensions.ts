@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { encodeExtensionHead } from '../mgmt/src/host/extensions/extension-file.schema.ts'
-import { ensureImage } from './build.ts'
+import { ensureImage, QUICK } from './build.ts'
 import { buildLock } from './build-lock.ts'
 import { appendTo, imageVersionOf, partitionsOf, SECTOR, sha256, wholeFile } from './disk-image.ts'
 import { inputsHash } from './inputs.ts'
@@ -27,7 +27,7 @@ export async function buildExtensionImage(): Promise<string> {
 
 /** Builds the image, and the extension for it, if they are out of date. Returns the extension's path. */
 export async function ensureExtension(): Promise<string> {
-  await ensureImage()
+  if (!QUICK) await ensureImage()
   await using _ = await buildLock('extensions')
   const { esp } = partitionsOf(await program('sfdisk', ['--json', IMAGE]))
   const version = await imageVersionOf(IMAGE, esp)

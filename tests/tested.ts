@@ -9,7 +9,7 @@ import { repoFiles, textOf } from './repo/files.ts'
 
 const PAGE = 'tests/tested.md'
 
-const paths = repoFiles().filter(path => /^tests\/(containers|system)\/.*\.ts$/.test(path))
+const paths = repoFiles().filter(path => /^tests\/(containers|kernel|system)\/.*\.ts$/.test(path))
 const sources = paths.map(path => ({ path, text: textOf(path) }))
 const table = coverageTable(coverageOf(sources), readRuns(), mainPaths(['containers', 'system']).map(nameOf))
 

@@ -15,8 +15,10 @@ const [SERVICE, UI] = [join(SOURCES, 'service'), join(SOURCES, 'ui')]
 /** The files that stand-ins need. They are fetched beforehand, because the lab of a test has no way out. */
 const EXTRAS = join(SOURCES, 'extras')
 
+/** The sources as they are now, in place of those in the image. */
+export const QUICK_LAYERS = QUICK ? [SERVICE, UI, join(ROOT, 'rootfs-overlay')] : []
 /** Directories that are laid over each other, the topmost first. */
-export const LAYERS = [EXTRAS, ...(QUICK ? [SERVICE, UI, join(ROOT, 'rootfs-overlay')] : []), UNPACKED]
+export const LAYERS = [EXTRAS, ...QUICK_LAYERS, UNPACKED]
 
 /** What `refresh` has made a directory from; undefined for any other directory. */
 const stampOf = (directory: string) =>
@@ -36,7 +38,7 @@ export function refresh(directory: string, sources: string, make: (into: string)
 const pack = (script: string) =>
   execFileSync('npm', ['run', '--silent', script], { cwd: ROOT, env: { ...process.env, NODE_ENV: 'production' } })
 
-async function packSources(): Promise<void> {
+export async function packSources(): Promise<void> {
   refresh(
     SERVICE,
     await inputsHash(ROOT, [

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 /** Addresses for documentation (RFC 5737), which no real host has. */
 const NETWORK = '203.0.113'
 const FIRST = 11
+const LAB_NETWORK = '10.0.2.0/24'
 
 const ip = (...args: string[]) => execFileSync('ip', args, { stdio: ['ignore', 'ignore', 'pipe'] })
 
@@ -46,6 +47,7 @@ export class Segment {
       ip('-n', namespace, 'link', 'add', 'eth0', 'type', 'veth', 'peer', 'name', name, 'netns', this.hub)
       ip('-n', namespace, 'address', 'add', `${this.addressOf(name)}/24`, 'dev', 'eth0')
       ip('-n', namespace, 'link', 'set', 'eth0', 'up')
+      ip('-n', namespace, 'route', 'add', LAB_NETWORK, 'via', this.outside)
       this.plug(name)
     }
   }

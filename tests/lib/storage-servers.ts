@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chownSync, mkdirSync, truncateSync, writeFileSync } from 'node:fs'
+import { chownSync, globSync, mkdirSync, truncateSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { inRepo } from './paths.ts'
@@ -68,7 +68,13 @@ const programs = () => execFileSync(inRepo('scripts/storage-servers.sh'), { enco
 const libraries = (root: string) => ({ LD_LIBRARY_PATH: LIBRARIES.map(path => join(root, path)).join(':') })
 
 /** Prepares the export of a directory as `/vms`; returns the command of the server. */
-function ganesha(root: string, directory: string, { address, port }: Endpoint, version: 3 | 4): [string, ...string[]] {
+function ganesha(
+  root: string,
+  directory: string,
+  { address, port }: Endpoint,
+  version: 3 | 4,
+  hasGrace = false,
+): [string, ...string[]] {
   const [data, state] = [join(directory, 'vms'), join(directory, 'state')]
   for (const path of [data, state]) mkdirSync(path, { recursive: true })
   chownSync(data, QEMU.user, QEMU.group)
@@ -77,7 +83,7 @@ function ganesha(root: string, directory: string, { address, port }: Endpoint, v
     config,
     `NFS_CORE_PARAM { Bind_addr = ${address}; NFS_Port = ${port}; Protocols = ${version}; Enable_NLM = false; Enable_RQUOTA = false;
   Enable_UDP = false; Mount_Path_Pseudo = true; Plugins_Dir = "${join(root, 'usr/lib/x86_64-linux-gnu/ganesha')}"; }
-NFSV4 { Graceless = true; Only_Numeric_Owners = true; UseGetpwnam = true; RecoveryBackend = fs; RecoveryRoot = "${state}"; }
+NFSV4 { Graceless = ${!hasGrace}; Only_Numeric_Owners = true; UseGetpwnam = true; RecoveryBackend = fs; RecoveryRoot = "${state}"; }
 EXPORT { Export_Id = 1; Path = "${data}"; Pseudo = /vms; Protocols = ${version}; Transports = TCP; Access_Type = RW; SecType = sys;
   Squash = all_squash; Anonymous_Uid = ${QEMU.user}; Anonymous_Gid = ${QEMU.group}; FSAL { Name = VFS; } }
 `,
@@ -87,11 +93,22 @@ EXPORT { Export_Id = 1; Path = "${data}"; Pseudo = /vms; Protocols = ${version};
 
 /** Exports a directory as `/vms`, by NFS 4. */
 export class NfsServer extends Server {
-  static async start(directory: string, port: number, address: '127.0.0.1' | '::1' = LOOPBACK): Promise<NfsServer> {
+  static start(directory: string, port: number, address: '127.0.0.1' | '::1' = LOOPBACK): Promise<NfsServer> {
+    return NfsServer.run(directory, { address, port }, false)
+  }
+
+  /** For a server that was stopped. Its grace period lasts the full 90 s, since one of its clients does not return. */
+  static restart(directory: string, port: number): Promise<NfsServer> {
+    for (const clients of globSync(join(directory, 'state/v4recov/node*')))
+      mkdirSync(join(clients, '192.0.2.1-(4:gone)'), { recursive: true })
+    return NfsServer.run(directory, { address: LOOPBACK, port }, true)
+  }
+
+  private static async run(directory: string, endpoint: Endpoint, hasGrace: boolean): Promise<NfsServer> {
     const root = programs()
-    const [program, ...args] = ganesha(root, directory, { address, port }, 4)
-    const server = new NfsServer(port, spawn(program, args, { env: { ...process.env, ...libraries(root) } }))
-    await server.ready(address)
+    const [program, ...args] = ganesha(root, directory, endpoint, 4, hasGrace)
+    const server = new NfsServer(endpoint.port, spawn(program, args, { env: { ...process.env, ...libraries(root) } }))
+    await server.ready(endpoint.address)
     return server
   }
 }

@@ -42,7 +42,8 @@ export const runTask = (context: StageContext, path: string, body?: object) => {
   return requests.done(requests.post(path, body))
 }
 
-async function fileOf({ api }: StageContext, volumeId: string | undefined): Promise<string> {
+/** As arguments of qemu-img and qemu-io. */
+export async function fileOf({ api }: StageContext, volumeId: string | undefined): Promise<string> {
   const { state } = await api.get<Volume>(`/api/v1/volumes/${volumeId}`)
   return `-f ${state.format} ${state.files[0]}`
 }

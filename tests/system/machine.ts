@@ -9,10 +9,10 @@ export interface ShellAnswer {
   output: string
 }
 
-/** A host that runs the built image: emulated (emulated-machine.ts), or as a container (../containers). */
+/** A host that runs the built image: emulated (emulated-machine.ts), on a kernel that is a process (../kernel), or as a container. */
 export interface Machine {
-  /** What runs it: QEMU with KVM or with its emulator (TCG), or this computer's own kernel. */
-  readonly accelerator: 'KVM' | 'TCG' | 'container'
+  /** What runs it: QEMU with KVM or with its emulator (TCG), User Mode Linux, or this computer's own kernel. */
+  readonly accelerator: 'KVM' | 'TCG' | 'UML' | 'container'
   readonly url: string
   readonly plainUrl: string
   /** As shown on the console at the first boot. */

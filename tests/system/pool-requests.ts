@@ -55,6 +55,15 @@ export function poolRequests(context: StageContext) {
       return (await find()) !== undefined
     },
     until: (name: string, what: string, holds: (state: Pool['state']) => boolean | undefined) =>
-      until(`${name} ${what}`, async () => holds((await pool(name)).state), { deadlineMs: SLOW_MS, everyMs: 2000 }),
+      until(
+        `${name} ${what}`,
+        async () => {
+          const { state } = await pool(name)
+          // The last error is a part of the report.
+          if (!holds(state)) throw new Error(JSON.stringify(state))
+          return true
+        },
+        { deadlineMs: SLOW_MS, everyMs: 2000 },
+      ),
   }
 }

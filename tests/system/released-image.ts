@@ -8,8 +8,8 @@ import type { Release } from '../lib/releases.ts'
 
 const BUILD_MS = 1_800_000
 
-/** A clone, because the build takes its version from git. */
-async function build(release: Release, source: string): Promise<void> {
+/** Runs a script of a release in a clone, because the build takes its version from git. */
+export async function build(release: Release, source: string, script = 'image/build.ts'): Promise<void> {
   const run = (cwd: string, program: string, ...args: string[]) =>
     execFileSync(program, args, {
       cwd,
@@ -20,7 +20,7 @@ async function build(release: Release, source: string): Promise<void> {
   run(inRepo('.'), 'git', 'clone', '--quiet', '--shared', '--no-checkout', '.', source)
   run(source, 'git', 'checkout', '--quiet', '--detach', release)
   for (const name of ['keys', 'node_modules']) await symlink(inRepo(name), join(source, name))
-  run(source, process.execPath, 'image/build.ts')
+  run(source, process.execPath, script)
 }
 
 /**

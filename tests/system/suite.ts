@@ -4,6 +4,7 @@ import { ApiClient } from '../lib/api.ts'
 import { openBrowser, Visitor } from '../lib/browser.ts'
 import { PASSWORD, StageContext, TASK_MS } from './context.ts'
 import { EmulatedMachine } from './emulated-machine.ts'
+import type { Machine } from './machine.ts'
 import { resumeHost } from './saved-host.ts'
 import { SlowClock } from './slow-clock.ts'
 
@@ -16,7 +17,7 @@ export interface Suite {
   title: string
   /** Name of the machine. */
   name: string
-  start: () => Promise<EmulatedMachine>
+  start: () => Promise<Machine>
   /** They depend on each other and keep their order. */
   stages: readonly ((context: StageContext) => void)[]
 }

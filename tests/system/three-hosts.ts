@@ -11,8 +11,8 @@ import { until } from '../lib/wait.ts'
 import { PASSWORD } from './context.ts'
 import type { Machine } from './machine.ts'
 
-/** Ends a test that hangs. Three emulated hosts share two processors; in a lab, hosts are containers. */
-export const BUSY_MS = process.env.LAB_NODE === undefined ? 600_000 : 180_000
+/** Ends a test that hangs. Three hosts with kernels of their own share two processors; containers need far less. */
+export const BUSY_MS = process.env.LAB_NODE === undefined || process.env.OWN_KERNELS ? 600_000 : 180_000
 export const soon = { deadlineMs: BUSY_MS, everyMs: 1_000 }
 /** Of the blank disk that each emulated host has. */
 export const DATA_SERIAL = 'DATA'
@@ -136,7 +136,7 @@ export abstract class ThreeHosts<M extends Machine = Machine> {
       return items.find(host => host.address === other.address && host.state === state)
     }
     const found = await until(`it is found as ${state}`, find, soon)
-    if (this.first.accelerator !== 'container') expect(found.model).toContain('QEMU')
+    if (['KVM', 'TCG'].includes(this.first.accelerator)) expect(found.model).toContain('QEMU')
     note('found')
     const access = { address: found.address, code, ...(role && { role }) }
     const { log } = await taskDone(api, await api.post('/api/v1/cluster/members', access), BUSY_MS)

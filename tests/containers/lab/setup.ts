@@ -25,7 +25,7 @@ import { fetchMonitoringServers } from '../monitoring/servers.ts'
 import { fetchStrace } from './strace.ts'
 
 /** A lab cannot remove the control group that it is in. */
-function removeEndedGroups(): void {
+export function removeEndedGroups(): void {
   const mounts = execFileSync('findmnt', ['--noheadings', '--output', 'TARGET', '--types', 'cgroup2'], {
     encoding: 'utf8',
   })

@@ -9,6 +9,7 @@ import { taskDone } from '../../lib/tasks.ts'
 import { type PeerVm, startVspherePeer, type VspherePeer } from '../../lib/vsphere/peer.ts'
 import { until } from '../../lib/wait.ts'
 import type { StageContext } from '../../system/context.ts'
+import { fileOf } from '../../system/counting-guest.ts'
 
 export const MIB = 1024 ** 2
 const NOTE_OFFSET = 512 * MIB
@@ -60,9 +61,7 @@ export async function createWave({ api }: StageContext, { name, ref }: PeerVm, s
 /** The last disk equals its source when qemu-img reads it, and the source is off, without snapshots and leases. */
 export async function expectCutOver(context: StageContext, peer: VspherePeer, source: PeerVm): Promise<void> {
   const { volumeId } = (await context.vm(source.name)).config.disks.at(-1) ?? {}
-  const digest = await context.run(
-    `qemu-img convert -U /srv/local/volumes/${volumeId}.qcow2 /tmp/raw && md5sum /tmp/raw`,
-  )
+  const digest = await context.run(`qemu-img convert -U ${await fileOf(context, volumeId)} /tmp/raw && md5sum /tmp/raw`)
   expect(digest).toContain(hash('md5', readFileSync(source.disks.at(-1)?.file ?? '')))
   expect([source.power, source.startsConnected, source.snapshots.size, peer.leases()]).toEqual(['off', false, 0, []])
 }

@@ -104,5 +104,9 @@ export function coverageTable(coverage: readonly Coverage[], runs: readonly Run[
     const emulated = files.filter(file => !containers.includes(file))
     return `| \`${name}\` | ${cell(titles)} | ${cell(containers.map(withRun))} | ${cell(emulated.map(withRun))} |`
   })
-  return ['| Stage or file | Tests | In containers | On emulated hosts |', '|---|---|---|---|', ...rows].join('\n')
+  return [
+    '| Stage or file | Tests | In containers | On hosts with their own kernels |',
+    '|---|---|---|---|',
+    ...rows,
+  ].join('\n')
 }

@@ -1,0 +1,50 @@
+import { execFileSync } from 'node:child_process'
+import { appendFileSync, globSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { refresh } from '../../../image/containers/root.ts'
+import { IMAGE, IMAGE_STAMP, IMAGE_UKI, ROOT } from '../../../image/paths.ts'
+import { STAND_INS } from './stand-ins.ts'
+
+/** What the firmware and the boot loader would take from the image. */
+
+const DIRECTORY = join(ROOT, 'build/kernel-hosts')
+export const BOOT_FILES = {
+  disk: join(DIRECTORY, 'disk.raw'),
+  initrd: join(DIRECTORY, 'initrd'),
+  commandLine: join(DIRECTORY, 'cmdline'),
+}
+const DISK_BYTES = 12 * 1024 ** 3
+
+export const kernelProgram = (): string =>
+  execFileSync(join(ROOT, 'scripts/user-mode-linux.sh'), { encoding: 'utf8', stdio: ['ignore', 'pipe', 2] }).trim()
+
+/** The image's options for modules, which a kernel without modules takes as arguments. */
+const moduleArguments = (): string[] =>
+  globSync(join(ROOT, 'rootfs-overlay/usr/lib/modprobe.d/*.conf')).flatMap(file =>
+    [...readFileSync(file, 'utf8').matchAll(/^options (\S+) (\S+)$/gm)].map(([, name, option]) => `${name}.${option}`),
+  )
+
+function appendStandIns(initrd: string, tree: string): void {
+  for (const [path, text] of Object.entries(STAND_INS)) {
+    mkdirSync(dirname(join(tree, path)), { recursive: true })
+    writeFileSync(join(tree, path), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 })
+  }
+  const input = execFileSync('find', ['.', '-mindepth', '1'], { cwd: tree })
+  // An archive begins at a multiple of four bytes.
+  appendFileSync(initrd, Buffer.alloc(-readFileSync(initrd).length & 3))
+  appendFileSync(initrd, execFileSync('cpio', ['--create', '--format=newc', '--quiet'], { cwd: tree, input }))
+  rmSync(tree, { recursive: true })
+}
+
+export function prepareBootFiles(): void {
+  refresh(DIRECTORY, JSON.stringify([readFileSync(IMAGE_STAMP, 'utf8'), STAND_INS]), into => {
+    for (const name of ['initrd', 'cmdline'])
+      execFileSync('objcopy', ['-O', 'binary', `--only-section=.${name}`, IMAGE_UKI, join(into, name)])
+    appendStandIns(join(into, 'initrd'), join(into, 'tree'))
+    const words = readFileSync(join(into, 'cmdline'), 'utf8').split(/[\s\0]+/)
+    const kept = words.filter(word => word !== '' && word !== 'console=tty0')
+    writeFileSync(join(into, 'cmdline'), [...kept, ...moduleArguments()].join(' '))
+    execFileSync('cp', ['--sparse=always', IMAGE, join(into, 'disk.raw')])
+    truncateSync(join(into, 'disk.raw'), DISK_BYTES)
+  })
+}

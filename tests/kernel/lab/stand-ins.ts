@@ -1,0 +1,73 @@
+import { script } from '../../../image/containers/stand-ins.ts'
+
+/**
+ * Everything in which a host on User Mode Linux differs from an installed one (ADR 212). It boots the initrd and the
+ * disk of the image; these files are added to the initrd, and those below `lab/run` end up in `/run`.
+ */
+
+/** The directory of the host on the test's side. */
+export const OWN = '/run/lab'
+
+const IN_INITRD = `[Unit]
+DefaultDependencies=no
+Requires=sysroot.mount
+After=sysroot.mount
+Before=limiquantix-disk.service initrd-fs.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/lab/start
+`
+
+/** Data disks are files behind the kernel's SCSI target, which gives them what real ones have: names, and removal. */
+const DISKS = script(`
+  target=/sys/kernel/config/target
+  port=$target/loopback/naa.5001405000000001/tpgt_1
+  if [ ! -d $target/core ]; then
+    mount -t configfs none /sys/kernel/config
+    mkdir -p $port
+    echo naa.5001405000000002 >$port/nexus
+  fi
+  for unit in $port/lun/*; do
+    [ -L $unit/disk ] || continue
+    device=$(readlink -f $unit/disk)
+    set -- ${OWN}/disks/\${device##*/}.*
+    [ -e $1 ] || { rm $unit/disk && rmdir $unit $device; }
+  done
+  for file in ${OWN}/disks/*; do
+    [ -e $file ] || continue
+    name=\${file##*/}
+    device=$target/core/fileio_0/\${name%%.*}
+    unit=$port/lun/lun_\${name##*.}
+    mkdir -p $device
+    echo "fd_dev_name=$file,fd_dev_size=$(cat ${OWN}/sizes/$name)" >$device/control
+    [ ! -d $unit ] || continue
+    echo 0x$(cat ${OWN}/number)\${name##*.} >$device/wwn/company_id
+    echo \${name%%.*} >$device/wwn/vpd_unit_serial
+    echo 1 >$device/enable
+    mkdir $unit
+    ln -s $device $unit/disk
+  done`)
+
+export const STAND_INS: Readonly<Record<string, string>> = {
+  'etc/systemd/system/lab.service': IN_INITRD,
+  'etc/systemd/system/initrd-fs.target.d/lab.conf': '[Unit]\nRequires=lab.service\n',
+  'lab/start': script(`
+    cp -a /lab/run/. /run/
+    mkdir ${OWN}
+    mount -t hostfs none ${OWN}
+    layers=
+    for each in ${OWN}/layers/*; do [ ! -d $each ] || layers=$layers$each:; done
+    [ -z "$layers" ] || mount -t overlay -o ro,lowerdir=$layers/sysroot/usr overlay /sysroot/usr
+    /run/lab-disks`),
+  'lab/run/lab-disks': DISKS,
+  // Everything is built in, but modprobe has no list that says so.
+  'lab/run/modprobe.d/lab.conf': 'install softdog /usr/bin/true\n',
+  // It has no SMBIOS.
+  'lab/run/systemd/system/limiquantixd.service.d/lab.conf': `[Service]\nEnvironment=SYS_CLASS_DMI=${OWN}\n`,
+  // It has no boot loader.
+  'lab/run/systemd/system/limiquantix-boot-menu.service': '',
+  // It has no screen, and tests read the text of the console from its file.
+  'lab/run/systemd/system/limiquantix-keyboard.service': '',
+  'lab/run/systemd/system/limiquantix-menu@.service': '',
+}

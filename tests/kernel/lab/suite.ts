@@ -1,0 +1,124 @@
+import { execFileSync } from 'node:child_process'
+import { afterAll, afterEach, beforeAll, describe } from 'vitest'
+import { FIRST_ADDRESS } from '../../containers/lab/container.ts'
+import { addStorageSwitch } from '../../containers/lab/switches.ts'
+import { NfsServer } from '../../lib/storage-servers.ts'
+import { until } from '../../lib/wait.ts'
+import { freePorts, machineDirectory } from '../../system/machine.ts'
+import { setUp } from '../../system/saved-host.ts'
+import { onAppliance, type Suite } from '../../system/suite.ts'
+import { BUSY_MS, DATA_SERIAL, type NfsExport, type Other, soon, ThreeHosts } from '../../system/three-hosts.ts'
+import { KernelHost } from './kernel-host.ts'
+
+const DATA_MIB = 4096
+
+/** The file of the Ceph extension, which the global setup builds for the tests that name this function. */
+export const cephExtension = (): string => process.env.CEPH_EXTENSION ?? ''
+
+/** Lets hosts reach the servers that have a network of their own, such as Ceph. */
+export const routeToServers = (): void => void execFileSync('sysctl', ['--quiet', 'net.ipv4.ip_forward=1'])
+
+/** One host that is set up and empty, and one browser, through all stages. */
+export const onKernelHost = (suite: Omit<Suite, 'start'>, prepare?: (host: KernelHost) => Promise<void>): void =>
+  onAppliance({
+    ...suite,
+    async start() {
+      const host = new KernelHost(suite.name, FIRST_ADDRESS)
+      await prepare?.(host)
+      await setUp(await host.boot())
+      host.setupCode = ''
+      return host
+    },
+  })
+
+/** Up to three hosts, each with a blank disk. */
+export class KernelHosts extends ThreeHosts<KernelHost> {
+  private readonly name: string
+
+  constructor(name: string) {
+    super()
+    this.name = name
+  }
+
+  get all(): KernelHost[] {
+    return [...(this.machine ? [this.machine] : []), ...this.others.values()]
+  }
+
+  private async newHost(name: string, address: string): Promise<KernelHost> {
+    const host = new KernelHost(`${this.name}-${name}`, address)
+    await host.plugDisk(DATA_SERIAL, DATA_MIB)
+    return host
+  }
+
+  /** Those that are named boot beside the first one. */
+  async start(others: readonly Other[]): Promise<void> {
+    this.machine = await this.newHost('alpha', FIRST_ADDRESS)
+    await Promise.all([this.machine.boot(), ...others.map(other => this.boot(other))])
+    await setUp(this.machine)
+    await this.logIn()
+  }
+
+  async boot({ name, address }: Other): Promise<KernelHost> {
+    const host = this.others.get(name) ?? (await this.newHost(name, address))
+    this.others.set(name, host)
+    return await host.boot()
+  }
+
+  private async restarted(host: KernelHost, boots: number, deadlineMs = BUSY_MS): Promise<void> {
+    await until(`${host.name} restarts`, () => host.boots > boots, { deadlineMs })
+    await host.started()
+  }
+
+  async reboot(other: Other): Promise<void> {
+    const host = this.machineOf(other)
+    const { boots } = host
+    await this.requestReboot(other)
+    await this.restarted(host, boots)
+    await this.allOnline()
+  }
+
+  async followRestarts(): Promise<void> {
+    await Promise.all(this.all.map(host => this.restarted(host, host.boots, this.all.length * BUSY_MS)))
+    await until('the first host responds', () => this.logIn().then(() => true), soon)
+  }
+
+  /** All at the same moment. Resolves when they have booted again. */
+  async cutPower(): Promise<void> {
+    await Promise.all(this.all.map(host => host.off()))
+    await Promise.all(this.all.map(host => host.boot()))
+    await until('the first host responds', () => this.logIn().then(() => true), soon)
+  }
+
+  async leadTo(other: Other, address: string): Promise<void> {
+    this.machineOf(other).address = address
+  }
+
+  async startNfs(name: string): Promise<NfsExport> {
+    const [port] = await freePorts()
+    const server = await NfsServer.start(await machineDirectory(name), port)
+    return { source: { type: 'nfs', server: `10.0.2.2:${port}`, path: '/vms' }, stop: () => server.stop() }
+  }
+}
+
+interface Options {
+  /** Begins the names of its hosts and artifacts. */
+  name: string
+  /** The hosts that boot together with the first one; tests add them to its cluster. */
+  others?: readonly Other[]
+  hasStorageSwitch?: boolean
+}
+
+export function onKernelHosts(title: string, options: Options, define: (hosts: KernelHosts) => void): void {
+  describe(title, () => {
+    const hosts = new KernelHosts(options.name)
+    beforeAll(async () => {
+      if (options.hasStorageSwitch) addStorageSwitch()
+      await hosts.start(options.others ?? [])
+    })
+    afterEach(async ({ task }) => {
+      if (task.result?.state === 'fail') for (const host of hosts.all) await host.saveArtifacts()
+    })
+    afterAll(async () => void (await Promise.all(hosts.all.map(host => host.off()))))
+    define(hosts)
+  })
+}
