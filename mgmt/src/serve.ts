@@ -24,6 +24,7 @@ import {
   startConsoleWriter,
 } from './host/menu/index.ts'
 import { poolKind } from './storage/storage.kind.ts'
+import { collectBuffersEarly } from './system/garbage-collection.ts'
 import { runUnit, stopWaitingForJobs } from './system/systemd/systemctl.ts'
 import { notify, readSupervision } from './system/systemd/systemd-notify.ts'
 
@@ -188,6 +189,7 @@ async function start(config: Config, { setupCodeFile }: ServeOptions): Promise<(
   state = 'ready'
   await consoleWriter.refresh()
   await supervisor.ready('answering')
+  if (config.mode === 'appliance') collectBuffersEarly()
   announce(deps, log)
   const proving = new AbortController()
   reportHealthy(deps, proving.signal).catch(error => {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { SecureServerOptions } from 'node:http2'
+import type { Http2Session, SecureServerOptions } from 'node:http2'
 import type { Socket } from 'node:net'
 import Fastify, { type FastifyInstance, type FastifyServerOptions, LogController } from 'fastify'
 import type { Logger } from 'pino'
@@ -19,6 +19,9 @@ export interface TlsKeyPair {
 
 /** Timeout of a TLS handshake, in milliseconds. */
 const HANDSHAKE_TIMEOUT_MS = 10_000
+
+/** What a client may send ahead, on a whole connection. The default of 64 KiB limits uploads to 1.3 MB/s at 50 ms. */
+const WINDOW_BYTES = 1024 ** 2
 
 /** Response to a client that does not speak HTTP. */
 const NOT_HTTP = (() => {
@@ -82,7 +85,7 @@ export function createServer(log: Logger, tls: TlsKeyPair | undefined, isProxy =
       minVersion: 'TLSv1.2',
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       maxHeaderListPairs: 100,
-      settings: { maxConcurrentStreams: 100, maxHeaderListSize: MAX_HEADER_SIZE },
+      settings: { maxConcurrentStreams: 100, maxHeaderListSize: MAX_HEADER_SIZE, initialWindowSize: WINDOW_BYTES },
     } satisfies SecureServerOptions,
   }
   // Routes use fastify's default types: requests of both protocols behave the same.
@@ -91,6 +94,7 @@ export function createServer(log: Logger, tls: TlsKeyPair | undefined, isProxy =
   limitConnections(app.server, { isProxy })
   // Node reports a failed or timed-out handshake but keeps the connection open.
   app.server.on('tlsClientError', (_error: Error, socket: Socket) => socket.destroy())
+  app.server.on('session', (session: Http2Session) => session.setLocalWindowSize(WINDOW_BYTES))
   limitRequests(app, { isProxy })
   endConnectionsOnClose(app)
   return app
