@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { getAsset, isSea } from 'node:sea'
 import { Worker, type WorkerOptions } from 'node:worker_threads'
+import { withDeadline } from '../../../core/lib/deadline.ts'
 import { together } from '../../../core/lib/together.ts'
 import { failure } from '../failure.rules.ts'
 import type { BlobWriter } from '../repository/blob-writer.ts'
@@ -15,6 +16,7 @@ import { type Load, threadsFor } from './threads.rules.ts'
 /** The main thread's side: it starts threads, and keeps the index, the lock and the bandwidth limit for all of them. */
 
 const cpus = availableParallelism()
+const END_MS = 2_000
 
 /** A thread runs the script of its process. In the executable, that is a function (`scripts/launcher.ts`). */
 function runOwnScript(options: WorkerOptions): Worker {
@@ -43,8 +45,8 @@ function startThread(context: WorkerContext, repository: OpenRepository, calls: 
     async [Symbol.asyncDispose]() {
       // Nothing may be written once the lock is released.
       await channel.call('settle').catch(() => {})
-      // Not awaited: a thread cannot end while a file system hangs.
-      void worker.terminate()
+      // Its memory is needed next, but it cannot end while a file system hangs.
+      await withDeadline(worker.terminate(), END_MS, 'a thread does not end').catch(() => {})
     },
   }
 }
