@@ -38,6 +38,7 @@ export const targetKind = defineKind({
     'config.passphrase': 'backup-passphrase',
     'config.passphraseChange.former': 'former-backup-passphrase',
     'config.location.secretAccessKey': 's3-secret-key',
+    'config.location.password': 'smb-password',
   },
   references: { poolId: { to: 'pools', ids: ({ location }) => (location.type === 'pool' ? [location.poolId] : []) } },
 })

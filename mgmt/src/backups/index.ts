@@ -69,7 +69,7 @@ export function backupsFeature(featureContext: FeatureContext, ports: Ports): Fe
   const engine = createBackupEngine(featureContext)
   const driver = sim ? createSimDrives() : createLinuxDrives()
   const rotation = createRotation(core, store, driver)
-  const mounts = sim ? createSimMounts() : createLinuxMounts(closing)
+  const mounts = sim ? createSimMounts() : createLinuxMounts(config.runDir, closing)
   const repositories = createRepositories(core, store, ports, mounts, rotation)
   const ledger = createLedger(core, store, ports)
   const context: BackupContext = {

@@ -106,7 +106,7 @@ export function createScheduler(context: BackupContext, parts: Parts) {
   })
 
   const noteTarget = (id: string, revision: number | undefined) => {
-    if (targetIds.has(id)) repositories.unmountUnused()
+    repositories.unmountUnused()
     if (revision === undefined) {
       targetIds.delete(id)
       measuredAt.delete(id)

@@ -58,6 +58,8 @@ export function resticCommand({ repository, from, s3, caFile, bytesPerSecond, te
     RESTIC_REPOSITORY: repository.address,
     RESTIC_PASSWORD: repository.passphrase,
     RESTIC_PROGRESS_FPS: '1',
+    // Go's preemption signals interrupt system calls on SMB shares (restic's issue 2659).
+    GODEBUG: 'asyncpreemptoff=1',
     TMPDIR: temporaryDirectory,
     ...(from && { RESTIC_FROM_REPOSITORY: from.address, RESTIC_FROM_PASSWORD: from.passphrase }),
     ...(s3 && { AWS_ACCESS_KEY_ID: s3.accessKeyId, AWS_SECRET_ACCESS_KEY: s3.secretAccessKey }),

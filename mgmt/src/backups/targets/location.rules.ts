@@ -24,5 +24,6 @@ export function addressOf(location: BackupLocation, poolName = 'Pool'): string {
   if (location.type === 'pool') return `${poolName}: /${POOL_DIRECTORY}`
   if (location.type === 'usb') return `USB: ${location.drives.map(({ name }) => name).join(', ')}`
   if (location.type === 'nfs') return `${location.server}:/${trimSlashes(`${location.path}/${location.directory}`)}`
+  if (location.type === 'smb') return `${location.share}/${location.directory}`
   return `s3:${location.endpoint}/${trimSlashes(`${location.bucket}/${location.prefix}`)}`
 }

@@ -16,20 +16,25 @@ import { familyOf, tryExport } from '../../system/disks/nfs.ts'
 import { listNames, removeIfEmpty } from '../../system/files/files.ts'
 import { spaceByChild } from '../../system/files/space.ts'
 import { isMounted, mountAt, unmountAt } from '../../system/systemd/mount-unit.ts'
-import type { MountDriver } from './mount.driver.ts'
+import type { MountDriver, MountSource } from './mount.driver.ts'
+import { createShareMounts } from './share.mounts.ts'
 
 const ROOT = '/run/limiquantix-pools'
 const PREFIX = 'backup-'
 
-const nameOf = ({ server, path, version }: NfsSource) =>
-  PREFIX + hash('sha256', `${server} ${path} ${version}`).slice(0, 16)
+function nameOf(source: MountSource): string {
+  const parts = source.type === 'smb' ? [source.share, source.user] : [source.server, source.path, source.version]
+  return PREFIX + hash('sha256', parts.map(String).join(' ')).slice(0, 16)
+}
+const pathOf = (source: MountSource) => join(ROOT, nameOf(source))
 
 /** A backup must fail when its server is gone, rather than keep its VM locked. */
 const soft = (options: string[]) => options.map(each => (each === 'hard' ? 'softerr,timeo=600,retrans=2' : each))
 
-export function createLinuxMounts(signal: AbortSignal): MountDriver {
-  const mount = async (source: NfsSource, readOnly: boolean): Promise<string> => {
-    const [from, at] = [parseExport(source.server, source.path), join(ROOT, nameOf(source))]
+export function createLinuxMounts(runDir: string, signal: AbortSignal): MountDriver {
+  const shares = createShareMounts(runDir, signal)
+  const mountExport = async (source: NfsSource, readOnly: boolean): Promise<string> => {
+    const [from, at] = [parseExport(source.server, source.path), pathOf(source)]
     if ('problem' in from) throw new ApiError('invalid_request', `Check the server address: ${from.problem}.`)
     if (await isMounted(at)) {
       // A server that is merely slow must not fail the backup.
@@ -61,7 +66,13 @@ export function createLinuxMounts(signal: AbortSignal): MountDriver {
 
   const inTurn = inTurns()
   return {
-    mount: (source, { readOnly }) => inTurn(() => mount(source, readOnly)),
+    mount: (source, use) =>
+      inTurn(async () => {
+        if (source.type === 'nfs') return await mountExport(source, use.readOnly)
+        await shares.mount(pathOf(source), source, use)
+        return pathOf(source)
+      }),
+    dropExpired: sources => shares.dropExpired(sources.map(pathOf)),
     keepOnly: sources =>
       inTurn(async () => {
         const wanted = sources.map(nameOf)

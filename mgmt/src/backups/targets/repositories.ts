@@ -10,7 +10,10 @@ import type { Rotation } from '../usb/rotation.ts'
 import { POOL_DIRECTORY, regionOf, USB_DIRECTORY } from './location.rules.ts'
 import type { MountDriver } from './mount.driver.ts'
 import { passphraseOf } from './passphrase.rules.ts'
-import type { BackupAccess } from './target.schema.ts'
+import type { BackupAccess, SmbBackupAccess } from './target.schema.ts'
+
+/** As often as the kernel tries to reconnect. */
+const LOGIN_CHECK_MS = 2_000
 
 /** A target's record fits. */
 export interface TargetAccess {
@@ -32,6 +35,8 @@ export function createRepositories(
 ) {
   /** Locations that are being probed, and that no record names yet. */
   const probed = new Set<BackupAccess>()
+  const untested = new WeakSet<BackupAccess>()
+  let shares: SmbBackupAccess[] = []
 
   /** The only host that reaches a location; undefined when all do. */
   const hostOf = async (location: BackupAccess) => {
@@ -50,12 +55,14 @@ export function createRepositories(
       const proxy = useProxy ? await ports.proxy.proxyFor(new URL(location.endpoint)) : undefined
       return { ...rest, region, proxy: proxy && { ...proxy, url: proxy.url.href } }
     }
-    if (location.type === 'nfs')
-      return { type: 'directory', path: join(await mounts.mount(location, { readOnly }), location.directory) }
+    if (location.type === 'nfs' || location.type === 'smb') {
+      const mountPoint = await mounts.mount(location, { readOnly, isTest: untested.delete(location) })
+      return { type: 'directory', path: join(mountPoint, location.directory) }
+    }
     const hostId = await otherHostOf(location)
     if (hostId !== undefined) {
       const place = location.type === 'usb' ? 'on the USB drives' : 'in a local pool'
-      const message = `The backup target is ${place} of ${ports.peers.hostName(hostId)}, which other hosts cannot reach. Use an S3 or NFS target.`
+      const message = `The backup target is ${place} of ${ports.peers.hostName(hostId)}, which other hosts cannot reach. Use an S3, NFS or SMB target.`
       throw new ApiError('illegal_state', message)
     }
     if (location.type === 'usb') return { type: 'directory', path: join(await rotation.mount(location), USB_DIRECTORY) }
@@ -89,12 +96,20 @@ export function createRepositories(
     return statuses.flatMap(({ damagedPacks = [] }) => damagedPacks)
   }
 
+  const logins = core.workers.add('backup-share-logins', {
+    title: 'Watching the logins of SMB backup targets',
+    everyMs: LOGIN_CHECK_MS,
+    when: () => shares.length > 0,
+    run: () => mounts.dropExpired(shares),
+  })
   const unmounting = core.workers.add('backup-mounts', {
     title: 'Unmounting former backup targets',
     mayHang: true,
     async run() {
       const used = [...probed, ...(await store.targets.list()).map(({ config }) => config.location), ...probed]
-      await mounts.keepOnly(used.filter(each => each.type === 'nfs'))
+      shares = used.filter(each => each.type === 'smb')
+      if (shares.length > 0) logins.wake()
+      await mounts.keepOnly([...shares, ...used.filter(each => each.type === 'nfs')])
       await rotation.keepOnly(used.filter(each => each.type === 'usb'))
     },
   })
@@ -115,6 +130,7 @@ export function createRepositories(
     /** Keeps a location mounted during `work`, and afterwards only if a target has it by then. */
     async trying<T>(location: BackupAccess, work: () => Promise<T>): Promise<T> {
       probed.add(location)
+      untested.add(location)
       try {
         return await work()
       } finally {

@@ -93,6 +93,10 @@ export function findingsOf(target: StoredTarget, status: TargetStatus, now: numb
 }
 
 function withoutSecret(location: BackupAccess): BackupLocation {
+  if (location.type === 'smb') {
+    const { password: _, ...shown } = location
+    return shown
+  }
   if (location.type !== 's3') return location
   const { secretAccessKey: _, ...shown } = location
   return shown

@@ -4,6 +4,7 @@ import { clockFields } from '../../core/lib/schedule.schema.ts'
 import { NfsSourceInput } from '../../storage/types/nfs/source.schema.ts'
 import { BackupDrive, UsbBackupLocation } from '../usb/drive.schema.ts'
 import { originOf, trimSlashes } from './location.rules.ts'
+import { parseShare, shareName } from './share.rules.ts'
 
 /** Of a target or a job. It may contain spaces: no tool uses it. */
 export const BackupName = z
@@ -63,6 +64,39 @@ export const NfsBackupLocation = NfsSourceInput.safeExtend({
   directory: Name.default('limiquantix-backups').meta({ description: 'of the repository, directly in the export' }),
 })
 export type NfsBackupLocation = z.infer<typeof NfsBackupLocation>
+
+const smbFields = {
+  type: z.literal('smb'),
+  share: z
+    .string()
+    .max(500)
+    .check(context => {
+      const share = parseShare(context.value)
+      if ('problem' in share) context.issues.push({ code: 'custom', message: share.problem, input: context.value })
+      else context.value = shareName(share)
+    })
+    .meta({ description: 'with its server, and optionally a folder, as in `//files.example/backups/site`' }),
+  directory: Name.default('limiquantix-backups').meta({ description: 'of the repository, directly in `share`' }),
+  user: z
+    .string()
+    .trim()
+    .min(1)
+    .max(200)
+    .regex(/^[^,=\p{C}]*$/u, 'contains an invalid character')
+    .meta({ description: 'such as `backup`, `CORP\\backup` or `backup@corp.example`' }),
+}
+export const SmbBackupLocation = z.strictObject(smbFields)
+export const SmbBackupAccess = z.strictObject({
+  ...smbFields,
+  password: z
+    .string()
+    .min(1)
+    .max(127)
+    .regex(/^\P{C}*$/u, 'contains an invalid character')
+    .meta({ writeOnly: true }),
+})
+export type SmbBackupAccess = z.infer<typeof SmbBackupAccess>
+
 export const PoolBackupLocation = z.strictObject({ type: z.literal('pool'), poolId: Id })
 export const S3BackupLocation = z.strictObject(s3Fields)
 export const S3BackupAccess = z.strictObject({ ...s3Fields, secretAccessKey: key().meta({ writeOnly: true }) })
@@ -72,6 +106,7 @@ export const BackupLocation = z.discriminatedUnion('type', [
   NfsBackupLocation,
   PoolBackupLocation,
   UsbBackupLocation,
+  SmbBackupLocation,
 ])
 export type BackupLocation = z.infer<typeof BackupLocation>
 
@@ -81,6 +116,7 @@ export const BackupAccess = z.discriminatedUnion('type', [
   NfsBackupLocation,
   PoolBackupLocation,
   UsbBackupLocation,
+  SmbBackupAccess,
 ])
 export type BackupAccess = z.infer<typeof BackupAccess>
 
@@ -169,7 +205,7 @@ export type BackupTargetCreate = z.infer<typeof BackupTargetCreate>
 export const BackupTargetUpdate = z
   .strictObject({
     name: BackupName,
-    location: BackupAccess.meta({ description: 'a new address or new keys for the same repository' }),
+    location: BackupAccess.meta({ description: 'a new address, keys or password for the same repository' }),
     ...targetSettings,
   })
   .partial()

@@ -52,7 +52,7 @@ export async function mountAt(path: string, what: string, { type, options, ...us
   ]
   // Otherwise systemd orders a local file system before the network. To break that cycle, it would take the network down
   // before the guests.
-  const all = type === 'nfs' ? options : [...options, 'nofail']
+  const all = ['nfs', 'cifs'].includes(type) ? options : [...options, 'nofail']
   await exec(
     'systemd-mount',
     [

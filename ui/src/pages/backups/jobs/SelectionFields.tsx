@@ -79,7 +79,7 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
       </p>
       {cutOff.length > 0 && (
         <Notice tone="warn" title={`${plural(cutOff.length, 'VM')} cannot reach the target`}>
-          It is in a local pool of another host. Use an S3 or NFS target.
+          It is in a local pool of another host. Use an S3, NFS or SMB target.
         </Notice>
       )}
     </>

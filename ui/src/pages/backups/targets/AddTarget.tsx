@@ -21,6 +21,7 @@ import { EMPTY_LOCATION, locationOf, missingIn } from './target-draft.ts'
 const TYPES = [
   { value: 's3', label: 'S3', description: 'Can be immutable.' },
   { value: 'nfs', label: 'NFS', description: 'An export of a file server.' },
+  { value: 'smb', label: 'SMB', description: 'A Windows or NAS share.' },
   { value: 'pool', label: 'Storage pool', description: 'Such as a separate disk.' },
   { value: 'usb', label: 'USB drives', description: 'Swapped, and kept off-site.' },
 ] as const

@@ -81,7 +81,7 @@ export function EditTarget({ target, onClose }: { target: BackupTarget; onClose:
       {target.config.location.type !== 'usb' && (
         <Checkbox
           label="Change the connection"
-          hint="A new address or new keys for the same repository."
+          hint="A new address, keys or password for the same repository."
           {...form.toggle('isMoving')}
         />
       )}

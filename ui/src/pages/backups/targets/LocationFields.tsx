@@ -25,7 +25,7 @@ export function LocationFields({ value, onChange, error }: Props) {
   const text = (key: TextKey, label: string, placeholder = '') => (
     <Field label={label} error={errors[`location.${key}`]}>
       <Input
-        {...(key === 'secretAccessKey' && { type: 'password', autoComplete: 'new-password' })}
+        {...((key === 'secretAccessKey' || key === 'password') && { type: 'password', autoComplete: 'new-password' })}
         placeholder={placeholder}
         value={value[key]}
         onChange={event => change({ [key]: event.target.value })}
@@ -55,6 +55,15 @@ export function LocationFields({ value, onChange, error }: Props) {
         <Field label="Version">
           <Select options={VERSIONS} value={value.version} onChange={version => change({ version })} />
         </Field>
+      </div>
+    )
+  if (value.type === 'smb')
+    return (
+      <div className="grid gap-3 sm:grid-cols-2">
+        {text('share', 'Share', String.raw`\\files.example\backups`)}
+        {text('directory', 'Directory')}
+        {text('user', 'User', String.raw`CORP\backup`)}
+        {text('password', 'Password')}
       </div>
     )
   return (

@@ -25,6 +25,16 @@ function placeOf(draft: LocationDraft, poolName: string): { facts: string[]; rep
       facts: [`NFS export: ${draft.server}`, `Directory: ${draft.directory}`],
       repository: `MOUNT_POINT/${draft.directory}`,
     }
+  if (draft.type === 'smb')
+    return {
+      facts: [
+        `SMB share: ${draft.share}`,
+        `Directory: ${draft.directory}`,
+        `User: ${draft.user}`,
+        'Password: not on this sheet. Keep it separately, or set a new one on the server.',
+      ],
+      repository: `MOUNT_POINT/${draft.directory}`,
+    }
   const endpoint = originOf(draft.endpoint.trim()) ?? draft.endpoint
   const [bucket, prefix] = [draft.bucket.trim().replace(/^s3:/i, ''), draft.prefix.trim()].map(trimSlashes)
   return {

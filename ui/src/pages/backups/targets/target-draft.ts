@@ -15,6 +15,9 @@ export const EMPTY_LOCATION = {
   asOf: '',
   server: '',
   version: '4' as '4' | '3',
+  share: '',
+  user: '',
+  password: '',
   directory: 'limiquantix-backups',
   poolId: '',
   hostId: '',
@@ -32,6 +35,8 @@ export function locationOf(draft: LocationDraft): BackupTargetCreate['location']
   if (type === 'pool') return { type, poolId: draft.poolId }
   if (type === 'usb') return { type, hostId: draft.hostId, drives: draft.drive ? [draft.drive] : [] }
   if (type === 'nfs') return { type, server: draft.server, version: draft.version, directory: draft.directory.trim() }
+  if (type === 'smb')
+    return { type, share: draft.share, directory: draft.directory.trim(), user: draft.user, password: draft.password }
   return {
     type,
     endpoint,
@@ -51,6 +56,8 @@ export function missingIn(draft: LocationDraft): string | null {
   if (draft.type === 'pool') return draft.poolId ? null : 'Choose a pool first'
   if (draft.type === 'usb') return draft.drive?.name.trim() ? null : 'Select or format a drive, and name it'
   if (draft.type === 'nfs') return draft.server.trim() ? null : 'Enter the export first'
+  if (draft.type === 'smb')
+    return draft.share.trim() && draft.user.trim() && draft.password ? null : 'Enter the share and its login first'
   if (!draft.endpoint.trim() || !draft.bucket.trim()) return 'Enter the endpoint and the bucket first'
   return draft.accessKeyId.trim() && draft.secretAccessKey.trim() ? null : 'Enter both access keys first'
 }
