@@ -533,7 +533,7 @@ export type Backup = {
   bootTest?: BackupBootTest | undefined
 }
 
-export type BackupAccess = S3BackupAccess | NfsBackupLocationInput | PoolBackupLocation | UsbBackupLocation
+export type BackupAccess = S3BackupAccess | NfsBackupLocationInput | PoolBackupLocation | UsbBackupLocation | SmbBackupAccess
 
 export type BackupBootTest = {
   /** passed: the guest agent responded; unconfirmed: the VM kept running, but has no agent */
@@ -825,7 +825,7 @@ export type BackupList = {
   problems: string[]
 }
 
-export type BackupLocation = S3BackupLocation | NfsBackupLocation | PoolBackupLocation | UsbBackupLocation
+export type BackupLocation = S3BackupLocation | NfsBackupLocation | PoolBackupLocation | UsbBackupLocation | SmbBackupLocation
 
 export type BackupPassphraseChange = {
   /** the new one; it is never returned */
@@ -939,7 +939,7 @@ export type BackupTargetList = {
 
 export type BackupTargetUpdate = {
   name?: string | undefined
-  /** a new address or new keys for the same repository */
+  /** a new address, keys or password for the same repository */
   location?: BackupAccess | undefined
   /** only for restores: no backups are added or deleted */
   readOnly?: boolean | undefined
@@ -1148,6 +1148,11 @@ export type CephHostRemoval = {
   acceptLoss?: boolean | undefined
 }
 
+export type CephNetworkChange = {
+  /** a host network for storage; null for the management network */
+  network: string | null
+}
+
 export type CephProblem = {
   /** name of Ceph's health check */
   code: string
@@ -1176,6 +1181,10 @@ export type CephSource = {
   /** number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones */
   copies?: number | undefined
   failureDomain?: FailureDomain | undefined
+  /** host network for all of its traffic; null for the management network. By default, a storage network in which all hosts have an address */
+  network?: string | null | undefined
+  /** its disks and its traffic are encrypted; each host keeps the keys of its disks */
+  encrypted?: true | undefined
   /** addresses of the monitors of an existing cluster, instead of disks */
   monitors?: string[] | undefined
   /** user of an existing cluster; stored without `client.` */
@@ -1197,6 +1206,10 @@ export type CephSourceInput = {
   /** number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones */
   copies?: number | undefined
   failureDomain?: FailureDomain | undefined
+  /** host network for all of its traffic; null for the management network. By default, a storage network in which all hosts have an address */
+  network?: string | null | undefined
+  /** its disks and its traffic are encrypted; each host keeps the keys of its disks */
+  encrypted?: true | undefined
   /** addresses of the monitors of an existing cluster, instead of disks */
   monitors?: string[] | undefined
   /** user of an existing cluster; stored without `client.` */
@@ -1601,10 +1614,14 @@ export type DiskSource = {
   type: 'disk'
   /** name of the disk in /dev/disk/by-id */
   disk: string
+  /** the second disk of a mirrored pool */
+  mirrorDisk?: string | undefined
   /** file system of an existing pool on the disk, to reuse it with its contents */
   fileSystem?: string | undefined
   /** its disks are encrypted with LUKS2; requires `passphrase` */
   encrypted?: true | undefined
+  /** each pair of disks holds the same data (RAID 1); requires feature level 4 */
+  mirrored?: true | undefined
 }
 
 export type DownloadSettings = {
@@ -1663,7 +1680,7 @@ export type EmailSettings = {
 }
 
 export type EncryptedPool = {
-  type: 'disk' | 'lvm-thin'
+  type: 'disk' | 'lvm-thin' | 'shared-disk'
   id: string
 }
 
@@ -2336,6 +2353,8 @@ export type HostDisk = {
   poolOwner?: PoolOwner | undefined
   /** encrypted pool that is on it and not in use; `id` is `fileSystem` or `formerPool` of a new source */
   formerEncryptedPool?: EncryptedPool | undefined
+  /** the same for a mirrored pool, of which it has one half */
+  formerMirroredPool?: MirroredPool | undefined
   usedBy: {
     what: 'system' | 'pool' | 'other'
     pool: ResourceRef | null
@@ -3703,7 +3722,9 @@ export type LvmThinSource = {
   thinPool?: string | undefined
   /** its disks are encrypted with LUKS2; requires `passphrase` */
   encrypted?: true | undefined
-  /** an existing encrypted pool on the disks, to reuse it with its contents */
+  /** each pair of disks holds the same data (RAID 1); requires feature level 4 */
+  mirrored?: true | undefined
+  /** an existing encrypted or mirrored pool on the disks, to reuse it with its contents */
   formerPool?: string | undefined
 }
 
@@ -3933,6 +3954,12 @@ export type MigrationSettingsUpdate = {
   maxIncoming?: number | undefined
   /** limit for each migration, for memory and disks together; 0 for none */
   bandwidthMiBPerSecond?: number | undefined
+}
+
+export type MirroredPool = {
+  type: 'disk' | 'lvm-thin'
+  id: string
+  encrypted: boolean
 }
 
 export type MonthlyUsage = {
@@ -4460,6 +4487,11 @@ export type OtherVolumeList = {
   items: OtherVolume[]
 }
 
+export type OutdatedDiskUse = {
+  /** everything that was written since the disk failed is lost */
+  acceptLoss: true
+}
+
 export type OverlayConfig = {
   type: 'overlay'
   description: string
@@ -4734,6 +4766,10 @@ export type Pool = {
     encrypted?: boolean | undefined
     /** offline until it is unlocked with its passphrase */
     locked?: boolean | undefined
+    /** of a mirrored pool that is online */
+    mirrors?: PoolMirror[] | undefined
+    /** offline, because a mirror has only an outdated disk */
+    outdated?: boolean | undefined
     /** its host stores a key that unlocks it automatically */
     unlocksAutomatically?: boolean | undefined
     /** for a shared pool: its state on each host. Only complete in the list of pools */
@@ -4769,6 +4805,11 @@ export type PoolCreate = {
   unlockAutomatically?: boolean | undefined
   /** with false, a Ceph pool refuses to mix hard disks and SSDs; by default, it reports that as a problem */
   allowMixedDisks?: boolean | undefined
+}
+
+export type PoolDiskReplacement = {
+  /** id of a blank disk, or of one that the mirror has dropped */
+  disk: string
 }
 
 export type PoolDisks = {
@@ -4825,6 +4866,18 @@ export type PoolForecast = {
 
 export type PoolForecastList = {
   items: PoolForecast[]
+}
+
+export type PoolMirror = {
+  status: 'healthy' | 'degraded' | 'rebuilding'
+  members: Array<{
+    /** as in the list of disks of the host */
+    path: string
+    status: 'active' | 'rebuilding' | 'failed'
+  }>
+  /** minimum size of a replacement disk */
+  neededBytes: number
+  rebuiltPercent: number | null
 }
 
 export type PoolOwner = {
@@ -6100,7 +6153,7 @@ export type SecretInfoList = {
   nextPage?: string | undefined
 }
 
-export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'proxy-password' | 'ups-password' | 's3-secret-key' | 'site-code' | 'site-key' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key' | 'windows-domain-password' | 'windows-password' | 'windows-product-key'
+export type SecretType = 'acme-account-key' | 'acme-hmac-key' | 'answer-file' | 'backup-passphrase' | 'bmc-password' | 'ceph-admin-key' | 'ceph-key' | 'ceph-monitor-key' | 'chap-password' | 'former-backup-passphrase' | 'gossip-key' | 'ldap-password' | 'mutual-chap-password' | 'notification-headers' | 'notification-secret' | 'notification-url' | 'oidc-client-secret' | 'pool-key' | 'proxy-password' | 'ups-password' | 's3-secret-key' | 'site-code' | 'site-key' | 'smb-password' | 'totp-secret' | 'tpm-state' | 'vmware-password' | 'vpn-preshared-keys' | 'vpn-private-key' | 'windows-domain-password' | 'windows-password' | 'windows-product-key'
 
 export type SecurityGroup = {
   /** Resource identifier (UUID) */
@@ -6464,6 +6517,10 @@ export type SharedDiskSource = {
   disk?: string | undefined
   /** instead of a disk: the volume group of a shared-disk pool from an earlier installation */
   group?: string | undefined
+  /** its disks are encrypted with LUKS2; requires `passphrase` */
+  encrypted?: true | undefined
+  /** an existing encrypted pool on the disk, to reuse it with its contents */
+  formerPool?: string | undefined
 }
 
 export type SignedSystem = {
@@ -6678,6 +6735,27 @@ export type SlowRemedy = {
   vmId: string
   /** Resource identifier (UUID) */
   diskId?: string | undefined
+}
+
+export type SmbBackupAccess = {
+  type: 'smb'
+  /** with its server, and optionally a folder, as in `//files.example/backups/site` */
+  share: string
+  /** of the repository, directly in `share` */
+  directory?: string | undefined
+  /** such as `backup`, `CORP\backup` or `backup@corp.example` */
+  user: string
+  password: string
+}
+
+export type SmbBackupLocation = {
+  type: 'smb'
+  /** with its server, and optionally a folder, as in `//files.example/backups/site` */
+  share: string
+  /** of the repository, directly in `share` */
+  directory: string
+  /** such as `backup`, `CORP\backup` or `backup@corp.example` */
+  user: string
 }
 
 export type Snapshot = {
@@ -12400,6 +12478,16 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/pools/{id}/actions/change-network': {
+      request: {
+        params: {
+          id: string
+        }
+        body: CephNetworkChange
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/pools/{id}/actions/change-passphrase': {
       request: {
         params: {
@@ -12468,6 +12556,16 @@ export interface Operations {
       }
       response: TaskAccepted
     }
+    '/pools/{id}/actions/replace-disk': {
+      request: {
+        params: {
+          id: string
+        }
+        body: PoolDiskReplacement
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
+    }
     '/pools/{id}/actions/set-automatic-unlock': {
       request: {
         params: {
@@ -12485,6 +12583,16 @@ export interface Operations {
         body: PoolUnlock
       }
       response: Pool
+    }
+    '/pools/{id}/actions/use-outdated-disk': {
+      request: {
+        params: {
+          id: string
+        }
+        body: OutdatedDiskUse
+        idempotencyKey?: string
+      }
+      response: TaskAccepted
     }
     '/projects': {
       request: {

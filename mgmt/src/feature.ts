@@ -59,6 +59,7 @@ import type {
   ReplicaVolumePort,
   StoragePort,
 } from './storage/storage.port.ts'
+import type { CephNetworkPort } from './storage/types/ceph/network.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
 import type { FailoverPort, LostStoragePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
@@ -113,6 +114,7 @@ export interface Ports {
     PoolSpacePort &
     ReplicaVolumePort &
     PoolFencePort
+  readonly cephNetworks: CephNetworkPort
   readonly networks: NetworkPort
   readonly routing: RoutingPort
   readonly connections: ConnectionPort

@@ -71,6 +71,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     changes: () => changes.service,
     disks: () => disks.service,
     storage: () => storage.service,
+    cephNetworks: () => storage.cephNetworks,
     networks: () => networks.service,
     routing: () => features.routers.service,
     connections: () => features.securityGroups.service,

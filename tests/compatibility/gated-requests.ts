@@ -152,6 +152,17 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
     post('/sites/actions/make-code', { accepts: { replicas: { poolIds: [poolId], failback: true } } }),
     { ...post('/sites/actions/make-code', { formerSite: 'north' }), onlyRefused: true },
     put('/settings/memory', { limitPercent: 400 }),
+    ...[
+      { source: { type: 'disk', disk: 'first', mirrorDisk: 'second', mirrored: true } },
+      { source: { type: 'shared-disk', disk: 'lun', encrypted: true }, passphrase: 'a passphrase of the pool' },
+      { source: { type: 'ceph', disks: ['first'], encrypted: true } },
+      { source: { type: 'ceph', disks: ['first'], network: 'san' } },
+    ].map(pool => ({ ...post('/pools', { name: 'newer', ...pool }), onlyRefused: true })),
+    post('/backup-targets', {
+      name: 'on-smb',
+      location: { type: 'smb', share: '//files.example/backups', user: 'backup', password: 'of the share' },
+      passphrase: 'a passphrase of the repository',
+    }),
     post('/vms', { name: 'with-minimum', hostId, minMemoryMiB: 1024 }),
     { ...post('/vms/old-raw/actions/undo-failover', {}), onlyRefused: true },
     { ...post('/vms/old-raw/actions/migrate', { live: true, postCopy: true }), onlyRefused: true },

@@ -291,6 +291,14 @@ export function growthProblems(host: Named, { id, name, state }: Pool): Problem[
   ]
 }
 
+export function poolMirrorProblems({ id, name, state }: Pool): Problem[] {
+  if (!state.mirrors?.some(({ status }) => status === 'degraded')) return []
+  const title = `Mirror degraded in the pool ${name}`
+  const message = 'A disk has failed or is missing. Replace it: the pool has no redundancy.'
+  const about = { resource: refOf('pools', { id, name }), page: pageOf.pools, subject: id }
+  return [{ ...about, kind: 'mirror', severity: 'warning', title, message }]
+}
+
 /** Reported by Ceph while a host restarts on purpose. */
 const EXPECTED = new Set(['OSD_FLAGS'])
 

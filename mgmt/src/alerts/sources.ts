@@ -204,7 +204,7 @@ export function ownSources(
       check: async () => deepChainProblems(await port.attachedVolumes(), cluster.level.current),
     },
     pools: {
-      kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service'],
+      kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service', 'mirror'],
       every: MINUTE / 4,
       async check() {
         const pools = await port.pools()
@@ -212,6 +212,7 @@ export function ownSources(
           ...(await Promise.all(pools.filter(isLost).map(lostPool))),
           ...pools.flatMap(pool => problems.growthProblems(host, pool)),
           ...pools.filter(({ config }) => !config.shared).flatMap(problems.spaceProblems),
+          ...pools.flatMap(problems.poolMirrorProblems),
         ]
       },
     },

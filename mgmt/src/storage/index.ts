@@ -10,11 +10,13 @@ import { hostKeysIn } from './encryption/host-keys.ts'
 import { imagePeers } from './images/image.peers.ts'
 import { nbdLink } from './migration/link.driver.nbd.ts'
 import { simLink } from './migration/link.driver.sim.ts'
+import { linuxPoolMirrors } from './mirrors/mirror.driver.linux.ts'
 import { poolPeers } from './pools/pool.peers.ts'
 import { poolRestorer } from './pools/pool.restore.ts'
 import { storageRoutes } from './storage.routes.ts'
 import { createStorageService, type StorageService } from './storage.service.ts'
 import { storageRecords } from './storage.store.ts'
+import { cephNetworkStore } from './types/ceph/network.store.ts'
 import { createLvmGroups } from './types/lvm-thin/volume-group.driver.lvm.ts'
 import { volumeGroupRoutes } from './types/lvm-thin/volume-group.routes.ts'
 import { createVolumeGroupService } from './types/lvm-thin/volume-group.service.ts'
@@ -26,12 +28,23 @@ export { seedSimStorage } from './storage.sim-seed.ts'
 export { createSimGroups } from './types/lvm-thin/volume-group.driver.sim.ts'
 export { simPoolTypes } from './types/types.sim.ts'
 
-export function storageFeature({ core, config, sim, local }: FeatureContext, ports: Ports): Feature<StorageService> {
+export function storageFeature(
+  { core, config, sim, local }: FeatureContext,
+  ports: Ports,
+): Feature<StorageService> & Pick<Ports, 'cephNetworks'> {
   const openPool = sim?.openPool ?? openRealPool({ poolDir: config.poolDir })
   const addresses = () => ports.hosts.get(core.hostId).host.state.addresses
   const others = poolPeers(() => ports.peers)
   const peers = { ...others, disksOf: (id: string) => (id === core.hostId ? ports.disks.list(id) : others.disksOf(id)) }
-  const encryption = { driver: createLinuxEncryption(), keys: hostKeysIn(join(config.stateDir, 'pool-keys')) }
+  const encryption = {
+    driver: createLinuxEncryption(join(config.stateDir, 'pool-headers')),
+    keys: hostKeysIn(join(config.stateDir, 'pool-keys')),
+  }
+  const mirroring = {
+    driver: linuxPoolMirrors,
+    notes: hostKeysIn(join(config.stateDir, 'pool-mirrors')),
+    graceMs: 30_000,
+  }
   const isOwnPoolEncrypted = async () => !sim && (await encryption.driver.isPartitionEncrypted('local'))
   const poolTypes =
     sim?.poolTypes ??
@@ -46,7 +59,9 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
       addresses,
       peers,
       encryption,
+      mirroring,
       register: poolId => ports.protection.register(poolId),
+      hostsAround: () => ports.neighbours.hostsAround(),
       generation: () => local.current?.membership.generation,
     })
   const service = createStorageService(
@@ -81,6 +96,7 @@ export function storageFeature({ core, config, sim, local }: FeatureContext, por
   }
   return {
     service,
+    cephNetworks: cephNetworkStore(core.store),
     routes: [storageRoutes(service), volumeGroupRoutes(groups)],
     background: { storage: { start, close: () => service.close() } },
     withoutHost: service.ofUnreachableHost,

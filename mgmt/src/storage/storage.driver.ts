@@ -5,6 +5,7 @@ import type { ForeignDisk } from './content/foreign-disk.rules.ts'
 import type { Remedy } from './content/remedy.rules.ts'
 import type { Extent } from './content/vmdk/descriptor.rules.ts'
 import type { LayerDriver, StateDriver } from './driver/layer.driver.ts'
+import type { PoolMirror } from './mirrors/mirror.schema.ts'
 import type { DiskFile } from './storage.port.ts'
 import type { BootFirmware } from './storage.schema.ts'
 import type { StoredPool } from './storage.store.ts'
@@ -19,6 +20,7 @@ export interface Space {
   isThick?: boolean
   /** The last attempt to use the new space of an enlarged disk failed. */
   growthFailed?: true
+  mirrors?: PoolMirror[] | undefined
 }
 
 /** The content of an image file, as read by the tool that knows the format; never trusted from the client. */

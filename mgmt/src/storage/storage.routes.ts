@@ -4,6 +4,7 @@ import { encryptionRoutes } from './encryption/encryption.routes.ts'
 import { exportRoutes } from './export/export.routes.ts'
 import { imageRoutes } from './images/image.routes.ts'
 import { volumeTransferRoutes } from './migration/volume.transfer.routes.ts'
+import { poolMirrorRoutes } from './mirrors/mirror.routes.ts'
 import { poolClusterRoutes } from './pools/pool.cluster.routes.ts'
 import { poolRoutes } from './pools/pool.routes.ts'
 import type { StorageService } from './storage.service.ts'
@@ -16,6 +17,7 @@ export function storageRoutes(service: StorageService): Routes {
     await poolRoutes(service)(api)
     await poolClusterRoutes(service.poolClusters, service.poolChanges)(api)
     await encryptionRoutes(service)(api)
+    await poolMirrorRoutes(service.mirrors)(api)
     await imageRoutes(service)(api)
     await volumeRoutes(service)(api)
     await volumeTransferRoutes(service.transfers)(api)

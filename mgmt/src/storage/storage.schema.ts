@@ -13,6 +13,7 @@ import {
 import { open, refersTo } from '../core/api/field-marks.ts'
 import { Firmware } from '../vms/vm.schema.ts'
 import { NewPassphrase, Passphrase } from './encryption/encryption.schema.ts'
+import { PoolMirror } from './mirrors/mirror.schema.ts'
 import { POOL_TYPES, PoolSource, PoolSourceInput } from './types/source.schema.ts'
 import { Provisioning } from './volumes/provisioning.schema.ts'
 
@@ -59,6 +60,8 @@ export const Pool = z.strictObject({
     taskId: Id.nullable().optional(),
     encrypted: z.boolean().optional().meta({ description: 'including all volumes, snapshots and images' }),
     locked: z.boolean().optional().meta({ description: 'offline until it is unlocked with its passphrase' }),
+    mirrors: z.array(PoolMirror).optional().meta({ description: 'of a mirrored pool that is online' }),
+    outdated: z.boolean().optional().meta({ description: 'offline, because a mirror has only an outdated disk' }),
     unlocksAutomatically: z
       .boolean()
       .optional()

@@ -19,6 +19,7 @@ import type { Peers } from './migration/transfer.send.ts'
 import { noteCurrentFile } from './migration/volume.current.ts'
 import { createVolumeMoves } from './migration/volume.move.ts'
 import { createVolumeTransfers, type VolumeTransfers } from './migration/volume.transfer.ts'
+import { createPoolMirrorService, type PoolMirrorService } from './mirrors/mirror.service.ts'
 import { createPoolChanges, type PoolChanges } from './pools/pool.changes.ts'
 import { createPoolClusters, type PoolClusters } from './pools/pool.cluster.ts'
 import type { PoolDrivers } from './pools/pool.opened.ts'
@@ -64,6 +65,7 @@ export interface StorageService
   readonly poolChanges: PoolChanges
   readonly poolClusters: PoolClusters
   readonly encryption: EncryptionService
+  readonly mirrors: PoolMirrorService
   readonly images: ImageService
   readonly imageCopies: ImageCopies
   readonly volumes: VolumeService
@@ -117,7 +119,7 @@ export function createStorageService(
   const exports = createExportService(context)
   const transfers = createVolumeTransfers(context, drivers.link, () => ports.peers)
   const tracking = createTrackingService(context)
-  const poolClusters = createPoolClusters(context, drivers.poolTypes)
+  const poolClusters = createPoolClusters(context, drivers.poolTypes, drivers.peers)
   const { poolTypes } = drivers
   const background = storageWorkers(context, { images, uploads, downloads, exports, transfers, tracking, poolTypes })
 
@@ -126,6 +128,7 @@ export function createStorageService(
     poolChanges,
     poolClusters,
     encryption: createEncryptionService(context, drivers.poolTypes),
+    mirrors: createPoolMirrorService(context, drivers.poolTypes),
     images,
     imageCopies,
     volumes,

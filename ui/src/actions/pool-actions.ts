@@ -1,4 +1,16 @@
-import { Activity, FileSearch, FolderInput, HardDrive, KeyRound, LockOpen, Pencil, Trash2, Wrench } from 'lucide-react'
+import {
+  Activity,
+  FileSearch,
+  FolderInput,
+  HardDrive,
+  History,
+  KeyRound,
+  LockOpen,
+  Network,
+  Pencil,
+  Trash2,
+  Wrench,
+} from 'lucide-react'
 import type { Pool } from '../../../mgmt/api-types.ts'
 import { hasPassphrase } from '../pages/pools/encryption.ts'
 import { poolApi } from '../pages/pools/pool-api.ts'
@@ -7,6 +19,7 @@ import {
   canImport,
   canRecover,
   isCluster,
+  isDegraded,
   removalEffect,
   whyBusy,
   whyNotRecover,
@@ -37,8 +50,43 @@ const CHANGE = {
     applies: pool => pool.state.locked === true,
     dialog: dialog('Unlock'),
   },
+  replace: {
+    label: 'Replace disk',
+    icon: HardDrive,
+    joint: 'of',
+    permission,
+    applies: isDegraded,
+    whyNot: whyBusy,
+    dialog: dialog('Replace'),
+  },
+  outdated: {
+    label: 'Use outdated disk',
+    icon: History,
+    joint: 'of',
+    permission,
+    danger: true,
+    applies: pool => pool.state.outdated === true,
+    whyNot: whyBusy,
+    run: ({ id }) => poolApi.acceptOutdatedDisk(id),
+    done: 'Using the outdated disk of',
+    question: name => ({
+      title: `Use the outdated disk of ${name}?`,
+      message:
+        'Everything that was written since this disk dropped out of the mirror is lost. If the other disk may still work, reconnect it instead.',
+      typeName: name,
+    }),
+  },
   edit: { label: 'Edit', icon: Pencil, synonyms: ['rename'], permission, whyNot: whyBusy, dialog: dialog('Edit') },
   health: { label: 'Health and disks', icon: Activity, joint: 'of', applies: isCluster, dialog: dialog('Health') },
+  network: {
+    label: 'Change network',
+    icon: Network,
+    joint: 'of',
+    permission,
+    applies: isCluster,
+    whyNot: whyNotRecover,
+    dialog: dialog('Network'),
+  },
   keys: {
     label: 'Encryption',
     icon: KeyRound,

@@ -128,6 +128,10 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'undo-failover': 4,
   'post-copy': 4,
   'vm-reverse-replication': 3,
+  'smb-backup-targets': 4,
+  'mirrored-pools': 4,
+  'encrypted-shared-pools': 4,
+  'ceph-network': 4,
 }
 
 const ApiInfo = z

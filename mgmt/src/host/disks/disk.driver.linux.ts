@@ -30,6 +30,10 @@ export function createLinuxDiskDriver(): DiskDriver {
     },
     release: ({ path }) => labelUnmounted(path, POOL_LABEL),
     labelOf: async ({ path }) => (await fileSystemOn(path)).label,
+    async arrayOf({ path }) {
+      const { uuid, label } = await fileSystemOn(path)
+      return { arrayUuid: uuid, label }
+    },
     async wipe({ path, partitions, holders }) {
       for (const array of holders) await stopArray(array.path)
       await wipe([...partitions.map(part => part.path), path])

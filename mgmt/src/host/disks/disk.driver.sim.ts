@@ -92,6 +92,10 @@ export function createSimDisks(): SimDisks {
     release: async found => void labels.delete(idOf(found)),
     wipe: async found => change(idOf(found), blank),
     labelOf: async found => labels.get(idOf(found)) ?? '',
+    async arrayOf(found) {
+      const [label = '', arrayUuid = ''] = labels.get(idOf(found))?.split(' ') ?? []
+      return { arrayUuid, label }
+    },
     fill(id, content, label = '') {
       change(id, { ...blank, content })
       labels.set(id, label)

@@ -12,6 +12,8 @@ export interface DiskDriver {
   release(disk: Disk): Promise<void>
   /** The label of its file system or LUKS header; may be empty. */
   labelOf(disk: Disk): Promise<string>
+  /** The RAID array that it is a member of. */
+  arrayOf(disk: Disk): Promise<{ arrayUuid: string; label: string }>
   /** Erases all signatures on a disk, so that it is blank. Rejects when it is in use. */
   wipe(disk: Disk): Promise<void>
 }

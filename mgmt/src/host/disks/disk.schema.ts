@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, ResourceRef } from '../../core/api/common.schema.ts'
 import { EncryptedPool } from '../../storage/encryption/encryption.schema.ts'
+import { MirroredPool } from '../../storage/mirrors/mirror.schema.ts'
 
 export const PoolOwner = z.strictObject({
   hostName: z.string().nullable().meta({ description: 'null when it is not known' }),
@@ -34,6 +35,9 @@ export const HostDisk = z.strictObject({
   }),
   formerEncryptedPool: EncryptedPool.optional().meta({
     description: 'encrypted pool that is on it and not in use; `id` is `fileSystem` or `formerPool` of a new source',
+  }),
+  formerMirroredPool: MirroredPool.optional().meta({
+    description: 'the same for a mirrored pool, of which it has one half',
   }),
   usedBy: z
     .strictObject({

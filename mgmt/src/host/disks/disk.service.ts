@@ -3,6 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { poolInLabel } from '../../storage/encryption/encryption.rules.ts'
+import { mirrorIn } from '../../storage/mirrors/mirror.rules.ts'
 import type { PoolPort } from '../../storage/storage.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
@@ -69,6 +70,8 @@ export function createDiskService(
           const usedBy = userOf(disk, pools)
           const isLocked = usedBy === null && disk.content === 'crypto_LUKS'
           const formerEncryptedPool = isLocked ? poolInLabel(await driver.labelOf(disk)) : null
+          const isHalf = usedBy === null && disk.content === 'linux_raid_member'
+          const formerMirroredPool = isHalf ? mirrorIn(await driver.arrayOf(disk))?.pool : undefined
           return {
             id: idOf(disk),
             path,
@@ -83,6 +86,7 @@ export function createDiskService(
             partners: partnersOf(disk, disks),
             ...(usedBy === null ? await poolOn(hostId, disk) : { formerPool: null }),
             ...(formerEncryptedPool && { formerEncryptedPool }),
+            ...(formerMirroredPool && { formerMirroredPool }),
             usedBy,
           }
         }),

@@ -3,8 +3,8 @@ import { type BlockNode, readBlockTree } from '../../system/disks/lsblk.tree.ts'
 import { arrayNamed, holdsRoot, readArray } from '../../system/disks/md.ts'
 import { makeDirectory, readText, remove, replaceFile } from '../../system/files/files.ts'
 import { runUnit } from '../../system/systemd/systemctl.ts'
+import { parseArray, parseHostDisks } from './array.rules.ts'
 import { type MirrorDriver, ReplaceError, type ReplaceProblem } from './mirror.driver.ts'
-import { parseArray, parseHostDisks } from './mirror.parse.ts'
 
 export interface LinuxMirrorOptions {
   /** Directory, in memory, for the request to `limiquantix-mirror@.service` and its error. */

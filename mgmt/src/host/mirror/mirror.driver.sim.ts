@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
+import type { MirrorArray } from './array.rules.ts'
 import { type MirrorDriver, ReplaceError } from './mirror.driver.ts'
-import type { MirrorArray } from './mirror.parse.ts'
 import { candidatesOf, type HostDisk } from './mirror.rules.ts'
 
 export interface SimMirrorOptions {

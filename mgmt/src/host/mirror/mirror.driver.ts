@@ -1,4 +1,4 @@
-import type { MirrorArray } from './mirror.parse.ts'
+import type { MirrorArray } from './array.rules.ts'
 import type { HostDisk } from './mirror.rules.ts'
 
 /** Why a disk was not replaced. */

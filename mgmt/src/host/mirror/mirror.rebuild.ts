@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
-import type { MirrorArray } from './mirror.parse.ts'
+import type { MirrorArray } from './array.rules.ts'
 import { rebuildOf, stateOf } from './mirror.rules.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { MirrorArray } from './mirror.parse.ts'
+import type { MirrorArray } from './array.rules.ts'
 import {
   candidatesOf,
   confirmNameOf,

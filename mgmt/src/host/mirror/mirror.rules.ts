@@ -1,4 +1,4 @@
-import type { MirrorArray } from './mirror.parse.ts'
+import type { MirrorArray } from './array.rules.ts'
 import type { HostMirror, MirrorCandidate, MirrorDisk } from './mirror.schema.ts'
 
 /** A disk of a host with its contents. */

@@ -1,7 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import type { HostPort } from '../overview/host.port.ts'
+import type { MirrorArray } from './array.rules.ts'
 import type { MirrorDriver } from './mirror.driver.ts'
-import type { MirrorArray } from './mirror.parse.ts'
 import { lostOf, stateOf, visibleOf } from './mirror.rules.ts'
 import type { HostMirror, MirrorDisk, MirrorMember } from './mirror.schema.ts'
 import type { mirrorStore } from './mirror.store.ts'

@@ -5,6 +5,8 @@ import { newId } from '../../core/lib/id.ts'
 import type { ChangeExecutor, ChangePort } from '../../host/changes/change.port.ts'
 import type { Change } from '../../host/changes/change.schema.ts'
 import type { HostPort, HostStatePort } from '../../host/overview/host.port.ts'
+import type { CephNetworkPort } from '../../storage/types/ceph/network.port.ts'
+import { keepsAddresses } from '../../storage/types/ceph/network.rules.ts'
 import { hasSubnet } from '../type.rules.ts'
 import { allHosts, type OwnHosts } from './all-hosts.ts'
 import { diagnose } from './diagnosis.rules.ts'
@@ -45,6 +47,7 @@ interface Ports {
   readonly hosts: HostPort & HostStatePort
   readonly peers: MemberPort
   readonly changes: ChangePort
+  readonly cephNetworks: CephNetworkPort
 }
 
 const invalid = (issues: readonly Issue[]) =>
@@ -108,6 +111,12 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
       const inUse =
         uplinkInUse(value.config, config, guests) ?? lastPathInUse(ofHosts(value.config, hosts.ids()), config, states)
       if (inUse !== undefined) throw new ApiError('in_use', inUse)
+      for (const { network, pool } of await ports.cephNetworks.inUse()) {
+        const before = named(value.config.networks, network)
+        if (before === undefined || keepsAddresses(before, named(config.networks, network), hosts.ids())) continue
+        const message = `The Ceph pool "${pool}" uses the network "${network}", so its name, addresses and purpose must stay. Move the pool to another network first.`
+        throw new ApiError('in_use', message)
+      }
       const guestSubnets = guests.flatMap(({ name, config: guest }) =>
         hasSubnet(guest) ? [{ name, subnet: guest.subnet }] : [],
       )

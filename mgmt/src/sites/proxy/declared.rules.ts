@@ -39,6 +39,7 @@ export const OPEN_TO_SITES = operations(
   'listExports deleteExport getExport downloadExport addHostPoolDisks removeAllHostPoolDisks removeHostPoolDisk',
   'listPoolForecasts listPools createPool deletePool getPool updatePool addPoolDisks importPoolVolumes',
   'increasePoolReplicas recoverPool removePoolDisk removeLostPoolHost repairPool setPoolAutomaticUnlock unlockPool',
+  'replacePoolDisk useOutdatedPoolDisk changePoolNetwork',
   'getPoolCephCluster getPoolMetrics listPoolForeignVolumes listNvmeSubsystems createNvmeSubsystem',
   'deleteNvmeSubsystem getNvmeSubsystem updateNvmeSubsystem listUploads createUpload cancelUpload getUpload',
   'appendUpload completeUpload resumeUpload listVolumes createVolume deleteVolume getVolume updateVolume cloneVolume',

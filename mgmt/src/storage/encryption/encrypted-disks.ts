@@ -27,10 +27,13 @@ const missing = () => new ApiError('unavailable', 'A disk of this pool is missin
 /** Unicode normalisation: keyboards produce an accented letter as one character or as two. */
 const typed = (passphrase: string) => passphrase.normalize('NFC')
 
-/** The disks with the `label` of a pool. `disconnect` ends the use of their devices. */
+/**
+ * The disks with the `label` of a pool. `disconnect` ends the use of their devices. A pool that `isShared` always has a
+ * key, because no user can unlock a host that takes over its VMs.
+ */
 export function encryptedDisks(
   { driver, keys }: Encryption,
-  { id, label }: { id: string; label: string },
+  { id, label, isShared = false }: { id: string; label: string; isShared?: boolean },
   disconnect: () => Promise<void>,
 ) {
   /** The devices of the last successful connection. */
@@ -64,6 +67,20 @@ export function encryptedDisks(
       return true
     })
 
+  /** Whether the stored key unlocks the headers that these disks have now. */
+  const opens = async (disks: readonly LuksDisk[]) => {
+    const key = await keys.read(id)
+    if (key === undefined || disks.length === 0) return false
+    const slots = await Promise.all(disks.map(disk => driver.slotOf(disk, key).catch(() => undefined)))
+    return !slots.includes(undefined)
+  }
+  let isSaved = false
+  const saveHeaders = async (disks: readonly LuksDisk[]) => {
+    if (isSaved || !(await opens(disks))) return
+    for (const disk of disks) await driver.saveHeader(disk, id)
+    isSaved = true
+  }
+
   const requireHostEncrypted = async () => {
     if (!(await driver.isPartitionEncrypted('state'))) throw hostNotEncrypted()
   }
@@ -76,12 +93,18 @@ export function encryptedDisks(
       if (!(await unlockWith(typed(passphrase)))) throw wrongPassphrase()
     },
     changePassphrase: (passphrase, next) =>
-      inTurn(async () => await replacePassphrase(driver, await current(), typed(passphrase), typed(next))),
+      inTurn(async () => {
+        isSaved = false
+        await replacePassphrase(driver, await current(), typed(passphrase), typed(next))
+      }),
     unlocksAutomatically: async () => (await keys.read(id)) !== undefined,
     unlockAutomatically: (passphrase, isEnabled) =>
       inTurn(async () => {
-        if (isEnabled) await requireHostEncrypted()
+        // Other hosts depend on the key that it has.
+        if (isShared && (await opens(await current()))) return
+        if (isEnabled && !isShared) await requireHostEncrypted()
         const key = isEnabled ? randomBytes(32).toString('hex') : undefined
+        isSaved = false
         // The file exists only while all disks have its key.
         await keys.remove(id)
         await replaceHostKey(driver, await current(), typed(passphrase), key)
@@ -89,17 +112,31 @@ export function encryptedDisks(
       }),
   }
 
+  const lock = (when: 'now' | 'later') =>
+    inTurn(async () => {
+      for (const disk of [...(await all()), ...connected.splice(0)]) await driver.lock(disk, when)
+      isSaved = false
+      // Otherwise the copy may be the only way to its data.
+      if (isShared && (await opens(await all()))) await driver.removeHeader(id)
+    })
+
   return {
     ...poolKeys,
+    exist: async () => (await all()).length > 0,
     devices: async () => (await all()).filter(({ isUnlocked }) => isUnlocked).map(driver.deviceOf),
 
-    /** Encrypts and unlocks blank disks, and returns their devices. Continues an attempt that was interrupted. */
-    add: (ids: readonly string[], passphrase: string, signal: AbortSignal) =>
+    /**
+     * Encrypts and unlocks blank disks, or the `mirrors` that were made of them, and returns their devices. Continues
+     * an attempt that was interrupted.
+     */
+    add: (ids: readonly string[], passphrase: string, signal: AbortSignal, mirrors?: readonly string[]) =>
       inTurn(async () => {
         const [disks, own, key] = [await driver.disks(), await all(), await keys.read(id)]
-        const chosen = [...new Set(ids)].map(
-          each => own.find(({ path }) => path === diskWithId(disks, each)?.path) ?? requireBlank(disks, each),
-        )
+        const ownAt = (path: string | undefined) => own.find(disk => disk.path === path)
+        const { sectorBytes = 512 } = diskWithId(disks, ids[0] ?? '') ?? {}
+        const chosen =
+          mirrors?.map(path => ownAt(path) ?? { path, sectorBytes }) ??
+          [...new Set(ids)].map(each => ownAt(diskWithId(disks, each)?.path) ?? requireBlank(disks, each))
         const devices: string[] = []
         for (const each of chosen) {
           signal.throwIfAborted()
@@ -114,12 +151,16 @@ export function encryptedDisks(
 
     /** Unlocks them with the key of the host, if there is one. Throws `unavailable` while they are locked. */
     async connect(): Promise<void> {
+      // Another host may have encrypted it, of which this one is not told.
+      if (isShared && (await all()).length === 0) await driver.rereadSanDisks()
       const disks = await current()
       if (disks.some(({ isUnlocked }) => !isUnlocked)) {
         const key = await keys.read(id)
         if (key === undefined || !(await unlockWith(key, HOST_SLOT))) throw poolLocked()
       }
       connected = disks
+      // The pool works without a copy, and its next connection tries again.
+      if (isShared) await saveHeaders(disks).catch(() => {})
     },
 
     /**
@@ -133,12 +174,13 @@ export function encryptedDisks(
       for (const disk of connected) await driver.grow(disk)
     },
 
+    lock,
+
     /** Locks them, and deletes the key of the host. Their content stays. */
-    forget: () =>
-      inTurn(async () => {
-        for (const disk of [...(await all()), ...connected.splice(0)]) await driver.lock(disk, 'later')
-        await keys.remove(id)
-      }),
+    async forget(): Promise<void> {
+      await lock('later')
+      await keys.remove(id)
+    },
 
     erase: () =>
       inTurn(async () => {
@@ -146,6 +188,7 @@ export function encryptedDisks(
           await driver.lock(disk, 'now')
           await driver.erase(disk)
         }
+        await driver.removeHeader(id)
       }),
   }
 }

@@ -1,12 +1,16 @@
 import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
 import { inspectJoinedDisks } from '../../../../installer/execute/serving.ts'
+import { isSeenByOthers } from '../../host/disks/disk.rules.ts'
 import { lengthOf } from '../../system/disks/extents.ts'
 import { listLuksDisks } from '../../system/disks/lsblk.luks.ts'
 import * as luks from '../../system/disks/luks.change.ts'
 import { readLuks } from '../../system/disks/luks.ts'
+import { probeAgain } from '../../system/disks/probe-again.ts'
+import { isReachable } from '../../system/disks/reachable.ts'
 import { waitForUdev } from '../../system/disks/udevadm.ts'
 import { wipe } from '../../system/disks/wipefs.ts'
-import { isSame, linkTarget } from '../../system/files/files.ts'
+import { isSame, linkTarget, makeDirectory, move, remove, unfinished } from '../../system/files/files.ts'
 import { oncePerSize } from '../types/disk-growth.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
 
@@ -18,8 +22,8 @@ const deviceOf = (disk: LuksDisk) => `/dev/mapper/${nameOf(disk)}`
 const linkOf = ({ uuid }: LuksDisk) => `/dev/disk/by-uuid/${uuid}`
 const exists = async (link: string) => (await linkTarget(link)) !== undefined
 
-/** This machine, with cryptsetup. */
-export function createLinuxEncryption(): EncryptionDriver {
+/** This machine, with cryptsetup. `headers` is the directory for copies of headers. */
+export function createLinuxEncryption(headers: string): EncryptionDriver {
   const whenResized = oncePerSize()
   return {
     disks: async () => (await inspectJoinedDisks()).disks,
@@ -60,6 +64,21 @@ export function createLinuxEncryption(): EncryptionDriver {
     slotOf: ({ path }, secret) => luks.slotOf(path, secret),
     addKey: ({ path }, passphrase, key) => luks.addKey(path, passphrase, key),
     removeKey: ({ path }, slot) => luks.removeKey(path, slot),
+
+    async rereadSanDisks() {
+      const unused = (await inspectJoinedDisks()).disks.filter(disk => isSeenByOthers(disk) && !disk.holders.length)
+      for (const { path } of unused) if (await isReachable(path)) await probeAgain([path])
+      await waitForUdev()
+    },
+
+    async saveHeader({ path }, poolId) {
+      const file = join(headers, poolId)
+      await makeDirectory(headers, 0o700)
+      await remove(unfinished(file))
+      await luks.saveHeader(path, unfinished(file))
+      await move(unfinished(file), file)
+    },
+    removeHeader: poolId => remove(join(headers, poolId)),
 
     async erase({ path }) {
       await luks.eraseKeys(path)

@@ -1,6 +1,5 @@
 import { randomUUID, scryptSync } from 'node:crypto'
-import { dirname } from 'node:path'
-import { idOf } from '../../host/disks/disk.rules.ts'
+import { basename, dirname } from 'node:path'
 import { makeDirectory, readTextNow, replaceFile } from '../../system/files/files.ts'
 import type { SimulatedDisks } from '../types/disk/pool.type.sim.ts'
 import type { EncryptionDriver, LuksDisk } from './encryption.driver.ts'
@@ -45,7 +44,7 @@ export function createSimEncryption(disks: SimulatedDisks, file: string): Encryp
 
     async format(disk, label, passphrase) {
       const made = { path: disk.path, uuid: randomUUID(), label }
-      const header = { ...made, diskId: idOf(disk), keys: { 0: hashOf(made, passphrase) } }
+      const header = { ...made, diskId: basename(disk.path), keys: { 0: hashOf(made, passphrase) } }
       headers = [...headers.filter(({ path }) => path !== disk.path), header]
       disks.fill(header.diskId, CONTENT, label)
       await save()
@@ -62,6 +61,9 @@ export function createSimEncryption(disks: SimulatedDisks, file: string): Encryp
     isConnected: async disk => isThere(disk),
     // Simulated disks never change their size.
     grow: async () => {},
+    rereadSanDisks: async () => {},
+    saveHeader: async () => {},
+    removeHeader: async () => {},
     slots: async disk => slots(disk),
     slotOf: async (disk, secret) => slotOf(disk, secret),
 

@@ -12,7 +12,7 @@ export interface EncryptionDriver {
   /** Whether a partition of the system disk is encrypted. */
   isPartitionEncrypted(name: 'state' | 'local'): Promise<boolean>
   /** Writes a header to a blank disk. */
-  format(disk: Disk, label: string, passphrase: string): Promise<LuksDisk>
+  format(disk: Pick<Disk, 'path' | 'sectorBytes'>, label: string, passphrase: string): Promise<LuksDisk>
   /** The device with its decrypted content, while it is unlocked. */
   deviceOf(disk: LuksDisk): string
   /** False for a wrong secret. With `slot`, no other one is tried. */
@@ -30,6 +30,11 @@ export interface EncryptionDriver {
   slotOf(disk: LuksDisk, secret: string): Promise<number | undefined>
   addKey(disk: LuksDisk, passphrase: string, key: NewKey): Promise<void>
   removeKey(disk: LuksDisk, slot: number): Promise<void>
+  /** Finds out what other hosts have written to the blank disks of storage systems. */
+  rereadSanDisks(): Promise<void>
+  /** Keeps a copy of its header on this host, under the id of its pool. Damage to the header would lose all data. */
+  saveHeader(disk: LuksDisk, poolId: string): Promise<void>
+  removeHeader(poolId: string): Promise<void>
   /** Destroys the keys of a locked disk, and makes it blank. */
   erase(disk: LuksDisk): Promise<void>
 }

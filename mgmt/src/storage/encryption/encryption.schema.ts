@@ -25,5 +25,5 @@ export const AutomaticUnlock = z.strictObject({ passphrase: Passphrase, enabled:
 export type AutomaticUnlock = z.infer<typeof AutomaticUnlock>
 
 /** What the header of an encrypted disk says about its pool. */
-export const EncryptedPool = z.strictObject({ type: z.enum(['disk', 'lvm-thin']), id: z.uuid() })
+export const EncryptedPool = z.strictObject({ type: z.enum(['disk', 'lvm-thin', 'shared-disk']), id: z.uuid() })
 export type EncryptedPool = z.infer<typeof EncryptedPool>

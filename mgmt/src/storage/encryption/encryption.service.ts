@@ -58,10 +58,12 @@ export function createEncryptionService(context: StorageContext, types: PoolType
       return change(id, passphrase, spec, keys => keys.changePassphrase(passphrase, newPassphrase))
     },
 
-    setAutomaticUnlock(id, { passphrase, enabled }, requestor) {
+    async setAutomaticUnlock(id, { passphrase, enabled }, requestor) {
+      if (!enabled && (await find(id)).pool.config.shared)
+        throw new ApiError('illegal_state', 'A shared pool is always unlocked automatically.')
       const title = `Turn ${enabled ? 'on' : 'off'} automatic unlocking of`
       const spec = { kind: 'pool.set-automatic-unlock', title, requestor: requestor.name }
-      return change(id, passphrase, spec, keys => keys.unlockAutomatically(passphrase, enabled))
+      return await change(id, passphrase, spec, keys => keys.unlockAutomatically(passphrase, enabled))
     },
   }
 }

@@ -7,7 +7,7 @@ import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
-import { formerPoolOf } from '../encryption/source.rules.ts'
+import { formerPoolOf, isEncrypted, isMirrored } from '../encryption/source.rules.ts'
 import { refuseWithFencing } from '../fencing/fences.ts'
 import { createPoolRecovery } from '../recovery/pool.recovery.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage.context.ts'
@@ -15,12 +15,14 @@ import { hasFiles } from '../storage.driver.ts'
 import type { PoolCreate, PoolUpdate } from '../storage.schema.ts'
 import type { StoredPool } from '../storage.store.ts'
 import { refuseDuplicateName } from '../types/ceph/ceph.rules.ts'
+import { sidesOf } from '../types/ceph/monitors.rules.ts'
 import { isInPlaceOf } from '../types/lvm-thin/lvm-thin.rules.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { sourceOf } from '../types/source.rules.ts'
 import { PoolSource } from '../types/source.schema.ts'
 import { createPoolGrowth } from './pool.grow.ts'
 import { refuseMixing } from './pool.mixing.ts'
+import { chooseNetwork, withNetwork } from './pool.network.ts'
 import type { PoolPeers } from './pool.peers.ts'
 
 export interface PoolChanges {
@@ -137,8 +139,17 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
 
   /** Serialised, so that two requests cannot get the same disk. */
   const inTurn = inTurns()
+  const withPresets = async (source: PoolSource): Promise<PoolSource> => {
+    if (source.type !== 'ceph') return source
+    if (source.disks === undefined) return withNetwork(source, null)
+    const ids = [core.hostId, ...(source.otherHosts ?? []).map(({ hostId }) => hostId)]
+    const sides = sidesOf(ids.map(host => ({ host, zone: core.roles.zoneOf(host), isIn: true })))
+    return withNetwork(source, await chooseNetwork(core, peers, source.network, sides !== undefined))
+  }
   const announce = (input: PoolCreate): Promise<StoredPool> => {
     const { name, description, source } = input
+    if (isMirrored(source)) core.level.require(4, 'A mirrored pool')
+    if (isEncrypted(source) && typeOf(source).shared) core.level.require(4, 'An encrypted shared pool')
     refuseMismatch(source, input.passphrase, input.unlockAutomatically)
     if (source.type === 'ceph' && source.copies === 4) core.level.check(3, 'A pool with four copies')
     const otherIds = source.type === 'ceph' ? (source.otherHosts ?? []).map(({ hostId }) => hostId) : []
@@ -233,7 +244,8 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
   }
 
   return {
-    async create(input, requestor) {
+    async create(wanted, requestor) {
+      const input = { ...wanted, source: await withPresets(wanted.source) }
       const pool = await announce(input)
       changed(pool.id, 'created')
       const title = `Create pool ${pool.name}`

@@ -4,7 +4,14 @@ import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { neverStoreSecret } from '../encryption/encryption.routes.ts'
 import { PoolDisks } from '../storage.schema.ts'
-import { CephCluster, CephCopies, CephDiskRemoval, CephHostRemoval, CephRepair } from '../types/ceph/cluster.schema.ts'
+import {
+  CephCluster,
+  CephCopies,
+  CephDiskRemoval,
+  CephHostRemoval,
+  CephNetworkChange,
+  CephRepair,
+} from '../types/ceph/cluster.schema.ts'
 import type { PoolChanges } from './pool.changes.ts'
 import type { PoolClusters } from './pool.cluster.ts'
 
@@ -107,6 +114,26 @@ export const poolClusterRoutes =
         const { id } = request.params
         const requestor = { name: request.principal?.name ?? 'unknown' }
         return accepted(reply, await clusters.raiseCopies(id, request.body.copies, requestor), id)
+      },
+    )
+
+    api.post(
+      '/pools/:id/actions/change-network',
+      {
+        schema: {
+          operationId: 'changePoolNetwork',
+          tags,
+          summary: 'Move a Ceph pool to another network, one host at a time',
+          params: IdParams,
+          body: CephNetworkChange,
+          response: { 202: TaskAccepted },
+        },
+        config: { permission: 'storage:write', audit: 'pool.change-network' },
+      },
+      async (request, reply) => {
+        const { id } = request.params
+        const requestor = { name: request.principal?.name ?? 'unknown' }
+        return accepted(reply, await clusters.changeNetwork(id, request.body.network, requestor), id)
       },
     )
 

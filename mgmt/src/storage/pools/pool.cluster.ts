@@ -8,9 +8,12 @@ import type { CopiesPort, NeededPort } from '../storage.port.ts'
 import type { StoredPool } from '../storage.store.ts'
 import { outageWarning, refuseCopies, whyIncomplete } from '../types/ceph/ceph.copies.rules.ts'
 import type { CephCluster, CephDiskRemoval, CephHostRemoval, CephRepair } from '../types/ceph/cluster.schema.ts'
+import { CephSource } from '../types/ceph/source.schema.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { sourceOf } from '../types/source.rules.ts'
 import type { PoolSource } from '../types/source.schema.ts'
+import { chooseNetwork, refuseRunningVms, withNetwork } from './pool.network.ts'
+import type { PoolPeers } from './pool.peers.ts'
 
 export interface PoolClusters extends CopiesPort {
   /** Throws `illegal_state` for a pool on an external cluster. */
@@ -19,6 +22,11 @@ export interface PoolClusters extends CopiesPort {
    * Throws `invalid_request` unless this is an increase, and `illegal_state` for too few disks or an unhealthy pool.
    */
   raiseCopies(poolId: string, copies: number, requestor: Requestor): Promise<Task>
+  /**
+   * Null is the management network. Throws `invalid_request` for an unsuitable one, and `illegal_state` while the pool
+   * lacks copies, or while VMs run on one that does not survive the restart of a host.
+   */
+  changeNetwork(poolId: string, network: string | null, requestor: Requestor): Promise<Task>
   /** Repairs damaged copies and monitors. Its task discards lost data only if the request accepts that. */
   repair(poolId: string, request: CephRepair, requestor: Requestor): Promise<Task>
   /** Drains a disk, then removes it. When cancelled, the disk returns to service. */
@@ -44,7 +52,7 @@ interface OpenCluster {
 }
 
 /** Manages Ceph pools. */
-export function createPoolClusters(context: StorageContext, types: PoolTypes): PoolClusters {
+export function createPoolClusters(context: StorageContext, types: PoolTypes, peers?: PoolPeers): PoolClusters {
   const { core, pools, records } = context
   const open = async (id: string): Promise<OpenCluster> => {
     const pool = await records.pools.require(id)
@@ -141,6 +149,26 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes): P
       const raise = () => type.raiseCopies?.(record, source, copies)
       const how = { kind: 'pool.increase-copies', cancellable: false }
       return await change(pool, `Keep ${copies} copies in ${name}`, requestor, raise, how)
+    },
+
+    async changeNetwork(id, wanted, requestor) {
+      core.level.require(4, 'Ceph on a storage network')
+      const pool = await open(id)
+      const { name, type, record, source } = pool
+      const state = await type.cluster(record, source)
+      const hasWitness = state.hosts.some(({ hostId }) => hostId !== null && core.roles.isWitness(hostId))
+      const network = await chooseNetwork(core, peers, wanted, hasWitness)
+      const incomplete = whyIncomplete(name, state)
+      if (incomplete !== undefined) throw new ApiError('illegal_state', incomplete)
+      if (state.tolerates !== 'host' && state.tolerates !== 'zone') await refuseRunningVms(context, peers, record)
+      const moved = ({ config }: StoredPool) => ({
+        config: { ...config, source: withNetwork(CephSource.parse(config.source), network) },
+      })
+      const save = async () => void (await records.pools.update(id, moved, undefined, { ofAnyHost: true }))
+      const move = (_: OpenCluster, task: PoolTask) =>
+        type.changeNetwork?.(record, network, save, task).then(() => source)
+      const how = { kind: 'pool.change-network', cancellable: true }
+      return await change(pool, `Move ${name} to ${network ?? 'the management network'}`, requestor, move, how)
     },
 
     async repair(id, request, requestor) {

@@ -80,11 +80,11 @@ export function connectPool(
   const checkOnce = async (): Promise<boolean> => {
     try {
       if (presence.problem !== undefined) await type.attach(pool, source, { signal: AbortSignal.timeout(ATTACH_MS) })
-      const { growthFailed } = latest
+      const before = [latest.growthFailed, latest.mirrors]
       await ask()
       if (isClosed) return false
       growth.wake()
-      return note(undefined) || latest.growthFailed !== growthFailed
+      return note(undefined) || !isDeepStrictEqual([latest.growthFailed, latest.mirrors], before)
     } catch (error) {
       return isClosed ? false : note(asProblem(error))
     }

@@ -8,7 +8,7 @@ import { restorerFor, taskSucceeded } from '../../core/restore/kind-restorer.ts'
 import { blocked, entriesOf, missing, planEach, present, UNREADABLE } from '../../core/restore/report.rules.ts'
 import type { RestoreSecret } from '../../core/restore/restore.schema.ts'
 import type { RestoreRun, Restorer } from '../../core/restore/restorer.ts'
-import { isEncrypted } from '../encryption/source.rules.ts'
+import { needsPassphrase } from '../encryption/source.rules.ts'
 import { poolKind } from '../storage.kind.ts'
 import { PoolCreate } from '../storage.schema.ts'
 import type { StorageService } from '../storage.service.ts'
@@ -28,7 +28,7 @@ const APPEAR_MS = 30_000
 
 function secretsOf({ name }: SavedPool, source: PoolSource): RestoreSecret[] {
   if (source.type === 'ceph') return [{ field: 'secret', label: `Key of the Ceph user ${source.user}` }]
-  return isEncrypted(source) ? [{ field: 'secret', label: `Passphrase of ${name}` }] : []
+  return needsPassphrase(source) ? [{ field: 'secret', label: `Passphrase of ${name}` }] : []
 }
 
 /** Adds pools with the data that is in them. `storageHere` lists the disks and volume groups of this host. */
@@ -38,7 +38,7 @@ export function poolRestorer(
   storageHere: () => Promise<HostStorage>,
 ): Restorer {
   const add = async ({ name, config }: SavedPool, source: PoolSource, { secrets, by, log }: RestoreRun) => {
-    const secret = isEncrypted(source)
+    const secret = needsPassphrase(source)
       ? { passphrase: secrets.secret }
       : source.type === 'ceph' && { key: secrets.secret }
     const { data, error } = PoolCreate.safeParse({ name, description: config.description, source, ...secret })

@@ -8,6 +8,8 @@ import { withFreeName } from '../../core/store/own.ts'
 import { ConnectingError } from '../driver/pool.guard.ts'
 import { saysLocked } from '../encryption/encryption.rules.ts'
 import { keysOf } from '../encryption/pool-keys.ts'
+import { isEncrypted } from '../encryption/source.rules.ts'
+import { saysOutdated } from '../mirrors/mirror.rules.ts'
 import { refOf } from '../storage.context.ts'
 import { hasFiles, type PoolDriver, type VolumeDriver } from '../storage.driver.ts'
 import { poolKind } from '../storage.kind.ts'
@@ -94,16 +96,16 @@ export function createPoolService(
     if (phase !== 'ready') return { ...offline, problem: null, alert: 'none' }
     try {
       const space = await need(id).driver.space()
-      const { capacityBytes, availableBytes, growthFailed } = space
+      const { capacityBytes, availableBytes, growthFailed, mirrors } = space
       const usedBytes = capacityBytes - availableBytes
       const problems = { ...poolProblem(space), ...(growthFailed && { growthProblem: CANNOT_GROW }) }
-      return { status: 'online', capacityBytes, availableBytes, usedBytes, ...problems }
+      return { status: 'online', capacityBytes, availableBytes, usedBytes, ...problems, ...(mirrors && { mirrors }) }
     } catch (error) {
       if (error instanceof ConnectingError && Date.now() - Date.parse(updatedAt) < NEW_MS)
         return { ...offline, connecting: true, problem: error.message, alert: 'none' }
       if (!(error instanceof ApiError)) core.log.error({ err: error }, 'pool is not responding')
       const problem = error instanceof ApiError ? error.message : 'The pool is not responding. Check the host log.'
-      return { ...offline, problem, alert: 'critical' }
+      return { ...offline, problem, alert: 'critical', ...(saysOutdated(problem) && { outdated: true }) }
     }
   }
 
@@ -130,7 +132,7 @@ export function createPoolService(
   const encryptionOf = async (record: StoredPool, { problem }: Seen): Promise<Partial<Pool['state']>> => {
     if (record.id === local) return { encrypted: (await drivers.isOwnPoolEncrypted?.()) ?? false }
     const keys = keysOf(drivers.poolTypes, record)
-    if (keys === undefined) return { encrypted: false }
+    if (keys === undefined) return { encrypted: isEncrypted(PoolSource.safeParse(record.config.source).data) }
     return { encrypted: true, locked: saysLocked(problem), unlocksAutomatically: await keys.unlocksAutomatically() }
   }
 

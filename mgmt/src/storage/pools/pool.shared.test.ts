@@ -131,6 +131,7 @@ it('volumes that another host says it has are left alone, and while one does not
     hostIds: () => [newId()],
     hostName: () => 'bravo',
     disksOf: async () => [],
+    openVolumesOf: async () => [],
     addDisks: async () => {},
     responds: async () => true,
     async contentsOf() {

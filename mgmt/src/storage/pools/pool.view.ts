@@ -1,14 +1,14 @@
 import { z } from 'zod'
+import { diskIdsIn } from '../encryption/source.rules.ts'
 import type { Pool } from '../storage.schema.ts'
 import type { StoredPool } from '../storage.store.ts'
 import { PoolSource } from '../types/source.schema.ts'
 
-const OnDisks = z.object({ disk: z.string().optional(), disks: z.array(z.string()).optional() })
+const OnDisks = z.object({ disk: z.string(), mirrorDisk: z.string(), disks: z.array(z.string()) }).partial()
 
 /** Ids of the disks that a pool is made of. */
 export function disksOf({ config }: StoredPool): string[] {
-  const { disk, disks = [] } = OnDisks.safeParse(config.source).data ?? {}
-  return disk === undefined ? disks : [disk, ...disks]
+  return diskIdsIn(OnDisks.safeParse(config.source).data ?? {})
 }
 
 /** The part of a pool's record that is shown. */

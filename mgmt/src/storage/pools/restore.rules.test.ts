@@ -9,6 +9,7 @@ const GROUP = 'limiquantix-0123456789ab'
 const disk = (id: string, found: Partial<HostDisk> = {}) => ({ id, formerPool: null, ...found }) as HostDisk
 const group = (name: string, problem: string | null = null) => ({ name, problem }) as HostVolumeGroup
 const encrypted = (id: string) => disk(id, { formerEncryptedPool: { type: 'lvm-thin', id: POOL } })
+const mirrored = (id: string) => disk(id, { formerMirroredPool: { type: 'lvm-thin', id: POOL, encrypted: false } })
 
 const CASES: [created: PoolSource, disks: HostDisk[], restored: PoolSource][] = [
   [{ type: 'disk', disk: 'old' }, [disk('new', { formerPool: POOL })], { type: 'disk', disk: 'new', fileSystem: POOL }],
@@ -25,6 +26,21 @@ const CASES: [created: PoolSource, disks: HostDisk[], restored: PoolSource][] = 
     { type: 'lvm-thin', disks: ['one', 'two'], formerPool: POOL, encrypted: true },
   ],
   [{ type: 'shared-disk', disk: 'old' }, [], { type: 'shared-disk', group: GROUP }],
+  [
+    { type: 'shared-disk', disk: 'old', encrypted: true },
+    [encrypted('new')],
+    { type: 'shared-disk', disk: 'new', formerPool: POOL, encrypted: true },
+  ],
+  [
+    { type: 'disk', disk: 'old', mirrorDisk: 'older', mirrored: true },
+    [mirrored('new')],
+    { type: 'disk', disk: 'new', fileSystem: POOL, mirrored: true },
+  ],
+  [
+    { type: 'lvm-thin', disks: ['old', 'older'], mirrored: true },
+    [mirrored('one'), mirrored('two')],
+    { type: 'lvm-thin', disks: ['one', 'two'], formerPool: POOL, mirrored: true },
+  ],
 ]
 
 it.each(CASES)('finds %j by its content, also after a second loss', (created, disks, restored) => {

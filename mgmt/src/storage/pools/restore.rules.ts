@@ -4,6 +4,7 @@ import type { DiskSource } from '../types/disk/source.schema.ts'
 import { placeOf } from '../types/lvm-thin/lvm-thin.rules.ts'
 import type { LvmThinSource } from '../types/lvm-thin/source.schema.ts'
 import type { HostVolumeGroup } from '../types/lvm-thin/volume-group.schema.ts'
+import { groupOf } from '../types/shared-disk/shared-disk.rules.ts'
 import type { PoolSource } from '../types/source.schema.ts'
 
 /**
@@ -23,15 +24,18 @@ const absent = (what: string): Located => ({
   isAbsent: true,
 })
 
-const encryptedDisksOf = (poolId: string, { disks }: HostStorage) =>
-  disks.filter(({ formerEncryptedPool }) => formerEncryptedPool?.id === poolId).map(({ id }) => id)
+/** The disks of an encrypted or mirrored pool, whose own content is hidden until it is added. */
+const disksNaming = (poolId: string, { disks }: HostStorage) =>
+  disks.filter(disk => (disk.formerMirroredPool ?? disk.formerEncryptedPool)?.id === poolId).map(({ id }) => id)
 
 function locateDisk(poolId: string, source: DiskSource, storage: HostStorage): Located {
   const fileSystem = formerPoolOf(source) ?? poolId
-  const found = source.encrypted
-    ? encryptedDisksOf(fileSystem, storage)
-    : storage.disks.filter(({ formerPool }) => formerPool === fileSystem).map(({ id }) => id)
+  const found =
+    source.encrypted || source.mirrored
+      ? disksNaming(fileSystem, storage)
+      : storage.disks.filter(({ formerPool }) => formerPool === fileSystem).map(({ id }) => id)
   const [disk, copy] = found
+  if (disk !== undefined && source.mirrored) return { source: { ...source, disk, mirrorDisk: copy, fileSystem } }
   if (copy !== undefined) return { obstacle: `${found.join(' and ')} have copies of it. Disconnect all but one.` }
   if (disk !== undefined) return { source: { ...source, disk, fileSystem } }
   const owner = storage.disks.find(({ id }) => id === source.disk)?.poolOwner
@@ -47,9 +51,9 @@ function inGroup(source: PoolSource & { group: string }, { groups }: HostStorage
 }
 
 function locateThinPool(poolId: string, source: LvmThinSource, storage: HostStorage): Located {
-  if (source.encrypted) {
+  if (source.encrypted || source.mirrored) {
     const formerPool = formerPoolOf(source) ?? poolId
-    const disks = encryptedDisksOf(formerPool, storage)
+    const disks = disksNaming(formerPool, storage)
     return disks.length > 0 ? { source: { ...source, disks, formerPool } } : absent('the disks of this pool')
   }
   // With both names, neither the group nor the thin pool is created or deleted.
@@ -69,8 +73,10 @@ export function locatePool(poolId: string, source: PoolSource, storage: HostStor
     case 'lvm-thin':
       return locateThinPool(poolId, source, storage)
     case 'shared-disk': {
-      const group = source.group ?? placeOf({ id: poolId }, { type: 'lvm-thin' }).group
-      return inGroup({ type: 'shared-disk', group }, storage)
+      if (!source.encrypted) return inGroup({ type: 'shared-disk', group: groupOf(poolId, source) }, storage)
+      const formerPool = formerPoolOf(source) ?? poolId
+      const [disk] = disksNaming(formerPool, storage)
+      return disk === undefined ? absent('the disk of this pool') : { source: { ...source, disk, formerPool } }
     }
   }
 }
@@ -89,6 +95,6 @@ export function storageKeyOf(poolId: string, source: PoolSource): string {
       return `lvm-thin ${group} ${thinPool}`
     }
     case 'shared-disk':
-      return `shared-disk ${source.group ?? placeOf({ id: poolId }, { type: 'lvm-thin' }).group}`
+      return `shared-disk ${groupOf(poolId, source)}`
   }
 }

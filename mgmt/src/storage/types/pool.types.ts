@@ -1,12 +1,16 @@
+import type { NeighbourPort } from '../../cluster/cluster.port.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { PoolOnDisks } from '../../host/disks/disk.rules.ts'
 import type { ExtensionPort } from '../../host/extensions/extension.port.ts'
 import { createDirPool } from '../driver/pool.driver.dir.ts'
+import { clusterKeysIn } from '../encryption/cluster-keys.store.ts'
 import type { Encryption, PoolKeys } from '../encryption/encrypted-disks.ts'
 import { withEncryption } from '../encryption/pool.type.encrypted.ts'
 import type { PoolFence, RegistrationPort } from '../fencing/fence.port.ts'
+import type { Mirroring } from '../mirrors/mirrored-disks.ts'
+import { withMirror } from '../mirrors/pool.type.mirrored.ts'
 import type { PoolPeers } from '../pools/pool.peers.ts'
 import type { OpenPool, PoolDriver, Space, VolumeDriver } from '../storage.driver.ts'
 import type { StoredPool } from '../storage.store.ts'
@@ -27,9 +31,18 @@ interface PoolSecret {
 }
 export type PoolTask = Pick<TaskContext, 'signal' | 'progress' | 'log'> &
   PoolSecret & {
-    /** Of an encrypted pool: the unlocked devices, which are used in place of the disks. */
+    /** Mirrors or unlocked devices, which are used in place of the disks. */
     devices?: readonly string[]
   }
+
+interface PoolMirrors<Source> {
+  /** Throws the reason when a disk cannot replace a lost one. */
+  checkReplacement(disk: string, others: readonly PoolOnDisks[]): Promise<void>
+  /** Starts the rebuild, and returns the new source of the pool. */
+  replace(disk: string): Promise<Source>
+  /** Starts the mirrors that have only an outdated disk. */
+  useOutdated(): Promise<void>
+}
 
 /** Creates and connects pools of one type, in `types/<type>/`. The driver that it opens handles their content. */
 export interface PoolType<Source> {
@@ -73,6 +86,8 @@ export interface PoolType<Source> {
   forget?(pool: PoolRef, source: Source): Promise<void>
   /** Undefined for a pool that is not encrypted. */
   keys?(pool: PoolRef, source: Source): PoolKeys | undefined
+  /** Undefined for a pool that is not mirrored. */
+  mirrors?(pool: PoolRef, source: Source): PoolMirrors<Source> | undefined
   /** Adds more disks of its host to a pool, by their ids; returns its new source. Idempotent. */
   addDisks?(pool: PoolRef, source: Source, disks: readonly string[], task: PoolTask): Promise<Source>
   /** Keeps failed hosts from writing to it. */
@@ -91,6 +106,8 @@ export interface PoolType<Source> {
   watch?(poolId: string): Promise<boolean>
   /** Increases the number of copies, which are created in the background. Returns the new source of the pool. */
   raiseCopies?(pool: PoolRef, source: Source, copies: number): Promise<Source>
+  /** Moves its hosts to a host network, or to the management network. `save` stores that in its source. */
+  changeNetwork?(pool: PoolRef, network: string | null, save: () => Promise<void>, task: PoolTask): Promise<void>
   /** Repairs damaged copies and monitors, and ends the wait for lost data. */
   repair?(pool: PoolRef, request: CephRepair, task: PoolTask): Promise<void>
   /** Removes a disk by its number, when all data is safe without it. Returns the new source of the pool. */
@@ -118,7 +135,7 @@ export interface PoolType<Source> {
 export type PoolTypes = { [Type in PoolSource['type']]?: PoolType<Extract<PoolSource, { type: Type }>> }
 
 /** The parts of the host that types of pools use. */
-export interface PoolTypeOptions extends Partial<RegistrationPort>, Pick<Core, 'roles'> {
+export interface PoolTypeOptions extends Partial<RegistrationPort & NeighbourPort>, Pick<Core, 'roles'> {
   level: Pick<Core['level'], 'current'>
   hostId: string
   store: Store
@@ -133,13 +150,14 @@ export interface PoolTypeOptions extends Partial<RegistrationPort>, Pick<Core, '
 /** One line per type, as in `types/types.sim.ts`. */
 export const realPoolTypes = ({
   encryption,
+  mirroring,
   ...options
-}: PoolTypeOptions & Pick<Core, 'workers'> & { encryption: Encryption }): PoolTypes => ({
+}: PoolTypeOptions & Pick<Core, 'workers'> & { encryption: Encryption; mirroring: Mirroring }): PoolTypes => ({
   ceph: cephType(options),
-  disk: withEncryption(createDiskType(options.hostId), encryption),
-  'lvm-thin': withEncryption(lvmThinType(options.hostId), encryption),
+  disk: withMirror(withEncryption(createDiskType(options.hostId), encryption), mirroring),
+  'lvm-thin': withMirror(withEncryption(lvmThinType(options.hostId), encryption), mirroring),
   nfs: nfsPoolType(options),
-  'shared-disk': sharedDiskType(options),
+  'shared-disk': withEncryption(sharedDiskType(options), { ...encryption, keys: clusterKeysIn(options.store) }),
 })
 
 /** Opens the host's own pool; `poolDir` is its file system. */

@@ -2,6 +2,8 @@ import { join } from 'node:path'
 import { createSimEncryption } from '../encryption/encryption.driver.sim.ts'
 import { hostKeysIn } from '../encryption/host-keys.ts'
 import { withEncryption } from '../encryption/pool.type.encrypted.ts'
+import { createSimPoolMirrors } from '../mirrors/mirror.driver.sim.ts'
+import { withMirror } from '../mirrors/pool.type.mirrored.ts'
 import { createSimCephType } from './ceph/pool.type.sim.ts'
 import { createSimDiskType, type SimulatedDisks } from './disk/pool.type.sim.ts'
 import { createSimLvmThinType } from './lvm-thin/pool.type.sim.ts'
@@ -46,11 +48,16 @@ export function simPoolTypes({
     driver: createSimEncryption(disks, join(options.root, 'headers.json')),
     keys: hostKeysIn(join(options.root, 'keys')),
   }
+  const mirroring = {
+    driver: createSimPoolMirrors(disks, join(options.root, 'mirrors.json')),
+    notes: hostKeysIn(join(options.root, 'mirrors')),
+    graceMs: 0,
+  }
   return {
     ceph: createSimCephType(disks, options, hosts, members),
-    disk: withEncryption(createSimDiskType(disks, options), encryption),
-    'lvm-thin': withEncryption(createSimLvmThinType(disks, volumeGroups, options), encryption),
+    disk: withMirror(withEncryption(createSimDiskType(disks, options), encryption), mirroring),
+    'lvm-thin': withMirror(withEncryption(createSimLvmThinType(disks, volumeGroups, options), encryption), mirroring),
     nfs: createSimNfsType(hostName, options),
-    'shared-disk': createSimSharedDiskType(disks, options),
+    'shared-disk': withEncryption(createSimSharedDiskType(disks, options), encryption),
   }
 }

@@ -21,6 +21,14 @@ export async function unmapVolume(group: string, name: string): Promise<void> {
   await dmsetup('remove', mappedName(group, name))
 }
 
+/** Makes a device take over what has changed about those below it. The table of an encrypted one contains its key. */
+export async function reloadTable(name: string): Promise<void> {
+  const capabilities = ['CAP_SYS_ADMIN']
+  const { stdout } = await runOutside('dmsetup', ['table', '--showkeys', name], { capabilities })
+  await runOutside('dmsetup', ['reload', name], { capabilities, input: stdout })
+  await dmsetup('resume', name)
+}
+
 const tellThinPool = (group: string, pool: string, message: string) =>
   dmsetup('message', `${mappedName(group, pool)}-tpool`, '0', message)
 

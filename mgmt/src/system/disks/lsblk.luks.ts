@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { exec } from '../exec.ts'
 
-/** A whole disk with a LUKS header. */
+/** A whole disk or mirror with a LUKS header. */
 export interface LuksDisk {
   path: string
   uuid: string
@@ -29,7 +29,7 @@ export function parseLuksDisks(json: string): LuksDisk[] {
   const rows = Output.parse(JSON.parse(json)).blockdevices
   const ofType = (type: string) => rows.filter(row => row.type === type && row.fstype === 'crypto_LUKS')
   // A multipath device comes last, and so replaces its paths.
-  const byUuid = new Map([...ofType('disk'), ...ofType('mpath')].map(row => [row.uuid, row]))
+  const byUuid = new Map([...ofType('disk'), ...ofType('raid1'), ...ofType('mpath')].map(row => [row.uuid, row]))
   return [...byUuid.values()].map(({ path, uuid, label, kname }) => ({
     path,
     uuid,

@@ -34,11 +34,13 @@ export interface LuksFormat {
   label: string
   /** The sector size of the disk. cryptsetup may choose a larger one, and LVM does not mix sizes in a group. */
   sectorBytes: number
+  /** The secret is a random key, not a passphrase. */
+  isRandom?: boolean
 }
 
-export async function format(device: string, { uuid, label, sectorBytes }: LuksFormat, passphrase: string) {
+export async function format(device: string, { uuid, label, sectorBytes, isRandom }: LuksFormat, secret: string) {
   const header = ['--type=luks2', `--uuid=${uuid}`, `--label=${label}`, `--sector-size=${sectorBytes}`]
-  await cryptsetup(['luksFormat', ...header, ...FOR_PASSPHRASE, '--', device], passphrase)
+  await cryptsetup(['luksFormat', ...header, ...(isRandom ? FOR_RANDOM_KEY : FOR_PASSPHRASE), '--', device], secret)
 }
 
 /** Creates /dev/mapper/`name`; false for a wrong secret. With `slot`, no other one is tried. */
@@ -80,6 +82,10 @@ export async function addKey(device: string, passphrase: string, { secret, slot,
 
 export const removeKey = async (device: string, slot: number): Promise<void> =>
   void (await cryptsetup(['luksKillSlot', '--', device, String(slot)]))
+
+/** Fails when the file exists. */
+export const saveHeader = async (device: string, file: string): Promise<void> =>
+  void (await cryptsetup(['luksHeaderBackup', `--header-backup-file=${file}`, '--', device]))
 
 /** Overwrites all keys: nothing on the device can be decrypted again. */
 export const eraseKeys = async (device: string): Promise<void> => void (await cryptsetup(['erase', '--', device]))

@@ -15,7 +15,7 @@ export interface ArrayFiles {
 }
 
 export interface MemberFiles {
-  /** For example `vda2`. */
+  /** For example `vda2`, or a whole disk. */
   partition: string
   /** The whole disk, for example `vda`; undefined when the kernel has removed it. */
   disk: string | undefined
@@ -61,9 +61,10 @@ export async function readArray(array: string, sys = '/sys'): Promise<ArrayFiles
   const member = async (name: string): Promise<MemberFiles> => {
     const partition = name.slice('dev-'.length)
     const path = await realpath(join(sys, 'class', 'block', partition)).catch(() => undefined)
+    const isWhole = path !== undefined && (await text(join(path, 'partition'))) === ''
     return {
       partition,
-      disk: path === undefined ? undefined : basename(dirname(path)),
+      disk: path === undefined ? undefined : basename(isWhole ? path : dirname(path)),
       state: await text(join(dir, 'md', name, 'state')),
       offset: await text(join(dir, 'md', name, 'offset')),
     }

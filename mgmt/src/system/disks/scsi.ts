@@ -2,6 +2,8 @@ import { realpath } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { readText } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
+import { reloadTable } from './dmsetup.ts'
+import { resize } from './luks.change.ts'
 import { reloadMultipath, resizeMultipath } from './multipath.ts'
 import { BLOCKS, devicesOf, readStack, type Stack } from './stack.sysfs.ts'
 
@@ -22,10 +24,13 @@ export async function rescanDisk(device: string): Promise<void> {
   const stack = await stackOf(device)
   await rescanPaths(namesIn(stack, ({ below }) => below.length === 0))
   for (const name of multipathsIn(stack)) await resizeMultipath(name)
+  if (stack.type === 'crypt') await resize(await mappedNameOf(stack))
 }
 
 const attribute = async (name: string, path: string, blocks = BLOCKS) =>
   (await readText(join(blocks, name, path)))?.trim()
+
+const mappedNameOf = async ({ name }: Stack) => (await attribute(name, 'dm/name')) ?? name
 
 /**
  * The paths of a SCSI disk (`sdb`) that the kernel takes for working. Other disks have none, and neither has a part of a
@@ -43,10 +48,11 @@ export async function workingPaths(device: string, blocks = BLOCKS): Promise<str
 export async function rereadCacheMode(device: string): Promise<void> {
   const paths = await workingPaths(device)
   await rescanPaths(paths)
-  for (const name of multipathsIn(await stackOf(device))) {
-    const modes = await Promise.all([name, ...paths].map(each => attribute(each, 'queue/write_cache')))
-    if (new Set(modes).size > 1) await reloadMultipath(name)
-  }
+  const stack = await stackOf(device)
+  const differs = async (name: string) =>
+    new Set(await Promise.all([name, ...paths].map(each => attribute(each, 'queue/write_cache')))).size > 1
+  for (const name of multipathsIn(stack)) if (await differs(name)) await reloadMultipath(name)
+  if (stack.type === 'crypt' && (await differs(stack.name))) await reloadTable(await mappedNameOf(stack))
 }
 
 /** Has adapters (`host3`) look for new disks. */

@@ -8,9 +8,15 @@ export interface Stack {
   /** As the kernel names it: `dm-3`, `sdb`. */
   name: string
   /** `part` is a partition or a logical volume. */
-  type: 'multipath' | 'part' | 'other'
+  type: 'multipath' | 'crypt' | 'part' | 'other'
   below: Stack[]
 }
+
+const TYPES = [
+  [/^mpath-/, 'multipath'],
+  [/^CRYPT-/, 'crypt'],
+  [/^(part|LVM-)/, 'part'],
+] as const
 
 /** Reads only sysfs, so it never waits for a disk. */
 export async function readStack(name: string, blocks = BLOCKS): Promise<Stack> {
@@ -22,7 +28,7 @@ export async function readStack(name: string, blocks = BLOCKS): Promise<Stack> {
   const [uuid, names] = [await read('dm/uuid'), await readdir(join(directory, 'slaves')).catch(() => [])]
   return {
     name,
-    type: uuid.startsWith('mpath-') ? 'multipath' : /^(part|LVM-)/.test(uuid) ? 'part' : 'other',
+    type: TYPES.find(([pattern]) => pattern.test(uuid))?.[1] ?? 'other',
     below: await Promise.all(names.sort().map(each => readStack(each, blocks))),
   }
 }

@@ -63,6 +63,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'volumes',
       'storage-pools',
       'local-pools',
+      'mirrored-pools',
       'nfs',
       'iscsi',
       'nvme-tcp',

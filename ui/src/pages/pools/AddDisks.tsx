@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Pool } from '../../../../mgmt/api-types.ts'
+import { isMirrored } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
 import { queries } from '../../api/queries.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
@@ -22,6 +23,9 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
   const [passphrase, setPassphrase] = useState(hasPassphrase(pool) ? '' : undefined)
   const current = useQuery({ ...queries.poolCluster(pool.id), enabled: isCluster(pool) })
   const mixing = useMixedDisks(isCluster(pool) ? [{ hostId, disks: chosen }] : [], current.data?.disks)
+  const isUnpaired = isMirrored(pool.config.source) && chosen.length % 2 === 1
+  const lacking =
+    chosen.length === 0 ? 'Choose a disk' : isUnpaired ? 'Choose disks in pairs: the pool is mirrored' : null
   const add = useAction({
     title: `Add disks to ${pool.name}`,
     run: () => poolApi.addDisks(pool, hostId, chosen, passphrase),
@@ -40,7 +44,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
           : 'The pool grows by their size, even while VMs are running. Disks cannot be removed later, and the pool needs all of them.'
       }
       action="Add"
-      reason={chosen.length === 0 ? 'Choose a disk' : passphrase === '' ? 'Enter the passphrase' : mixing.reason}
+      reason={lacking ?? (passphrase === '' ? 'Enter the passphrase' : mixing.reason)}
       submit={add}
     >
       {isCluster(pool) && hosts.length > 1 && (

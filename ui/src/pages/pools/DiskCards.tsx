@@ -17,6 +17,7 @@ export function DiskCards(props: { disks: readonly HostDisk[]; value: string | n
         description: [
           ...[disk.path, disk.serial, disk.health === 'failing' && 'SMART status: failing'],
           disk.formerPool && 'contains a pool: its volumes and images are kept',
+          disk.formerMirroredPool && 'contains a mirrored pool: its volumes and images are kept',
           disk.formerEncryptedPool && 'contains an encrypted pool: its volumes and images are kept',
         ]
           .filter(Boolean)

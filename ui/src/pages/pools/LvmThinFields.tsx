@@ -1,24 +1,29 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { queries } from '../../api/queries.ts'
+import { Checkbox } from '../../ui/Checkbox.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { BlankDisks } from './BlankDisks.tsx'
-import { formerThinPools } from './encryption.ts'
-import { FormerThinPools } from './FormerThinPools.tsx'
+import { formerPools } from './encryption.ts'
+import { FormerPools } from './FormerPools.tsx'
 import type { SourceFieldsProps } from './pool-forms.ts'
 import { VolumeGroups } from './VolumeGroups.tsx'
 
-const ENCRYPTED = {
-  value: 'encrypted',
-  label: 'Existing, encrypted',
-  description: 'A pool from an earlier installation.',
-} as const
-
 /** A thin pool of LVM: on blank disks, or in an existing volume group. */
 export function LvmThinFields({ hostId, onChange }: SourceFieldsProps) {
-  const [place, setPlace] = useState<'disks' | 'group' | 'encrypted'>('disks')
+  const [place, setPlace] = useState<'disks' | 'group' | 'former'>('disks')
   const [disks, setDisks] = useState<string[]>([])
-  const former = formerThinPools(useQuery(queries.disks(hostId)).data ?? [])
+  const [isMirrored, setMirrored] = useState(false)
+  const former = formerPools(useQuery(queries.disks(hostId)).data ?? [], 'lvm-thin')
+  const label = former.some(({ source }) => 'mirrored' in source)
+    ? 'Existing, mirrored or encrypted'
+    : 'Existing, encrypted'
+  const choose = (chosen: string[], mirrored: boolean) => {
+    setDisks(chosen)
+    setMirrored(mirrored)
+    const isComplete = chosen.length > 0 && !(mirrored && chosen.length % 2 === 1)
+    onChange(isComplete ? { type: 'lvm-thin', disks: chosen, ...(mirrored && { mirrored }) } : null)
+  }
   return (
     <>
       <RadioCards
@@ -32,21 +37,24 @@ export function LvmThinFields({ hostId, onChange }: SourceFieldsProps) {
         cards={[
           { value: 'disks', label: 'New', description: 'On blank disks. More can be added later.' },
           { value: 'group', label: 'Existing', description: 'A volume group on disks of this host.' },
-          ...(former.size > 0 ? [ENCRYPTED] : []),
+          ...(former.length > 0
+            ? [{ value: 'former' as const, label, description: 'A pool from an earlier installation.' }]
+            : []),
         ]}
       />
       {place === 'disks' && (
-        <BlankDisks
-          hostId={hostId}
-          chosen={disks}
-          onChange={chosen => {
-            setDisks(chosen)
-            onChange(chosen.length === 0 ? null : { type: 'lvm-thin', disks: chosen })
-          }}
-        />
+        <>
+          <BlankDisks hostId={hostId} chosen={disks} onChange={chosen => choose(chosen, isMirrored)} />
+          <Checkbox
+            label="Mirror"
+            hint="The disks form pairs in the order in which you select them, and one of each pair can fail. This cannot be changed later."
+            checked={isMirrored}
+            onChange={mirrored => choose(disks, mirrored)}
+          />
+        </>
       )}
       {place === 'group' && <VolumeGroups hostId={hostId} type="lvm-thin" onChange={onChange} />}
-      {place === 'encrypted' && <FormerThinPools pools={former} onChange={onChange} />}
+      {place === 'former' && <FormerPools pools={former} onChange={onChange} />}
     </>
   )
 }

@@ -8,6 +8,7 @@ import { Notice } from '../../ui/Notice.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { formatBytes } from '../../util/units.ts'
 import { CephDisks, type DisksOfHost } from './CephDisks.tsx'
+import { CephNetworkField, useCephNetworks } from './CephNetwork.tsx'
 import { copiesChoices, TOLERANCE } from './ceph-choices.ts'
 import { copiesWarning, hostsWarning } from './ceph-warnings.ts'
 import type { SourceFieldsProps } from './pool-forms.ts'
@@ -20,6 +21,8 @@ export function NewCephFields({ hostId, onChange, errors }: Pick<SourceFieldsPro
   const witness = useCephWitness()
   const [chosen, setChosen] = useState<DisksOfHost[]>()
   const [wanted, setWanted] = useState<number>()
+  /** Until one is chosen, the service takes the same preset that is shown. */
+  const [network, setNetwork] = useState<string | null>()
   const partners = members.filter(({ id, role }) => id !== hostId && role !== 'witness').map(({ id }) => id)
   const shown = [hostId, ...(witness && partners.length === 1 ? partners : [])]
   const hosts = chosen ?? shown.map(id => ({ hostId: id, disks: [] }))
@@ -38,19 +41,22 @@ export function NewCephFields({ hostId, onChange, errors }: Pick<SourceFieldsPro
     const choices = copiesChoices(disks, witness?.id)
     return { disks, choices, choice: choices.find(each => each.copies === copies) ?? choices[0] }
   }
-  const change = (on: DisksOfHost[], copies: number | undefined) => {
+  const change = (on: DisksOfHost[], copies: number | undefined, via = network) => {
+    setNetwork(via)
     setChosen(on)
     setWanted(copies)
     const [[own, ...others], { choice }] = [on, planOf(on, copies)]
     if (!own?.disks.length || choice === undefined) return onChange(null)
     const otherHosts = others.filter(({ disks }) => disks.length > 0)
     const source = { type: 'ceph', disks: own.disks, copies: choice.copies, failureDomain: 'disk' } as const
-    onChange({ ...source, ...(otherHosts.length > 0 && { otherHosts }) })
+    onChange({ ...source, ...(otherHosts.length > 0 && { otherHosts }), ...(via !== undefined && { network: via }) })
   }
 
   const { disks, choices, choice } = planOf(hosts, wanted)
   const count = hostsOf(disks).length
   const hasWitness = witness !== undefined && sidesOf(disks) !== undefined
+  const networks = useCephNetworks(hasWitness)
+  const preset = networks.find(({ problem }) => problem === undefined)?.name ?? null
   const warnings = choice ? [copiesWarning(choice.copies), hostsWarning(count, choice.copies, hasWitness)] : []
   return (
     <>
@@ -70,6 +76,13 @@ export function NewCephFields({ hostId, onChange, errors }: Pick<SourceFieldsPro
             onChange={next => change(hosts, Number(next))}
           />
         </Field>
+      )}
+      {networks.length > 0 && (
+        <CephNetworkField
+          networks={networks}
+          value={network === undefined ? preset : network}
+          onChange={next => change(hosts, wanted, next)}
+        />
       )}
       {hasWitness && choice?.copies !== 1 && (
         <Notice tone="info">

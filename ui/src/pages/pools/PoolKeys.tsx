@@ -43,13 +43,13 @@ export function PoolKeys({ pool, onClose }: { pool: Pool; onClose: () => void })
     <FormDialog
       onClose={onClose}
       title={`Encryption of ${pool.name}`}
-      description={isAutomatic ? 'Its host unlocks it automatically.' : 'It is locked after each reboot of its host.'}
+      description={isAutomatic ? 'It is unlocked automatically.' : 'It is locked after each reboot of its host.'}
       action="Change"
       reason={reason}
       submit={change}
       onSubmit={submit}
     >
-      {(keepsKeys || isAutomatic) && (
+      {(keepsKeys || isAutomatic) && !pool.config.shared && (
         <RadioCards
           label="Change"
           value={what}

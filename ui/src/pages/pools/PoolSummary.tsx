@@ -1,4 +1,5 @@
 import type { Pool } from '../../../../mgmt/api-types.ts'
+import { isMirrored } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
 import { withApiName } from '../../api/shown-names.ts'
 import { useComputeHosts } from '../../api/useComputeHosts.ts'
 import { Ago } from '../../components/Ago.tsx'
@@ -12,6 +13,7 @@ import { StateBadge } from '../../ui/StateBadge.tsx'
 import { paths } from '../../util/paths.ts'
 import { formatBytes } from '../../util/units.ts'
 import { PoolForecastCard } from '../monitoring/PoolForecastCard.tsx'
+import { PoolMirrors } from './PoolMirrors.tsx'
 import { PoolProblems } from './PoolProblems.tsx'
 
 function Capacity({ pool: { state } }: { pool: Pool }) {
@@ -91,6 +93,9 @@ export function PoolSummary({ pool }: { pool: Pool }) {
               source?.type === 'nfs'
                 ? { label: 'Export', value: [source.server, source.path].filter(Boolean).join(':') }
                 : null,
+              source?.type === 'ceph' && source.disks
+                ? { label: 'Network', value: source.network ?? 'Management network' }
+                : null,
               { label: 'Encrypted', value: state.encrypted ? 'Yes' : 'No' },
               { label: 'Created', value: <Ago at={pool.createdAt} /> },
               apiName === pool.name
@@ -102,6 +107,7 @@ export function PoolSummary({ pool }: { pool: Pool }) {
           />
         </Card>
       </div>
+      {isMirrored(source) && <PoolMirrors pool={pool} />}
       <Hosts pool={pool} />
       <PoolForecastCard pool={pool} />
     </div>

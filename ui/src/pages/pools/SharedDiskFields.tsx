@@ -9,8 +9,12 @@ import { Skeleton } from '../../ui/Skeleton.tsx'
 import { paths } from '../../util/paths.ts'
 import { isBlankDisk, isOfStorageSystem } from '../hosts/disks/disk-view.ts'
 import { DiskCards } from './DiskCards.tsx'
+import { formerPools } from './encryption.ts'
+import { FormerPools } from './FormerPools.tsx'
 import type { SourceFieldsProps } from './pool-forms.ts'
 import { VolumeGroups } from './VolumeGroups.tsx'
+
+const ENCRYPTED = { value: 'former', label: 'Existing, encrypted', description: 'It needs its passphrase.' } as const
 
 function BlankDisk({ hostId, onChange }: Pick<SourceFieldsProps, 'hostId' | 'onChange'>) {
   const query = useQuery(queries.disks(hostId))
@@ -43,7 +47,8 @@ function BlankDisk({ hostId, onChange }: Pick<SourceFieldsProps, 'hostId' | 'onC
 
 /** A disk of a storage system: a blank one, or one with a pool of an earlier installation. */
 export function SharedDiskFields({ hostId, onChange }: SourceFieldsProps) {
-  const [place, setPlace] = useState<'disk' | 'group'>('disk')
+  const [place, setPlace] = useState<'disk' | 'group' | 'former'>('disk')
+  const former = formerPools(useQuery(queries.disks(hostId)).data ?? [], 'shared-disk')
   return (
     <>
       <RadioCards
@@ -56,13 +61,12 @@ export function SharedDiskFields({ hostId, onChange }: SourceFieldsProps) {
         cards={[
           { value: 'disk', label: 'New', description: 'On a blank disk.' },
           { value: 'group', label: 'Existing', description: 'From an earlier installation. Its volumes are kept.' },
+          ...(former.length > 0 ? [ENCRYPTED] : []),
         ]}
       />
-      {place === 'disk' ? (
-        <BlankDisk hostId={hostId} onChange={onChange} />
-      ) : (
-        <VolumeGroups hostId={hostId} type="shared-disk" onChange={onChange} />
-      )}
+      {place === 'disk' && <BlankDisk hostId={hostId} onChange={onChange} />}
+      {place === 'group' && <VolumeGroups hostId={hostId} type="shared-disk" onChange={onChange} />}
+      {place === 'former' && <FormerPools pools={former} onChange={onChange} />}
     </>
   )
 }

@@ -1,5 +1,10 @@
 import type { HostDisk, Pool, PoolSource } from '../../../../mgmt/api-types.ts'
-import { MIN_PASSPHRASE_LENGTH } from '../../../../mgmt/src/storage/encryption/source.rules.ts'
+import {
+  diskIdsIn,
+  formerPoolOf,
+  MIN_PASSPHRASE_LENGTH,
+  needsPassphrase,
+} from '../../../../mgmt/src/storage/encryption/source.rules.ts'
 
 export type PassphraseDraft = { passphrase: string; again: string }
 export const NO_PASSPHRASE: PassphraseDraft = { passphrase: '', again: '' }
@@ -13,11 +18,10 @@ export function passphraseIssues({ passphrase, again }: PassphraseDraft): Partia
 
 /** Whether a new pool can be encrypted: only blank disks can. */
 export const canEncrypt = (source: PoolSource): boolean =>
-  source.type === 'disk' ? source.fileSystem === undefined : source.type === 'lvm-thin' && source.disks !== undefined
+  source.type !== 'nfs' && diskIdsIn(source).length > 0 && formerPoolOf(source) === undefined
 
 /** The host's own pool is encrypted with the host, and has no passphrase of its own. */
-export const hasPassphrase = ({ config, state }: Pool): boolean =>
-  state.encrypted === true && config.source !== undefined
+export const hasPassphrase = ({ config }: Pool): boolean => needsPassphrase(config.source)
 
 /** Whether data from one of the pools `fromIds` would be stored without encryption in the pool `toId`. */
 export function losesEncryption(pools: readonly Pool[], fromIds: readonly string[], toId: string | null): boolean {
@@ -27,8 +31,25 @@ export function losesEncryption(pools: readonly Pool[], fromIds: readonly string
   )
 }
 
-/** The encrypted LVM-thin pools on disks that are not in use, by their former ids. */
-export function formerThinPools(disks: readonly HostDisk[]): Map<string, HostDisk[]> {
-  const thin = disks.filter(disk => disk.formerEncryptedPool?.type === 'lvm-thin')
-  return Map.groupBy(thin, disk => disk.formerEncryptedPool?.id ?? '')
+export type FormerPool = { id: string; disks: HostDisk[]; source: PoolSource }
+type OnDisks = NonNullable<HostDisk['formerEncryptedPool']>['type']
+
+/** The encrypted and mirrored pools of a type on disks that are not in use, each with the source that adds it again. */
+export function formerPools(all: readonly HostDisk[], type: OnDisks): FormerPool[] {
+  const poolOn = (disk: HostDisk) => disk.formerMirroredPool ?? disk.formerEncryptedPool
+  const ofType = all.filter(disk => poolOn(disk)?.type === type)
+  return [...Map.groupBy(ofType, disk => poolOn(disk)?.id ?? '')].map(([id, disks]) => {
+    const [ids, mirror] = [disks.map(each => each.id), disks[0]?.formerMirroredPool]
+    const [disk = '', mirrorDisk] = ids
+    const layers = {
+      ...((mirror?.encrypted ?? true) && { encrypted: true as const }),
+      ...(mirror && { mirrored: true as const }),
+    }
+    const sources: Record<OnDisks, PoolSource> = {
+      disk: { type: 'disk', disk, ...(mirror && mirrorDisk && { mirrorDisk }), fileSystem: id, ...layers },
+      'lvm-thin': { type: 'lvm-thin', disks: ids, formerPool: id, ...layers },
+      'shared-disk': { type: 'shared-disk', disk, formerPool: id, encrypted: true },
+    }
+    return { id, disks, source: sources[type] }
+  })
 }

@@ -39,6 +39,12 @@ export const poolApi = {
         }),
   repair: (id: string, acceptLoss: boolean) =>
     api('POST', '/pools/{id}/actions/repair', { params: { id }, body: { acceptLoss } }),
+  replaceDisk: (id: string, disk: string) =>
+    api('POST', '/pools/{id}/actions/replace-disk', { params: { id }, body: { disk } }),
+  acceptOutdatedDisk: (id: string) =>
+    api('POST', '/pools/{id}/actions/use-outdated-disk', { params: { id }, body: { acceptLoss: true } }),
+  changeNetwork: (id: string, network: string | null) =>
+    api('POST', '/pools/{id}/actions/change-network', { params: { id }, body: { network } }),
   increaseCopies: (id: string, copies: number) =>
     api('POST', '/pools/{id}/actions/increase-copies', { params: { id }, body: { copies } }),
   /** Volumes created with other tools, by their LVM names. */

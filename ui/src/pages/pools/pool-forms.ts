@@ -29,7 +29,7 @@ export const POOL_FORMS: readonly PoolForm[] = [
   {
     type: 'disk',
     label: 'Disk',
-    description: 'A blank local disk, for volumes and images.',
+    description: 'A blank local disk, or a mirror of two, for volumes and images.',
     missing: 'Choose a disk.',
     Fields: DiskFields,
   },
@@ -37,7 +37,7 @@ export const POOL_FORMS: readonly PoolForm[] = [
     type: 'lvm-thin',
     label: 'LVM-thin',
     description: 'One or more local disks, for volumes. Fast; add disks to grow it.',
-    missing: 'Choose disks, or an existing volume group.',
+    missing: 'Choose disks, in pairs for a mirror, or an existing volume group.',
     Fields: LvmThinFields,
   },
   {

@@ -13,6 +13,9 @@ export const TYPE_LABELS: Record<Pool['config']['type'], string> = {
   unknown: 'Unknown',
 }
 
+export const isDegraded = ({ state }: Pick<Pool, 'state'>): boolean =>
+  state.mirrors?.some(({ status }) => status === 'degraded') ?? false
+
 /** The badge for the state of a pool. */
 export function poolView({ config, state }: Pool): { tone: Tone; label: string; busy: boolean } {
   const busy = (state.taskId ?? null) !== null
@@ -24,6 +27,8 @@ export function poolView({ config, state }: Pool): { tone: Tone; label: string; 
     return { tone: 'info', label: 'Connecting', busy: true }
   if (state.locked) return { tone: 'warn', label: 'Locked', busy }
   if (state.status === 'offline') return { tone: 'bad', label: 'Offline', busy }
+  if (isDegraded({ state })) return { tone: 'warn', label: 'Degraded', busy }
+  if (state.mirrors?.some(({ status }) => status === 'rebuilding')) return { tone: 'info', label: 'Rebuilding', busy }
   if (config.maintenance) return { tone: 'warn', label: 'Maintenance', busy }
   if (state.alert === 'critical') return { tone: 'bad', label: 'Nearly full', busy }
   return state.alert === 'warning' ? { tone: 'warn', label: 'Filling up', busy } : { tone: 'ok', label: 'Online', busy }

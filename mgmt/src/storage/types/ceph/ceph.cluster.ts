@@ -7,6 +7,7 @@ import * as daemons from '../../../system/ceph/daemons.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
 import { eraseDisk, localDisks, prepareDisks, untilUsed, useDisks } from './ceph.disks.ts'
+import type { Place } from './ceph.network.ts'
 import { poll } from './ceph.poll.ts'
 import * as rules from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
@@ -29,9 +30,9 @@ export const newAccess = (address: string, { id }: Pick<PoolRef, 'id'>): OwnAcce
   own: { fsid: randomUUID(), adminKey: newKey(), monitorKey: newKey() },
 })
 
-export interface NewCluster extends rules.Redundancy {
+export interface NewCluster extends rules.Redundancy, Place {
   hostId: string
-  address: string
+  isEncrypted: boolean
   access: OwnAccess
   /** Paths of blank disks. */
   disks: readonly string[]
@@ -99,7 +100,7 @@ export async function createCluster(
   const { access, disks } = cluster
   const { signal, log, progress } = task
   log('Preparing the disks, and starting the monitor and the manager')
-  const [prepared] = await together([prepareDisks(pool, disks), startFirstDaemons(pool, cluster)])
+  const [prepared] = await together([prepareDisks(pool, disks, cluster.isEncrypted), startFirstDaemons(pool, cluster)])
   signal.throwIfAborted()
   progress(1, STEPS)
   log(`Formatting ${disks.length === 1 ? 'the disk' : `${disks.length} disks`}`)

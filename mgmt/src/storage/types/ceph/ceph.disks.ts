@@ -4,6 +4,7 @@ import { ApiError } from '../../../core/api/errors.ts'
 import { together } from '../../../core/lib/together.ts'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
+import { encryptDisk, lockDisk, removeKey } from '../../../system/ceph/encrypted-disk.ts'
 import { newKey } from '../../../system/ceph/new-key.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
 import type { PoolRef, PoolTask } from '../pool.types.ts'
@@ -58,14 +59,19 @@ interface PreparedDisk {
 }
 
 /** Prepares blank disks for Ceph, which needs no cluster yet. */
-export const prepareDisks = (pool: Pick<PoolRef, 'id'>, paths: readonly string[]): Promise<PreparedDisk[]> =>
+export const prepareDisks = (
+  pool: Pick<PoolRef, 'id'>,
+  paths: readonly string[],
+  isEncrypted: boolean,
+): Promise<PreparedDisk[]> =>
   together(
     paths.map(async path => {
       const uuid = randomUUID()
       const [group, volume] = [`ceph-${uuid}`, `${VOLUME}${uuid}`]
       await lvm.createGroup(group, [path], tagOf(pool))
       await lvm.createWholeVolume(group, volume)
-      return { group, uuid, key: newKey(), device: lvm.devicePath(group, volume) }
+      const device = lvm.devicePath(group, volume)
+      return { group, uuid, key: newKey(), device: isEncrypted ? await encryptDisk(uuid, device) : device }
     }),
   )
 
@@ -93,7 +99,8 @@ const Dump = z.object({ osds: z.array(z.object({ osd: z.number(), uuid: z.string
 export const knownDisks = async () => Dump.parse(await ceph.command(administration, { prefix: 'osd dump' })).osds
 
 /** Takes a disk from its pool, but keeps its content: it may be the only copy of data whose loss was accepted. */
-export async function releaseDisk(pool: Pick<PoolRef, 'id'>, { group, osd }: CephDisk): Promise<void> {
+export async function releaseDisk(pool: Pick<PoolRef, 'id'>, { group, uuid, osd }: CephDisk): Promise<void> {
+  await lockDisk(uuid)
   await lvm.deactivateGroup(group.name)
   await lvm.ignoreDisks(group.disks.map(({ path }) => path))
   // Done last: the disk belongs to the pool until then, so an interrupted call is repeated.
@@ -114,11 +121,14 @@ async function forget({ uuid }: CephDisk): Promise<void> {
 }
 
 /** Erases a disk. */
-export const eraseDisk = async ({ group }: CephDisk): Promise<void> =>
+export async function eraseDisk({ group, uuid }: CephDisk): Promise<void> {
+  await lockDisk(uuid)
+  await removeKey(uuid)
   await lvm.removeGroup(
     group.name,
     group.disks.map(({ path }) => path),
   )
+}
 
 /** Removes disks whose addition was interrupted. Nothing was stored there. */
 export async function removeUnfinished(pool: Pick<PoolRef, 'id'>): Promise<void> {

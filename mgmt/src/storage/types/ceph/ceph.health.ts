@@ -57,6 +57,13 @@ const WORDS: Readonly<Record<string, Words>> = {
 }
 
 /** Ceph does not check this itself. */
+export const BETWEEN_NETWORKS: CephProblem = {
+  code: 'BETWEEN_NETWORKS',
+  problem: 'Not all hosts have moved to the new network of the pool.',
+  advice: 'If no task is moving them, choose "Change network" again.',
+  severity: 'warning',
+}
+
 export const UNSPREAD: CephProblem = {
   code: 'COPIES_ON_ONE_HOST',
   problem: 'All copies of some data may be on the same host, or in the same zone.',

@@ -6,6 +6,7 @@ import { readText } from '../../../system/files/files.ts'
 import type { PoolRef } from '../pool.types.ts'
 import { type NewCluster, writeHostSettings } from './ceph.cluster.ts'
 import { memberNamed, type Topology } from './ceph.members.ts'
+import type { Place } from './ceph.network.ts'
 import { poll } from './ceph.poll.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { OwnAccess } from './ceph.store.ts'
@@ -17,6 +18,7 @@ import { spreadCopies } from './placement.ts'
 /** Additional hosts of a Ceph cluster: each runs OSDs on its own disks, and some run monitors. */
 
 const administration = { configFile: daemons.CONFIG }
+const RESTART_DUE = '# The daemons are being restarted with a new address.\n'
 
 /** Enables this host to run daemons of a cluster that was created on another. A repeated call updates its settings. */
 export async function joinHost(pool: PoolRef, cluster: NewCluster): Promise<void> {
@@ -45,7 +47,7 @@ export async function followMonitors({ monitors }: Pick<OwnAccess, 'monitors'>):
  * Handles a changed address of this host. Monitors are identified by their address: a sole monitor is reconfigured, and
  * one of three is removed, then recreated by `reconcileMonitor`.
  */
-export async function moveHost(hostId: string, address: string, { monitors }: OwnAccess): Promise<void> {
+export async function moveHost(hostId: string, { address, subnet }: Place, { monitors }: OwnAccess): Promise<void> {
   const name = nameOfHost(hostId)
   const text = (await readText(daemons.CONFIG)) ?? ''
   const isMonitor = (await daemons.daemonsHere()).includes(`mon.${name}`)
@@ -56,8 +58,17 @@ export async function moveHost(hostId: string, address: string, { monitors }: Ow
     await daemons.removeDaemon(`mon.${name}`)
   }
   // Done last, so that an interrupted call is repeated until the new address is stored.
-  await daemons.writeSecret(daemons.CONFIG, withAddress(isOnly ? withMonitors(text, [address]) : text, address))
+  const moved = withAddress(isOnly ? withMonitors(text, [address]) : text, address, subnet)
+  await daemons.writeSecret(daemons.CONFIG, moved + RESTART_DUE)
+  await completeMove()
+}
+
+/** Restarts the daemons, unless they all have the address that is stored. */
+export async function completeMove(): Promise<void> {
+  const text = await readText(daemons.CONFIG)
+  if (!text?.includes(RESTART_DUE)) return
   await daemons.restartAll()
+  await daemons.writeSecret(daemons.CONFIG, text.replaceAll(RESTART_DUE, ''))
 }
 
 const ASKS_MS = 20_000

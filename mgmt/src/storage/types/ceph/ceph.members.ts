@@ -15,7 +15,7 @@ export interface Topology extends Members {
   withZones<Disk extends PlacedDisk>(disks: readonly Disk[]): Disk[]
 }
 
-export const memberNamed = ({ hostIds }: Members, name: string | undefined): string | undefined =>
+export const memberNamed = ({ hostIds }: Pick<Members, 'hostIds'>, name: string | undefined): string | undefined =>
   hostIds().find(id => nameOfHost(id) === name)
 
 /** Zones share their names in CRUSH with hosts and its root. */

@@ -1,7 +1,7 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { PoolSource } from '../source.schema.ts'
 import type { CephAccess, OwnAccess } from './ceph.store.ts'
-import { type KeyOf, settings } from './config.rules.ts'
+import { bindingTo, type KeyOf, settings } from './config.rules.ts'
 import { minCopies, type PlacedDisk } from './placement.rules.ts'
 import type { CephSource, FailureDomain } from './source.schema.ts'
 
@@ -99,6 +99,9 @@ const AUTHENTICATION = {
   'auth service required': 'cephx',
   'auth client required': 'cephx',
 }
+const ONLY_ENCRYPTED = Object.fromEntries(
+  ['', 'mon '].flatMap(of => ['cluster', 'service', 'client'].map(role => [`ms ${of}${role} mode`, 'secure'])),
+)
 /** The journal has the relevant messages. */
 const QUIET = { 'log to file': 'false', 'mon cluster log to file': 'false' }
 
@@ -106,6 +109,8 @@ export interface HostSettings extends Redundancy {
   hostId: string
   /** The address at which the other hosts reach this one. */
   address: string
+  subnet?: string | undefined
+  isEncrypted?: boolean
   access: Pick<OwnAccess, 'monitors' | 'own'>
   memoryBytes: number
   adminKeyring: string
@@ -120,7 +125,8 @@ export const hostSettings = (host: HostSettings): string => {
       'mon host': access.monitors.join(','),
       ...AUTHENTICATION,
       ...QUIET,
-      ...(address.includes(':') && { 'ms bind ipv6': 'true', 'ms bind ipv4': 'false' }),
+      ...bindingTo(address, host.subnet),
+      ...(host.isEncrypted && ONLY_ENCRYPTED),
       'osd pool default size': copies,
       'osd pool default min size': minCopies(copies),
       // The failure domain of the initial rule of a new cluster: 0 are disks, 1 hosts.
@@ -139,6 +145,8 @@ export const hostSettings = (host: HostSettings): string => {
     osd: {
       'crush location': `root=default host=${nameOfHost(hostId)}`,
       'osd memory target': memoryBytes,
+      // The first version of the protocol has no encryption.
+      ...(host.isEncrypted && { 'ms bind msgr1': 'false' }),
       // Disks that are added together would measure each other's load. Ceph's presets for HDD and SSD apply instead.
       'osd mclock skip benchmark': 'true',
     },

@@ -7,7 +7,7 @@ import { mixingProblems, NO_QUORUM, NO_WITNESS, problemsIn, UNAVAILABLE, UNSPREA
 import { hasPeered, lossWith } from './ceph.lost.rules.ts'
 import { memberNamed, type Topology } from './ceph.members.ts'
 import { nameOfHost } from './ceph.rules.ts'
-import type { CephCluster, CephClusterHost } from './cluster.schema.ts'
+import type { CephCluster, CephClusterHost, CephProblem } from './cluster.schema.ts'
 import { sidesOf, toleranceOf } from './monitors.rules.ts'
 import { ruleNamed } from './placement.rules.ts'
 import { isUnspread } from './placement.ts'
@@ -51,11 +51,12 @@ export async function stateWithoutQuorum(
 const mayLackData = ({ osdmap, health }: ceph.Status) =>
   osdmap.num_up_osds < osdmap.num_osds || UNAVAILABLE.some(code => code in health.checks)
 
-/** The state of a cluster, as its monitors and managers report it. */
+/** The state of a cluster, as its monitors and managers report it, with the `own` problems that Ceph cannot know. */
 export async function clusterState(
   administration: ceph.Administration,
   members: NamedMembers,
   copies: number,
+  own: readonly CephProblem[] = [],
 ): Promise<CephCluster> {
   const status = await ceph.statusAndMonitors(administration)
   const reported = problemsIn(status.health.checks)
@@ -69,6 +70,7 @@ export async function clusterState(
   const lacksWitness = witnesses.length > 0 && !witnesses.some(name => status.monitors.includes(name))
   const problems = [
     ...reported,
+    ...own,
     ...(isUnspread(pools, osds, members.withZones(osds)) ? [UNSPREAD] : []),
     ...mixingProblems(osds),
     ...(lacksWitness && sidesOf(osds) !== undefined ? [NO_WITNESS] : []),

@@ -16,10 +16,13 @@ const Access = z.strictObject({
   own: z.strictObject({ fsid: z.string(), adminKey: z.string(), monitorKey: z.string() }).optional(),
   /** The hosts of the two sides that a witness decides between, by their names in Ceph. Since feature level 3. */
   sides: z.array(z.array(z.string())).optional(),
+  /** During a change of the network: the hosts whose turn has not come, and where they are. Since feature level 4. */
+  staying: z.array(z.strictObject({ id: z.string(), network: z.string().nullable() })).optional(),
   /** The cluster was removed: its hosts erase their part when they see this. */
   isRemoved: z.boolean().optional(),
 })
 export type CephAccess = z.infer<typeof Access>
+type Staying = NonNullable<CephAccess['staying']>
 export type OwnAccess = CephAccess & { own: NonNullable<CephAccess['own']> }
 
 const accessRecord = defineRecord({
@@ -32,6 +35,13 @@ const accessRecord = defineRecord({
 /** Every host of a cluster reads them, since all use the pools. */
 export function cephStore(store: Store) {
   const records = openRecords(store, accessRecord)
+  /** Several hosts change it. Does nothing when the pool was removed in the meantime. */
+  const update = async (poolId: string, change: (now: CephAccess) => CephAccess) =>
+    void (await records.change(poolId, current => {
+      if (current === undefined || current.value.isRemoved === true) return undefined
+      const next = change(current.value)
+      return isDeepStrictEqual(current.value, next) ? undefined : next
+    }))
   return {
     async get(poolId: string): Promise<CephAccess | undefined> {
       return (await records.get(poolId))?.value
@@ -39,14 +49,17 @@ export function cephStore(store: Store) {
     async put(poolId: string, access: CephAccess): Promise<void> {
       await records.put(poolId, access)
     },
-    /** Stores what a host has read from Ceph for all hosts, unless the pool was removed in the meantime. */
-    async publish(poolId: string, change: Pick<CephAccess, 'monitors' | 'sides'>): Promise<void> {
-      const now = (await records.get(poolId))?.value
-      if (now === undefined || now.isRemoved === true) return
-      const { sides, ...others } = { ...now, ...change }
-      const next = { ...others, ...(sides && { sides }) }
-      if (!isDeepStrictEqual(now, next)) await records.put(poolId, next)
-    },
+    /** Stores what a host has read from Ceph for all hosts. */
+    publish: (poolId: string, change: Pick<CephAccess, 'monitors' | 'sides'>) =>
+      update(poolId, now => {
+        const { sides, ...others } = { ...now, ...change }
+        return { ...others, ...(sides && { sides }) }
+      }),
+    changeStaying: (poolId: string, change: (staying: Staying) => Staying) =>
+      update(poolId, ({ staying: before = [], ...others }) => {
+        const staying = change(before)
+        return { ...others, ...(staying.length > 0 && { staying }) }
+      }),
     /** Other hosts have to learn that they can erase their part. */
     async remove(poolId: string): Promise<void> {
       const hosts = await readKind(store, hostKind).ids()

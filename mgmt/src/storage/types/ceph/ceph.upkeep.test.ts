@@ -78,7 +78,7 @@ const accessTo = (...monitors: string[]) => ({ monitors, user: 'u', key: 'k', po
 const upkeep = (mayResize = true) =>
   cephUpkeep({
     hostId: 'host-a',
-    addresses: () => host.addresses,
+    placesOf: async () => host.addresses.map(address => ({ address })),
     topology: {
       hostIds: () => ['host-a', 'b', 'c'],
       responds: async () => true,

@@ -1,9 +1,9 @@
-import { isIPv4 } from 'node:net'
 import * as ceph from '../../../system/ceph/ceph.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { removeUnfinished } from './ceph.disks.ts'
 import {
   completeJoin,
+  completeMove,
   followMonitors,
   leaveHost,
   localAddress,
@@ -13,6 +13,7 @@ import {
 } from './ceph.hosts.ts'
 import type { Topology } from './ceph.members.ts'
 import { memoryUpkeep } from './ceph.memory.ts'
+import type { Place } from './ceph.network.ts'
 import { cleanUpAfterRemoval } from './ceph.returned.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import { applyClusterSettings } from './ceph.settings.ts'
@@ -25,12 +26,10 @@ import { releaseAll } from './split.ts'
 const MONITORS_MS = 60_000
 const REPAIR_MS = 5 * 60_000
 
-/** The address at which the other hosts reach this one; undefined without a network. */
-export const preferredAddress = (all: readonly string[]): string | undefined => all.find(isIPv4) ?? all[0]
-
 interface UpkeepOptions {
   hostId: string
-  addresses(): readonly string[]
+  /** Where this host may run the daemons of a pool, the best first. */
+  placesOf(poolId: string): Promise<readonly Place[]>
   topology: Topology
   publish: CephStore['publish']
   /** False until an update is confirmed: a rolling update or a rollback would wait for the data that moves. */
@@ -38,7 +37,7 @@ interface UpkeepOptions {
 }
 
 /** Periodic maintenance of this host's Ceph daemons. The returned function is never called concurrently. */
-export function cephUpkeep({ hostId, addresses, topology, publish, mayResize }: UpkeepOptions) {
+export function cephUpkeep({ hostId, placesOf, topology, publish, mayResize }: UpkeepOptions) {
   /** Other hosts may have removed this one while it was offline. Its daemons then keep exiting. */
   let isKnownThere = false
   const leaveIfRemoved = async (poolId: string) => {
@@ -51,12 +50,13 @@ export function cephUpkeep({ hostId, addresses, topology, publish, mayResize }: 
 
   /** The new address seen at the last check: an unconfirmed change is reverted. */
   let seen: string | undefined
-  const followAddress = async (access: OwnAccess) => {
-    const [known, all] = [await localAddress(), addresses()]
-    const next = known === undefined || all.includes(known) ? undefined : preferredAddress(all)
-    const isLasting = next !== undefined && next === seen
-    seen = next
+  const followAddress = async (poolId: string, access: OwnAccess) => {
+    const [known, all] = [await localAddress(), await placesOf(poolId)]
+    const next = known === undefined || all.some(({ address }) => address === known) ? undefined : all[0]
+    const isLasting = next !== undefined && next.address === seen
+    seen = next?.address
     if (isLasting) await moveHost(hostId, next, access)
+    else if (next === undefined) await completeMove()
     return isLasting
   }
 
@@ -108,7 +108,7 @@ export function cephUpkeep({ hostId, addresses, topology, publish, mayResize }: 
     const copies = await daemons.joiningWith()
     if (copies !== undefined) return await continueJoin(poolId, access, copies)
     await followMemory()
-    const hasMoved = await followAddress(access)
+    const hasMoved = await followAddress(poolId, access)
     await checkMonitors(poolId, access, hasMoved)
     if ((await daemons.daemonsHere()).some(each => each.startsWith('mon.'))) await repair(poolId, access)
   }

@@ -5,6 +5,7 @@ import type { PoolRef, PoolTask, PoolTypeOptions } from '../pool.types.ts'
 import { writeHostSettings } from './ceph.cluster.ts'
 import { hasTiebreaker, monitorAddresses, reconcileMonitor } from './ceph.hosts.ts'
 import { memberNamed, type Topology } from './ceph.members.ts'
+import type { CephNetworks } from './ceph.network.ts'
 import { poll } from './ceph.poll.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephStore } from './ceph.store.ts'
@@ -17,11 +18,11 @@ const JOINS_MS = 5 * 60_000
 interface Options extends Pick<PoolTypeOptions, 'hostId' | 'store' | 'extensions'> {
   keys: CephStore
   topology: Topology
-  ownAddress(): string
+  networks: Pick<CephNetworks, 'bestOf' | 'isEncrypted'>
 }
 
 /** The monitor that a witness runs for a pool on two hosts or in two zones. */
-export const cephWitness = ({ hostId, store, extensions, keys, topology, ownAddress }: Options) => ({
+export const cephWitness = ({ hostId, store, extensions, keys, topology, networks }: Options) => ({
   /** On a host without daemons: joins a pool that asks for a witness, if this is the first one. */
   async join(): Promise<void> {
     if (topology.witnesses()[0] !== nameOfHost(hostId)) return
@@ -29,10 +30,11 @@ export const cephWitness = ({ hostId, store, extensions, keys, topology, ownAddr
       const found = await keys.get(id)
       if (found?.own === undefined || found.sides === undefined) continue
       const access = { ...found, own: found.own }
+      const host = { hostId, ...(await networks.bestOf(id)), isEncrypted: await networks.isEncrypted(id) }
       await extensions().activate('ceph')
       await daemons.noteOwner(id)
       // The defaults for new pools apply only on the leader, which a witness never is.
-      await writeHostSettings({ hostId, address: ownAddress(), access, disks: [], copies: 2, failureDomain: 'host' })
+      await writeHostSettings({ ...host, access, disks: [], copies: 2, failureDomain: 'host' })
       await daemons.startWithHost()
       await reconcileMonitor(hostId, access, topology)
       return await keys.publish(id, { monitors: await monitorAddresses() })

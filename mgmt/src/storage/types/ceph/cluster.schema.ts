@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { Id } from '../../../core/api/common.schema.ts'
+import { Id, Name } from '../../../core/api/common.schema.ts'
 
 export const CephProblem = z.strictObject({
   code: z.string().meta({ description: "name of Ceph's health check" }),
@@ -72,6 +72,10 @@ export type CephRepair = z.infer<typeof CephRepair>
 
 export const CephCopies = z.strictObject({
   copies: z.number().int().min(2).max(4).meta({ description: 'must exceed the current number of copies' }),
+})
+
+export const CephNetworkChange = z.strictObject({
+  network: Name.nullable().meta({ description: 'a host network for storage; null for the management network' }),
 })
 
 export const CephHostRemoval = z.strictObject({

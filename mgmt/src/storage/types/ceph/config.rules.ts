@@ -26,8 +26,23 @@ const ADDRESS = /^public addr = (.*)$/m
 export const monitorsIn = (text: string): string[] => /^mon host = (.*)$/m.exec(text)?.[1]?.split(',') ?? []
 export const addressIn = (text: string): string | undefined => ADDRESS.exec(text)?.[1]
 
-/** The same settings with another address of the host. */
-export const withAddress = (text: string, address: string): string => text.replace(ADDRESS, `public addr = ${address}`)
+/** The same settings with another address of the host, which is in `subnet` unless it is in the management network. */
+export function withAddress(text: string, address: string, subnet?: string): string {
+  // A daemon would otherwise take the address from which it reaches a monitor, and those may be in the former network.
+  const isPinned = subnet === undefined && /^public network = |^\[global\]\npublic addr = /m.test(text)
+  const global = { ...(isPinned && { 'public addr': address }), ...bindingTo(address, subnet) }
+  return text
+    .replace(/^(\[global\]\n)public addr = .*\n/m, '$1')
+    .replace(ADDRESS, `public addr = ${address}`)
+    .replace(/^(public network|ms bind ipv[46]) = .*\n/gm, '')
+    .replace('[global]\n', settings({ global }))
+}
+
+/** The settings by which all daemons of a host choose their address. */
+export const bindingTo = (address: string, subnet: string | undefined): Record<string, string> => ({
+  ...(subnet !== undefined && { 'public network': subnet }),
+  ...(address.includes(':') && { 'ms bind ipv6': 'true', 'ms bind ipv4': 'false' }),
+})
 
 export const withMemoryTarget = (text: string, bytes: number): string =>
   text.replace(/^osd memory target = .*$/m, `osd memory target = ${bytes}`)

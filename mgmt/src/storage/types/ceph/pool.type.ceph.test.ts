@@ -37,7 +37,7 @@ vi.mock('../../../../../installer/execute/serving.ts', () => ({
     ],
   }),
 }))
-vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.settings }))
+vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.settings, linkTarget: async () => {} }))
 vi.mock('../../../system/disks/lvm.ts', () => ({
   readGroups: async () => host.groups,
   async createGroup(name: string, [path]: string[], tag: string) {
@@ -141,6 +141,7 @@ function typeOn(values = new Map<string, unknown>(), peers: Partial<PoolPeers> =
     hostName: id => id,
     disksOf: async () => [],
     addDisks: async () => {},
+    openVolumesOf: async () => [],
     contentsOf: async () => [],
     responds: async () => false,
   }

@@ -20,10 +20,12 @@ import { createReleases } from './ceph.devices.ts'
 import { disksToAdd, idOfDisk } from './ceph.disk-ids.ts'
 import { localDisks, prepareDisks, removeUnfinished, untilUsed, useDisks } from './ceph.disks.ts'
 import { cephFence } from './ceph.fence.ts'
+import { BETWEEN_NETWORKS } from './ceph.health.ts'
 import { completeJoin, joinHost, leaveHost, monitorAddresses } from './ceph.hosts.ts'
 import { explainAccess, imagesIn } from './ceph.images.ts'
 import { continueAlone, removeLostHost, requireLost } from './ceph.lost.ts'
 import { cephTopology } from './ceph.members.ts'
+import { cephNetworks } from './ceph.network.ts'
 import { checkOtherHosts, otherHostsOf } from './ceph.others.ts'
 import { localOsdIds, removeDisks } from './ceph.removal.ts'
 import { repairPool } from './ceph.repair.ts'
@@ -31,7 +33,7 @@ import * as rules from './ceph.rules.ts'
 import { spaceCache } from './ceph.space.ts'
 import { clusterState, stateWithoutQuorum } from './ceph.state.ts'
 import { type CephAccess, cephStore } from './ceph.store.ts'
-import { cephUpkeep, preferredAddress } from './ceph.upkeep.ts'
+import { cephUpkeep } from './ceph.upkeep.ts'
 import { cephWitness } from './ceph.witness.ts'
 import type { CephDiskRemoval } from './cluster.schema.ts'
 import { lacksPairs, NEEDS_PAIRS, spaceOf } from './placement.rules.ts'
@@ -55,7 +57,7 @@ const blankDisks = async (ids: readonly string[], others: readonly PoolOnDisks[]
 
 /** Ceph storage, which every host of a cluster uses. Its software is a system extension. */
 export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
-  const { hostId, store, extensions, addresses, peers, register } = options
+  const { hostId, store, extensions, peers, register } = options
   const keys = cephStore(store)
   const volumes = readKind(store, volumeKind)
   const isKnownVolume = volumes.has
@@ -66,7 +68,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
   const seen = spaceCache()
   const asAdministrator = cephAdministrator(keys, extensions)
   const members = { ...cephTopology(options), hostName: (id: string) => peers.hostName(id) }
-  const splits = splitWatch({ ...options, members, keys, asAdministrator })
+  const networks = cephNetworks({ ...options, keys, asAdministrator })
+  const splits = splitWatch({ ...options, members, reaches: networks.reaches, keys, asAdministrator })
   const planned = (source: CephSource) => members.withZones(rules.plannedDisks(hostId, source))
 
   const space = async (pool: PoolRef, source: CephSource): Promise<Space> => {
@@ -77,12 +80,6 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       })
       return spaceOf(usage, source.disks !== undefined)
     })
-  }
-
-  const ownAddress = (): string => {
-    const address = preferredAddress(addresses())
-    if (address !== undefined) return address
-    throw new ApiError('unavailable', 'This host has no IP address yet. Check its network.')
   }
 
   const tryAccess = (access: CephAccess) =>
@@ -117,8 +114,14 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       if ((await localOsdIds(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
     })
   const mayResize = () => options.level.current() >= 4
-  const keepUp = cephUpkeep({ hostId, addresses, topology: members, publish: keys.publish, mayResize })
-  const witness = cephWitness({ ...options, keys, topology: members, ownAddress })
+  const keepUp = cephUpkeep({
+    hostId,
+    placesOf: networks.placesOf,
+    topology: members,
+    publish: keys.publish,
+    mayResize,
+  })
+  const witness = cephWitness({ ...options, keys, topology: members, networks })
   const reconcileHere = async () => {
     const owner = await daemons.ownerHere()
     if (owner === undefined) return await witness.join()
@@ -177,7 +180,7 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
         const left = 'This host still runs Ceph for a pool that was removed while offline. See "Ceph" in the help.'
         throw new ApiError('in_use', isKnown ? own : left)
       }
-      ownAddress()
+      await networks.bestIn(source.network ?? null)
       // Throws an error that says what to do.
       if ((await extensions().status('ceph')).state === 'missing') await extensions().activate('ceph')
     },
@@ -186,13 +189,13 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       task.log('Activating the Ceph extension')
       await extensions().activate('ceph')
       if (source.disks === undefined) return await keys.put(pool.id, existing(source, task.secret))
-      const address = ownAddress()
-      const access = newAccess(address, pool)
+      const place = await networks.bestOf(pool.id)
+      const access = newAccess(place.address, pool)
       await keys.put(pool.id, access)
       const disks = await blankDisks(source.disks)
       await refuseOther(pool)
       const redundancy = rules.firstRedundancy(source)
-      const cluster = { ...redundancy, hostId, address, access, disks }
+      const cluster = { ...redundancy, ...place, hostId, access, disks, isEncrypted: source.encrypted ?? false }
       await inTurn(() => createCluster(pool, cluster, task, otherHostsOf(pool, source, planned(source), peers, task)))
       await witness.invite(pool, planned(source), task)
     },
@@ -202,6 +205,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
     async attach(pool, source) {
       const access = await keys.get(pool.id)
       if (access === undefined) throw new ApiError('unavailable', 'The key of this pool is missing.')
+      // Says why, if this host has no address in the network of the pool.
+      await networks.placesOf(pool.id)
       await extensions().activate('ceph')
       await clients.write(pool.id, access)
       await daemons.startWithHost()
@@ -294,11 +299,12 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
             members.withZones(await asAdministrator(pool, osdsByMonitors)),
             planned({ type: 'ceph', disks: paths }),
           )
-        const how = { copies, failureDomain: 'disk' } as const
+        const how = { copies, failureDomain: 'disk', isEncrypted: source.encrypted ?? false } as const
+        const place = await networks.bestOf(pool.id)
         try {
-          if (isNew) await joinHost(pool, { ...how, hostId, address: ownAddress(), access: own, disks: paths })
+          if (isNew) await joinHost(pool, { ...how, ...place, hostId, access: own, disks: paths })
           task.log(paths.length > 0 ? `Adding ${paths.join(', ')}` : 'The disks are already in the pool')
-          await useDisks(await prepareDisks(pool, paths), task.signal)
+          await useDisks(await prepareDisks(pool, paths, how.isEncrypted), task.signal)
         } catch (error) {
           // A cleanup that fails now is repeated when the host uses the pool next time.
           await undoAdding(pool, isNew).catch(() => {})
@@ -319,7 +325,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       const isHere = (await daemons.ownerHere()) === pool.id
       const stalled = isHere ? await stateWithoutQuorum(hostId, members, copies) : undefined
       if (stalled !== undefined) return stalled
-      return await asAdministrator(pool, at => clusterState(at, members, copies)).catch(error => {
+      const own = (await keys.get(pool.id))?.staying === undefined ? [] : [BETWEEN_NETWORKS]
+      return await asAdministrator(pool, at => clusterState(at, members, copies, own)).catch(error => {
         throw explainAccess(error)
       })
     },
@@ -328,6 +335,8 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       await asAdministrator(pool, at => raiseCopies(at, copies))
       return { ...source, copies }
     },
+
+    changeNetwork: networks.change,
 
     repair: (pool, request, task) => asAdministrator(pool, at => repairPool(at, members, request, task)),
 

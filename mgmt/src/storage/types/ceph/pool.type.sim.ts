@@ -116,6 +116,7 @@ export function createSimCephType(
       return ids.some(disk => here.some(({ id }) => id === hostOf(pool, disk))) ? whyNeeded(pool.name, true) : undefined
     },
     raiseCopies: async (_pool, source, copies) => ({ ...source, copies }),
+    changeNetwork: (_pool, _network, save) => save(),
     repair: async pool => void repaired.add(pool.id),
     async removeDisk(_pool, source, { disk }, task) {
       const id = source.disks?.[disk]

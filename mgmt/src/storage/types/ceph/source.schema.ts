@@ -1,11 +1,7 @@
 import { z } from 'zod'
-import { Id } from '../../../core/api/common.schema.ts'
+import { Id, Name } from '../../../core/api/common.schema.ts'
+import { DiskId } from '../disk-id.schema.ts'
 import { CEPH_NAME, NO_DATA_POOL, NO_NAMESPACES, parseMonitors, parsePool, parseUser } from './access.rules.ts'
-
-const DiskId = z
-  .string()
-  .regex(/^[A-Za-z0-9][A-Za-z0-9._:+@=-]*$/)
-  .max(255)
 
 const CephName = z.string().regex(CEPH_NAME).max(100)
 
@@ -41,6 +37,13 @@ const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, 
             'number of copies of all data; by default 3, or the number of disks if there are fewer. With a witness, use 4 or 2 on two hosts or in two zones',
         }),
         failureDomain: FailureDomain.optional(),
+        network: Name.nullable().optional().meta({
+          description:
+            'host network for all of its traffic; null for the management network. By default, a storage network in which all hosts have an address',
+        }),
+        encrypted: z.literal(true).optional().meta({
+          description: 'its disks and its traffic are encrypted; each host keeps the keys of its disks',
+        }),
         monitors: Monitors.optional().meta({
           description: 'addresses of the monitors of an existing cluster, instead of disks',
         }),
@@ -56,6 +59,10 @@ const sourceWith = (Monitors: z.ZodType<string[], string[]>, User: z.ZodString, 
     .refine(
       ({ disks, otherHosts }) => disks !== undefined || otherHosts === undefined,
       'specify disks of this host too',
+    )
+    .refine(
+      ({ disks, network, encrypted }) => disks !== undefined || (!network && !encrypted),
+      'the network and the encryption of an existing cluster are set with its own tools',
     )
     .refine(
       ({ monitors, user, pool }) => monitors === undefined || (user !== undefined && pool !== undefined),

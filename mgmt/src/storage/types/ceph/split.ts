@@ -17,6 +17,8 @@ const CUT_OFF_MS = 10_000
 
 interface Options extends Pick<PoolTypeOptions, 'hostId' | 'log'> {
   members: Members
+  /** Whether the network of a pool leads to a host. */
+  reaches(poolId: string, hostId: string): Promise<boolean>
   keys: Pick<CephStore, 'get'>
   asAdministrator: ReturnType<typeof cephAdministrator>
 }
@@ -30,13 +32,14 @@ export async function releaseAll(at: ceph.Administration): Promise<void> {
 }
 
 /** Watches the two sides of pools with a witness, and keeps the OSDs of a lost side down until it is back. */
-export function splitWatch({ hostId, log, members, keys, asAdministrator }: Options) {
+export function splitWatch({ hostId, log, members, reaches, keys, asAdministrator }: Options) {
   const self = nameOfHost(hostId)
   const seen = new Map<string, { reached: string; changedAt: number; askedAt: number; isCutOff: boolean }>()
 
-  const reach = async (hosts: readonly string[]): Promise<Side> => {
+  const reach = async (poolId: string, hosts: readonly string[]): Promise<Side> => {
     if (hosts.includes(self)) return { hosts, isReached: true }
-    const replies = await Promise.all(hosts.flatMap(name => memberNamed(members, name) ?? []).map(members.responds))
+    const ids = hosts.flatMap(name => memberNamed(members, name) ?? [])
+    const replies = await Promise.all(ids.map(each => reaches(poolId, each)))
     return { hosts, isReached: replies.includes(true) }
   }
 
@@ -60,7 +63,7 @@ export function splitWatch({ hostId, log, members, keys, asAdministrator }: Opti
         seen.delete(id)
         return false
       }
-      const sides = await Promise.all(names.map(reach))
+      const sides = await Promise.all(names.map(hosts => reach(id, hosts)))
       const [reached, now] = [sides.map(({ isReached }) => isReached).join(), performance.now()]
       const before = seen.get(id)
       const state =

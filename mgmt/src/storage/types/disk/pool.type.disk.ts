@@ -62,14 +62,14 @@ export function createDiskType(hostId: string): PoolType<DiskSource> {
     },
 
     async create(pool, { disk, fileSystem }, task) {
-      const [unlocked] = task.devices ?? []
+      const [device] = task.devices ?? []
       if (fileSystem !== undefined) {
         task.log(`Using the existing pool on ${disk}`)
         // An encrypted pool cannot be released beforehand, because its label is hidden: the passphrase is the confirmation.
-        if (unlocked !== undefined && (await mayBeShared(disk))) await labelUnmounted(unlocked, ownLabel)
+        if (device !== undefined && (await mayBeShared(disk))) await labelUnmounted(device, ownLabel)
         return
       }
-      const path = unlocked ?? requireBlank(await disks(), disk).path
+      const path = device ?? requireBlank(await disks(), disk).path
       task.log(`Creating a file system on ${path}`)
       await makeXfs(path, (await mayBeShared(disk)) ? ownLabel : POOL_LABEL, pool.id, task.signal)
     },

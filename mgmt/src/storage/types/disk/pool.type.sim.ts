@@ -29,8 +29,8 @@ export function createSimDiskType(
       if (diskWithId(disks.now(), disk) === undefined)
         throw new ApiError('unavailable', `The disk "${disk}" is missing.`)
     },
-    occupy({ disk, fileSystem, encrypted }, isTaken) {
-      if (fileSystem === undefined && !encrypted) disks.fill(disk, isTaken ? 'xfs' : null)
+    occupy({ disk, fileSystem, encrypted, mirrored }, isTaken) {
+      if (fileSystem === undefined && !encrypted && !mirrored) disks.fill(disk, isTaken ? 'xfs' : null)
     },
   })
 }

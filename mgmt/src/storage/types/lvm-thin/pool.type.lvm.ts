@@ -91,8 +91,8 @@ async function makeThinPool({ group: name, thinPool }: Place): Promise<void> {
 }
 
 /**
- * Uses the group of an encrypted pool of an earlier installation. It cannot be released beforehand like others, because
- * it is not visible while it is locked: the passphrase is the confirmation.
+ * Uses the group of an encrypted or mirrored pool of an earlier installation. It cannot be released beforehand like
+ * others, because it is not visible yet. The passphrase is the confirmation, and mirrors have only local disks.
  */
 async function takeOver(name: string, hostId: string): Promise<void> {
   const former = tagsOfOtherHosts((await findGroup(name)).tags, hostId)

@@ -19,11 +19,12 @@ export function createSimLvmThinType(
   options: Pick<SimTypeOptions<LvmThinSource>, 'root' | 'stepMs' | 'nameOf'>,
 ): PoolType<LvmThinSource> {
   const groupOf = ({ group }: LvmThinSource) => groups.now().find(({ name }) => name === group)
+  const sizeOf = (id: string) => diskWithId(disks.now(), id)?.sizeBytes ?? 0
   const type = createSimType<LvmThinSource>({
     ...options,
     shared: false,
     capacityBytes: source =>
-      source.disks?.reduce((sum, id) => sum + (diskWithId(disks.now(), id)?.sizeBytes ?? 0), 0) ??
+      source.disks?.reduce((sum, id) => sum + sizeOf(id) / (source.mirrored ? 2 : 1), 0) ??
       groupOf(source)?.sizeBytes ??
       0,
     async check(source) {
@@ -39,7 +40,8 @@ export function createSimLvmThinType(
         throw new ApiError('unavailable', 'A disk of this pool is missing. Reconnect it.')
     },
     occupy(source, isTaken) {
-      if (!source.encrypted) for (const id of source.disks ?? []) disks.fill(id, isTaken ? 'LVM2_member' : null)
+      if (!source.encrypted && !source.mirrored)
+        for (const id of source.disks ?? []) disks.fill(id, isTaken ? 'LVM2_member' : null)
     },
   })
   return {
@@ -66,7 +68,7 @@ export function createSimLvmThinType(
       }
     },
     async addDisks(_pool, source, ids) {
-      const blank = source.encrypted ? [] : ids
+      const blank = source.encrypted || source.mirrored ? [] : ids
       for (const id of blank) requireBlank(disks.now(), id)
       for (const id of blank) disks.fill(id, 'LVM2_member')
       return { ...source, disks: [...(source.disks ?? []), ...ids] }

@@ -1,5 +1,7 @@
 import { z } from 'zod'
 import { Encrypted } from '../../encryption/encryption.schema.ts'
+import { Mirrored } from '../../mirrors/mirror.schema.ts'
+import { DiskId } from '../disk-id.schema.ts'
 
 /**
  * Names that LVM allows for groups and volumes. Together with the name of a volume they have to fit into that of a
@@ -9,11 +11,6 @@ const LvmName = z
   .string()
   .regex(/^[A-Za-z0-9_+.][A-Za-z0-9_+.-]*$/)
   .max(60)
-
-const DiskId = z
-  .string()
-  .regex(/^[A-Za-z0-9][A-Za-z0-9._:+@=-]*$/)
-  .max(255)
 
 /** A thin pool of LVM, on blank disks or in an existing volume group. */
 export const LvmThinSource = z
@@ -30,13 +27,15 @@ export const LvmThinSource = z
       description: 'an existing thin pool in that group; by default, one is created in the free space',
     }),
     encrypted: Encrypted,
+    mirrored: Mirrored,
     formerPool: z.uuid().optional().meta({
-      description: 'an existing encrypted pool on the disks, to reuse it with its contents',
+      description: 'an existing encrypted or mirrored pool on the disks, to reuse it with its contents',
     }),
   })
   .refine(({ group, encrypted }) => !encrypted || group === undefined, 'an existing group cannot be encrypted')
+  .refine(({ group, mirrored }) => !mirrored || group === undefined, 'an existing group cannot be mirrored')
   .refine(
-    ({ formerPool, encrypted }) => formerPool === undefined || encrypted,
+    ({ formerPool, encrypted, mirrored }) => formerPool === undefined || encrypted || mirrored,
     'specify the group of an unencrypted pool',
   )
   .refine(({ disks, group }) => (disks === undefined) !== (group === undefined), 'specify either disks or a group')

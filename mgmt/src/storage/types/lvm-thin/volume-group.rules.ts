@@ -1,6 +1,7 @@
+import { formerPoolOf } from '../../encryption/source.rules.ts'
 import { isSharedDisk } from '../shared-disk/shared-disk.rules.ts'
+import { PoolSource } from '../source.schema.ts'
 import { ownersIn, placeOf } from './lvm-thin.rules.ts'
-import { LvmThinSource } from './source.schema.ts'
 import type { FoundGroup } from './volume-group.driver.ts'
 import type { HostVolumeGroup } from './volume-group.schema.ts'
 
@@ -59,7 +60,7 @@ interface KnownPool {
 /** Whether a group can contain another pool: not those that were created for one of `pools`, or for Ceph. */
 export function isOffered({ name, isClaimed }: FoundGroup, pools: readonly KnownPool[]): boolean {
   const own = pools.find(pool => {
-    const formerPool = LvmThinSource.safeParse(pool.config?.source).data?.formerPool
+    const formerPool = formerPoolOf(PoolSource.safeParse(pool.config?.source).data)
     return placeOf(pool, { type: 'lvm-thin', formerPool }).group === name
   })
   if (own?.config?.source?.type === 'shared-disk') return false

@@ -52,6 +52,7 @@ function typeOn(hostId: string, hostIds = [hostId], poolIds: string[] = []) {
     hostName: id => id,
     disksOf: async () => [],
     addDisks: async () => {},
+    openVolumesOf: async () => [],
     contentsOf: async () => [],
     responds: async () => true,
   }

@@ -9,6 +9,7 @@ import { requireBlank } from '../../../host/disks/disk.rules.ts'
 import { mappedVolumes, unmapVolume } from '../../../system/disks/dmsetup.ts'
 import { lengthOf } from '../../../system/disks/extents.ts'
 import * as lvm from '../../../system/disks/lvm.ts'
+import type { OnDevices } from '../../encryption/pool.type.encrypted.ts'
 import { poolKind, volumeKind } from '../../storage.kind.ts'
 import { lvmSpaceCache, refuseUnreachable } from '../lvm-space-cache.ts'
 import { createDevicePool } from '../lvm-thin/lvm-thin.pool.ts'
@@ -16,7 +17,14 @@ import { placeOf } from '../lvm-thin/lvm-thin.rules.ts'
 import type { PoolRef, PoolType, PoolTypeOptions } from '../pool.types.ts'
 import { releaseLeftovers, reservationFence } from './shared-disk.fence.ts'
 import { followDiskSizes, type SharedGroup, sharedGroup } from './shared-disk.group.ts'
-import { firstTags, refuseLocal, requireFormer, whyCannotLeave } from './shared-disk.rules.ts'
+import {
+  firstTags,
+  groupOf,
+  refuseLocal,
+  refuseRunningOwner,
+  requireFormer,
+  whyCannotLeave,
+} from './shared-disk.rules.ts'
 import { type SharedVolumes, sharedVolumes } from './shared-disk.volumes.ts'
 import type { SharedDiskSource } from './source.schema.ts'
 
@@ -40,15 +48,17 @@ interface Opened {
 
 /** A volume group on a disk that all hosts see, with logical volumes that one host at a time uses. */
 export function sharedDiskType(
-  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation' | 'register'> & { workers: Workers },
-): PoolType<SharedDiskSource> {
+  options: Pick<PoolTypeOptions, 'hostId' | 'store' | 'peers' | 'generation' | 'register' | 'hostsAround'> & {
+    workers: Workers
+  },
+): PoolType<SharedDiskSource> & OnDevices<SharedDiskSource> {
   const { hostId, store, peers, generation = () => undefined } = options
   const replies = lvmSpaceCache()
   const opened = new Map<string, Opened>()
   const open = ({ id }: Pick<PoolRef, 'id'>, source: SharedDiskSource): Opened => {
     const existing = opened.get(id)
     if (existing !== undefined) return existing
-    const name = source.group ?? placeOf({ id }, { type: 'lvm-thin' }).group
+    const name = groupOf(id, source)
     const register = async () => await options.register?.(id)
     const group = sharedGroup(name, id, { hostId, store, hostName: peers.hostName, generation, register })
     const made: Opened = { group, volumes: sharedVolumes(group, hostId), disks: [], isOnline: false }
@@ -77,9 +87,13 @@ export function sharedDiskType(
       throw new ApiError('in_use', `A pool uses the volume group "${name}".`)
     return requireFormer(name, await findGroup(name), [hostId, ...members])
   }
-  /** Adopts the group of an earlier installation for this pool, with its volumes. */
-  const adopt = async (name: string, pool: PoolRef) => {
-    const { disks, tags } = await findFormer(name, pool.id)
+  /**
+   * Adopts the group of an earlier installation for this pool, with its volumes. An encrypted one cannot be released
+   * beforehand, because it is not visible while it is locked: the passphrase is the confirmation.
+   */
+  const adopt = async (name: string, pool: PoolRef, isEncrypted = false) => {
+    const { disks, tags } = (isEncrypted ? await findGroup(name) : undefined) ?? (await findFormer(name, pool.id))
+    refuseRunningOwner(tags, (await options.hostsAround?.()) ?? [])
     for (const { path } of disks) await lvm.useDisk(path)
     await releaseLeftovers(disks, hostId)
     const remove = tags.filter(tag => tag.startsWith('limiquantix.'))
@@ -100,10 +114,10 @@ export function sharedDiskType(
       const { disk } = source
       const { group } = open(pool, source)
       await group.create(async () => {
-        if (disk === undefined) return await adopt(group.name, pool)
+        if (disk === undefined || source.formerPool) return await adopt(group.name, pool, source.encrypted)
         if ((await lvm.readGroups({ maxAgeMs: 0 })).some(({ name }) => name === group.name)) return
         task.log('Creating the volume group')
-        const { path } = requireBlank((await inspectDisks()).disks, disk)
+        const path = task.devices?.[0] ?? requireBlank((await inspectDisks()).disks, disk).path
         await lvm.createSharedGroup(group.name, path, firstTags(pool.id, hostId, hostname()))
       })
     },
@@ -147,6 +161,12 @@ export function sharedDiskType(
           disks.map(({ path }) => path),
         )
       })
+    },
+
+    hasRemains: async (pool, source) => (await findGroup(groupOf(pool.id, source))) !== undefined,
+    exclusively: (pool, source, work) => open(pool, source).group.change(work),
+    async release(devices) {
+      for (const device of devices) await lvm.forgetDisk(device).catch(() => {})
     },
 
     async whyNeeded(pool) {

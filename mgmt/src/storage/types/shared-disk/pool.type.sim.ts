@@ -26,7 +26,9 @@ export function createSimSharedDiskType(
       if (diskWithId(disks.now(), disk) === undefined)
         throw new ApiError('unavailable', 'This host cannot see the disk. Connect the host to the storage system.')
     },
-    occupy: ({ disk = '' }, isTaken) => disks.fill(disk, isTaken ? 'LVM2_member' : null),
+    occupy({ disk = '', encrypted }, isTaken) {
+      if (!encrypted) disks.fill(disk, isTaken ? 'LVM2_member' : null)
+    },
   })
   return {
     ...type,

@@ -1,6 +1,7 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { type Disk, isSeenByOthers } from '../../../host/disks/disk.rules.ts'
-import { hostTag, ownersIn, partOf } from '../lvm-thin/lvm-thin.rules.ts'
+import { hostTag, ownersIn, partOf, placeOf } from '../lvm-thin/lvm-thin.rules.ts'
+import type { SharedDiskSource } from './source.schema.ts'
 
 /**
  * Who may change a volume group on a disk that several hosts use, and who may write to its volumes. This is recorded in
@@ -27,6 +28,9 @@ export interface TagChange {
 
 const KIND = 'limiquantix.shared-disk'
 
+export const groupOf = (id: string, { group, formerPool }: SharedDiskSource): string =>
+  placeOf({ id }, { type: 'lvm-thin', group, formerPool }).group
+
 /** The group as its first host creates it. */
 export const firstTags = (poolId: string, hostId: string, hostName: string): string[] => [
   KIND,
@@ -51,6 +55,19 @@ export function requireFormer<T extends { tags: readonly string[] }>(
     'in_use',
     `The volume group "${name}" belongs to the host "${owner.hostName ?? owner.hostId}". If that host no longer exists, release the group first.`,
   )
+}
+
+/** Throws when a host of another installation, which is seen on the network, uses a group. */
+export function refuseRunningOwner(
+  tags: readonly string[],
+  hosts: readonly { id: string; name: string; isRunning: boolean; isMember: boolean }[],
+): void {
+  const owner = hosts.find(({ id, isRunning, isMember }) => isRunning && !isMember && isNamed(tags, id))
+  if (owner !== undefined)
+    throw new ApiError(
+      'in_use',
+      `The host "${owner.name}" still uses this disk. Remove the pool there, or shut it down.`,
+    )
 }
 
 /** Whether a host is one of those that use a group. */

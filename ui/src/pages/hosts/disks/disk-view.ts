@@ -8,12 +8,14 @@ const STORAGE_SYSTEMS: readonly string[] = ['iscsi', 'nvme-tcp', 'fc', 'fcoe', '
 export const isOfStorageSystem = ({ transport }: HostDisk): boolean => STORAGE_SYSTEMS.includes(transport ?? '')
 
 /** What uses a disk, or else its contents. */
-export function describeUse({ contents, formerPool, formerEncryptedPool, poolOwner, usedBy }: HostDisk): string {
+export function describeUse(disk: HostDisk): string {
+  const { contents, formerPool, formerEncryptedPool, formerMirroredPool, poolOwner, usedBy } = disk
   if (usedBy?.what === 'system') return 'System'
   if (usedBy?.pool) return `Pool ${usedBy.pool.name}`
   if (poolOwner) return `Holds a pool of ${poolOwner.hostName ?? 'another host'}`
   if (formerPool !== null) return 'Holds a pool that is not in use'
   if (formerEncryptedPool) return 'Holds an encrypted pool that is not in use'
+  if (formerMirroredPool) return 'Holds half of a mirrored pool that is not in use'
   return contents === null ? 'Blank' : `Holds ${contents}`
 }
 

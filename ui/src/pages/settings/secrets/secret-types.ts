@@ -58,10 +58,22 @@ export const SECRET_TYPES: Record<SecretInfo['type'], Description> = {
   'notification-secret': { label: 'Password or token', ...channel },
   'notification-url': { label: 'URL', ...channel },
   'oidc-client-secret': { label: 'Client secret', user: 'Single sign-on', ...setting('single-sign-on') },
+  'pool-key': {
+    label: 'Encryption key',
+    user: 'Storage pool',
+    action: 'Unlock the pool',
+    page: () => paths.pools(),
+  },
   'proxy-password': { label: 'Password', user: 'HTTP proxy', ...setting('downloads') },
   'ups-password': { label: 'Password', user: 'UPS', action: 'Configure the UPS', page: onHost('summary') },
   's3-secret-key': {
     label: 'S3 secret key',
+    user: 'Backup target',
+    action: 'Edit the target',
+    page: () => paths.backups('targets'),
+  },
+  'smb-password': {
+    label: 'SMB password',
     user: 'Backup target',
     action: 'Edit the target',
     page: () => paths.backups('targets'),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseBlockTree } from '../../system/disks/lsblk.tree.ts'
 import type { ArrayFiles } from '../../system/disks/md.ts'
-import { diskOf, parseArray, parseHostDisks } from './mirror.parse.ts'
+import { diskOf, parseArray, parseHostDisks } from './array.rules.ts'
 
 const files = (changes: Partial<ArrayFiles> = {}): ArrayFiles => ({
   raidDisks: '2',
