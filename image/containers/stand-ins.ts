@@ -30,6 +30,15 @@ export const script = (text: string) => `#!/bin/sh\nset -eu\n${text.trim()}\n`
 /** A unit that succeeds without doing its work. */
 const idle = (unit: string) => ({ [`${UNITS}/${unit}.d/lab.conf`]: '[Service]\nExecStart=\nExecStart=/usr/bin/true\n' })
 
+/** In place of the script that installs updates. */
+export const WITHOUT_BOOT_LOADER = script(`
+  if [ "$1" = share ]; then
+    exec install -D /lab/limiquantix.efi /var/lib/limiquantix/netboot/limiquantix.efi
+  fi
+  [ "$1" = status ]
+  . /usr/lib/os-release
+  printf 'running %s\\nkernel limiquantix_%s.efi\\n' "$IMAGE_VERSION" "$IMAGE_VERSION"`)
+
 export const STAND_INS: readonly StandIn[] = [
   {
     what: 'No firmware, boot loader or disks: /var is a directory, and the local pool is XFS in a file.',
@@ -42,13 +51,7 @@ export const STAND_INS: readonly StandIn[] = [
       'limiquantix-health-uncounted.service',
     ],
     files: {
-      'usr/lib/limiquantix/update': script(`
-        if [ "$1" = share ]; then
-          exec install -D /lab/limiquantix.efi /var/lib/limiquantix/netboot/limiquantix.efi
-        fi
-        [ "$1" = status ]
-        . /usr/lib/os-release
-        printf 'running %s\\nkernel limiquantix_%s.efi\\n' "$IMAGE_VERSION" "$IMAGE_VERSION"`),
+      'usr/lib/limiquantix/update': WITHOUT_BOOT_LOADER,
     },
     journal: [/^libvirtd: .*(dmi\/id|dmidecode)/],
     // Those of the build machine, which the host could list but not open.

@@ -12,6 +12,7 @@ export const BOOT_FILES = {
   disk: join(DIRECTORY, 'disk.raw'),
   initrd: join(DIRECTORY, 'initrd'),
   commandLine: join(DIRECTORY, 'cmdline'),
+  clock: join(DIRECTORY, 'clock.so'),
 }
 const DISK_BYTES = 12 * 1024 ** 3
 
@@ -37,7 +38,10 @@ function appendStandIns(initrd: string, tree: string): void {
 }
 
 export function prepareBootFiles(): void {
-  refresh(DIRECTORY, JSON.stringify([readFileSync(IMAGE_STAMP, 'utf8'), STAND_INS]), into => {
+  const clock = join(import.meta.dirname, 'clock.c')
+  const inputs = [STAND_INS, ...[IMAGE_STAMP, clock].map(file => readFileSync(file, 'utf8'))]
+  refresh(DIRECTORY, JSON.stringify(inputs), into => {
+    execFileSync('gcc', ['-O2', '-shared', '-fPIC', '-o', join(into, 'clock.so'), clock])
     for (const name of ['initrd', 'cmdline'])
       execFileSync('objcopy', ['-O', 'binary', `--only-section=.${name}`, IMAGE_UKI, join(into, name)])
     appendStandIns(join(into, 'initrd'), join(into, 'tree'))

@@ -1,10 +1,10 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { LAB } from '../../../image/containers/host.ts'
 import { QUICK_LAYERS } from '../../../image/containers/root.ts'
 import { DebugShell } from '../../../image/qemu/debug-shell.ts'
@@ -15,6 +15,7 @@ import { until } from '../../lib/wait.ts'
 import { watchedMachines } from '../../system/denials.ts'
 import type { Machine, ShellAnswer } from '../../system/machine.ts'
 import { BOOT_FILES, kernelProgram } from './boot-files.ts'
+import { CLOCK_LIBRARY, SCRIPTS } from './stand-ins.ts'
 
 const BOOT_MS = 600_000
 const MEMORY_MIB = 3072
@@ -68,6 +69,12 @@ export class KernelHost implements Machine {
     // Copies, because another run may replace them.
     for (const [index, layer] of layers.entries())
       execFileSync('cp', ['--archive', join(layer, 'usr'), this.own(`layers/${index}`)])
+    for (const [path, text] of Object.entries(SCRIPTS)) {
+      const file = this.own(`layers/0/${path.replace('usr/', '')}`)
+      mkdirSync(dirname(file), { recursive: true })
+      writeFileSync(file, text, { mode: 0o755 })
+    }
+    copyFileSync(BOOT_FILES.clock, this.own(`layers/0/${CLOCK_LIBRARY}`))
   }
 
   private connectShell(client: Socket): void {

@@ -1,4 +1,4 @@
-import { script } from '../../../image/containers/stand-ins.ts'
+import { script, WITHOUT_BOOT_LOADER } from '../../../image/containers/stand-ins.ts'
 
 /**
  * Everything in which a host on User Mode Linux differs from an installed one (ADR 212). It boots the initrd and the
@@ -7,6 +7,9 @@ import { script } from '../../../image/containers/stand-ins.ts'
 
 /** The directory of the host on the test's side. */
 export const OWN = '/run/lab'
+
+/** Built from clock.c, and below /usr, where confined programs may load it. */
+export const CLOCK_LIBRARY = 'lib/liblab-clock.so'
 
 const IN_INITRD = `[Unit]
 DefaultDependencies=no
@@ -59,7 +62,9 @@ export const STAND_INS: Readonly<Record<string, string>> = {
     layers=
     for each in ${OWN}/layers/*; do [ ! -d $each ] || layers=$layers$each:; done
     [ -z "$layers" ] || mount -t overlay -o ro,lowerdir=$layers/sysroot/usr overlay /sysroot/usr
+    mount -t overlay -o ro,lowerdir=/run/lab-etc:/sysroot/etc overlay /sysroot/etc
     /run/lab-disks`),
+  'lab/run/lab-etc/ld.so.preload': `/usr/${CLOCK_LIBRARY}\n`,
   'lab/run/lab-disks': DISKS,
   // Everything is built in, but modprobe has no list that says so.
   'lab/run/modprobe.d/lab.conf': 'install softdog /usr/bin/true\n',
@@ -71,3 +76,6 @@ export const STAND_INS: Readonly<Record<string, string>> = {
   'lab/run/systemd/system/limiquantix-keyboard.service': '',
   'lab/run/systemd/system/limiquantix-menu@.service': '',
 }
+
+/** Scripts that lie over those of the image. */
+export const SCRIPTS = { 'usr/lib/limiquantix/update': WITHOUT_BOOT_LOADER }
