@@ -136,7 +136,9 @@ export async function reconcileMonitor(
     ...monitors.filter(isGone).map(each => ({ prefix: 'mon remove', name: each })),
   ]
   if (changes.length > 0) await ceph.commands(administration, changes)
-  if (spareMonitor(wanted, view) === name) {
+  // A witness that changes its address is without a monitor for a moment.
+  const awaitsWitness = access.sides !== undefined && witnesses.length > 0 && tiebreaker === undefined
+  if (!awaitsWitness && spareMonitor(wanted, view) === name) {
     await ceph.command(administration, { prefix: 'mon remove', name })
     await daemons.removeDaemon(`mon.${name}`)
   } else if (wanted.includes(name) && !monitors.includes(name)) {

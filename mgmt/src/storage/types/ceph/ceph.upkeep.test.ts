@@ -131,6 +131,14 @@ it('a host without disks gives up its monitor as soon as another one has one', a
   expect(host.done).toEqual(['mon remove host-a', 'removed mon.host-a', 'osd crush rm host-a', 'left'])
 })
 
+it('both sides keep their monitors while that of the witness is created again', async () => {
+  Object.assign(host, { monitors: ['b', 'host-a'], withDisks: ['b', 'host-a'], witnesses: ['c'] })
+  await upkeep()('p', { ...accessTo('192.0.2.1'), sides: [['b'], ['host-a']] })
+  expect(host.done).toEqual([])
+  await upkeep()('p', accessTo('192.0.2.1'))
+  expect(host.done).toContain('mon remove host-a')
+})
+
 it('a witness keeps its monitor without disks', async () => {
   Object.assign(host, { daemons: ['mon.host-a'], monitors: ['host-a', 'b', 'c'], withDisks: ['b', 'c'] })
   host.witnesses = ['host-a']
