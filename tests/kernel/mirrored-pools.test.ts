@@ -137,7 +137,7 @@ function mirrorsStage(context: StageContext): void {
       await done(context.api.call('DELETE', `/api/v1/volumes/${id}`, { headers: { 'if-match': '*' } }))
     await remove('thin')
     for (const serial of ['B', 'SMALL', 'D']) expect(await disk(serial)).toMatchObject({ contents: null, usedBy: null })
-    const disks = [(await disk('SMALL')).id, (await disk('D')).id]
+    const disks = await plug(2048, 'G', 'H')
     for (const source of [
       { type: 'disk', disk: disks[0], mirrorDisk: disks[1] },
       { type: 'lvm-thin', disks },

@@ -74,8 +74,11 @@ export async function createMirror(
 }
 
 /** Of two disks that differ, mdadm uses the newer one. */
-export const assemble = (uuid: string, disks: readonly string[]): Promise<void> =>
-  mdadm(['--assemble', linkOf(uuid), `--uuid=${uuid}`, '--run'], disks)
+export async function assemble(uuid: string, disks: readonly string[]): Promise<void> {
+  await mdadm(['--assemble', linkOf(uuid), `--uuid=${uuid}`, '--run'], disks)
+  // Arrays start read-only, and a rebuild would wait for the first write. This fails if there has been one.
+  await mdadm(['--readwrite', linkOf(uuid)]).catch(() => {})
+}
 
 export async function removeFailed(array: string): Promise<void> {
   for (const which of ['failed', 'detached']) await mdadm(['--manage', array, '--remove', which])
