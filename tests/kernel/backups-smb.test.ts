@@ -30,15 +30,17 @@ function smbStage(context: StageContext): void {
   })
   const target = () => `/backup-targets/${backups.targetId}`
   const filesIn = (folder: string) => globSync(`${server.share}/*/${folder}`)
-  /** The server stops responding as soon as `hasBegun`, and restarts when the task has failed. */
-  const interrupt = async (accepted: { taskId: string }, hasBegun: () => boolean) => {
+  /** The server stops responding as soon as `hasBegun`, and restarts after `outage`. */
+  const interrupt = async (hasBegun: () => boolean, outage: () => Promise<unknown>) => {
     await until('it has begun', hasBegun, { deadlineMs: SLOW_MS, everyMs: 5 })
     server.hang()
-    expect(await taskEnd(context.api, accepted.taskId, SLOW_MS)).toMatchObject({ status: 'failed' })
+    await outage()
     await server.stop()
     await server.run()
     await until('it is reconnected', () => context.run(`ls ${backups.repository}/config`), { deadlineMs: SLOW_MS })
   }
+  const expectFailure = async ({ taskId }: { taskId: string }) =>
+    expect(await taskEnd(context.api, taskId, SLOW_MS)).toMatchObject({ status: 'failed' })
   const expectRestores = async ({ content, ...backup }: typeof first) => {
     const copy = await backups.restore(backup, { name: 'copy' })
     await expectDisks(backups, copy, content)
@@ -67,7 +69,11 @@ function smbStage(context: StageContext): void {
 
   it('restores earlier backups after the server has gone during a backup', async () => {
     await vm.scramble()
-    await interrupt(await backups.startBackup(vm.id), () => filesIn('data/*/*-tmp-*').length > 0)
+    const backup = await backups.startBackup(vm.id)
+    await interrupt(
+      () => filesIn('data/*/*-tmp-*').length > 0,
+      () => expectFailure(backup),
+    )
     await expectRestores(first)
   })
 
@@ -76,7 +82,14 @@ function smbStage(context: StageContext): void {
     const packs = filesIn('data/*/*').length
     const indexes = filesIn('index/*').join()
     await backups.done(backups.post(`${target()}/actions/delete-backups`, { backupIds: [second.id] }))
-    await interrupt(await backups.post(`${target()}/actions/maintain`), () => filesIn('index/*').join() !== indexes)
+    const prune = await backups.post(`${target()}/actions/maintain`)
+    const giveUp = async () => {
+      await expect.poll(() => context.run('cat /proc/fs/cifs/DebugData')).toContain('DISCONNECTED')
+      // restic would keep trying for a quarter of an hour.
+      await context.run('kill -KILL $(ps -C restic -o pid=)')
+    }
+    await interrupt(() => filesIn('index/*').join() !== indexes, giveUp)
+    await expectFailure(prune)
     await expectRestores(first)
     await backups.done(backups.post(`${target()}/actions/maintain`))
     expect(filesIn('data/*/*').length).toBeLessThan(packs)

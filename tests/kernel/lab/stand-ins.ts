@@ -68,6 +68,8 @@ export const STAND_INS: Readonly<Record<string, string>> = {
   'lab/run/lab-disks': DISKS,
   // Everything is built in, but modprobe has no list that says so.
   'lab/run/modprobe.d/lab.conf': 'install softdog /usr/bin/true\n',
+  // The BIOS of a guest polls its disk, which would starve the host's only processor while storage stalls.
+  'lab/run/systemd/system/machine.slice.d/lab.conf': '[Slice]\nCPUQuota=35%\n',
   // It has no SMBIOS.
   'lab/run/systemd/system/limiquantixd.service.d/lab.conf': `[Service]\nEnvironment=SYS_CLASS_DMI=${OWN}\n`,
   // It has no boot loader.
