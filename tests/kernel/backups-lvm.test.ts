@@ -2,15 +2,16 @@ import { afterAll, describe, expect, it } from 'vitest'
 import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
 import { IscsiServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
-import { type Accepted, BackupRequests } from './backup-requests.ts'
-import { hostPath } from './changes.ts'
-import type { StageContext } from './context.ts'
-import { blankDisk } from './disks.ts'
-import { freePorts, machineDirectory } from './machine.ts'
-import { ModelledVm } from './modelled-vm.ts'
-import { plugDisk } from './plugged-disk.ts'
-import { isJoinedIscsiDisk } from './pool-requests.ts'
-import { onSavedHost } from './suite.ts'
+import { type Accepted, BackupRequests } from '../system/backup-requests.ts'
+import { hostPath } from '../system/changes.ts'
+import type { StageContext } from '../system/context.ts'
+import { blankDisk } from '../system/disks.ts'
+import { freePorts, machineDirectory } from '../system/machine.ts'
+import { ModelledVm } from '../system/modelled-vm.ts'
+import { plugDisk } from '../system/plugged-disk.ts'
+import { isJoinedIscsiDisk } from '../system/pool-requests.ts'
+import { onKernelHost } from './lab/suite.ts'
+import { replicaStage } from './stages/arrivals.ts'
 
 const SLOW_MS = 900_000
 const CHAP = { user: 'host', password: 'secret-of-the-host' }
@@ -97,4 +98,9 @@ function lvmBackupsStage(context: StageContext): void {
   })
 }
 
-onSavedHost({ title: 'a host with backups', name: 'backups-lvm', stages: [lvmBackupsStage] })
+function lvmReplicationStage(context: StageContext): void {
+  replicaStage(context, 'lvm-thin', 'shared-disk')
+  replicaStage(context, 'shared-disk', 'lvm-thin')
+}
+
+onKernelHost({ title: 'a host with LVM pools', name: 'backups-lvm', stages: [lvmBackupsStage, lvmReplicationStage] })

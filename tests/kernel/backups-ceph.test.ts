@@ -1,14 +1,14 @@
 import { readFile } from 'node:fs/promises'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ensureExtension } from '../../image/extensions.ts'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { CephServer } from '../lib/ceph-server.ts'
-import { type Accepted, BackupRequests } from './backup-requests.ts'
-import { hostPath } from './changes.ts'
-import type { StageContext } from './context.ts'
-import { machineDirectory } from './machine.ts'
-import { ModelledVm } from './modelled-vm.ts'
-import { backupPoolsStage } from './stages/backup-pools.ts'
-import { onSlowedHost } from './suite.ts'
+import { type Accepted, BackupRequests } from '../system/backup-requests.ts'
+import { hostPath } from '../system/changes.ts'
+import type { StageContext } from '../system/context.ts'
+import { machineDirectory } from '../system/machine.ts'
+import { ModelledVm } from '../system/modelled-vm.ts'
+import { backupPoolsStage } from '../system/stages/backup-pools.ts'
+import { cephExtension, onKernelHost, routeToServers } from './lab/suite.ts'
+import { replicaStage, waveStage } from './stages/arrivals.ts'
 
 const SLOW_MS = 900_000
 
@@ -20,7 +20,8 @@ function cephBackupsStage(context: StageContext): void {
   let poolId: string
 
   beforeAll(async () => {
-    const extension = await ensureExtension()
+    const extension = cephExtension()
+    routeToServers()
     server = await CephServer.start(await machineDirectory('backups-ceph-server'), extension)
     await post(`${await hostPath(context)}/extensions`, await readFile(extension))
     await backups.addTarget()
@@ -47,8 +48,14 @@ function cephBackupsStage(context: StageContext): void {
     await clone.power(false)
     expect((await clone.backUp()).read).toBe('the changed')
   })
+
+  replicaStage(context, 'local', 'ceph')
+  replicaStage(context, 'ceph', 'local')
+  waveStage(context, 'ceph')
 }
 
-describe.runIf(process.env.FULL === '1')('with a pool of an existing Ceph cluster', () => {
-  onSlowedHost({ title: 'a host with backups', name: 'backups-ceph', stages: [cephBackupsStage] })
+onKernelHost({
+  title: 'a host with a pool of an existing Ceph cluster',
+  name: 'backups-ceph',
+  stages: [cephBackupsStage],
 })
