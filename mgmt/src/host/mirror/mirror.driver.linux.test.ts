@@ -40,7 +40,7 @@ async function makeArray() {
     ['vda', 'vda2'],
     ['nvme0n1', 'nvme0n1p2'],
   ]) {
-    await mkdir(join(root, `sys/devices/${disk}/${partition}`), { recursive: true })
+    await put(`sys/devices/${disk}/${partition}/partition`, '2')
     await link(`sys/class/block/${partition}`, `../../devices/${disk}/${partition}`)
   }
 }

@@ -37,7 +37,11 @@ vi.mock('../../../../../installer/execute/serving.ts', () => ({
     ],
   }),
 }))
-vi.mock('../../../system/files/files.ts', () => ({ readText: async () => host.settings, linkTarget: async () => {} }))
+vi.mock('../../../system/files/files.ts', () => ({
+  readText: async () => host.settings,
+  linkTarget: async () => {},
+  remove: async () => {},
+}))
 vi.mock('../../../system/disks/lvm.ts', () => ({
   readGroups: async () => host.groups,
   async createGroup(name: string, [path]: string[], tag: string) {
