@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createZstdDecompress } from 'node:zlib'
+import { free } from '../../../system/free-buffer.ts'
 import { damageIn } from '../failure.rules.ts'
 import type { BlobIndex, BlobLocation } from './blob-index.ts'
 import { asSealed, isUndecodable, type Key, type Sealed, unsealPieces } from './crypto.ts'
@@ -68,8 +69,11 @@ export class BlobReader {
     const locations = this.index.locate(treeId, 'tree')
     for (const location of locations) {
       const bytes = await this.repository.backend.get(packName(location.pack), location)
-      if (bytes && (await openTree(this.repository.key, treeId, asSealed(bytes), location.plainLength, tree)))
-        return new Map(lists.map(({ member, list }) => [member.name, list]))
+      if (bytes === undefined) continue
+      const isIntact = await openTree(this.repository.key, treeId, asSealed(bytes), location.plainLength, tree)
+      // As large as the lists, and the threads of a backup need that memory next.
+      free(bytes)
+      if (isIntact) return new Map(lists.map(({ member, list }) => [member.name, list]))
     }
     throw damageIn(packsIn(locations), `tree ${treeId.slice(0, 8)}`)
   }
