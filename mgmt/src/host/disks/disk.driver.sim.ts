@@ -79,7 +79,7 @@ export function createSimDisks(): SimDisks {
   const change = (id: string, changes: Partial<Disk>) => {
     const found = diskWithId(disks, id)
     if (found === undefined) throw new ApiError('unavailable', `The disk ${id} is missing.`)
-    Object.assign(found, changes)
+    return Object.assign(found, changes)
   }
   return {
     now: () => disks,
@@ -90,15 +90,14 @@ export function createSimDisks(): SimDisks {
       return uuid === undefined ? null : { uuid, label: labels.get(idOf(found)) || POOL_LABEL }
     },
     release: async found => void labels.delete(idOf(found)),
-    wipe: async found => change(idOf(found), blank),
+    wipe: async found => void change(idOf(found), blank),
     labelOf: async found => labels.get(idOf(found)) ?? '',
     async arrayOf(found) {
       const [label = '', arrayUuid = ''] = labels.get(idOf(found))?.split(' ') ?? []
       return { arrayUuid, label }
     },
     fill(id, content, label = '') {
-      change(id, { ...blank, content })
-      labels.set(id, label)
+      labels.set(idOf(change(id, { ...blank, content })), label)
     },
   }
 }
