@@ -1,10 +1,13 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import document from '../../mgmt/openapi.json' with { type: 'json' }
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { Ansible } from '../../tests/lib/automation/ansible.ts'
+import { asArguments } from '../../tests/lib/automation/every-resource.ts'
 import { Tofu } from '../../tests/lib/automation/tofu.ts'
 import { accessTo } from '../../tests/lib/automation/workspace.ts'
 import { SimService } from '../../tests/lib/service.ts'
 import { lqxVariables, Workstation } from '../../tests/lib/workstation.ts'
+import { resourcesOf } from './derive.ts'
 
 const passphrase = 'open sesame at night'
 const ssd = (serial: string) => `ata-Simulated_SSD_${serial}`
@@ -17,18 +20,26 @@ const POOLS = {
 const location = { type: 'smb', share: '\\\\files.example\\backups', user: 'CORP\\backup', password: 'of the share' }
 const TARGET = { name: 'office', location, passphrase }
 
+const argumentsOf = (kind: string, values: object) =>
+  asArguments(resourcesOf(document).find(({ name }) => name === kind)?.settings ?? [], values)
+
 let service: SimService
 let api: ApiClient
+let access: Awaited<ReturnType<typeof accessTo>>
 beforeAll(async () => {
   service = await SimService.start({ seed: 0 })
   api = await service.setUp()
+  access = await accessTo(api)
 })
 afterAll(() => service?.stop())
 
 it('OpenTofu manages mirrored and encrypted pools, and an SMB target', { timeout: 600_000 }, async () => {
-  using tofu = await Tofu.open(await accessTo(api))
-  const pools = Object.entries(POOLS).map(([name, values]) => [name, { name, ...values }])
-  const resource = { limiquantix_pool: Object.fromEntries(pools), limiquantix_backup_target: { office: TARGET } }
+  using tofu = await Tofu.open(access)
+  const pools = Object.entries(POOLS).map(([name, values]) => [name, argumentsOf('pool', { name, ...values })])
+  const resource = {
+    limiquantix_pool: Object.fromEntries(pools),
+    limiquantix_backup_target: { office: argumentsOf('backup_target', TARGET) },
+  }
   tofu.write('main.tf.json', JSON.stringify({ resource }))
   expect(await tofu.apply()).toContain('4 added')
   expect(await tofu.plan()).toContain('No changes.')
@@ -37,7 +48,7 @@ it('OpenTofu manages mirrored and encrypted pools, and an SMB target', { timeout
 })
 
 it('Ansible creates them once', { timeout: 600_000 }, async () => {
-  using ansible = await Ansible.open(await accessTo(api))
+  using ansible = await Ansible.open(access)
   const run = (module: string, options: object) =>
     ansible.module(module, options).then(({ msg, changed }) => msg ?? changed)
   for (const isChanged of [true, false]) {
