@@ -1,9 +1,21 @@
-import { rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import type { RunnerTestSuite } from 'vitest'
 import { afterAll, afterEach, expect } from 'vitest'
-import { hasFailed } from '../lib/artifacts.ts'
+import { hasFailed, saveArtifact } from '../lib/artifacts.ts'
+import { until } from '../lib/wait.ts'
 import { newDenials } from './denials.ts'
 import { machineDirectories } from './machine.ts'
+
+const PAUSE_MS = 3_600_000
+
+/** With PAUSE=1, the hosts stay as a failed test left them, until its file `paused` is deleted. */
+afterEach(async ({ task }) => {
+  if (process.env.PAUSE !== '1' || task.result?.state !== 'fail') return
+  const errors = task.result.errors?.map(({ stack, message }) => stack ?? message) ?? []
+  const path = saveArtifact('paused', [task.name, ...errors].join('\n'))
+  console.log(`Paused. Delete ${path} to continue.`)
+  await until('the pause ends', () => !existsSync(path), { deadlineMs: PAUSE_MS, everyMs: 1_000 })
+}, PAUSE_MS)
 
 afterEach(async () => expect(await newDenials(), 'what AppArmor has denied').toEqual([]))
 

@@ -28,6 +28,7 @@ import { CLOCK_LIBRARY, SCRIPTS } from './stand-ins.ts'
 
 const BOOT_MS = 600_000
 const MEMORY_MIB = 3072
+const [SHELL_FD, SPARE_SHELL_FD] = [3, 4]
 const POWERED_OFF = /reboot: (Power down|Power off not available|System halted)[^\n]*\s*$/
 
 const ip = (line: string) => void execFileSync('ip', line.split(' '))
@@ -62,11 +63,8 @@ export class KernelHost implements Machine {
     writeFileSync(this.own('product_uuid'), randomUUID())
     writeFileSync(this.own('number'), this.number)
     this.useLayers(QUICK_LAYERS)
-    const socket = join(this.directory, 'shell.sock')
-    this.shell = new DebugShell(socket)
-    createServer(client => this.connectShell(client))
-      .listen(socket)
-      .unref()
+    this.shell = new DebugShell(this.offerShell('shell.sock', SHELL_FD))
+    this.offerShell('spare-shell.sock', SPARE_SHELL_FD)
   }
 
   private readonly own = (path: string) => join(this.directory, 'own', path)
@@ -86,8 +84,17 @@ export class KernelHost implements Machine {
     copyFileSync(BOOT_FILES.clock, this.own(`layers/0/${CLOCK_LIBRARY}`))
   }
 
-  private connectShell(client: Socket): void {
-    const port = this.kernel?.stdio[3] as Socket | undefined
+  /** Returns the path of the socket. */
+  private offerShell(name: string, descriptor: number): string {
+    const path = join(this.directory, name)
+    createServer(client => this.connectShell(client, descriptor))
+      .listen(path)
+      .unref()
+    return path
+  }
+
+  private connectShell(client: Socket, descriptor: number): void {
+    const port = this.kernel?.stdio[descriptor] as Socket | undefined
     if (port === undefined) return void client.destroy(new Error(`${this.name} is off`))
     const forward = (chunk: Buffer) => client.write(chunk)
     port.on('data', forward)
@@ -129,12 +136,13 @@ export class KernelHost implements Machine {
       'root=/dev/mapper/root',
       // Its rings corrupt the page tables of User Mode Linux. Node.js does without.
       'sysctl.kernel.io_uring_disabled=2',
-      ...['con=null', 'ssl=null', 'ssl0=null,fd:1', 'ssl1=fd:3', 'systemd.debug_shell=ttyS1'],
+      ...['con=null', 'ssl=null', 'ssl0=null,fd:1', `ssl1=fd:${SHELL_FD}`, `ssl2=fd:${SPARE_SHELL_FD}`],
+      'systemd.debug_shell=ttyS1',
       ...this.networkArguments(),
       ...readFileSync(BOOT_FILES.commandLine, 'utf8').split(' '),
     ]
     const kernel = spawn('taskset', ['--cpu-list', cpu, kernelProgram(), ...machine], {
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
       env: { PATH: process.env.PATH, TMPDIR: this.directory },
       // It ends by signalling its process group.
       detached: true,
@@ -143,7 +151,7 @@ export class KernelHost implements Machine {
       stream?.on('data', chunk => {
         this.output += String(chunk).replaceAll('\r', '')
       })
-    ;(kernel.stdio[3] as Socket).on('error', () => {}).resume()
+    for (const port of kernel.stdio.slice(SHELL_FD)) (port as Socket).on('error', () => {}).resume()
     kernel.on('close', (_code, signal) => {
       this.kernel = undefined
       if (signal === null && !POWERED_OFF.test(this.output.slice(-500))) this.powerOn()

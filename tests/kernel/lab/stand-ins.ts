@@ -22,6 +22,15 @@ RemainAfterExit=yes
 ExecStart=/lab/start
 `
 
+const SPARE_SHELL = `[Unit]
+DefaultDependencies=no
+[Service]
+ExecStart=/usr/bin/bash
+StandardInput=tty
+TTYPath=/dev/ttyS2
+KillSignal=SIGHUP
+`
+
 /** Data disks are files behind the kernel's SCSI target, which gives them what real ones have: names, and removal. */
 const DISKS = script(`
   target=/sys/kernel/config/target
@@ -70,6 +79,9 @@ export const STAND_INS: Readonly<Record<string, string>> = {
   'lab/run/modprobe.d/lab.conf': 'install softdog /usr/bin/true\n',
   // The BIOS of a guest polls its disk, which would starve the host's only processor while storage stalls.
   'lab/run/systemd/system/machine.slice.d/lab.conf': '[Slice]\nCPUQuota=35%\n',
+  // For whoever looks into a host while a test uses its debug shell.
+  'lab/run/systemd/system/debug-shell.service.d/lab.conf': '[Unit]\nWants=spare-shell.service\n',
+  'lab/run/systemd/system/spare-shell.service': SPARE_SHELL,
   // It has no SMBIOS.
   'lab/run/systemd/system/limiquantixd.service.d/lab.conf': `[Service]\nEnvironment=SYS_CLASS_DMI=${OWN}\n`,
   // It has no boot loader.
