@@ -276,19 +276,25 @@ export function spaceProblems({ id, name, state }: Pool): Problem[] {
   ]
 }
 
-export function growthProblems(host: Named, { id, name, state }: Pool): Problem[] {
-  if (state.growthProblem === undefined) return []
-  return [
-    {
-      resource: refOf('pools', { id, name }),
-      page: pageOf.pools,
-      subject: `growth ${id} ${host.id}`,
-      kind: 'service',
-      severity: 'warning',
-      title: `${host.name} cannot expand the pool ${name}`,
-      message: state.growthProblem,
-    },
+/** What a host fails to do for a pool that works. */
+export function poolUpkeepProblems(host: Named, { id, name, state }: Pool): Problem[] {
+  const failures = [
+    { what: 'growth', title: 'cannot expand', message: state.growthProblem },
+    { what: 'header', title: 'cannot back up the header of', message: state.headerProblem },
   ]
+  return failures.flatMap(({ what, title, message }): Problem | [] =>
+    message === undefined
+      ? []
+      : {
+          resource: refOf('pools', { id, name }),
+          page: pageOf.pools,
+          subject: `${what} ${id} ${host.id}`,
+          kind: 'service',
+          severity: 'warning',
+          title: `${host.name} ${title} the pool ${name}`,
+          message,
+        },
+  )
 }
 
 export function poolMirrorProblems({ id, name, state }: Pool): Problem[] {

@@ -210,7 +210,7 @@ export function ownSources(
         const pools = await port.pools()
         return [
           ...(await Promise.all(pools.filter(isLost).map(lostPool))),
-          ...pools.flatMap(pool => problems.growthProblems(host, pool)),
+          ...pools.flatMap(pool => problems.poolUpkeepProblems(host, pool)),
           ...pools.filter(({ config }) => !config.shared).flatMap(problems.spaceProblems),
           ...pools.flatMap(problems.poolMirrorProblems),
         ]

@@ -20,6 +20,7 @@ export interface Space {
   isThick?: boolean
   /** The last attempt to use the new space of an enlarged disk failed. */
   growthFailed?: true
+  headerProblem?: string | undefined
   mirrors?: PoolMirror[] | undefined
 }
 

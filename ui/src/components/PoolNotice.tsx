@@ -4,11 +4,12 @@ import { Notice } from '../ui/Notice.tsx'
 
 /** The problem of a pool; nothing when there is none. */
 export function PoolNotice({ pool, actions }: { pool: Pool; actions?: ReactNode }) {
-  const { alert, problem, growthProblem } = pool.state
-  if (problem === null && growthProblem === undefined) return null
+  const { alert, problem, growthProblem, headerProblem } = pool.state
+  const problems = [problem, growthProblem, headerProblem].filter(Boolean)
+  if (problems.length === 0) return null
   return (
     <Notice tone={alert === 'critical' ? 'bad' : 'warn'} title={`Pool ${pool.name}`} actions={actions}>
-      {[problem, growthProblem].filter(Boolean).join(' ')}
+      {problems.join(' ')}
     </Notice>
   )
 }

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { createSimDisks, type SimDisks } from '../../host/disks/disk.driver.sim.ts'
 import { encryptedDisks } from './encrypted-disks.ts'
 import { createSimEncryption } from './encryption.driver.sim.ts'
@@ -15,10 +15,10 @@ let directory: string
 let machine: SimDisks
 
 /** The disks of one pool, as a host sees them that has just booted. */
-const afterBoot = (change: (driver: EncryptionDriver) => Partial<EncryptionDriver> = () => ({})) => {
+const afterBoot = (change: (driver: EncryptionDriver) => Partial<EncryptionDriver> = () => ({}), isShared = false) => {
   const driver = createSimEncryption(machine, join(directory, 'headers.json'))
   const encryption = { driver: { ...driver, ...change(driver) }, keys: hostKeysIn(join(directory, 'keys')) }
-  return encryptedDisks(encryption, { id: 'pool', label: 'label' }, async () => {})
+  return encryptedDisks(encryption, { id: 'pool', label: 'label', isShared }, async () => {})
 }
 const unlocks = (passphrase: string) =>
   afterBoot()
@@ -86,4 +86,21 @@ test('no disk is encrypted when one of the chosen ones is not blank', async () =
   const chosen = [...IDS.slice(2), 'ata-Simulated_HDD_PHOTOS']
   await expect(afterBoot().add(chosen, OLD, signal)).rejects.toThrow('is not blank')
   expect(machine.now().filter(({ content }) => content === 'crypto_LUKS')).toHaveLength(2)
+})
+
+test('a header that cannot be copied is reported until a later attempt succeeds, and the disks are usable', async () => {
+  await afterBoot().unlockAutomatically(OLD, true)
+  let isFull = true
+  const saveHeader = async () => {
+    if (isFull) throw new Error('No space left on device')
+  }
+  const disks = afterBoot(() => ({ saveHeader }), true)
+  await disks.connect()
+  expect(await disks.devices()).toHaveLength(2)
+  expect(disks.headerProblem()).toContain('No space left')
+  isFull = false
+  vi.setSystemTime(Date.now() + 60_000)
+  onTestFinished(() => void vi.useRealTimers())
+  await disks.grow()
+  expect(disks.headerProblem()).toBeUndefined()
 })

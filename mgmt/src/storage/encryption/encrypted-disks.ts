@@ -23,6 +23,8 @@ export interface PoolKeys {
   unlockAutomatically(passphrase: string, isEnabled: boolean): Promise<void>
 }
 
+const SAVE_RETRY_MS = 60_000
+
 const missing = () => new ApiError('unavailable', 'A disk of this pool is missing. Reconnect it.')
 /** Unicode normalisation: keyboards produce an accented letter as one character or as two. */
 const typed = (passphrase: string) => passphrase.normalize('NFC')
@@ -75,10 +77,17 @@ export function encryptedDisks(
     return !slots.includes(undefined)
   }
   let isSaved = false
+  let failedSave: { reason: string; at: number } | undefined
+  /** Never rejects: the pool works without a copy. */
   const saveHeaders = async (disks: readonly LuksDisk[]) => {
-    if (isSaved || !(await opens(disks))) return
-    for (const disk of disks) await driver.saveHeader(disk, id)
-    isSaved = true
+    try {
+      if (isSaved || !(await opens(disks))) return
+      for (const disk of disks) await driver.saveHeader(disk, id)
+      isSaved = true
+      failedSave = undefined
+    } catch (error) {
+      failedSave = { reason: error instanceof Error ? error.message : String(error), at: Date.now() }
+    }
   }
 
   const requireHostEncrypted = async () => {
@@ -159,9 +168,13 @@ export function encryptedDisks(
         if (key === undefined || !(await unlockWith(key, HOST_SLOT))) throw poolLocked()
       }
       connected = disks
-      // The pool works without a copy, and its next connection tries again.
-      if (isShared) await saveHeaders(disks).catch(() => {})
+      if (isShared) await saveHeaders(disks)
     },
+
+    /** Why this host has no current copy of the header of a shared disk; undefined when it has one. */
+    headerProblem: () =>
+      failedSave &&
+      `This host cannot keep a copy of the disk's header, and tries again every minute: ${failedSave.reason}`,
 
     /**
      * Throws `unavailable` for a disk that was disconnected: its mapped device remains, so the pool would not notice.
@@ -171,6 +184,7 @@ export function encryptedDisks(
     },
 
     async grow(): Promise<void> {
+      if (failedSave !== undefined && Date.now() - failedSave.at >= SAVE_RETRY_MS) await saveHeaders(connected)
       for (const disk of connected) await driver.grow(disk)
     },
 

@@ -110,8 +110,11 @@ export function withEncryption<Source extends OnDisks>(
     },
 
     async space(pool, source) {
-      if (source.encrypted) await disksOf(pool, source).requireConnected()
-      return await type.space(pool, source)
+      if (!source.encrypted) return await type.space(pool, source)
+      const disks = disksOf(pool, source)
+      await disks.requireConnected()
+      const headerProblem = disks.headerProblem()
+      return { ...(await type.space(pool, source)), ...(headerProblem && { headerProblem }) }
     },
 
     async grow(pool, source) {

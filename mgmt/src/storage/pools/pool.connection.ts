@@ -77,14 +77,15 @@ export function connectPool(
     else if (isOther) log.info({ pool: pool.name }, 'a pool is online')
     return isOther
   }
+  const conditionOf = ({ growthFailed, headerProblem, mirrors }: Space) => [growthFailed, headerProblem, mirrors]
   const checkOnce = async (): Promise<boolean> => {
     try {
       if (presence.problem !== undefined) await type.attach(pool, source, { signal: AbortSignal.timeout(ATTACH_MS) })
-      const before = [latest.growthFailed, latest.mirrors]
+      const before = conditionOf(latest)
       await ask()
       if (isClosed) return false
       growth.wake()
-      return note(undefined) || !isDeepStrictEqual([latest.growthFailed, latest.mirrors], before)
+      return note(undefined) || !isDeepStrictEqual(conditionOf(latest), before)
     } catch (error) {
       return isClosed ? false : note(asProblem(error))
     }

@@ -96,9 +96,13 @@ export function createPoolService(
     if (phase !== 'ready') return { ...offline, problem: null, alert: 'none' }
     try {
       const space = await need(id).driver.space()
-      const { capacityBytes, availableBytes, growthFailed, mirrors } = space
+      const { capacityBytes, availableBytes, growthFailed, headerProblem, mirrors } = space
       const usedBytes = capacityBytes - availableBytes
-      const problems = { ...poolProblem(space), ...(growthFailed && { growthProblem: CANNOT_GROW }) }
+      const problems = {
+        ...poolProblem(space),
+        ...(growthFailed && { growthProblem: CANNOT_GROW }),
+        ...(headerProblem && { headerProblem }),
+      }
       return { status: 'online', capacityBytes, availableBytes, usedBytes, ...problems, ...(mirrors && { mirrors }) }
     } catch (error) {
       if (error instanceof ConnectingError && Date.now() - Date.parse(updatedAt) < NEW_MS)
