@@ -62,7 +62,7 @@ export function ChangeCephNetwork({ pool, onClose }: { pool: Pool; onClose: () =
     <FormDialog
       onClose={onClose}
       title={`Change the network of ${pool.name}`}
-      description="Ceph restarts on one host at a time. VMs can keep running if the pool survives the failure of a host; otherwise shut them down first."
+      description="Ceph restarts on one host at a time. VMs can keep running if the pool survives the failure of a host; otherwise shut them down, and keep them off until the task has ended."
       action="Change"
       submit={move}
     >
