@@ -57,6 +57,15 @@ onContainers('a cluster', { name: 'cluster', tolerated: FENCING_FAULTS }, hosts 
     await expectNoFailingWorker(hosts.api)
   })
 
+  it('puts its hosts into zones, and previews the loss of one', async () => {
+    for (const [name, zone] of Object.entries({ [HOST_NAME]: 'north', bravo: 'south', charlie: 'north' }))
+      await hosts.api.call('PATCH', `/api/v1/cluster/members/${await vms.hostId(name)}`, { body: { zone } })
+    const preview = (zone: string) => () => hosts.api.get(`/api/v1/cluster/zones/${zone}/failure-preview`)
+    const restarts = expect.arrayContaining([expect.objectContaining({ name: 'shop', outcome: 'restarts' })])
+    await expect.poll(preview('south'), { timeout: BUSY_MS }).toMatchObject({ keepsQuorum: true, vms: restarts })
+    expect(await preview('north')()).toMatchObject({ keepsQuorum: false })
+  })
+
   it('fences a host that is cut off through its BMC, and starts its VM elsewhere', async () => {
     using bmc = await startBmc(hosts.machineOf(BRAVO))
     await expectFencing(hosts, vms, vm, { bmc, protocol: 'redfish' })

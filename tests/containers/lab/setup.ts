@@ -10,6 +10,7 @@ import { fetchAutomationTools } from '../../lib/automation/workspace.ts'
 import { fetchIdentityServers } from '../../lib/identity/chroot.ts'
 import { fetchIpmiSimulator } from '../../lib/ipmi-server.ts'
 import { fetchS3Server } from '../../lib/s3-server.ts'
+import { mainPaths } from '../../lib/suite/main-paths.ts'
 import {
   needsAutomationTools,
   needsClientTools,
@@ -43,7 +44,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   await prepareRoot()
   buildGuests()
   fetchIpmiSimulator()
-  const files = project ? selectedFiles(project) : []
+  const files = project ? selectedFiles(project) : mainPaths(['containers'])
   if (files.some(needsS3Server)) await fetchS3Server()
   if (files.some(needsAutomationTools)) await fetchAutomationTools()
   if (files.some(needsVsphereSimulator)) await buildVsphereSimulator()

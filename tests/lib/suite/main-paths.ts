@@ -22,7 +22,7 @@ const CONTAINERS = [
   'backup-and-restore',
   'backup-damage',
   'cluster',
-  'make-run',
+  'wave-and-sites',
   'routed-networks',
 ]
 const BROWSER = ['01-setup', '02-vms', 'pages']
