@@ -7,7 +7,7 @@
  *        due.ts --all          every file
  *        due.ts --list         prints what is due, and runs nothing
  *
- * CORES=n uses that many processors.
+ * CORES=n uses that many processors. TEST_LANE=n is its first lane, so that it can run beside another one.
  */
 import { execFileSync } from 'node:child_process'
 import { availableParallelism, totalmem } from 'node:os'
@@ -23,6 +23,7 @@ import { type Job, nextToStart, packed, secondsOf } from './lib/runner/side-by-s
 /** A host of 4 GiB, with its browser and storage servers. */
 const BYTES_PER_CORE = 6 * 2 ** 30
 const CORES = Number(process.env.CORES) || Math.min(availableParallelism(), Math.ceil(totalmem() / BYTES_PER_CORE))
+const FIRST_LANE = Number(process.env.TEST_LANE) || 1
 
 function chosen(list: string): Job[] {
   const files = [
@@ -69,7 +70,7 @@ async function run(jobs: readonly Job[], minutes: number): Promise<boolean> {
   const lanes = new Map<number, { job: Job; endsAt: number; done: Promise<void> }>()
   const runs: (Run | undefined)[] = []
   const start = (job: Job) => {
-    let lane = 1
+    let lane = FIRST_LANE
     while (lanes.has(lane)) lane++
     waiting.delete(job)
     const done = runAndRecord(job, lane, commit).then(record => {

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 export interface StandIn {
   /** What a container lacks, and what it has instead. */
   what: string
-  /** The files of `tests/system/` that run the real thing. */
+  /** The files in rotation that run the real thing. */
   coveredBy: readonly string[]
   /** Content by path. Those that begin with `#!` are executable; several for one path are joined. */
   files?: Record<string, string>
@@ -130,7 +130,7 @@ export const STAND_INS: readonly StandIn[] = [
   },
   {
     what: "No kernel module for Open vSwitch: it switches in user space, and completes the packets' checksums there. Gateways reject offloaded TCP segments as too large.",
-    coveredBy: ['appliance', 'overlay'],
+    coveredBy: ['appliance', 'kernel/overlay'],
     files: {
       'usr/sbin/ovs-vsctl': script(`
         previous=
@@ -147,7 +147,7 @@ export const STAND_INS: readonly StandIn[] = [
   },
   {
     what: "Connection tracking in user space ignores TCP sequence numbers, as the kernel's does for connections that it picks up.",
-    coveredBy: ['overlay'],
+    coveredBy: ['kernel/overlay'],
     files: {
       [`${UNITS}/limiquantix-ovn-controller.service.d/lab.conf`]:
         '[Service]\nExecStartPre=-+/usr/bin/ovs-appctl dpctl/ct-disable-tcp-seq-chk\n',
@@ -155,7 +155,7 @@ export const STAND_INS: readonly StandIn[] = [
   },
   {
     what: 'No WireGuard: the mesh is a second cable, unencrypted, which is pulled together with the first. VPNs use wireguard-go.',
-    coveredBy: ['overlay'],
+    coveredBy: ['kernel/overlay'],
     files: {
       'usr/sbin/wg': script('[ "$2" = lqx-mesh ] || exec /usr/bin/wg "$@"'),
       [`${UNITS}/limiquantix-vpn@.service.d/lab.conf`]: '[Service]\nPrivateDevices=no\nReadWritePaths=/run/wireguard\n',
@@ -174,7 +174,7 @@ export const STAND_INS: readonly StandIn[] = [
   },
   {
     what: "No watchdog or kernel reset: both are pipes to the lab's process, which ends the container and boots it.",
-    coveredBy: ['watchdog', 'high-availability'],
+    coveredBy: ['watchdog', 'kernel/high-availability'],
     files: {
       'etc/systemd/system.conf.d/lab.conf': '[Manager]\nRuntimeWatchdogSec=0\nRebootWatchdogSec=0\n',
       'usr/lib/limiquantix/watchdog': script(''),
@@ -188,11 +188,11 @@ export const STAND_INS: readonly StandIn[] = [
   },
   {
     what: 'No device mapper or RBD client. Tests of Ceph add a layer (ceph.ts) in which disks are files, and write through librados.',
-    coveredBy: ['ceph', 'ceph-hosts'],
+    coveredBy: ['kernel/ceph', 'kernel/ceph-hosts'],
   },
   {
     what: 'No NFS client: an export is a directory that all hosts share, which keeps working when a cable is pulled.',
-    coveredBy: ['network-storage', 'live-migration', 'high-availability'],
+    coveredBy: ['kernel/network-storage', 'live-migration', 'kernel/high-availability'],
     files: {
       'etc/libvirt/qemu.conf': 'shared_filesystems = ["/run/limiquantix-pools"]\n',
       'usr/sbin/mount.nfs': script(`

@@ -3,6 +3,7 @@ import { networkInterfaces } from 'node:os'
 import { expect, it } from 'vitest'
 import { STAND_INS } from '../../image/containers/stand-ins.ts'
 import { inRepo } from '../lib/paths.ts'
+import { sourceOf } from '../lib/runner/rotation.ts'
 import { until } from '../lib/wait.ts'
 import { GUARD, HANG_GUARD } from '../system/guard.ts'
 import { soon } from '../system/three-hosts.ts'
@@ -13,9 +14,9 @@ import { onContainers } from './lab/suite.ts'
 /** Numbers from capabilities(7). */
 const FORBIDDEN = { CAP_SYS_MODULE: 16n, CAP_SYS_RAWIO: 17n, CAP_SYS_TIME: 25n, CAP_MKNOD: 27n }
 
-it('each stand-in names emulated tests that exist', () => {
+it('each stand-in names tests that exist', () => {
   const named = STAND_INS.flatMap(({ coveredBy }) => (coveredBy.length === 0 ? ['none'] : coveredBy))
-  expect(named.filter(name => !existsSync(inRepo(`tests/system/${name}.test.ts`)))).toEqual([])
+  expect(named.filter(name => !existsSync(inRepo(sourceOf(name).path)))).toEqual([])
 })
 
 onContainers('a host in a container', { name: 'lab' }, hosts => {

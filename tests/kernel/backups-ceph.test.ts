@@ -7,7 +7,7 @@ import type { StageContext } from '../system/context.ts'
 import { machineDirectory } from '../system/machine.ts'
 import { ModelledVm } from '../system/modelled-vm.ts'
 import { backupPoolsStage } from '../system/stages/backup-pools.ts'
-import { cephExtension, onKernelHost, routeToServers } from './lab/suite.ts'
+import { cephExtension, onKernelHost } from './lab/suite.ts'
 import { replicaStage, waveStage } from './stages/arrivals.ts'
 
 const SLOW_MS = 900_000
@@ -21,7 +21,6 @@ function cephBackupsStage(context: StageContext): void {
 
   beforeAll(async () => {
     const extension = cephExtension()
-    routeToServers()
     server = await CephServer.start(await machineDirectory('backups-ceph-server'), extension)
     await post(`${await hostPath(context)}/extensions`, await readFile(extension))
     await backups.addTarget()

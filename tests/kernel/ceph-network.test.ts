@@ -25,7 +25,7 @@ const networkOf = (names: readonly string[]) => ({
   ],
 })
 
-const options = { name: 'ceph-network', others: [BRAVO, CHARLIE], hasStorageSwitch: true }
+const options = { name: 'ceph-network', others: [BRAVO, CHARLIE], hasStorageSwitch: true, guestCpuPercent: 35 }
 onKernelHosts('encrypted Ceph on two hosts with a witness', options, hosts => {
   const site = guestInSharedPool(hosts, 'ceph')
   const networks = hostNetworksOf(() => hosts.api)

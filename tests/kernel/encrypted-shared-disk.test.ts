@@ -12,7 +12,7 @@ import { onKernelHosts } from './lab/suite.ts'
 
 const [PASSPHRASE, NEW_PASSPHRASE] = ['the passphrase of the pool', 'another passphrase of it']
 
-onKernelHosts('an encrypted shared disk', { name: 'encrypted-san', others: [BRAVO] }, hosts => {
+onKernelHosts('an encrypted shared disk', { name: 'encrypted-san', others: [BRAVO], guestCpuPercent: 35 }, hosts => {
   const site = guestInSharedPool(hosts, 'vault')
   const connectDisk = iscsiDisks(hosts)
   const requests = () => poolRequests(site.on(HOST_NAME))

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Alert } from '../../mgmt/src/alerts/alert.schema.ts'
+import { controlsOf } from '../lib/controls.ts'
 import { until } from '../lib/wait.ts'
 import { PASSWORD, type StageContext } from '../system/context.ts'
 import { poolRequests } from '../system/pool-requests.ts'
@@ -104,7 +105,16 @@ function mirrorsStage(context: StageContext): void {
       await host().plugDisk('B')
     })
     await untilPool('thin', 'has only an outdated disk', ({ outdated }) => outdated)
-    await done(act('thin', 'use-outdated-disk', { acceptLoss: true }))
+    const { page } = context.visitor
+    await context.visitor.login(PASSWORD)
+    await page.goto('/pools')
+    await controlsOf(context).choose('thin', 'Use outdated disk')
+    const question = page.getByRole('alertdialog')
+    await question.getByRole('textbox').fill('thin')
+    await context.visitor.screenshot('use an outdated disk')
+    await question.getByRole('button', { name: 'Use outdated disk' }).click()
+    await question.waitFor({ state: 'detached' })
+    await page.goto('about:blank')
     await untilMirrors('thin', 'degraded', 'healthy')
     await startGuest()
     await guest.expectData(context)

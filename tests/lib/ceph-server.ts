@@ -14,7 +14,7 @@ const HOST = 'ceph'
 const FIRST_PARTITION = 2 ** 20
 
 /**
- * An existing Ceph cluster with one disk, on this computer. A machine reaches it through QEMU's own network. Its
+ * An existing Ceph cluster with one disk, on this computer. A machine reaches it through its default route. Its
  * programs are those of the image and its extension. Needs root.
  */
 export class CephServer {
@@ -42,6 +42,8 @@ export class CephServer {
     const root = join(directory, 'root')
     unpackImage(root)
     unpack(extension, HEAD_BYTES + FIRST_PARTITION, root)
+    // In a lab, the test's own network is the router between the hosts and this server.
+    if (process.env.LAB_NODE !== undefined) execFileSync('sysctl', ['--quiet', 'net.ipv4.ip_forward=1'])
     const server = new CephServer(root)
     const isUp = () => server.child.exitCode !== null || /1 up/.test(server.run('ceph', 'osd', 'stat'))
     await until('the Ceph cluster has its disk', isUp, { deadlineMs: 120_000 })

@@ -43,8 +43,6 @@ async function hostFrom(
 
 /** Emulated hosts, each with a blank disk. */
 export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
-  /** QEMU's arguments for further devices of the hosts that boot from now on. */
-  devices: readonly string[] = []
   private segment = 0
   private readonly ports = { bravo: 0, charlie: 0, delta: 0, echo: 0 }
   private disks = ''
@@ -163,7 +161,6 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
         ...['-blockdev', `driver=raw,node-name=data,file.driver=file,file.discard=unmap,file.filename=${file}`],
         ...['-device', 'virtio-scsi-pci,id=data-bus'],
         ...['-device', `scsi-hd,bus=data-bus.0,drive=data,serial=${DATA_SERIAL}`],
-        ...this.devices,
       ],
       ...(this.image !== undefined && { image: this.image }),
       ...(before && { disk: before.disk }),

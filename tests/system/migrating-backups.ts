@@ -16,7 +16,7 @@ export function migratingBackups(hosts: ThreeHosts) {
     backups,
     idOf,
     async formCluster() {
-      await hosts.bootAndJoin(BRAVO)
+      await hosts.joinNew(BRAVO)
       Object.assign(context, { machine: hosts.first, api: hosts.api, taskMs: BUSY_MS })
     },
     async untilShared(pool: string) {

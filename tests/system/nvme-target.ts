@@ -8,7 +8,7 @@ const ROOT = '/run/configfs/nvmet'
 const SUBSYSTEM = `${ROOT}/subsystems/${NQN}`
 const FILE = '/srv/local/namespace.raw'
 
-/** Linux's NVMe target is a part of the kernel, so it runs inside the emulated host. */
+/** Linux's NVMe target is a part of the kernel, so it runs inside the host. */
 export function nvmeTarget(context: StageContext, portals: readonly string[] = PORTALS) {
   const run = (...commands: string[]) => context.run(commands.join(' && '), TASK_MS)
   const set = (directory: string, values: Record<string, string | number>) =>
@@ -19,7 +19,7 @@ export function nvmeTarget(context: StageContext, portals: readonly string[] = P
   return {
     /** Also after a reboot, with the same data. No host is allowed yet. */
     async start() {
-      await run('modprobe nvmet_tcp', 'mount --mkdir -t configfs none /run/configfs', `truncate -s '>1G' ${FILE}`)
+      await run('mount --mkdir -t configfs none /run/configfs', `truncate -s '>1G' ${FILE}`)
       await set(`${SUBSYSTEM}/namespaces/1`, { device_path: FILE, device_uuid: NAMESPACE_UUID, enable: 1 })
       for (const [index, address] of portals.entries()) {
         const port = `${ROOT}/ports/${index + 1}`

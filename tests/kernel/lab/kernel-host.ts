@@ -59,7 +59,7 @@ export class KernelHost implements Machine {
     this.address = address
     this.number = address.split('.')[3] ?? ''
     this.directory = join(LAB, 'hosts', name)
-    for (const each of ['disks', 'sizes', 'pulled']) mkdirSync(this.own(each), { recursive: true })
+    for (const each of ['disks', 'sizes', 'pulled', 'units']) mkdirSync(this.own(each), { recursive: true })
     writeFileSync(this.own('product_uuid'), randomUUID())
     writeFileSync(this.own('number'), this.number)
     this.useLayers(QUICK_LAYERS)
@@ -82,6 +82,12 @@ export class KernelHost implements Machine {
       writeFileSync(file, text, { mode: 0o755 })
     }
     copyFileSync(BOOT_FILES.clock, this.own(`layers/0/${CLOCK_LIBRARY}`))
+  }
+
+  /** From the next boot on, all its guests together get this share of its processor. */
+  limitGuests(percent: number): void {
+    mkdirSync(this.own('units/machine.slice.d'), { recursive: true })
+    writeFileSync(this.own('units/machine.slice.d/lab.conf'), `[Slice]\nCPUQuota=${percent}%\n`)
   }
 
   /** Returns the path of the socket. */

@@ -5,9 +5,10 @@ import { buildLock } from '../../../image/build-lock.ts'
 import { packSources } from '../../../image/containers/root.ts'
 import { ensureExtension } from '../../../image/extensions.ts'
 import { removeEndedGroups } from '../../containers/lab/setup.ts'
+import { fetchAutomationTools } from '../../lib/automation/workspace.ts'
 import { inRepo } from '../../lib/paths.ts'
 import { sambaPrograms } from '../../lib/smb-server.ts'
-import { needsVsphereSimulator, selectedFiles, uses } from '../../lib/suite/needs.ts'
+import { needsAutomationTools, needsVsphereSimulator, selectedFiles, uses } from '../../lib/suite/needs.ts'
 import { buildVsphereSimulator } from '../../lib/vsphere/simulator.ts'
 import { setup as buildGuests } from '../../system/setup.ts'
 import { kernelProgram, prepareBootFiles } from './boot-files.ts'
@@ -24,6 +25,7 @@ export async function setup(project: TestProject): Promise<() => void> {
   const files = selectedFiles(project)
   if (files.some(file => uses(file, /cephExtension\(\)/))) process.env.CEPH_EXTENSION = await ensureExtension()
   if (files.some(file => uses(file, /SmbServer\.start\(/))) sambaPrograms()
+  if (files.some(needsAutomationTools)) await fetchAutomationTools()
   if (files.some(needsVsphereSimulator)) await buildVsphereSimulator()
   return removeEndedGroups
 }

@@ -68,6 +68,7 @@ export const STAND_INS: Readonly<Record<string, string>> = {
     cp -a /lab/run/. /run/
     mkdir ${OWN}
     mount -t hostfs none ${OWN}
+    cp -r ${OWN}/units/. /run/systemd/system/
     layers=
     for each in ${OWN}/layers/*; do [ ! -d $each ] || layers=$layers$each:; done
     [ -z "$layers" ] || mount -t overlay -o ro,lowerdir=$layers/sysroot/usr overlay /sysroot/usr
@@ -77,8 +78,6 @@ export const STAND_INS: Readonly<Record<string, string>> = {
   'lab/run/lab-disks': DISKS,
   // Everything is built in, but modprobe has no list that says so.
   'lab/run/modprobe.d/lab.conf': 'install softdog /usr/bin/true\n',
-  // The BIOS of a guest polls its disk, which would starve the host's only processor while storage stalls.
-  'lab/run/systemd/system/machine.slice.d/lab.conf': '[Slice]\nCPUQuota=35%\n',
   // For whoever looks into a host while a test uses its debug shell.
   'lab/run/systemd/system/debug-shell.service.d/lab.conf': '[Unit]\nWants=spare-shell.service\n',
   'lab/run/systemd/system/spare-shell.service': SPARE_SHELL,

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { afterAll, afterEach, beforeAll, describe } from 'vitest'
 import { FIRST_ADDRESS } from '../../containers/lab/container.ts'
 import { addStorageSwitch } from '../../containers/lab/switches.ts'
@@ -12,32 +11,31 @@ import { KernelHost } from './kernel-host.ts'
 
 const DATA_MIB = 4096
 
+type Prepare = (host: KernelHost) => Promise<void>
+
 /** The file of the Ceph extension, which the global setup builds for the tests that name this function. */
 export const cephExtension = (): string => process.env.CEPH_EXTENSION ?? ''
 
-/** Lets hosts reach the servers that have a network of their own, such as Ceph. */
-export const routeToServers = (): void => void execFileSync('sysctl', ['--quiet', 'net.ipv4.ip_forward=1'])
+/** A host that runs and is set up. `prepare` comes before its first boot. */
+export async function emptyHost(name: string, address: string, prepare?: Prepare): Promise<KernelHost> {
+  const host = new KernelHost(name, address)
+  await prepare?.(host)
+  await setUp(await host.boot())
+  host.setupCode = ''
+  return host
+}
 
 /** One host that is set up and empty, and one browser, through all stages. */
-export const onKernelHost = (suite: Omit<Suite, 'start'>, prepare?: (host: KernelHost) => Promise<void>): void =>
-  onAppliance({
-    ...suite,
-    async start() {
-      const host = new KernelHost(suite.name, FIRST_ADDRESS)
-      await prepare?.(host)
-      await setUp(await host.boot())
-      host.setupCode = ''
-      return host
-    },
-  })
+export const onKernelHost = (suite: Omit<Suite, 'start'>, prepare?: Prepare): void =>
+  onAppliance({ ...suite, start: () => emptyHost(suite.name, FIRST_ADDRESS, prepare) })
 
 /** Up to three hosts, each with a blank disk. */
 export class KernelHosts extends ThreeHosts<KernelHost> {
-  private readonly name: string
+  private readonly options: Options
 
-  constructor(name: string) {
+  constructor(options: Options) {
     super()
-    this.name = name
+    this.options = options
   }
 
   get all(): KernelHost[] {
@@ -45,7 +43,8 @@ export class KernelHosts extends ThreeHosts<KernelHost> {
   }
 
   private async newHost(name: string, address: string): Promise<KernelHost> {
-    const host = new KernelHost(`${this.name}-${name}`, address)
+    const host = new KernelHost(`${this.options.name}-${name}`, address)
+    if (this.options.guestCpuPercent !== undefined) host.limitGuests(this.options.guestCpuPercent)
     await host.plugDisk(DATA_SERIAL, DATA_MIB)
     return host
   }
@@ -106,11 +105,13 @@ interface Options {
   /** The hosts that boot together with the first one; tests add them to its cluster. */
   others?: readonly Other[]
   hasStorageSwitch?: boolean
+  /** For guests whose BIOS polls a stalled or empty disk, which would starve the only processor of their host. */
+  guestCpuPercent?: number
 }
 
 export function onKernelHosts(title: string, options: Options, define: (hosts: KernelHosts) => void): void {
   describe(title, () => {
-    const hosts = new KernelHosts(options.name)
+    const hosts = new KernelHosts(options)
     beforeAll(async () => {
       if (options.hasStorageSwitch) addStorageSwitch()
       await hosts.start(options.others ?? [])

@@ -36,13 +36,20 @@ describe('the log', () => {
 describe('the rotation', () => {
   it('has the emulated tests, and those with long variants, also in a stage', () => {
     const files = filesInRotation()
-    const expected = ['overlay', 'containers/hardware', 'containers/overlay', 'mgmt/src/vms/lifecycle/vm.kills']
+    const expected = [
+      'bios',
+      'kernel/nfs',
+      'containers/hardware',
+      'containers/overlay',
+      'mgmt/src/vms/lifecycle/vm.kills',
+    ]
     expect(files).toEqual(expect.arrayContaining(expected))
     expect(files).not.toContain('containers/contracts')
   })
 
   it.each([
     ['system', 'tests/system/overlay.test.ts'],
+    ['kernel', 'tests/kernel/overlay.test.ts'],
     ['containers', 'tests/containers/overlay.test.ts'],
     ['integration', 'mgmt/src/overlay.test.ts'],
   ])('finds a file of the project %s by its name', (project, path) => {
@@ -105,7 +112,7 @@ describe('files side by side', () => {
   it('get a second processor for a second host', () => {
     const cores = (file: string) => entriesOf([file])[0]?.cores
     expect(['guests', 'release', 'containers/overlay'].map(cores)).toEqual([1, 1, 1])
-    expect(['overlay', 'backups-lvm-hosts', 'netboot-host', 'update'].map(cores)).toEqual([2, 2, 2, 2])
+    expect(['live-migration', 'kernel/overlay', 'netboot-host', 'update'].map(cores)).toEqual([2, 2, 2, 2])
   })
 })
 

@@ -19,7 +19,7 @@ const READ = 'sh echo 3 >/proc/sys/vm/drop_caches; head -c 4194304 /dev/vda | sh
 const FILL = 'sh dd if=/dev/urandom of=/dev/vda bs=1M count=4 conv=fsync; echo filled'
 
 /** A pool with two copies on three hosts, one of which never returns to it. */
-export function lostCephHostStage(hosts: ThreeHosts, extension: () => string): void {
+export function lostCephHostStage(hosts: ThreeHosts, extension: string): void {
   describe('a host with disks of a Ceph pool that is lost', () => {
     const context = new StageContext()
     let [pool, vm]: [Pool | undefined, Vm | undefined] = [undefined, undefined]
@@ -56,7 +56,7 @@ export function lostCephHostStage(hosts: ThreeHosts, extension: () => string): v
       const all = await hosts.list<Host>('hosts')
       const ids = [HOST_NAME, BRAVO.name, CHARLIE.name].map(name => all.find(host => host.name === name)?.id ?? '')
       bravo = ids[1] ?? ''
-      const body = await readFile(extension())
+      const body = await readFile(extension)
       const upload = `/api/v1/hosts/${ids[0]}/extensions`
       expect((await hosts.api.call('POST', upload, { body, timeoutMs: BUSY_MS })).status).toBe(200)
       const [own, ...otherHosts] = await Promise.all(

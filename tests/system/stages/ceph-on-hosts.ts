@@ -21,7 +21,7 @@ const SUM = /\b([0-9a-f]{64})\b/
 const CREATE_MS = 2_100_000
 
 /** A Ceph pool with one disk and one copy in each of three hosts, and a guest that writes while one of them is gone. */
-export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): void {
+export function cephOnHostsStage(hosts: ThreeHosts, extension: string): void {
   describe('a Ceph pool on three hosts', () => {
     const context = new StageContext()
     let pool: Pool
@@ -84,7 +84,7 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: () => string): vo
       expect((await create({ ...wanted, otherHosts })).body).toMatchObject({
         message: expect.stringContaining('Upload it'),
       })
-      const body = await readFile(extension())
+      const body = await readFile(extension)
       const path = `/api/v1/hosts/${ids[0]}/extensions`
       expect((await hosts.api.call('POST', path, { body, timeoutMs: BUSY_MS })).status).toBe(200)
 

@@ -23,8 +23,8 @@ export function fullPoolStage(context: StageContext): void {
     let vm: Vm
     let serial: ConsoleClient
     const plugged: string[] = []
-    const plug = async (name: string, beside?: string) => {
-      const disk = await plugDisk(context, name, 2048, beside === undefined ? {} : { beside })
+    const plug = async (name: string) => {
+      const disk = await plugDisk(context, name, 2048)
       plugged.push(name)
       return disk
     }
@@ -71,7 +71,7 @@ export function fullPoolStage(context: StageContext): void {
       expect((await context.api.get<Vm>(`/api/v1/vms/${vm.id}`)).state.problem).toMatch(/space/i)
       expect((await read()).state.problem).not.toBeNull()
 
-      const more = await plug(DISKS[1], DISKS[0])
+      const more = await plug(DISKS[1])
       await done(context.api.post(`/api/v1/pools/${pool.id}/actions/add-disks`, { disks: [more.id] }))
       await context.expectPower(vm, 'running', 60_000)
       await until('the guest has written all', async () => serial.text.includes('written=0'), { deadlineMs: TASK_MS })

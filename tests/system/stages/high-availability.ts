@@ -12,8 +12,6 @@ import { BRAVO, BUSY_MS, type Other, soon, type ThreeHosts } from '../three-host
 const SERVICE = 'limiquantixd.service'
 /** Other hosts would have taken over by then. */
 const LONG_MS = 42_000
-/** On the console at the beginning of each boot. */
-const FIRMWARE = 'BdsDxe: starting'
 const TEST_MS = 3_600_000
 
 const GUARD_FILES = '/run/limiquantix/guard'
@@ -77,7 +75,7 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
     expect(before).not.toContain('')
     return async () => expect(await look()).toEqual(before)
   }
-  /** An emulated host needs longer to start a guard than its watchdog allows. */
+  /** A busy host with one processor needs longer to start a guard than its watchdog allows. */
   const crashGuard = async () => {
     if (machine().accelerator !== 'container') return
     const pid = await mainPidOf(machine(), GUARD)
@@ -86,10 +84,8 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
   }
   /** Resolves with a check whether the host was reset since. */
   const watchReset = async () => {
-    const [before, shown] = [await bootOf(machine()), (await machine().console()).length]
+    const before = await bootOf(machine())
     return async () => {
-      // The boot loader of an emulated host would take a command for keys.
-      if (machine().accelerator !== 'container') return (await machine().console()).includes(FIRMWARE, shown)
       const now = await bootOf(machine())
       return /^[0-9a-f-]{36}\n$/.test(now) && now !== before
     }
@@ -100,11 +96,7 @@ function faults(hosts: ThreeHosts, vms: ProtectedVms, host: Other, all: readonly
       vm = await vms.create(`survivor-${host.name}`, host.name)
       local = await vms.createLocal(`local-${host.name}`, host.name)
       expect((await vms.stateOf(vm)).highAvailability).toEqual({ protected: true, reason: null })
-      expect(await vms.reportOf(host.name)).toMatchObject(
-        machine().accelerator === 'container'
-          ? { watchdog: 'software', failoverSeconds: 35 }
-          : { watchdog: 'hardware', failoverSeconds: 39 },
-      )
+      expect(await vms.reportOf(host.name)).toMatchObject({ watchdog: 'software', failoverSeconds: 35 })
       expect(await run(`grep VmLck /proc/${await mainPidOf(machine(), GUARD)}/status`)).toMatch(/[1-9]\d* kB/)
     },
 

@@ -2,14 +2,14 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { Host } from '../../../mgmt/src/host/overview/host.schema.ts'
 import type { HostStorageAdapters } from '../../../mgmt/src/host/storage-adapters/adapter.schema.ts'
-import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
-import type { ApiClient } from '../../lib/api.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
+import type { StageContext } from '../context.ts'
 import { blankDisk } from '../disks.ts'
-import type { EmulatedHosts } from '../emulated-hosts.ts'
+import { emulated } from '../emulated-machine.ts'
 import { machineDirectory } from '../machine.ts'
-import { BRAVO, BUSY_MS, soon } from '../three-hosts.ts'
+import { poolRequests } from '../pool-requests.ts'
+import { BUSY_MS, soon } from '../three-hosts.ts'
 
 const WWN = '5000c50000000001'
 const GIB = 2 ** 30
@@ -29,27 +29,21 @@ export async function sasDevices(): Promise<string[]> {
   return [...(await drive('dual')), ...(await drive('single')), ...path(1), ...path(2), ...single]
 }
 
-/** Bravo has `sasDevices`. */
-export function multipathStage(hosts: EmulatedHosts): void {
+/** The host has `sasDevices`. */
+export function multipathStage(context: StageContext): void {
   describe('a SAS disk with two paths', () => {
-    let api: ApiClient
     let host: string
-    const sh = async (command: string) => {
-      const { code, output } = await hosts.machineOf(BRAVO).sh(command, BUSY_MS)
-      expect(code, output).toBe(0)
-      return output
-    }
+    const sh = (command: string) => context.run(command, BUSY_MS)
+    const { itemsOf, ...pools } = poolRequests(context)
     const run = async (path: string, body?: object) =>
-      await taskDone(api, await api.post(`/api/v1/${path}`, body), BUSY_MS)
-    const read = () => hosts.api.get<HostStorageAdapters>(`/api/v1/${host}/storage-adapters`)
+      await taskDone(context.api, await context.api.post(`/api/v1/${path}`, body), BUSY_MS)
+    const read = () => context.api.get<HostStorageAdapters>(`/api/v1/${host}/storage-adapters`)
     const joined = async () => (await read()).disks.find(({ multipath }) => multipath)
-    const pool = async () =>
-      (await hosts.list<Pool>('pools', api)).find(({ name }) => name === 'sas') ?? expect.fail('no pool')
+    const pool = () => pools.pool('sas')
     const activePaths = async () => (await sh(`dmsetup status 3${WWN}`)).match(/ \d+:\d+ A /g)?.length
 
     beforeAll(async () => {
-      api = await hosts.loggedIn(BRAVO)
-      host = `hosts/${(await hosts.named<Host>('hosts', BRAVO.name)).id}`
+      host = `hosts/${(await itemsOf<Host>('/hosts'))[0]?.id}`
       // The driver of the only SAS adapter that QEMU has lacks the attribute by which multipath recognises SAS.
       const admitted = 'blacklist_exceptions {\\n protocol "scsi:unspec"\\n}\\n'
       await sh(
@@ -66,7 +60,7 @@ export function multipathStage(hosts: EmulatedHosts): void {
         [false, 1],
         [true, 2],
       ])
-      const listed = (await hosts.list<HostDisk>(`${host}/disks`)).filter(({ path }) => path.includes(WWN))
+      const listed = (await itemsOf<HostDisk>(`/${host}/disks`)).filter(({ path }) => path.includes(WWN))
       expect(listed).toHaveLength(1)
       await run('pools', { name: 'sas', source: { type: 'shared-disk', disk: listed[0]?.id } })
     }, 900_000)
@@ -84,7 +78,7 @@ export function multipathStage(hosts: EmulatedHosts): void {
 
     it('grows without a reboot', async () => {
       await pool()
-      await hosts.machineOf(BRAVO).appliance.monitor('block_resize', { 'node-name': 'dual', size: 6 * GIB })
+      await emulated(context.machine).appliance.monitor('block_resize', { 'node-name': 'dual', size: 6 * GIB })
       await run(`${host}/storage-adapters/actions/rescan`)
       await until('the pool is larger', async () => ((await pool()).state.capacityBytes ?? 0) > 5 * GIB, {
         ...soon,

@@ -39,6 +39,10 @@ export function poolTypesStage(context: StageContext): void {
   }
   const disks = async () => (await context.api.get<{ items: HostDisk[] }>(`${await hostPath(context)}/disks`)).items
 
+  it('has the drivers that other tests use on User Mode Linux', async () => {
+    for (const driver of ['rbd', 'nvme_tcp', 'cifs', 'raid1', 'dm_crypt']) await context.run(`modprobe ${driver}`)
+  })
+
   describe('pools on a disk of the host', () => {
     let disk: HostDisk
     const expectBlank = async () => expect(await context.run(`wipefs --noheadings ${disk.path}`)).toBe('')

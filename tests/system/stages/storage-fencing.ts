@@ -38,7 +38,7 @@ async function disableInBrowser({ url }: Machine): Promise<void> {
 }
 
 /** Bravo is cut off from the cluster, but not from its storage. Its VM has a disk in each pool. */
-export function storageFencingStage(hosts: ThreeHosts, extension: () => string): void {
+export function storageFencingStage(hosts: ThreeHosts, extension: string): void {
   describe('storage fencing', { timeout: 1_800_000 }, () => {
     const vms = new ProtectedVms(hosts)
     const connectDisk = iscsiDisks(hosts)
@@ -90,9 +90,9 @@ export function storageFencingStage(hosts: ThreeHosts, extension: () => string):
     afterAll(async () => await ceph?.stop())
 
     it('has two pools', async () => {
-      ceph = await CephServer.start(await machineDirectory('storage-fencing'), extension())
+      ceph = await CephServer.start(await machineDirectory('storage-fencing'), extension)
       const key = ceph.createPool('vms', 'limiquantix')
-      await send('POST', `hosts/${await vms.hostId(HOST_NAME)}/extensions`, await readFile(extension()))
+      await send('POST', `hosts/${await vms.hostId(HOST_NAME)}/extensions`, await readFile(extension))
       await hosts.allOnline()
 
       await run('pools', { name: 'san', source: { type: 'shared-disk', disk: await connectDisk('fenced', 4096) } })

@@ -4,19 +4,19 @@ import { VOID_AFTER_MS, WAIT_MS } from '../../mgmt/src/storage/types/shared-disk
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { until } from '../lib/wait.ts'
-import { HOST_NAME } from './context.ts'
-import { iscsiDisks } from './iscsi-disks.ts'
-import { onHosts } from './on-hosts.ts'
-import { STUCK_LVM_COMMAND } from './pool-requests.ts'
-import { ProtectedVms, processOf } from './protected-vms.ts'
-import { BRAVO, BUSY_MS } from './three-hosts.ts'
+import { HOST_NAME } from '../system/context.ts'
+import { iscsiDisks } from '../system/iscsi-disks.ts'
+import { STUCK_LVM_COMMAND } from '../system/pool-requests.ts'
+import { ProtectedVms, processOf } from '../system/protected-vms.ts'
+import { BRAVO, BUSY_MS } from '../system/three-hosts.ts'
+import { onKernelHosts } from './lab/suite.ts'
 
-const SLOWDOWN = 3
 /** Each request takes time from the hosts. */
 const soon = { deadlineMs: BUSY_MS, everyMs: 4_000 }
 
-onHosts(
-  'two appliances with a shared disk',
+onKernelHosts(
+  'two hosts with a shared disk',
+  { name: 'shared-disk-lock', others: [BRAVO], guestCpuPercent: 35 },
   hosts => {
     const vms = new ProtectedVms(hosts)
     const connectDisk = iscsiDisks(hosts)
@@ -31,7 +31,7 @@ onHosts(
     }
     const uptimeMs = async () => Number.parseFloat(await sh('cat /proc/uptime')) * 1000
     const run = async (path: string, body?: object, api = hosts.api) => {
-      // A busy emulated host drops requests.
+      // A busy host drops requests.
       const send = () => api.post<{ taskId: string }>(`/api/v1/${path}`, body)
       await hosts.longTaskDone(await until(`${path} is accepted`, send, soon), BUSY_MS)
     }
@@ -46,7 +46,7 @@ onHosts(
 
     describe('of which one loses power while it holds the lock', { timeout: 3_600_000 }, () => {
       it('have a protected VM', async () => {
-        await hosts.bootAndJoin(BRAVO)
+        await hosts.joinNew(BRAVO)
         await run('pools', { name: 'san', source: { type: 'shared-disk', disk: await connectDisk('locked', 4096) } })
         await untilShared()
 
@@ -83,7 +83,7 @@ onHosts(
 
       it('accept changes once the lock has expired', async () => {
         const hostId = await vms.hostId(HOST_NAME)
-        const wait = { deadlineMs: SLOWDOWN * VOID_AFTER_MS + BUSY_MS, everyMs: 30_000 }
+        const wait = { deadlineMs: VOID_AFTER_MS + BUSY_MS, everyMs: 30_000 }
         await until('the disk names its new host', async () => (await tagsOfDisk()).includes(hostId), wait)
         const lockedMs = (await uptimeMs()) - lockedAt
         console.log(`the disk was locked for at most ${Math.round(lockedMs / 1000)} s`)
@@ -104,5 +104,4 @@ onHosts(
       })
     })
   },
-  { slowdown: SLOWDOWN },
 )

@@ -2,15 +2,15 @@ import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { ApiClient } from '../lib/api.ts'
 import { NfsServer } from '../lib/storage-servers.ts'
 import { until } from '../lib/wait.ts'
-import { BackupRequests } from './backup-requests.ts'
-import { PASSWORD, StageContext } from './context.ts'
-import { freePorts, machineDirectory } from './machine.ts'
-import { expectDisks } from './modelled-vm.ts'
-import { plugDisk } from './plugged-disk.ts'
-import { resumeHost } from './saved-host.ts'
-import { backupFilesStage } from './stages/backup-files.ts'
-import { backupPoolsStage } from './stages/backup-pools.ts'
-import { onSavedHost } from './suite.ts'
+import { BackupRequests } from '../system/backup-requests.ts'
+import { PASSWORD, StageContext } from '../system/context.ts'
+import { freePorts, machineDirectory } from '../system/machine.ts'
+import { expectDisks } from '../system/modelled-vm.ts'
+import { plugDisk } from '../system/plugged-disk.ts'
+import { backupFilesStage } from '../system/stages/backup-files.ts'
+import { backupPoolsStage } from '../system/stages/backup-pools.ts'
+import { BRAVO } from '../system/three-hosts.ts'
+import { emptyHost, onKernelHost } from './lab/suite.ts'
 
 const SLOW_MS = 900_000
 
@@ -52,7 +52,7 @@ function confinedBackupsStage(context: StageContext): void {
   it('is replaced by a blank host, which knows only the address and the passphrase', { timeout: SLOW_MS }, async () => {
     const { id, vmId, content } = lastBackup()
     await backups.removeTarget()
-    const machine = await resumeHost('backups-blank')
+    const machine = await emptyHost('backups-blank', BRAVO.address)
     onTestFinished(() => machine.off(), SLOW_MS)
     const api = await ApiClient.connect(machine.url, machine.fingerprint)
     await api.login(PASSWORD)
@@ -65,4 +65,4 @@ function confinedBackupsStage(context: StageContext): void {
   })
 }
 
-onSavedHost({ title: 'a host with backups', name: 'backups', stages: [confinedBackupsStage] })
+onKernelHost({ title: 'a host with backups', name: 'backups', stages: [confinedBackupsStage] })

@@ -2,17 +2,17 @@ import { readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { ensureExtension } from '../../../image/extensions.ts'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import { NfsServer } from '../../lib/storage-servers.ts'
 import { until } from '../../lib/wait.ts'
-import { hostPath } from '../changes.ts'
-import type { StageContext } from '../context.ts'
-import { killAtRandom, ROUNDS, type TaskRequest, timeTaken } from '../kill-at-random.ts'
-import { freePorts, machineDirectory } from '../machine.ts'
-import { plugDisk, unplugDisk } from '../plugged-disk.ts'
-import { poolRequests } from '../pool-requests.ts'
+import { hostPath } from '../../system/changes.ts'
+import type { StageContext } from '../../system/context.ts'
+import { killAtRandom, ROUNDS, type TaskRequest, timeTaken } from '../../system/kill-at-random.ts'
+import { freePorts, machineDirectory } from '../../system/machine.ts'
+import { plugDisk, unplugDisk } from '../../system/plugged-disk.ts'
+import { poolRequests } from '../../system/pool-requests.ts'
+import { cephExtension } from '../lab/suite.ts'
 
 /** The computer that the tests run on, as a machine sees it in QEMU's own network. */
 const HERE = '10.0.2.2'
@@ -52,11 +52,11 @@ export function poolCrashStage(context: StageContext): void {
 
     beforeAll(async () => {
       first = await plugDisk(context, 'first', 4096)
-      second = await plugDisk(context, 'second', 4096, { beside: 'first' })
+      second = await plugDisk(context, 'second', 4096)
       const directory = await machineDirectory('pool-crash-nfs')
       exported = join(directory, 'vms')
       nfs = await NfsServer.start(directory, (await freePorts())[0])
-      const programs = { body: await readFile(await ensureExtension()), timeoutMs: LONG_MS }
+      const programs = { body: await readFile(cephExtension()), timeoutMs: LONG_MS }
       const uploaded = await context.api.call('POST', `${await hostPath(context)}/extensions`, programs)
       expect(uploaded.status, uploaded.bytes.toString()).toBe(200)
     }, 2 * LONG_MS)

@@ -1,26 +1,26 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ensureExtension } from '../../../image/extensions.ts'
-import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
+import type { Task } from '../../../mgmt/src/core/tasks/task.schema.ts'
 import type { HostExtensions } from '../../../mgmt/src/host/extensions/extension.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { CephCluster } from '../../../mgmt/src/storage/types/ceph/cluster.schema.ts'
 import type { SnapshotList } from '../../../mgmt/src/vms/snapshots/snapshot.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import type { ConsoleClient } from '../../lib/console.ts'
+import { controlsOf } from '../../lib/controls.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
-import { GUEST_MS, PASSWORD, type StageContext, TASK_MS } from '../context.ts'
-import { blankDisk } from '../disks.ts'
-import { emulated } from '../emulated-machine.ts'
-import { guestConsole } from '../guest-console.ts'
-import { rebooted, requestReboot } from '../host-reboot.ts'
-import { SERVICE, waitForRestart } from '../kill-service.ts'
-import { machineDirectory } from '../machine.ts'
-import { poolContract } from '../pool-contract.ts'
-import { createInDialog } from '../pool-dialog.ts'
-import { poolRequests } from '../pool-requests.ts'
-import { SOCKET } from '../saved-host.ts'
+import { hostPath } from '../../system/changes.ts'
+import { GUEST_MS, PASSWORD, type StageContext, TASK_MS } from '../../system/context.ts'
+import { guestConsole } from '../../system/guest-console.ts'
+import { hostNetworksOf } from '../../system/host-network-changes.ts'
+import { rebooted, requestReboot } from '../../system/host-reboot.ts'
+import { SERVICE, waitForRestart } from '../../system/kill-service.ts'
+import { plugDisk, unplugDisk } from '../../system/plugged-disk.ts'
+import { poolContract } from '../../system/pool-contract.ts'
+import { createInDialog } from '../../system/pool-dialog.ts'
+import { poolRequests } from '../../system/pool-requests.ts'
+import { cephExtension } from '../lab/suite.ts'
 
 const SERIALS = ['CEPH0', 'CEPH1', 'CEPH2', 'CEPH3']
 const SUM = /\b([0-9a-f]{64})\b/
@@ -31,6 +31,7 @@ const LONG_MS = 900_000
 const UPLOAD_MS = 600_000
 const REBOOT_MS = 720_000
 const MIB = 2 ** 20
+const STORAGE_ADDRESS = '10.20.0.11'
 
 type Accepted = { taskId: string }
 type PlacementGroup = { state: string; acting: number[] }
@@ -41,7 +42,7 @@ export function cephStage(context: StageContext): void {
     let pool: Pool
     let vm: Vm
     let written: string | undefined
-    let ids: string[] = []
+    const ids: string[] = []
     let host = ''
     const done = async (accepted: Promise<{ taskId: string }>, deadlineMs = TASK_MS) =>
       await taskDone(context.api, await accepted, deadlineMs)
@@ -67,33 +68,17 @@ export function cephStage(context: StageContext): void {
     }
 
     beforeAll(async () => {
-      const directory = await machineDirectory('ceph-disks')
-      const { monitor } = emulated(context.machine).appliance
-      const ask = monitor.bind(emulated(context.machine).appliance)
-      await ask('device_add', { driver: 'virtio-scsi-pci', id: 'ceph-bus', bus: SOCKET })
-      for (const serial of SERIALS) {
-        const filename = await blankDisk(directory, 4096, `${serial}.raw`)
-        const file = { driver: 'file', filename, discard: 'unmap' }
-        await ask('blockdev-add', { driver: 'raw', 'node-name': serial, file })
-        await ask('device_add', { driver: 'scsi-hd', id: serial, bus: 'ceph-bus.0', drive: serial, serial })
-      }
-      const { items: hosts } = await context.api.get<{ items: { id: string }[] }>('/api/v1/hosts')
-      host = `/api/v1/hosts/${hosts[0]?.id}`
-      const find = async () => {
-        const { items } = await context.api.get<{ items: HostDisk[] }>(`${host}/disks`)
-        const found = SERIALS.flatMap(serial => items.find(disk => disk.serial === serial)?.id ?? [])
-        return found.length === SERIALS.length ? found : undefined
-      }
-      ids = await until('the disks are there', find, { deadlineMs: 120_000 })
+      host = await hostPath(context)
+      for (const serial of SERIALS) ids.push((await plugDisk(context, serial, 4096)).id)
     }, 300_000)
     afterAll(async () => {
-      for (const id of SERIALS) await emulated(context.machine).appliance.monitor('device_del', { id })
+      for (const serial of SERIALS) await unplugDisk(context, serial)
     })
 
     it('needs the programs of Ceph, which a host without a medium gets by upload', async () => {
       const source = { type: 'ceph', disks: ids.slice(0, 3), copies: 2 }
       const refused = await context.api.call('POST', '/api/v1/pools', { body: { name: 'ceph', source } })
-      const body = await readFile(await ensureExtension())
+      const body = await readFile(cephExtension())
       const uploaded = await context.api.call('POST', `${host}/extensions`, { body, timeoutMs: UPLOAD_MS })
       expect(uploaded.status, uploaded.bytes.toString()).toBe(200)
       expect(await programs()).toBe('available')
@@ -191,6 +176,39 @@ export function cephStage(context: StageContext): void {
       REBOOT_MS + CREATE_MS + GUEST_MS * 2 + TASK_MS * 2,
     )
 
+    it('moves to a storage network in the browser, once its VM is off', async () => {
+      const hostId = pool.config.hostId
+      const hosts = [{ hostId, address: STORAGE_ADDRESS }]
+      await hostNetworksOf(() => context.api).apply({
+        uplinks: [{ name: 'fast', hosts: [{ hostId, interfaces: ['vec1'] }] }],
+        networks: [{ name: 'san', purposes: ['storage'], uplink: 'fast', subnet: '10.20.0.0/24', hosts }],
+      })
+      const { page } = context.visitor
+      const { choose, click, field } = controlsOf(context)
+      await context.visitor.login(PASSWORD)
+      await page.goto('/pools')
+      await choose('ceph', 'Change network')
+      await field('Network').selectOption('san')
+      await healthy()
+      await click('Change')
+      await page.getByRole('dialog').getByText('its VMs must be off').waitFor()
+      await context.visitor.screenshot('change the network of a Ceph pool')
+      await context.act(vm.id, 'stop')
+      await click('Change')
+      await page.getByRole('dialog').waitFor({ state: 'detached' })
+      await page.goto('about:blank')
+      const tasks = await poolRequests(context).itemsOf<Task>('/tasks')
+      await taskDone(
+        context.api,
+        { taskId: tasks.find(({ kind }) => kind === 'pool.change-network')?.id ?? '' },
+        LONG_MS,
+      )
+      await context.act(vm.id, 'start')
+      using serial = await guestConsole(context, vm)
+      expect(await sum(serial)).toBe(written)
+      expect(await context.run('cat /sys/bus/rbd/devices/*/client_addr')).toContain(STORAGE_ADDRESS)
+    })
+
     it('gives up a disk when its data is on the others, and takes another one', async () => {
       await done(context.api.post(`/api/v1/pools/${pool.id}/actions/add-disks`, { disks: ids.slice(3) }), CREATE_MS)
       await done(context.api.post(`/api/v1/pools/${pool.id}/actions/remove-disk`, { disk: 0 }), LONG_MS)
@@ -214,7 +232,7 @@ export function cephStage(context: StageContext): void {
         )
       }
       await until('all data is on three disks', isCopied, slowly)
-      // The service checks this at its start, and then every five minutes: a quarter of an hour with a slow clock.
+      // The service checks this at its start, and then every five minutes.
       const before = await context.run(SERVICE)
       await context.run('systemctl restart limiquantixd', LONG_MS)
       await waitForRestart(context, before)

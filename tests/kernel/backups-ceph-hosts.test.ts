@@ -1,19 +1,17 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, describe, expect, it } from 'vitest'
-import { ensureExtension } from '../../image/extensions.ts'
 import { CephServer } from '../lib/ceph-server.ts'
-import type { Accepted } from './backup-requests.ts'
-import { HOST_NAME } from './context.ts'
-import { machineDirectory } from './machine.ts'
-import { migratingBackups } from './migrating-backups.ts'
-import { ModelledVm } from './modelled-vm.ts'
-import { onHosts } from './on-hosts.ts'
-import { BRAVO, BUSY_MS } from './three-hosts.ts'
+import type { Accepted } from '../system/backup-requests.ts'
+import { HOST_NAME } from '../system/context.ts'
+import { machineDirectory } from '../system/machine.ts'
+import { migratingBackups } from '../system/migrating-backups.ts'
+import { ModelledVm } from '../system/modelled-vm.ts'
+import { BRAVO, BUSY_MS } from '../system/three-hosts.ts'
+import { cephExtension, onKernelHosts } from './lab/suite.ts'
 
-let extension: string
-
-onHosts(
-  'two appliances with backups and an existing Ceph cluster',
+onKernelHosts(
+  'two hosts with backups and an existing Ceph cluster',
+  { name: 'backups-ceph-hosts', others: [BRAVO] },
   hosts => {
     const { backups, idOf, formCluster, untilShared, expectRead, migrate } = migratingBackups(hosts)
     const cleanup = new AsyncDisposableStack()
@@ -31,8 +29,8 @@ onHosts(
       it('is read in full at first', async () => {
         await formCluster()
         const hostId = await idOf(HOST_NAME)
-        await post(`hosts/${hostId}/extensions`, await readFile(extension))
-        ceph = await CephServer.start(await machineDirectory('backups-ceph-server'), extension)
+        await post(`hosts/${hostId}/extensions`, await readFile(cephExtension()))
+        ceph = await CephServer.start(await machineDirectory('backups-ceph-server'), cephExtension())
         cleanup.defer(() => ceph.stop())
         await hosts.allOnline()
         const key = ceph.createPool('vms', 'limiquantix')
@@ -58,11 +56,5 @@ onHosts(
         expect(ceph.run('rbd', '--pool', 'vms', 'ls', '--long').match(/lqx-backup-/g)).toHaveLength(1)
       })
     })
-  },
-  {
-    slowdown: 3,
-    async prepare() {
-      extension = await ensureExtension()
-    },
   },
 )

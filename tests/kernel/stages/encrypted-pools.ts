@@ -2,13 +2,13 @@ import { createReadStream } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import type { Volume } from '../../../mgmt/src/storage/storage.schema.ts'
 import { until } from '../../lib/wait.ts'
-import { PASSWORD, type StageContext, TASK_MS } from '../context.ts'
-import { emulated } from '../emulated-machine.ts'
-import { guestConsole } from '../guest-console.ts'
-import { rebooted, requestReboot } from '../host-reboot.ts'
-import { killWhen, SERVICE, waitForRestart } from '../kill-service.ts'
-import { plugDisk } from '../plugged-disk.ts'
-import { poolRequests } from '../pool-requests.ts'
+import { PASSWORD, type StageContext, TASK_MS } from '../../system/context.ts'
+import { guestConsole } from '../../system/guest-console.ts'
+import { rebooted, requestReboot } from '../../system/host-reboot.ts'
+import { killWhen, SERVICE, waitForRestart } from '../../system/kill-service.ts'
+import { plugDisk } from '../../system/plugged-disk.ts'
+import { poolRequests } from '../../system/pool-requests.ts'
+import { kernelHost } from '../lab/kernel-host.ts'
 
 const FIRST = 'open sesame at night, twice over'
 const SECOND = 'close sesame at dawn, once again'
@@ -32,13 +32,8 @@ export function encryptedPoolsStage(context: StageContext): void {
     files: { type: 'disk', disk: (await disk('enc-files')).id, encrypted: true },
     thin: { type: 'lvm-thin', disks: [(await disk('enc-thin')).id], encrypted: true },
   })
-  /** What the emulator stores for a disk. */
-  const fileOf = async (name: string) => {
-    const nodes = await emulated(context.machine).appliance.monitor('query-named-block-nodes', { flat: true })
-    return (nodes as { 'node-name': string; file: string }[]).find(node => node['node-name'] === name)?.file ?? ''
-  }
   const enlarge = async (name: string, sizeGiB: number) => {
-    await emulated(context.machine).appliance.monitor('block_resize', { 'node-name': name, size: sizeGiB * GIB })
+    await kernelHost(context.machine).plugDisk(name, sizeGiB * 1024)
     await context.run(`echo 1 >/sys/class/block/${(await disk(name)).path.slice(5)}/device/rescan`)
   }
   const guestSum = async () => {
@@ -56,7 +51,7 @@ export function encryptedPoolsStage(context: StageContext): void {
     let written: string | undefined
 
     it('leave nothing behind when the service is killed during their creation', async () => {
-      for (const name of DISKS) await plugDisk(context, name, 3072, name === DISKS[0] ? {} : { beside: DISKS[0] })
+      for (const name of DISKS) await plugDisk(context, name, 3072)
       const [pid, { thin: source }] = [await context.run(SERVICE), await sources()]
       const killed = killWhen(context, 'pgrep -f "^[^ ]*lvm lvcreate" >/dev/null')
       expect((await send('/pools', { name: 'thin', source, passphrase: FIRST })).status).toBe(202)
@@ -96,7 +91,7 @@ export function encryptedPoolsStage(context: StageContext): void {
       expect(await context.run('head -c 20 /dev/limiquantix-*/*.raw')).toBe(MARK)
       expect(await context.run(`grep -rlF ${MARK} /run/limiquantix-pools | wc -l`, TASK_MS)).toBe('1')
       for (const name of DISKS.slice(0, 2)) {
-        const file = await fileOf(name)
+        const file = kernelHost(context.machine).fileOf(name)
         expect([await contains(file, 'lqx-'), await contains(file, MARK)]).toEqual([true, false])
       }
     }, 900_000)
@@ -165,11 +160,11 @@ export function encryptedPoolsStage(context: StageContext): void {
     }, 900_000)
 
     it('are unlocked again after their disk was disconnected', async () => {
-      const { appliance } = emulated(context.machine)
+      const host = kernelHost(context.machine)
       const [id] = DISKS
-      await appliance.monitor('device_del', { id })
+      await host.pullDisk(id)
       await pools.until('files', 'misses its disk', state => state.problem?.includes('missing'))
-      await appliance.monitor('device_add', { driver: 'scsi-hd', id, bus: `${id}-bus.0`, drive: id, serial: id })
+      await host.plugDisk(id)
       await pools.until('files', 'is locked', state => state.locked)
       expect((await act('files', 'unlock', { passphrase: FIRST })).body).toMatchObject({ state: { status: 'online' } })
     }, 600_000)

@@ -6,18 +6,18 @@ import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { GUESTS } from '../lib/paths.ts'
 import { uploadImage } from '../lib/upload.ts'
-import { HOST_NAME, StageContext } from './context.ts'
-import { guestConsole } from './guest-console.ts'
-import { NAMESPACE_UUID, NQN, nvmeTarget } from './nvme-target.ts'
-import { onHosts } from './on-hosts.ts'
-import { BRAVO, BUSY_MS } from './three-hosts.ts'
+import { HOST_NAME, StageContext } from '../system/context.ts'
+import { guestConsole } from '../system/guest-console.ts'
+import { NAMESPACE_UUID, NQN, nvmeTarget } from '../system/nvme-target.ts'
+import { BRAVO, BUSY_MS } from '../system/three-hosts.ts'
+import { onKernelHosts } from './lab/suite.ts'
 
 /** The target runs on the first host. */
 const PORTALS = ['10.0.2.15']
 const DISK = `nvme-uuid.${NAMESPACE_UUID}`
 const SOON = { timeout: BUSY_MS, interval: 5_000 }
 
-onHosts('two hosts', hosts => {
+onKernelHosts('two hosts', { name: 'nvme-tcp-hosts', others: [BRAVO] }, hosts => {
   const context = new StageContext()
   const target = nvmeTarget(context, PORTALS)
   let vm: Vm
@@ -37,7 +37,7 @@ onHosts('two hosts', hosts => {
       const disks = async () => (await hosts.list<HostDisk>(`hosts/${await idOf(HOST_NAME)}/disks`)).map(({ id }) => id)
       await expect.poll(disks, SOON).toContain(DISK)
       await done(hosts.api.post('/api/v1/pools', { name: 'fast', source: { type: 'shared-disk', disk: DISK } }))
-      await hosts.bootAndJoin(BRAVO)
+      await hosts.joinNew(BRAVO)
     })
 
     it('both use the pool once the NQN of the new host is allowed', async () => {

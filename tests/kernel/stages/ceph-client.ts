@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ensureExtension } from '../../../image/extensions.ts'
 import type { HostExtensions } from '../../../mgmt/src/host/extensions/extension.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
@@ -8,10 +7,11 @@ import { CephServer } from '../../lib/ceph-server.ts'
 import type { ConsoleClient } from '../../lib/console.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
-import { hostPath } from '../changes.ts'
-import { type StageContext, TASK_MS } from '../context.ts'
-import { guestConsole } from '../guest-console.ts'
-import { machineDirectory } from '../machine.ts'
+import { hostPath } from '../../system/changes.ts'
+import { type StageContext, TASK_MS } from '../../system/context.ts'
+import { guestConsole } from '../../system/guest-console.ts'
+import { machineDirectory } from '../../system/machine.ts'
+import { cephExtension } from '../lab/suite.ts'
 
 const SUM = /\b([0-9a-f]{64})\b/
 const FILL = 'sh dd if=/dev/urandom of=/dev/vda bs=1M count=4 conv=fsync; echo filled'
@@ -50,7 +50,7 @@ export function cephClientStage(context: StageContext): void {
     const inPool = () => server.run('rbd', '--pool', 'vms', 'ls')
 
     beforeAll(async () => {
-      const extension = await ensureExtension()
+      const extension = cephExtension()
       if ((await programs()) === 'missing') {
         const options = { body: await readFile(extension), timeoutMs: UPLOAD_MS }
         await context.api.call('POST', `${await hostPath(context)}/extensions`, options)
