@@ -142,6 +142,8 @@ export class KernelHost implements Machine {
       'root=/dev/mapper/root',
       // Its rings corrupt the page tables of User Mode Linux. Node.js does without.
       'sysctl.kernel.io_uring_disabled=2',
+      // The kernel that we ship does not ask for them, and the NFS server of the tests responds with an error.
+      'nfsv4.directory_delegations=0',
       ...['con=null', 'ssl=null', 'ssl0=null,fd:1', `ssl1=fd:${SHELL_FD}`, `ssl2=fd:${SPARE_SHELL_FD}`],
       'systemd.debug_shell=ttyS1',
       ...this.networkArguments(),
