@@ -106,7 +106,6 @@ function mirrorsStage(context: StageContext): void {
     })
     await untilPool('thin', 'has only an outdated disk', ({ outdated }) => outdated)
     const { page } = context.visitor
-    await context.visitor.login(PASSWORD)
     await page.goto('/pools')
     await controlsOf(context).choose('thin', 'Use outdated disk')
     const question = page.getByRole('alertdialog')

@@ -185,7 +185,6 @@ export function cephStage(context: StageContext): void {
       })
       const { page } = context.visitor
       const { choose, click, field } = controlsOf(context)
-      await context.visitor.login(PASSWORD)
       await page.goto('/pools')
       await choose('ceph', 'Change network')
       await field('Network').selectOption('san')
