@@ -54,7 +54,8 @@ onContainers('a VM from VMware, at two sites', { name: 'wave-and-sites' }, hosts
     const siteId = await pairSites(hq.api, dr.api)
     await hq.api.post('/api/v1/replications', { name: 'shop', vmId: id, siteId, intervalSeconds: 3600 })
     await done(hq, 'replications/shop/actions/run')
-    await dr.api.post('/api/v1/recovery-plans', { name: 'shop', groups: [{ standbyVmIds: ['shop'] }] })
+    const networkMappings = [{ from: 'uplink', networkId: 'uplink' }]
+    await dr.api.post('/api/v1/recovery-plans', { name: 'shop', groups: [{ standbyVmIds: ['shop'] }], networkMappings })
     await dr.api.post(`/api/v1/${PLAN}/actions/test`, { bootSeconds: 1, minutes: 30 })
     const lastRun = async () => (await hosts.list<RecoveryRun>(`${PLAN}/runs`, dr.api))[0]
     const testId = await until('its test runs', async () => (await lastRun())?.vms[0]?.vmId, soon)
