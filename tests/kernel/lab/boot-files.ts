@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, globSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
+import { LAB } from '../../../image/containers/host.ts'
 import { refresh } from '../../../image/containers/root.ts'
 import { IMAGE, IMAGE_STAMP, IMAGE_UKI, ROOT } from '../../../image/paths.ts'
 import { STAND_INS } from './stand-ins.ts'
@@ -8,13 +9,27 @@ import { STAND_INS } from './stand-ins.ts'
 /** What the firmware and the boot loader would take from the image. */
 
 const DIRECTORY = join(ROOT, 'build/kernel-hosts')
-export const BOOT_FILES = {
+const BOOT_FILES = {
   disk: join(DIRECTORY, 'disk.raw'),
   initrd: join(DIRECTORY, 'initrd'),
   commandLine: join(DIRECTORY, 'cmdline'),
   clock: join(DIRECTORY, 'clock.so'),
 }
 const DISK_BYTES = 12 * 1024 ** 3
+
+let pinned: typeof BOOT_FILES | undefined
+/** The boot files as a lab first saw them. Its hosts can then reboot, although another run has built a new image. */
+export function pinnedBootFiles(): typeof BOOT_FILES {
+  const pin = (file: string) => {
+    const target = join(LAB, basename(file))
+    writeFileSync(target, '')
+    execFileSync('mount', ['--bind', file, target])
+    return target
+  }
+  const { disk, initrd, commandLine, clock } = BOOT_FILES
+  pinned ??= { disk: pin(disk), initrd: pin(initrd), commandLine: pin(commandLine), clock: pin(clock) }
+  return pinned
+}
 
 export const kernelProgram = (): string =>
   execFileSync(join(ROOT, 'scripts/user-mode-linux.sh'), { encoding: 'utf8', stdio: ['ignore', 'pipe', 2] }).trim()

@@ -23,7 +23,7 @@ import { saveArtifact } from '../../lib/artifacts.ts'
 import { until } from '../../lib/wait.ts'
 import { watchedMachines } from '../../system/denials.ts'
 import type { Machine, ShellAnswer } from '../../system/machine.ts'
-import { BOOT_FILES, kernelProgram } from './boot-files.ts'
+import { kernelProgram, pinnedBootFiles } from './boot-files.ts'
 import { CLOCK_LIBRARY, SCRIPTS } from './stand-ins.ts'
 
 const BOOT_MS = 600_000
@@ -47,6 +47,7 @@ export class KernelHost implements Machine {
   boots = 0
   private readonly number: string
   private readonly directory: string
+  private readonly files = pinnedBootFiles()
   private readonly shell: DebugShell
   /** The file of each data disk by its serial number, without a directory. */
   private readonly disks = new Map<string, string>()
@@ -81,7 +82,7 @@ export class KernelHost implements Machine {
       mkdirSync(dirname(file), { recursive: true })
       writeFileSync(file, text, { mode: 0o755 })
     }
-    copyFileSync(BOOT_FILES.clock, this.own(`layers/0/${CLOCK_LIBRARY}`))
+    copyFileSync(this.files.clock, this.own(`layers/0/${CLOCK_LIBRARY}`))
   }
 
   /** From the next boot on, all its guests together get this share of its processor. */
@@ -137,7 +138,7 @@ export class KernelHost implements Machine {
     const cpu = String((lane + Number(this.number)) % availableParallelism())
     const machine = [
       ...[`mem=${MEMORY_MIB}M`, 'seccomp=on', 'noreboot', `uml_dir=${this.directory}`, `hostfs=${this.own('')}`],
-      ...[`initrd=${BOOT_FILES.initrd}`, `ubd0=${join(this.directory, 'disk.cow')},${BOOT_FILES.disk}`],
+      ...[`initrd=${this.files.initrd}`, `ubd0=${join(this.directory, 'disk.cow')},${this.files.disk}`],
       // Otherwise it would name its first disk.
       'root=/dev/mapper/root',
       // Its rings corrupt the page tables of User Mode Linux. Node.js does without.
@@ -147,7 +148,7 @@ export class KernelHost implements Machine {
       ...['con=null', 'ssl=null', 'ssl0=null,fd:1', `ssl1=fd:${SHELL_FD}`, `ssl2=fd:${SPARE_SHELL_FD}`],
       'systemd.debug_shell=ttyS1',
       ...this.networkArguments(),
-      ...readFileSync(BOOT_FILES.commandLine, 'utf8').split(' '),
+      ...readFileSync(this.files.commandLine, 'utf8').split(' '),
     ]
     const kernel = spawn('taskset', ['--cpu-list', cpu, kernelProgram(), ...machine], {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
