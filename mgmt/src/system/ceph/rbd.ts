@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import { z } from 'zod'
+import { retry } from '../../core/lib/retry.ts'
 import { ExecError, type ExecOptions, exec } from '../exec.ts'
 import { linkTarget, listNames, readText } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
@@ -53,8 +54,16 @@ const Usage = z.object({
   ),
 })
 
+/** `rbd du` of Ceph 18 now and then aborts, and works the next time. */
+const AFTER_ABORT = {
+  attempts: 3,
+  everyMs: 200,
+  when: (error: unknown) => error instanceof ExecError && error.signalName === 'SIGABRT',
+}
+
 export async function listImages(at: RbdPool): Promise<RbdImage[]> {
-  const { images } = Usage.parse(JSON.parse(await rbd(at, ['du', '--format', 'json'], READ_MS)))
+  const usage = await retry(() => rbd(at, ['du', '--format', 'json'], READ_MS), AFTER_ABORT)
+  const { images } = Usage.parse(JSON.parse(usage))
   // Each snapshot has an entry of its own, and an entry counts only what was written since the one before.
   return [...Map.groupBy(images, ({ name }) => name)].map(([name, entries]) => {
     const sizeBytes = entries.find(({ snapshot }) => snapshot === undefined)?.provisioned_size ?? 0
