@@ -186,7 +186,7 @@ export function cephStage(context: StageContext): void {
       const { page } = context.visitor
       const { choose, click, field } = controlsOf(context)
       await page.goto('/pools')
-      await choose('ceph', 'Change network')
+      await choose('ceph', 'Change network…')
       await field('Network').selectOption('san')
       await healthy()
       await click('Change')
