@@ -1,12 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
+import { inTurns } from '../../../core/lib/in-turn.ts'
 import * as daemons from '../../../system/ceph/daemons.ts'
 import { isErasureCoded } from '../../../system/ceph/df.ts'
 import * as rbd from '../../../system/ceph/rbd.ts'
+import { readText } from '../../../system/files/files.ts'
 import { explainAccess } from './ceph.images.ts'
 import { clientSettings, erasureCoded } from './ceph.rules.ts'
 import type { CephAccess, CephStore } from './ceph.store.ts'
-import { keyring } from './config.rules.ts'
+import { keyring, monitorsIn } from './config.rules.ts'
 
 async function writeClient(id: string, { monitors, user, key }: CephAccess): Promise<void> {
   const keys = keyring([{ name: `client.${user}`, key }])
@@ -39,30 +41,34 @@ export const tryImages = async (at: rbd.RbdPool) => {
 /** The configuration and keyrings that Ceph clients on this host use. */
 export function cephClients(keys: Pick<CephStore, 'get'>) {
   const written = new Map<string, CephAccess>()
+  const inTurn = inTurns()
+  /**
+   * The kernel's client does not pick up a new key, or monitors that all changed their addresses, so unused images are
+   * unmapped. The file has the former monitors until that is done, also across a restart of the service.
+   */
+  const write = async (poolId: string, access: CephAccess) => {
+    const former = monitorsIn((await readText(daemons.clientConfig(poolId))) ?? '')
+    const haveMoved = former.length > 0 && !access.monitors.some(each => former.includes(each))
+    if (haveMoved || (written.get(poolId) ?? access).key !== access.key) await rbd.disconnectAll(access.pool)
+    await writeClient(poolId, access)
+    written.set(poolId, access)
+  }
   return {
     /** The pools in Ceph that this host uses. */
     pools: (): rbd.RbdPool[] =>
       [...written].map(([id, { user, pool }]) => ({ configFile: daemons.clientConfig(id), user, pool })),
-    async write(poolId: string, access: CephAccess): Promise<void> {
-      await writeClient(poolId, access)
-      written.set(poolId, access)
-    },
+    write: (poolId: string, access: CephAccess) => inTurn(() => write(poolId, access)),
     async remove(poolId: string): Promise<void> {
       written.delete(poolId)
       await daemons.removeClient(poolId)
     },
     /** Follows monitors and keys that were changed on any host. */
-    async refresh(): Promise<void> {
-      for (const [poolId, before] of [...written]) {
-        const now = await keys.get(poolId)
-        if (now === undefined || now.isRemoved === true || isDeepStrictEqual(now, before)) continue
-        await writeClient(poolId, now)
-        // The kernel client does not pick up a new key, or monitors that all changed their addresses. Unused images are
-        // mapped again on demand.
-        const isStale = now.key !== before.key || !now.monitors.some(each => before.monitors.includes(each))
-        if (isStale) await rbd.disconnectAll(now.pool)
-        written.set(poolId, now)
-      }
-    },
+    refresh: () =>
+      inTurn(async () => {
+        for (const [poolId, before] of [...written]) {
+          const now = await keys.get(poolId)
+          if (now !== undefined && now.isRemoved !== true && !isDeepStrictEqual(now, before)) await write(poolId, now)
+        }
+      }),
   }
 }
