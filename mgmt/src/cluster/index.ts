@@ -99,7 +99,8 @@ export function clusterFeature(
   const migrationPaths = (hostId: string) => ports.hostNetworks.pathsTo(hostId, 'migration')
   const lacksManagement = (hostId: string) => ports.hostNetworks.lacksManagement(hostId)
   const generation = () => context.local.current?.membership.generation
-  const peers = createPeers({ core, files: context.local.files, address, generation, migrationPaths, lacksManagement })
+  const { files } = context.local
+  const peers = createPeers({ core, files, hostName, address, generation, migrationPaths, lacksManagement })
   const gossip = createGossip(core, {
     agent: agentOf(config),
     self,
@@ -179,7 +180,7 @@ export function clusterFeature(
     generation: () => ports.protection.activeGeneration(),
     failover: () => ports.failover,
   })
-  const guard = guardKeys(config.runDir, context.local.files)
+  const guard = guardKeys(config.runDir, files)
   const own = ownKeys(context.local, { actions: local, hostKeyring: context.hostKeyring, peers, guard })
   const keys = createRotationService(core, own, service, peers)
   const balanced = balancing(context, ports, peers)

@@ -11,7 +11,7 @@ import { controlsOf } from '../../lib/controls.ts'
 import { taskDone } from '../../lib/tasks.ts'
 import { until } from '../../lib/wait.ts'
 import { hostPath } from '../../system/changes.ts'
-import { GUEST_MS, PASSWORD, type StageContext, TASK_MS } from '../../system/context.ts'
+import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext, TASK_MS } from '../../system/context.ts'
 import { guestConsole } from '../../system/guest-console.ts'
 import { hostNetworksOf } from '../../system/host-network-changes.ts'
 import { rebooted, requestReboot } from '../../system/host-reboot.ts'
@@ -197,11 +197,9 @@ export function cephStage(context: StageContext): void {
       await page.getByRole('dialog').waitFor({ state: 'detached' })
       await page.goto('about:blank')
       const tasks = await poolRequests(context).itemsOf<Task>('/tasks')
-      await taskDone(
-        context.api,
-        { taskId: tasks.find(({ kind }) => kind === 'pool.change-network')?.id ?? '' },
-        LONG_MS,
-      )
+      const taskId = tasks.find(({ kind }) => kind === 'pool.change-network')?.id ?? ''
+      const { log } = await taskDone(context.api, { taskId }, LONG_MS)
+      expect(log.map(({ message }) => message)).toContain(`Moving ${HOST_NAME}`)
       await context.act(vm.id, 'start')
       using serial = await guestConsole(context, vm)
       expect(await sum(serial)).toBe(written)

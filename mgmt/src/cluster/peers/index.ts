@@ -85,6 +85,8 @@ const ALONE = 'This host is not in a cluster.'
 export function createPeers(options: {
   core: Pick<Core, 'store' | 'owns' | 'hostId' | 'roles' | 'log' | 'workers'> & { events: NumberedEventHub }
   files: MembershipFiles
+  /** The name of this host, which has no member's record while it is standalone. */
+  hostName(): string
   /** Address to listen on; the port is that of the member's record. */
   address: string
   /** Of this host's cluster. */
@@ -204,7 +206,7 @@ export function createPeers(options: {
       const ids = running?.members.all().map(({ id }) => id) ?? []
       return ids.length === 0 ? [core.hostId] : ids
     },
-    hostName: hostId => running?.client.nameOf(hostId) ?? hostId,
+    hostName: hostId => running?.client.nameOf(hostId) ?? (hostId === core.hostId ? options.hostName() : hostId),
     request,
     async send(hostId, path, body, length, signal) {
       const headers = { 'content-type': BYTES, 'content-length': length }
