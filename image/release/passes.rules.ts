@@ -21,6 +21,7 @@ export const BOOT_GROUP = [
   'netboot',
   'netboot-host',
   'own-keys',
+  'rehearsal',
   'release',
   'second-serial-port',
   'shim-rollback',

@@ -1,19 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, expect, it } from 'vitest'
 import { sshKeyOf } from '../../mgmt/src/testing/ssh-keys.ts'
-import { GUESTS, inRepo } from '../lib/paths.ts'
+import { commandsOf } from '../lib/manual.ts'
+import { GUESTS } from '../lib/paths.ts'
 import { Workstation } from '../lib/workstation.ts'
 import { GUEST_MS, HOST_NAME, PASSWORD, type StageContext } from '../system/context.ts'
 import { rareCommands } from './command-line/rare-commands.ts'
 import { onContainer } from './lab/suite.ts'
-
-/** The commands below a heading of the manual. */
-function example(heading: string): string {
-  const page = readFileSync(inRepo('docs/command-line.md'), 'utf8')
-  const script = page.split(`## ${heading}\n\`\`\`sh\n`)[1]?.split('```')[0]
-  if (!script) throw new Error(`the manual has no example for "${heading}"`)
-  return script
-}
 
 function commandLine(context: StageContext): void {
   const user = new Workstation()
@@ -31,7 +24,9 @@ function commandLine(context: StageContext): void {
     await user.run(`${login(context.api.url)}; mkdir .ssh`)
     user.write('.ssh/id_ed25519.pub', `${sshKeyOf('ada')}\n`)
     user.write('debian-13.qcow2', readFileSync(GUESTS.disk))
-    expect(await user.run(example('Create a VM'))).toMatch(/^web\trunning\t1\t512\t.*shop,production$/)
+    expect(await user.run(commandsOf('command-line', 'Create a VM'))).toMatch(
+      /^web\trunning\t1\t512\t.*shop,production$/,
+    )
     const vm = await context.vm('web')
     await context.expectPower(vm, 'running')
     expect(await context.virsh(`domblkinfo ${vm.id} vda`)).toContain(`${20 * 2 ** 30}`)
@@ -58,7 +53,7 @@ function commandLine(context: StageContext): void {
   })
 
   it('runs the script of the manual', async () => {
-    expect(JSON.parse(await user.run(example('Scripts')))).toMatchObject({ name: 'web' })
+    expect(JSON.parse(await user.run(commandsOf('command-line', 'Scripts')))).toMatchObject({ name: 'web' })
     expect(await context.virsh('list --all')).toBe('')
   })
 

@@ -26,8 +26,12 @@ encryption: { mode: tpm }
 after: power-off
 `
 
+/** Gives the machine in `dir` firmware that trusts Microsoft's keys, with Secure Boot on. */
+export const useFactoryKeys = (dir: string): Promise<void> =>
+  copyFile(findFirmware().vars.replace(/fd$/, 'ms.fd'), join(dir, 'uefi-vars.fd'))
+
 /** The steps of docs/secure-boot.md. */
-async function enrolCertificate(appliance: Appliance): Promise<void> {
+export async function enrolCertificate(appliance: Appliance): Promise<void> {
   await pressAt(appliance, 'Verification failed', 'ret')
   await pressAt(appliance, 'Press any key to perform MOK management', 'spc')
   await pressAt(appliance, 'Enroll key from disk', 'down', 'ret')
@@ -59,7 +63,7 @@ export function installFactoryServer(name: string): StageContext {
     disk = join(dir, 'disk.qcow2')
     for (const file of [disk, join(dir, 'spare.qcow2')])
       execFileSync('qemu-img', ['create', '-f', 'qcow2', file, '16G'])
-    await copyFile(findFirmware().vars.replace(/fd$/, 'ms.fd'), join(dir, 'uefi-vars.fd'))
+    await useFactoryKeys(dir)
   }, STEP_MS)
   afterEach(async ({ task }) => {
     if (task.result?.state === 'fail') await machine?.saveArtifacts()
