@@ -2,9 +2,11 @@ import { readFile } from 'node:fs/promises'
 import { expect, it } from 'vitest'
 import type { HostDisk } from '../../mgmt/src/host/disks/disk.schema.ts'
 import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
+import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { CephCluster } from '../../mgmt/src/storage/types/ceph/cluster.schema.ts'
 import { until } from '../lib/wait.ts'
 import { HOST_NAME } from '../system/context.ts'
+import { ISOLATE, RECONNECT } from '../system/guard.ts'
 import { HOST_NETWORKS, hostNetworksOf } from '../system/host-network-changes.ts'
 import { processOf } from '../system/protected-vms.ts'
 import { BRAVO, BUSY_MS, CHARLIE, DATA_SERIAL } from '../system/three-hosts.ts'
@@ -66,6 +68,39 @@ onKernelHosts('encrypted Ceph on two hosts with a witness', options, hosts => {
   })
 
   site.starts()
+
+  it('continues with the guest on one host when the two lose each other, and both reach the witness', async () => {
+    const sides = [
+      { name: HOST_NAME, id: await idOf(HOST_NAME), context: site.on(HOST_NAME) },
+      {
+        name: BRAVO.name,
+        id: await idOf(BRAVO.name),
+        context: Object.assign(site.on(BRAVO.name), { api: await hosts.loggedIn(BRAVO) }),
+      },
+    ]
+    const hasPool = async ({ id, context }: (typeof sides)[number]) => {
+      const { state } = await context.api.get<Pool>('/api/v1/pools/ceph')
+      return state.hosts?.find(({ hostId }) => hostId === id)?.status === 'online'
+    }
+    const processes = () => Promise.all(sides.map(({ context }) => processOf(context.machine, site.guest().vm)))
+    await site.guest().mark(site.on(BRAVO.name))
+    await site.on(BRAVO.name).run(ISOLATE)
+    const cutAt = performance.now()
+    const onlySide = async () => {
+      const [online, running] = [await Promise.all(sides.map(hasPool)), await processes()]
+      return online.includes(false) && running.includes('') && sides.find((_, at) => online[at] && running[at] !== '')
+    }
+    const winner = await until('the pool and the guest are on one host', onlySide, patiently)
+    await site.guest().expectData(winner.context)
+    await site.guest().mark(winner.context)
+    console.log(`It has written on ${winner.name} after ${Math.round((performance.now() - cutAt) / 1000)} s.`)
+    await site.on(BRAVO.name).run(RECONNECT)
+    await hosts.allOnline()
+    await untilWhole()
+    if (winner.name !== BRAVO.name) await site.moveToBravo()
+    await site.guest().expectData(site.on(BRAVO.name))
+    expect((await processes())[0]).toBe('')
+  })
 
   it('moves to the storage network under the running guest', { timeout: 1_800_000 }, async () => {
     await networks.apply(networkOf(NAMES))
