@@ -204,6 +204,10 @@ export function cephStage(context: StageContext): void {
       using serial = await guestConsole(context, vm)
       expect(await sum(serial)).toBe(written)
       expect(await context.run('cat /sys/bus/rbd/devices/*/client_addr')).toContain(STORAGE_ADDRESS)
+      // A client that was unmapped too late would look for the former monitor until the next boot.
+      expect(await context.run('ls -d /sys/kernel/debug/ceph/*client* | wc -l')).toBe(
+        await context.run('ls /sys/bus/rbd/devices | wc -l'),
+      )
     })
 
     it('gives up a disk when its data is on the others, and takes another one', async () => {

@@ -55,8 +55,8 @@ export function cephClients(keys: Pick<CephStore, 'get'>) {
   }
   return {
     /** The pools in Ceph that this host uses. */
-    pools: (): rbd.RbdPool[] =>
-      [...written].map(([id, { user, pool }]) => ({ configFile: daemons.clientConfig(id), user, pool })),
+    pools: (): (rbd.RbdPool & { id: string })[] =>
+      [...written].map(([id, { user, pool }]) => ({ id, configFile: daemons.clientConfig(id), user, pool })),
     write: (poolId: string, access: CephAccess) => inTurn(() => write(poolId, access)),
     async remove(poolId: string): Promise<void> {
       written.delete(poolId)

@@ -10,7 +10,7 @@ import { memberNamed } from './ceph.members.ts'
 import { poll } from './ceph.poll.ts'
 import { nameOfHost } from './ceph.rules.ts'
 import type { CephStore } from './ceph.store.ts'
-import { addressOn, requireNetwork } from './network.rules.ts'
+import { addressOn, isOnlyMonitorOutside, requireNetwork } from './network.rules.ts'
 import { cephNetworkStore } from './network.store.ts'
 
 /** Where the daemons of a host listen. */
@@ -92,6 +92,15 @@ export function cephNetworks({ hostId, store, addresses, peers, keys, asAdminist
     bestOf: async (poolId: string) => await bestIn(await networks.nameFor(poolId, hostId)),
     isEncrypted: async (poolId: string) => (await networks.sourceOf(poolId))?.encrypted === true,
 
+    /** True from the turn of its host, which is the last one, until it has its new address. */
+    async isOnlyMonitorMoving(poolId: string): Promise<boolean> {
+      const access = await keys.get(poolId)
+      if (access?.own === undefined || access.staying !== undefined) return false
+      const source = await networks.sourceOf(poolId)
+      const wanted = source?.network ?? null
+      return source !== undefined && isOnlyMonitorOutside(await networks.confirmed(), wanted, access.monitors)
+    },
+
     /** Whether the network of a pool leads to a host. */
     async reaches(poolId: string, id: string): Promise<boolean> {
       const name = await networks.nameFor(poolId, id)
@@ -105,7 +114,7 @@ export function cephNetworks({ hostId, store, addresses, peers, keys, asAdminist
      */
     async change(pool: PoolRef, to: string | null, save: () => Promise<void>, task: PoolTask): Promise<void> {
       const { osds, monitors } = await asAdministrator(pool, readMonitorView)
-      const names = new Set([...osds.map(({ host }) => host), ...monitors])
+      const names = new Set([...osds.map(({ host }) => host).filter(host => !monitors.includes(host)), ...monitors])
       const ids = [...names].flatMap(name => memberNamed(peers, name) ?? [])
       // Also the hosts without daemons, whose VMs use the pool.
       for (const { hostId: id, address } of (await networks.confirmed()).find(({ name }) => name === to)?.hosts ?? [])

@@ -40,3 +40,13 @@ export const keepsAddresses = (before: HostNetwork, after: HostNetwork | undefin
   after?.subnet === before.subnet &&
   after.purposes.includes('storage') &&
   before.hosts.every(({ hostId, address }) => !hostIds.includes(hostId) || addressOn(after, hostId) === address)
+
+/** Whether the only monitor of a pool is outside of the network `wanted`, and so has to move. */
+export function isOnlyMonitorOutside(
+  networks: readonly HostNetwork[],
+  wanted: string | null,
+  [monitor, ...others]: readonly string[],
+): boolean {
+  const current = networks.find(({ hosts }) => hosts.some(({ address }) => address === monitor))?.name ?? null
+  return monitor !== undefined && others.length === 0 && current !== wanted
+}

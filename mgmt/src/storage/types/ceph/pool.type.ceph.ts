@@ -263,6 +263,9 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
 
     async reconcile() {
       await clients.refresh()
+      // Once the monitor has moved, the kernel would wait for it until the next boot.
+      for (const { id, pool } of clients.pools())
+        if (await networks.isOnlyMonitorMoving(id)) await rbd.disconnectAll(pool)
       await releaseOthers(clients.pools())
       await inTurn(reconcileHere)
     },
