@@ -127,6 +127,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'ups',
       'updates',
       'upgrade-notes',
+      'earlier-upgrades',
       'releasing',
       'time',
       'console-menu',

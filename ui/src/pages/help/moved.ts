@@ -1,3 +1,18 @@
+/** Sections of the upgrade notes that now have a page for earlier versions. */
+const EARLIER_UPGRADES = [
+  'after-you-update-from-level-1',
+  'an-existing-disk-of-make-run',
+  'before-you-update-from-level-1',
+  'guests-that-tag-their-own-vlans',
+  'hosts-with-several-connected-interfaces',
+  'mixed-versions-and-rollback-at-level-1',
+  'projects',
+  'terraform-and-ansible',
+  'two-hosts-with-ha',
+  'vms-in-shared-disk-pools',
+  'vms-on-nat-and-overlay-networks',
+]
+
 /** Addresses below `/help/` of released versions, and where their content is now: bookmarks keep working. */
 const MOVED = new Map(
   Object.entries({
@@ -94,9 +109,10 @@ const MOVED = new Map(
     'updates#going-back': 'updates#go-back-to-the-previous-version',
     'updates#installing-a-new-version': 'updates#install-a-new-version',
     'updates#when-it-goes-wrong': 'updates#when-an-update-fails',
-    'upgrade-notes#after-you-update': 'upgrade-notes#after-you-update-from-level-1',
-    'upgrade-notes#before-you-update': 'upgrade-notes#before-you-update-from-level-1',
-    'upgrade-notes#mixed-versions-and-rollback': 'upgrade-notes#mixed-versions-and-rollback-at-level-1',
+    ...Object.fromEntries(EARLIER_UPGRADES.map(name => [`upgrade-notes#${name}`, `earlier-upgrades#${name}`])),
+    'upgrade-notes#after-you-update': 'earlier-upgrades#after-you-update-from-level-1',
+    'upgrade-notes#before-you-update': 'earlier-upgrades#before-you-update-from-level-1',
+    'upgrade-notes#mixed-versions-and-rollback': 'earlier-upgrades#mixed-versions-and-rollback-at-level-1',
     'virtual-machines#advanced-hardware': 'vm-hardware#advanced-hardware',
     'virtual-machines#change': 'vm-hardware#edit-the-hardware',
     'virtual-machines#clones-and-templates': 'clones',
