@@ -51,7 +51,7 @@ export async function fileOf({ api }: StageContext, volumeId: string | undefined
 export async function startCountingGuest(
   context: StageContext,
   name: string,
-  { poolId = 'local', ticks = 2, sizeMiB = 8 } = {},
+  { poolId = 'local', ticks = 2, sizeMiB = 8, hostId = undefined as string | undefined } = {},
 ): Promise<Vm> {
   const disks = []
   for (const letter of 'ab') {
@@ -67,7 +67,7 @@ export async function startCountingGuest(
     `echo ${bootSector(ticks).toString('base64')} | base64 -d >/run/${name}.boot && ${write}`,
     context.taskMs,
   )
-  return await context.createVm({ name, memoryMiB: 64, disks, start: true })
+  return await context.createVm({ name, memoryMiB: 64, disks, start: true, ...(hostId && { hostId }) })
 }
 
 /** The number that the guest is writing, or has written last. */

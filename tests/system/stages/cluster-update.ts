@@ -1,10 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { updateSigner } from '../../../image/signing.ts'
 import type { Cluster } from '../../../mgmt/src/cluster/cluster.schema.ts'
-import type { RollingCheck, RollingState } from '../../../mgmt/src/cluster/rolling/rolling.schema.ts'
+import type { RollingState } from '../../../mgmt/src/cluster/rolling/rolling.schema.ts'
 import { SUPPORTED_LEVEL } from '../../../mgmt/src/core/level/level.rules.ts'
 import type { HostUpdate } from '../../../mgmt/src/host/updates/update.schema.ts'
 import type { Pool } from '../../../mgmt/src/storage/storage.schema.ts'
+import { daysFromNow, feedServer } from '../../../mgmt/src/testing/feed-server.ts'
 import type { Vm } from '../../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../../lib/api.ts'
 import { GUESTS } from '../../lib/paths.ts'
@@ -18,8 +20,11 @@ import { guestConsole } from '../guest-console.ts'
 import type { Machine } from '../machine.ts'
 import { ProtectedVms, processOf } from '../protected-vms.ts'
 import { BRAVO, BUSY_MS, type NfsExport, soon } from '../three-hosts.ts'
+import { builtVersion } from '../update.images.ts'
+import { addProtectedCounter } from './protected-counter.ts'
 
 const ROLLING = '/api/v1/cluster/rolling-restart'
+const FEED = '/api/v1/cluster/update-feed'
 const CONFIRM = '/api/v1/cluster/actions/confirm-update'
 const OLD_LEVEL = levelOf(PREVIOUS)
 /** A feature of the old level. */
@@ -34,15 +39,15 @@ async function expectRefused(api: ApiClient, path: string, reason: string): Prom
   expect(await api.call('POST', path)).toMatchObject(refusal)
 }
 
-/** Updates all hosts with the file that the first one has, and rejects as soon as the update stops. */
-async function updateAllHosts(hosts: EmulatedHosts): Promise<void> {
-  const isReady = async () => {
-    const { obstacles } = await hosts.api.get<RollingCheck>(`${ROLLING}/check?update=true`)
-    if (obstacles.length > 0) throw new Error(obstacles.join(' '))
-    return true
-  }
-  await until('nothing blocks the update', isReady, soon)
-  await hosts.api.post(ROLLING, { update: true, moveVms: true })
+/** Has the cluster find `version` in a feed and update all hosts to it, and rejects as soon as the update stops. */
+async function updateAllHosts(hosts: EmulatedHosts, version: string, bundle: string): Promise<void> {
+  await using server = await feedServer(updateSigner())
+  // The clocks of the hosts may be slowed down.
+  server.publish([server.add(version, await readFile(bundle))], { issuedAt: daysFromNow(-1) })
+  await hosts.api.change('PUT', '/api/v1/settings/update-feed', { url: server.urlAt('10.0.2.2') })
+  expect(await hosts.api.post(`${FEED}/actions/check`)).toMatchObject({ status: 'current', available: { version } })
+  const install = () => hosts.api.post<{ taskId: string }>(`${FEED}/actions/install`, { version })
+  await hosts.longTaskDone(await until('nothing blocks the update', install, soon), 2 * BUSY_MS)
   let shown = ''
   const ended = async () => {
     const { current } = await hosts.api.get<RollingState>(ROLLING)
@@ -67,6 +72,7 @@ export function clusterUpdateStage(hosts: EmulatedHosts, bundle: () => string): 
     let nfs: NfsExport | undefined
     let vm: Vm
     let boot: string | undefined
+    let expectCounterIntact: () => Promise<void>
     /** The path of the first host's versions. */
     let update = ''
 
@@ -113,17 +119,24 @@ export function clusterUpdateStage(hosts: EmulatedHosts, bundle: () => string): 
       }
       boot = await vms.bootOf(vm)
       await hosts.allOnline()
+      const hostOf = async (guest: Vm) =>
+        Object.assign(context(), { machine: vms.machineOf((await vms.stateOf(guest)).hostName) })
+      expectCounterIntact = await addProtectedCounter({
+        first: context,
+        hostOf,
+        hostId,
+        poolId,
+        backupTarget: nfs.source,
+      })
     }, timeout)
     afterAll(async () => await nfs?.stop())
 
-    it('are updated one after another, and the guest is migrated to the new version', { timeout }, async () => {
-      const options = { body: await readFile(bundle()), timeoutMs: 2 * BUSY_MS }
-      const { status, bytes, body } = await hosts.api.call<HostUpdate>('POST', `${update}/bundle`, options)
-      expect(status, bytes.toString()).toBe(200)
-      expect(body).toMatchObject({ running: versions.old, staged: { isOlder: false } })
-      expect(body).toMatchObject({ level: { supported: OLD_LEVEL }, staged: { level: SUPPORTED_LEVEL } })
-      versions.new = body.staged?.version ?? ''
-      await updateAllHosts(hosts)
+    it('follow the feed and are updated one after another, and the guest is migrated to the new version', {
+      timeout,
+    }, async () => {
+      expect(await hosts.api.get(update)).toMatchObject({ running: versions.old, level: { supported: OLD_LEVEL } })
+      versions.new = await builtVersion()
+      await updateAllHosts(hosts, versions.new, bundle())
       expect(await running()).toEqual([versions.new, versions.new])
       await expectSameGuest()
     })
@@ -166,6 +179,8 @@ export function clusterUpdateStage(hosts: EmulatedHosts, bundle: () => string): 
         )
       await expectSameGuest()
     })
+
+    it('have kept the snapshots, the backup job and the replica of a guest', { timeout }, () => expectCounterIntact())
 
     it('start the VM of the old version again, with its data', { timeout }, async () => {
       await until('both hosts use the pool', onlinePool, soon)
