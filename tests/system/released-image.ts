@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { buildLock } from '../../image/build-lock.ts'
 import { inputsHash } from '../../image/inputs.ts'
@@ -8,18 +8,28 @@ import type { Release } from '../lib/releases.ts'
 
 const BUILD_MS = 1_800_000
 
+/** A release shares no lists and trees of packages: it has other sources, and would replace those of the work tree. */
+async function shareTools(cache: string): Promise<void> {
+  const own = process.env.LQX_CACHE_DIR ?? inRepo('build/cache')
+  await mkdir(cache, { recursive: true })
+  for (const name of await readdir(own))
+    if (/^(mkosi|ckbcomp|guest-loader|boot-loader-|tools-)/.test(name))
+      await symlink(join(own, name), join(cache, name))
+}
+
 /** Runs a script of a release in a clone, because the build takes its version from git. */
 export async function build(release: Release, source: string, script = 'image/build.ts'): Promise<void> {
   const run = (cwd: string, program: string, ...args: string[]) =>
     execFileSync(program, args, {
       cwd,
-      env: { LQX_CACHE_DIR: inRepo('build/cache'), ...process.env },
+      env: { ...process.env, LQX_CACHE_DIR: undefined },
       stdio: ['ignore', 'ignore', 'inherit'],
       timeout: BUILD_MS,
     })
   run(inRepo('.'), 'git', 'clone', '--quiet', '--shared', '--no-checkout', '.', source)
   run(source, 'git', 'checkout', '--quiet', '--detach', release)
   for (const name of ['keys', 'node_modules']) await symlink(inRepo(name), join(source, name))
+  await shareTools(join(source, 'build/cache'))
   run(source, process.execPath, script)
 }
 
