@@ -121,8 +121,9 @@ export function cephOnHostsStage(hosts: ThreeHosts, extension: string): void {
       expect(groups.length).toBeGreaterThan(0)
       for (const { acting } of groups) expect([...acting].sort()).toEqual([0, 1, 2])
       // Each knows all monitors, to start without the first.
+      const count = "sed -n 's/^mon host = //p' /var/lib/ceph/ceph.conf | tr , '\\n' | wc -l"
       for (const machine of machines())
-        expect(await run(machine, "sed -n 's/^mon host = //p' /var/lib/ceph/ceph.conf | tr , '\\n' | wc -l")).toBe('3')
+        await until('the host has stored all monitors', async () => (await run(machine, count)) === '3', soon)
     }, 1_200_000)
 
     it('has the disk of a VM, which writes on while a host is gone', async () => {
