@@ -75,6 +75,13 @@ export function iscsiCrashStage(context: StageContext): void {
       1_800_000 * ROUNDS,
     )
 
+    it('joins the paths again when a disconnection got no further than removing their device', async () => {
+      await done(connect)
+      await context.run(`multipath -f ${(await disk()).path}`)
+      await disk()
+      await done(disconnect)
+    }, 900_000)
+
     it(
       'leaves a whole pool on the shared disk, or a blank disk',
       async () => {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
 import { iscsiSessions, multipathOf } from '../../system/disks/iscsi.sysfs.ts'
 import * as iscsiadm from '../../system/disks/iscsiadm.ts'
-import { reinstatePaths, removeMultipath, startMultipath } from '../../system/disks/multipath.ts'
+import { addPath, reinstatePaths, removeMultipath, startMultipath } from '../../system/disks/multipath.ts'
 import type { IscsiDriver } from './iscsi.driver.ts'
 import { createPathRecovery } from './iscsi.path-recovery.ts'
 import { discoveryRefused, type Portal, portalText, usedText } from './iscsi.rules.ts'
@@ -109,6 +109,11 @@ export function createLinuxIscsiDriver(): IscsiDriver {
         })
       }
       await iscsiadm.disconnect(target)
+    },
+
+    async joinPaths() {
+      const disks = (await iscsiSessions()).filter(({ isConnected }) => isConnected).flatMap(({ disks }) => disks)
+      for (const disk of disks) if ((await multipathOf(disk)) === undefined) await addPath(disk)
     },
 
     async revive() {

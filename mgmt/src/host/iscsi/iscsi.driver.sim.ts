@@ -42,6 +42,7 @@ export function createSimIscsiDriver(): IscsiDriver {
         of(hostId).filter(each => each.target !== target),
       )
     },
+    joinPaths: async () => {},
     revive: async () => {},
     rescan: async () => {},
   }

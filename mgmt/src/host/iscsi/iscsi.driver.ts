@@ -34,6 +34,8 @@ export interface IscsiDriver {
   usedDisk(hostId: string, target: string): Promise<string | undefined>
   /** Ends all sessions with a target. Throws `in_use` while one of its disks is in use. */
   disconnect(hostId: string, target: string): Promise<void>
+  /** Gives the disks their multipath devices back, after a disconnection that removed them but not the sessions. */
+  joinPaths(): Promise<void>
   /** Reinstates disks whose connection is back. To be called every few seconds. */
   revive(): Promise<void>
   /** Finds disks that were added, and new sizes. */

@@ -77,6 +77,13 @@ export function keepConnected(
         atOnce: true,
         run: connectAll,
       })
+      workers.add('iscsi-multipath', {
+        title: 'Joining the paths of iSCSI disks',
+        everyMs: retryMs,
+        when: () => isUsed,
+        // Not during a disconnection, which removes the multipath devices first.
+        run: () => inTurn(() => driver.joinPaths()),
+      })
       workers.add('iscsi-paths', {
         title: 'Restoring failed iSCSI paths',
         // Guests wait for these disks.

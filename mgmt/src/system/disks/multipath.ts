@@ -14,6 +14,11 @@ export async function hasRegisteredDisks(): Promise<boolean> {
   return /^\//m.test(await readFile('/etc/multipath/wwids', 'utf8').catch(() => ''))
 }
 
+/** Adds a disk (`sdb`) to such a device, and creates that if it is missing. */
+export async function addPath(disk: string): Promise<void> {
+  await runOutside('multipathd', ['add', 'path', disk], { network: true })
+}
+
 /** Removes such a device. Rejects while it is in use. */
 export async function removeMultipath(name: string): Promise<void> {
   await runOutside('multipath', ['-f', name], { capabilities: CAPABILITIES, network: true })
