@@ -30,10 +30,11 @@ export const script = (text: string) => `#!/bin/sh\nset -eu\n${text.trim()}\n`
 /** A unit that succeeds without doing its work. */
 const idle = (unit: string) => ({ [`${UNITS}/${unit}.d/lab.conf`]: '[Service]\nExecStart=\nExecStart=/usr/bin/true\n' })
 
-/** In place of the script that installs updates. */
-export const WITHOUT_BOOT_LOADER = script(`
+/** In place of the script that installs updates. `kernel` is the path of the file that a boot partition would have. */
+export const withoutBootLoader = (kernel: string): string =>
+  script(`
   if [ "$1" = share ]; then
-    exec install -D /lab/limiquantix.efi /var/lib/limiquantix/netboot/limiquantix.efi
+    exec install -D ${kernel} /var/lib/limiquantix/netboot/limiquantix.efi
   fi
   [ "$1" = status ]
   . /usr/lib/os-release
@@ -51,7 +52,7 @@ export const STAND_INS: readonly StandIn[] = [
       'limiquantix-health-uncounted.service',
     ],
     files: {
-      'usr/lib/limiquantix/update': WITHOUT_BOOT_LOADER,
+      'usr/lib/limiquantix/update': withoutBootLoader('/lab/limiquantix.efi'),
     },
     journal: [/^libvirtd: .*(dmi\/id|dmidecode)/],
     // Those of the build machine, which the host could list but not open.

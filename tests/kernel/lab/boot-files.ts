@@ -14,6 +14,7 @@ const BOOT_FILES = {
   initrd: join(DIRECTORY, 'initrd'),
   commandLine: join(DIRECTORY, 'cmdline'),
   clock: join(DIRECTORY, 'clock.so'),
+  uki: IMAGE_UKI,
 }
 const DISK_BYTES = 12 * 1024 ** 3
 
@@ -26,8 +27,8 @@ export function pinnedBootFiles(): typeof BOOT_FILES {
     execFileSync('mount', ['--bind', file, target])
     return target
   }
-  const { disk, initrd, commandLine, clock } = BOOT_FILES
-  pinned ??= { disk: pin(disk), initrd: pin(initrd), commandLine: pin(commandLine), clock: pin(clock) }
+  const { disk, initrd, commandLine, clock, uki } = BOOT_FILES
+  pinned ??= { disk: pin(disk), initrd: pin(initrd), commandLine: pin(commandLine), clock: pin(clock), uki: pin(uki) }
   return pinned
 }
 

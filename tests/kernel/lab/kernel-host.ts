@@ -63,6 +63,7 @@ export class KernelHost implements Machine {
     for (const each of ['disks', 'sizes', 'pulled', 'units']) mkdirSync(this.own(each), { recursive: true })
     writeFileSync(this.own('product_uuid'), randomUUID())
     writeFileSync(this.own('number'), this.number)
+    copyFileSync(this.files.uki, this.own('limiquantix.efi'))
     this.useLayers(QUICK_LAYERS)
     this.shell = new DebugShell(this.offerShell('shell.sock', SHELL_FD))
     this.offerShell('spare-shell.sock', SPARE_SHELL_FD)

@@ -1,4 +1,4 @@
-import { script, WITHOUT_BOOT_LOADER } from '../../../image/containers/stand-ins.ts'
+import { script, withoutBootLoader } from '../../../image/containers/stand-ins.ts'
 
 /**
  * Everything in which a host on User Mode Linux differs from an installed one (ADR 212). It boots the initrd and the
@@ -91,4 +91,4 @@ export const STAND_INS: Readonly<Record<string, string>> = {
 }
 
 /** Scripts that lie over those of the image. */
-export const SCRIPTS = { 'usr/lib/limiquantix/update': WITHOUT_BOOT_LOADER }
+export const SCRIPTS = { 'usr/lib/limiquantix/update': withoutBootLoader(`${OWN}/limiquantix.efi`) }
