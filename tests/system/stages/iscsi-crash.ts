@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { HostDisk } from '../../../mgmt/src/host/disks/disk.schema.ts'
 import type { HostIscsi } from '../../../mgmt/src/host/iscsi/iscsi.schema.ts'
@@ -77,7 +78,7 @@ export function iscsiCrashStage(context: StageContext): void {
 
     it('joins the paths again when a disconnection got no further than removing their device', async () => {
       await done(connect)
-      await context.run(`multipath -f ${(await disk()).path}`)
+      await context.run(`multipath -f ${basename((await disk()).path)}`)
       await disk()
       await done(disconnect)
     }, 900_000)
