@@ -52,7 +52,8 @@ onKernelHosts(
         await vm.writeElsewhere()
         await vm.power(false)
         await migrate(vm, HOST_NAME)
-        await expectRead(vm, 'the changed')
+        // This host maps the image only when it needs it, so the test has no device to write to.
+        await expectRead(vm, 'the changed', { write: false })
         expect(ceph.run('rbd', '--pool', 'vms', 'ls', '--long').match(/lqx-backup-/g)).toHaveLength(1)
       })
     })

@@ -24,8 +24,8 @@ export function migratingBackups(hosts: ThreeHosts) {
         (await hosts.named<Pool>('pools', pool)).state.hosts?.filter(each => each.status === 'online').length === 2
       await until('both hosts use the pool', isShared, soon)
     },
-    async expectRead(vm: ModelledVm, which: string) {
-      await vm.writeElsewhere()
+    async expectRead(vm: ModelledVm, which: string, { write = true } = {}) {
+      if (write) await vm.writeElsewhere()
       const { read, log } = await vm.backUp()
       expect(read, log).toBe(which)
       if (!which.includes('all')) expect(Number(/^Read (\S+) MiB/m.exec(log)?.[1])).toBeLessThan(3)
