@@ -12,6 +12,7 @@ import { nameOfHost } from './ceph.rules.ts'
 import type { CephStore } from './ceph.store.ts'
 import { addressOn, isOnlyMonitorOutside, requireNetwork } from './network.rules.ts'
 import { cephNetworkStore } from './network.store.ts'
+import { hostsOf } from './placement.rules.ts'
 
 /** Where the daemons of a host listen. */
 export interface Place {
@@ -114,8 +115,8 @@ export function cephNetworks({ hostId, store, addresses, peers, keys, asAdminist
      */
     async change(pool: PoolRef, to: string | null, save: () => Promise<void>, task: PoolTask): Promise<void> {
       const { osds, monitors } = await asAdministrator(pool, readMonitorView)
-      const names = new Set([...osds.map(({ host }) => host).filter(host => !monitors.includes(host)), ...monitors])
-      const ids = [...names].flatMap(name => memberNamed(peers, name) ?? [])
+      const names = [...hostsOf(osds).filter(host => !monitors.includes(host)), ...monitors]
+      const ids = names.flatMap(name => memberNamed(peers, name) ?? [])
       // Also the hosts without daemons, whose VMs use the pool.
       for (const { hostId: id, address } of (await networks.confirmed()).find(({ name }) => name === to)?.hosts ?? [])
         if (id !== hostId && (await peers.responds(id)) && !(await isAddressAlive(address, MONITOR_PORT)))
