@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Cluster, JoinPlan } from '../../mgmt/src/cluster/cluster.schema.ts'
 import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
+import type { Host } from '../../mgmt/src/host/overview/host.schema.ts'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
@@ -153,8 +154,13 @@ export function clusterStage(release: Release): void {
           SOON,
         )
       }
-      // Each version is the source host and the target host.
-      for (const name of ['alpha', 'bravo', 'alpha']) await migrateTo(name)
+      await migrateTo('alpha')
+      const versions = new Set(
+        (await api.get<{ items: Host[] }>('/api/v1/hosts')).items.map(({ state }) => state.version),
+      )
+      // Run from the sources, the two have the same version until it is raised after a release.
+      if (versions.size === 1) for (const name of ['bravo', 'alpha']) await migrateTo(name)
+      else await expect(migrateTo('bravo')).rejects.toThrow('bravo has an older version')
       await bravo.restart()
       for (const member of [bravo, alpha]) await whenWhole(member)
       expect(await place()).toBe('running on alpha')
