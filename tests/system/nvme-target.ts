@@ -20,6 +20,8 @@ export function nvmeTarget(context: StageContext, portals: readonly string[] = P
     /** Also after a reboot, with the same data. No host is allowed yet. */
     async start() {
       await run('mount --mkdir -t configfs none /run/configfs', `truncate -s '>1G' ${FILE}`)
+      // The shipped kernel has it as a module, and User Mode Linux has it built in.
+      await run(`test -d ${ROOT} || modprobe nvmet-tcp`)
       await set(`${SUBSYSTEM}/namespaces/1`, { device_path: FILE, device_uuid: NAMESPACE_UUID, enable: 1 })
       for (const [index, address] of portals.entries()) {
         const port = `${ROOT}/ports/${index + 1}`
