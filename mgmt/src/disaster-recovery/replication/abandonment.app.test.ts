@@ -48,6 +48,22 @@ it('keeps the standby of a deleted replication for the days that the target sets
   expect([await exists('web'), (await sites.dr.api.get('/volumes')).total]).toEqual([false, 0])
 })
 
+it('keeps a first copy that the source has seen committed, and that the target has not recorded yet', async () => {
+  await sites.createVm('fresh')
+  const states = sites.dr.deps.features.standbyStates.service
+  const { change, get } = states
+  const asked = Promise.withResolvers<void>()
+  using _late = vi.spyOn(states, 'change').mockImplementation(async (of, next) => {
+    if (next.held) await asked.promise
+    return await change(of, next)
+  })
+  await replicate('fresh')
+  await expect.poll(() => sites.hq.api.get('/replications/fresh'), SOON).toMatchObject({ state: { status: 'ready' } })
+  using _read = vi.spyOn(states, 'get').mockImplementation(of => get(of).finally(asked.resolve))
+  await abandon('fresh')
+  expect(await standby('fresh')).toMatchObject({ state: { status: 'abandoned', disks: [expect.anything()] } })
+})
+
 it('deletes none that is paused, in a plan or being tested, and says so', async () => {
   const { dr } = sites
   const names = ['planned', 'paused', 'tested']

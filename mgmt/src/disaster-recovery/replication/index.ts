@@ -21,7 +21,7 @@ export function replicationFeature(feature: FeatureContext, shared: StandbyConte
   const service = createReplicationService(context, scheduler)
   const states = replicaStates(context)
   const receiver = createReceiver(context, states)
-  const abandonment = serveAttachments(context, parts)
+  const abandonment = serveAttachments(context, states, parts)
 
   const replicas: ReplicaPort = {
     points: recoveryPoints(context, states),

@@ -7,6 +7,7 @@ import { memberIdsOf } from '../../recovery-plans/plan.rules.ts'
 import { expiryOf } from '../../standby/abandonment.rules.ts'
 import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
 import type { ReplicationContext } from '../replication.context.ts'
+import type { ReplicaStates } from './replica-state.ts'
 
 const CHECK_MS = 600_000
 
@@ -16,6 +17,7 @@ export const plannedIds = async ({ core }: ReplicationContext): Promise<string[]
 /** Keeps the replicas whose replication has been deleted, until their time is over. `inTurn` excludes their adoption. */
 export function createAbandonment(
   context: ReplicationContext,
+  states: ReplicaStates,
   removeStandby: (id: string) => Promise<void>,
   inTurn: ReturnType<typeof inTurnsByKey>,
 ) {
@@ -53,7 +55,8 @@ export function createAbandonment(
       const { held, formerVm, abandonedAt } = await standbys.get(standby)
       // Within a cluster, whoever deletes a replication may delete its standby too.
       const isOwn = standby.config.replication?.siteId === null
-      const hasNothing = held === null && formerVm === undefined
+      // The source hears of a commit before the record shows it, so only the engine can tell that there is none.
+      const hasNothing = !isOwn && held === null && formerVm === undefined && (await states.publish(standby)) === null
       if ((isOwn || hasNothing) && (await removeUnlessInUse(standby))) return
       // Below this level, it stays without a date, and raises the alert of an old replica.
       if (abandonedAt !== undefined || core.level.current() < 4) return

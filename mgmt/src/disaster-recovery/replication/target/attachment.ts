@@ -14,6 +14,7 @@ import type { ReplicationContext } from '../replication.context.ts'
 import { createAbandonment, plannedIds } from './abandonment.ts'
 import { choosePlace, type Place, placesFor, requireBytes, requireGrant, requirePools } from './admission.rules.ts'
 import { formerSettings } from './former-settings.ts'
+import type { ReplicaStates } from './replica-state.ts'
 import { bytesBeside, replicasOf } from './volumes.ts'
 
 /** Bounds the records that another site can add to the store. */
@@ -55,11 +56,11 @@ async function takeDisks(context: ReplicationContext, standby: StoredStandby, vm
 }
 
 /** Lets sources create, abandon and adopt their standby VMs. */
-export function serveAttachments(context: ReplicationContext, parts: AttachmentParts) {
+export function serveAttachments(context: ReplicationContext, states: ReplicaStates, parts: AttachmentParts) {
   const { core, vms, ports } = context
   const store = openKind(core, standbyKind)
   const inTurn = inTurnsByKey()
-  const abandonment = createAbandonment(context, parts.removeStandby, inTurn)
+  const abandonment = createAbandonment(context, states, parts.removeStandby, inTurn)
 
   const placesOf = async (caller: SiteCaller): Promise<Place[]> => {
     const hosts = (await ports.placement.hostStatuses()).filter(({ state }) => state.status === 'online')
