@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
+import { oneByOne } from '../../core/lib/together.ts'
 import { iscsiSessions, multipathOf } from '../../system/disks/iscsi.sysfs.ts'
 import * as iscsiadm from '../../system/disks/iscsiadm.ts'
 import { addPath, reinstatePaths, removeMultipath, startMultipath } from '../../system/disks/multipath.ts'
@@ -113,7 +114,9 @@ export function createLinuxIscsiDriver(): IscsiDriver {
 
     async joinPaths() {
       const disks = (await iscsiSessions()).filter(({ isConnected }) => isConnected).flatMap(({ disks }) => disks)
-      for (const disk of disks) if ((await multipathOf(disk)) === undefined) await addPath(disk)
+      await oneByOne(disks, async disk => {
+        if ((await multipathOf(disk)) === undefined) await addPath(disk)
+      })
     },
 
     async revive() {
