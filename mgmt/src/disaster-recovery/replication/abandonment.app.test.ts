@@ -54,7 +54,7 @@ it('keeps a first copy that the source has seen committed, and that the target h
   const { change, get } = states
   const asked = Promise.withResolvers<void>()
   using _late = vi.spyOn(states, 'change').mockImplementation(async (of, next) => {
-    if (next.held) await asked.promise
+    if (next?.held) await asked.promise
     return await change(of, next)
   })
   await replicate('fresh')
