@@ -30,6 +30,8 @@ const pack = async () =>
     platform: 'node',
     format: 'cjs',
     external: ['better-sqlite3'],
+    // An export starts its VMDK writer from the sources, and nothing else in the service asks for its directory.
+    define: { 'import.meta.dirname': JSON.stringify(join(root, 'mgmt/src/system/disks/vmdk')) },
     logLevel: 'error',
     logOverride: { 'empty-import-meta': 'silent' },
   })
