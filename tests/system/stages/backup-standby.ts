@@ -151,7 +151,7 @@ export function backupStandbyStage(site: BackupRequests, poolIds: string[], seco
       await moved.write(7)
       await moved.power(false)
       const last = await moved.backUp()
-      await site.done(site.post(`${PATH}/actions/fail-over`, {}))
+      await site.done(site.post(`${PATH}/actions/fail-over`, { update: true }))
       await expectDisks(site, await site.vm(vm.id), last.content)
     })
   })
