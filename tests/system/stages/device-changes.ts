@@ -88,7 +88,8 @@ export function deviceChangesStage(context: StageContext): void {
       using serial = await guestConsole(context, vm)
       // QEMU cannot allocate space in an immutable file, and others do not find it.
       await context.run(`mv ${file} ${file}.away && chattr +i ${file}.away`)
-      const write = 'sh dd if=/dev/urandom of=/dev/vda bs=4k seek=200000 count=1 conv=fsync; echo code=$?'
+      // XFS still accepts plain writes. This one is smaller than a subcluster, so QEMU has to allocate the rest.
+      const write = 'sh dd if=/dev/urandom of=/dev/vda seek=1600000 count=1 oflag=direct conv=fsync; echo code=$?'
       const written = serial.command(write, /code=(\d+)\s/, 2 * GUEST_MS)
       await context.expectPower(vm, 'paused')
       const isRaised = async () =>
