@@ -6,11 +6,12 @@ import type { Workstation } from '../../lib/workstation.ts'
 
 export function packerStage(user: Workstation): void {
   it('Packer builds a template, whose clone has its own identity', { timeout: 1_800_000 }, async () => {
-    // Two emulated CPUs boot no faster, and less reliably.
-    user.write(
-      'template.pkr.hcl',
-      exampleOf('packer', 'template.pkr.hcl').replace('--template', '$& --cpus 1 --memory 512M'),
-    )
+    const template = exampleOf('packer', 'template.pkr.hcl')
+      // Packer uses KVM wherever /dev/kvm exists, also on a computer where it cannot run a guest.
+      .replace('headless', 'accelerator = "tcg"\n$&')
+      // Two emulated CPUs boot no faster, and less reliably.
+      .replace('--template', '$& --cpus 1 --memory 512M')
+    user.write('template.pkr.hcl', template)
     // A lab has no package mirror.
     user.write('setup.sh', '#!/bin/sh -e\ncat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub >/root/built\n')
     await user.run(`ln -s ${GUESTS.cloud} debian-13.qcow2; sha512sum debian-13.qcow2 >SHA512SUMS`)
