@@ -72,24 +72,14 @@ export function deviceChangesStage(context: StageContext): void {
       await until('the guest has a VirtIO disk', hasDisk, { deadlineMs: GUEST_MS })
     })
 
-    it('boots from VirtIO after the switch, with its data, its identity and its adapter in the same slot', async () => {
-      await run('switch-to-virtio')
-      using serial = await guestConsole(context, vm)
-      expect(await hardwareOf(serial)).toEqual({
-        disks: ['virtio_blk', 'virtio_blk'],
-        nics: { [FIRST_MAC]: { ...first.nics[FIRST_MAC], driver: 'virtio_net' } },
-        identity: IDENTITY,
-      })
-      expect((await serial.command('read', /note=(\S*)\s/, GUEST_MS))[1]).toBe('before')
-    })
-
+    // This precedes the snapshot of the switch: XFS lets QEMU write to an immutable overlay, which it does not preallocate.
     it('is paused with an alert while its storage fails, and then completes its write', async () => {
       const [file] = /\/srv\/\S+/.exec(await context.virsh(`domblklist ${vm.id}`)) ?? []
       using serial = await guestConsole(context, vm)
+      const [, disk] = await serial.command('hardware', /disk=(\S+) driver=vmw_pvscsi.*serial=/s, GUEST_MS)
       // QEMU cannot allocate space in an immutable file, and others do not find it.
       await context.run(`mv ${file} ${file}.away && chattr +i ${file}.away`)
-      // XFS still accepts plain writes. This one is smaller than a subcluster, so QEMU has to allocate the rest.
-      const write = 'sh dd if=/dev/urandom of=/dev/vda seek=1600000 count=1 oflag=direct conv=fsync; echo code=$?'
+      const write = `sh dd if=/dev/urandom of=/dev/${disk} bs=4k seek=200000 count=1 conv=fsync; echo code=$?`
       const written = serial.command(write, /code=(\d+)\s/, 2 * GUEST_MS)
       await context.expectPower(vm, 'paused')
       const isRaised = async () =>
@@ -100,6 +90,17 @@ export function deviceChangesStage(context: StageContext): void {
       await context.run(`chattr -i ${file}.away && mv ${file}.away ${file}`)
       expect((await written)[1]).toBe('0')
       await context.expectPower(vm, 'running')
+    })
+
+    it('boots from VirtIO after the switch, with its data, its identity and its adapter in the same slot', async () => {
+      await run('switch-to-virtio')
+      using serial = await guestConsole(context, vm)
+      expect(await hardwareOf(serial)).toEqual({
+        disks: ['virtio_blk', 'virtio_blk'],
+        nics: { [FIRST_MAC]: { ...first.nics[FIRST_MAC], driver: 'virtio_net' } },
+        identity: IDENTITY,
+      })
+      expect((await serial.command('read', /note=(\S*)\s/, GUEST_MS))[1]).toBe('before')
       await serial.command('write after', /stored/, GUEST_MS)
     })
 
