@@ -117,7 +117,7 @@ export function SetupPage() {
     )
   }
   return (
-    <AuthFrame title="Set up this host" text="Fill in three fields, and the host is ready for virtual machines.">
+    <AuthFrame title="Set up this host" text="Fill in this form, and the host is ready for virtual machines.">
       <SetupForm suggestedName={setup.data.hostName} />
       <OtherWay label="Join a cluster instead" onClick={() => setJoins(true)} />
     </AuthFrame>
