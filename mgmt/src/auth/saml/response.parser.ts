@@ -1,14 +1,14 @@
 import { z } from 'zod'
 import { defineParser } from '../../core/parsers/parser.ts'
-import { type Exchange, userIn, type VerifiedResponse } from './protocol.ts'
+import { type Exchange, userIn } from './protocol.ts'
 
 const Texts = z.array(z.string())
 
 /** It verifies the signature too, so the service has to believe its process who the user is. */
-export const samlResponseParser = defineParser<{ response: string; exchange: Exchange }, VerifiedResponse>({
+export const samlResponseParser = defineParser({
   name: 'saml-response',
   group: 'logins',
-  parse: ({ response, exchange }) => userIn(response, exchange),
+  parse: ({ response, exchange }: { response: string; exchange: Exchange }) => userIn(response, exchange),
   result: z.strictObject({
     issuer: z.string(),
     subject: z.string(),

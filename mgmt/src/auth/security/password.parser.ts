@@ -8,10 +8,10 @@ const MIN_SCORE = 3
  * Whether a password is common, or a simple variation of a common one or of `words`. It runs in a parser process so that
  * the service never holds the list.
  */
-export const guessablePassword = defineParser<{ password: string; words: string[] }, boolean>({
+export const guessablePassword = defineParser({
   name: 'guessable-password',
   group: 'passwords',
-  async parse({ password, words }) {
+  async parse({ password, words }: { password: string; words: string[] }) {
     const { ZxcvbnFactory } = await import('@zxcvbn-ts/core')
     const { dictionary, adjacencyGraphs } = await import('@zxcvbn-ts/language-common')
     const estimator = new ZxcvbnFactory({ dictionary, graphs: adjacencyGraphs })

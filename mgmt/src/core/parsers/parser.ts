@@ -17,8 +17,21 @@ export interface Parser<Input, Result> {
   result: z.ZodType<Result>
 }
 
+/** The fields of a type at every depth, such as `guest.type`. */
+type Fields<T> = T extends readonly (infer Item)[]
+  ? Fields<Item>
+  : T extends object
+    ? { [Key in keyof T & string]-?: Key | `${Key}.${Fields<T[Key]>}` }[keyof T & string]
+    : never
+
+/** A schema that lacks an optional field has a matching type, yet refuses each result with it. This makes that a type error. */
+export type SchemaOf<Result, Checked> = z.ZodType<Checked> &
+  NoInfer<z.ZodType<Result> & Record<Exclude<Fields<Result>, Fields<Checked>>, 'is missing from the schema'>>
+
 /** `parsers.main.ts` has to list it. */
-export const defineParser = <Input, Result>(parser: Parser<Input, Result>): Parser<Input, Result> => parser
+export const defineParser = <Input, Result, Checked>(
+  parser: Omit<Parser<Input, Result>, 'result'> & { result: SchemaOf<Result, Checked> },
+): Parser<Input, Result> => parser
 
 /** Returns up to `length` bytes, fewer at the end of the file. */
 export type ReadPart = (position: number, length: number) => Promise<Uint8Array>

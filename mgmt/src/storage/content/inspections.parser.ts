@@ -1,37 +1,36 @@
 import { z } from 'zod'
-import { defineParser } from '../../core/parsers/parser.ts'
+import { defineParser, type SchemaOf } from '../../core/parsers/parser.ts'
 import { BootFirmware } from '../storage.schema.ts'
 import { inspectBootFirmware } from './boot.rules.ts'
 import type { Inspection } from './bytes.rules.ts'
 import { inspectCd } from './cd.rules.ts'
-import { type FileContent, inspectFile } from './content.rules.ts'
-import { inspectExportedVm, type VmDescriptor } from './exported-vm.rules.ts'
+import { inspectFile } from './content.rules.ts'
+import { inspectExportedVm } from './exported-vm.rules.ts'
 import { type Evidence, whyUnusableDisk, whyUnusableIso } from './layout.rules.ts'
 import { endsWithinData, isDirtyQcow2 } from './qcow2.rules.ts'
-import type { Refused } from './refused.rules.ts'
 import { inspectTar } from './tar.rules.ts'
 import { inspectVma } from './vma.rules.ts'
 import { inspectSparseFault } from './vmdk/extent.rules.ts'
 
 /** The inspections that the service runs on uploaded files, through `PoolDriver.inspect`. */
 
-const inspection = <Input, Result>(
+const inspection = <Input, Result, Checked>(
   name: string,
   parse: (input: Input) => Inspection<Result>,
-  result: z.ZodType<NoInfer<Result>>,
-) => defineParser<Input, Result>({ name, group: 'files', parse, result })
+  result: SchemaOf<Result, Checked>,
+) => defineParser<Input, Result, Checked>({ name, group: 'files', parse, result })
 
 const Size = z.int().nonnegative()
 const Member = z.strictObject({ name: z.string(), position: Size, sizeBytes: Size })
 const Reason = z.string().optional()
 
-const Refusal: z.ZodType<Refused> = z.strictObject({
+const Refusal = z.strictObject({
   kind: z.enum(['foreign-disk', 'ova', 'proxmox-backup', 'compressed', 'archive', 'other']),
   refusal: z.string(),
 })
 
 const Disk = z.strictObject({ kind: z.literal('disk') })
-const Content: z.ZodType<FileContent> = z.union([
+const Content = z.union([
   Refusal,
   z.strictObject({ kind: z.literal('iso'), label: z.string(), bootFirmware: BootFirmware }),
   z.strictObject({ kind: z.literal('compressed'), tool: z.string() }),
@@ -60,7 +59,7 @@ const FileDetails = z.strictObject({
   isPartitioned: z.boolean().optional(),
 })
 
-const Descriptor: z.ZodType<VmDescriptor> = z.strictObject({
+const Descriptor = z.strictObject({
   format: z.enum(['ovf', 'vmx', 'proxmox']),
   text: z.string(),
   files: z.array(z.string()).optional(),

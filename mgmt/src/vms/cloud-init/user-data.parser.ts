@@ -14,12 +14,10 @@ export const userDataParser = defineParser({
 })
 
 /** The files for the guest, which merge the form with the user data. */
-export const seedParser = defineParser<
-  { vmId: string; nics: VmConfig['nics']; cloudInit: StoredCloudInit },
-  Record<string, string>
->({
+export const seedParser = defineParser({
   name: 'cloud-init-seed',
   group: 'documents',
-  parse: ({ vmId, nics, cloudInit }) => seedFiles(vmId, { nics }, cloudInit),
+  parse: ({ vmId, nics, cloudInit }: { vmId: string; nics: VmConfig['nics']; cloudInit: StoredCloudInit }) =>
+    seedFiles(vmId, { nics }, cloudInit),
   result: z.record(z.string().regex(/^(meta-data|user-data|network-config)$/), z.string()),
 })

@@ -55,3 +55,7 @@ it('reads slot numbers', () => {
   expect(['33', 256, '1184', '2240'].map(vmwareSlot)).toEqual([33, 256, 161, 194])
   expect(['-1', '', 'x', '1.5', '99999', null].map(vmwareSlot).filter(Boolean)).toEqual([])
 })
+
+it.each(['rhel6-64', 'debian8-64'])('gives %s, which is older than VirtIO, an adapter that it knows', async guestOS => {
+  expect(await plan({ guestOS, 'ethernet0.virtualDev': 'vlance' })).toMatchObject({ nics: [{ model: 'e1000' }] })
+})

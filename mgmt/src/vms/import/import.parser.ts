@@ -6,7 +6,6 @@ import { parseManifest } from '../ovf/manifest.rules.ts'
 import { BootDevice, Firmware, GuestType } from '../vm.schema.ts'
 import { planImport } from './import.plan.ts'
 import { DeploymentOption, type ImportChoices } from './import.schema.ts'
-import type { ImportPlan } from './plan.rules.ts'
 
 const Texts = z.array(z.string())
 const Count = z.int().nonnegative()
@@ -54,6 +53,7 @@ const Guest = z.strictObject({
   hasAllDrivers: z.boolean(),
   lacksAhci: z.literal(true).exactOptional(),
   lacksE1000e: z.literal(true).exactOptional(),
+  lacksVirtio: z.literal(true).exactOptional(),
 })
 
 /** What a plan has in common with its source. */
@@ -119,13 +119,11 @@ const Plan = Vm.extend({
 })
 
 /** Reads an OVF, a .vmx file or a Proxmox configuration, and the descriptors of VMware disks. */
-export const importPlanParser = defineParser<
-  { descriptor: VmDescriptor; choices: ImportChoices; level: number },
-  ImportPlan
->({
+export const importPlanParser = defineParser({
   name: 'import-plan',
   group: 'documents',
-  parse: ({ descriptor, choices, level }) => planImport(descriptor, choices, level),
+  parse: ({ descriptor, choices, level }: { descriptor: VmDescriptor; choices: ImportChoices; level: number }) =>
+    planImport(descriptor, choices, level),
   result: Plan,
 })
 
