@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { SecurityGroup } from '../../../mgmt/src/network/security/security-group.schema.ts'
+import { parseConnections } from '../../../mgmt/src/system/network/ovs-conntrack.ts'
 import { HOST_NAME } from '../../system/context.ts'
 import { chooser, PROBED_PORTS, randomRules } from '../../system/random-rules.ts'
 import { IS_FULL, LONG, OUTSIDE, UPLINK } from '../../system/routed-site.ts'
@@ -31,6 +32,7 @@ interface Model {
 interface Probe {
   from: PeerName
   service: Service
+  isStanding?: true
   ask(): Promise<Reply | undefined>
 }
 
@@ -99,12 +101,26 @@ export function randomEditsStage(hosts: ContainerHosts, site: TrafficSite): void
     gateway: () => site.change({ preferredHostId: site.hostId(choose([HOST_NAME, BRAVO.name])) }),
   }
 
+  const tracked = async () => (await Promise.all([HOST_NAME, BRAVO.name].map(site.tracked))).join('\n')
+
+  /** A server's late datagram can open a connection that an inbound rule allows. The client's datagrams are then replies. */
+  const isReversed = async ({ from, service, isStanding }: Probe) =>
+    isStanding &&
+    parseConnections(await tracked()).some(
+      ({ protocol, source, sourcePort, destination }) =>
+        protocol === 'udp' &&
+        source === service.address &&
+        sourcePort === service.port &&
+        destination === ADDRESSES[from],
+    )
+
   /** Undefined when the trace and the packets agree. A verdict of `unknown` allows both outcomes. */
-  const disagreement = async ({ from, service, ask }: Probe) => {
+  const disagreement = async (probe: Probe) => {
+    const { from, service, ask } = probe
     const [{ verdict, steps }, reply] = await Promise.all([site.trace(from, service), ask()])
     const source = from === model.floating ? OUTSIDE.floating : model.external
     const isRight = reply
-      ? verdict !== 'blocked' &&
+      ? (verdict !== 'blocked' || (await isReversed(probe))) &&
         respondersOf(model, service).includes(reply.name) &&
         (reply.name !== 'client' || reply.source === source)
       : verdict !== 'passes' || isVacant(model, service)
@@ -138,13 +154,14 @@ export function randomEditsStage(hosts: ContainerHosts, site: TrafficSite): void
   const flow = async (from: PeerName, address: string, port: number): Promise<Probe> => {
     const service = { protocol: 'udp', address, port } as const
     const replies = await site.openFlows(from, service)
-    return { from, service, ask: async () => (await replies())[0] }
+    return { from, service, isStanding: true, ask: async () => (await replies())[0] }
   }
 
   it(`does what the trace says after random edits under traffic (ROUNDS=${ROUNDS} SEED=${SEED})`, LONG, async () => {
     for (const name of ['front-end', 'back-end'])
       groupIds.push((await hosts.api.post<SecurityGroup>('/api/v1/security-groups', { name })).id)
-    onTestFinished(async () => {
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state === 'fail') console.log(await tracked())
       for (const id of groupIds) await hosts.api.change('PATCH', `/api/v1/security-groups/${id}`, { vmIds: [] })
       await site.change(configOf({ ...model, external: OUTSIDE.router }))
       for (const name of VMS) await site.tag(name, [])

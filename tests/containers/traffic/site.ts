@@ -86,6 +86,9 @@ export function trafficSite(hosts: ContainerHosts) {
       return state.backends.flatMap(each => (each.loadBalancerId === id && each.healthy ? each.vmName : [])).sort()
     },
 
+    /** What the switch of a host tracks, in all zones. */
+    tracked: async (host: string) => (await machine(host).sh('ovs-appctl dpctl/dump-conntrack')).output,
+
     trace(from: PeerName, { protocol, address, port }: Service) {
       const query = `fromAddress=${ADDRESSES[from]}&toAddress=${address}&protocol=${protocol}&port=${port}`
       return hosts.api.get<NetworkTrace>(`/api/v1/network-trace?${query}`)
