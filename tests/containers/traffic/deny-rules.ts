@@ -39,6 +39,21 @@ export function denyRulesStage(hosts: ContainerHosts, site: TrafficSite): void {
     await passes('app-1', tcp(APP))
   })
 
+  it(
+    'lets a VM send to a UDP peer whose own connection, between the same ports, a change has ended',
+    LONG,
+    async () => {
+      await change({ rules: [{ direction: 'inbound' }] })
+      await passes('web', udp(APP, 22))
+      const inbound = await site.openFlows('web', { ...udp(APP, 22), sourcePort: 22 })
+      await eventually(inbound).toMatchObject([{ name: 'app-2' }])
+      await change({ rules: [{ direction: 'outbound' }] })
+      await eventually(inbound).toEqual([null])
+      const outbound = await site.openFlows('app-2', { ...udp(ADDRESSES.web, 22), sourcePort: 22 })
+      await eventually(outbound).toMatchObject([{ name: 'web' }])
+    },
+  )
+
   it("puts a mandatory group before a VM's own groups, and leaves the rest to them", LONG, async () => {
     await change({
       rules: [

@@ -5,6 +5,7 @@ import { z } from 'zod'
 import * as files from '../../system/files/files.ts'
 import { flushNeighbours, interfaceNames } from '../../system/network/ip.ts'
 import * as ovs from '../../system/network/ovs.ts'
+import { flushBlockedUdp } from '../../system/network/ovs-conntrack.ts'
 import { readPorts } from '../../system/network/ovs-ports.ts'
 import { databasesAt, type Transact } from '../../system/network/ovsdb.ts'
 import { responds } from '../../system/network/reach.ts'
@@ -51,6 +52,11 @@ const KEEP_FLOWS_MS = 2_000
 /** A second on a server; more than 30 s on a busy emulated host, as that of `make run` can be. */
 const START_MS = 120_000
 const APPLY_MS = 20_000
+/**
+ * The time after a change in which the regular checks delete blocked UDP connections. OVN only blocks one at its next packet,
+ * late replies must not reopen it, and each flush reads the whole table.
+ */
+const FLUSH_BLOCKED = { fromMs: 5_000, untilMs: 300_000 }
 const TUNNEL_MS = 3_000
 /** libvirt gives the interface of a VM the MTU of its bridge, which by default is that of its smallest port. */
 const BRIDGE_MTU = 9216
@@ -154,6 +160,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
   let mappings = ''
   /** The last state that was written to the databases. */
   let written = ''
+  let changedAt = 0
   let northbound: Northbound | undefined
   /** The id of the router of each network that has one. */
   let routed = new Map<string, string | undefined>()
@@ -280,6 +287,7 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
           await chassisName(switchDatabase),
           isFull ? undefined : northbound,
         )
+      if (text !== written) changedAt = performance.now()
       written = text
       await filterArrivals(arrivingIn(state))
       await ovs.transact(gates.removals)
@@ -291,6 +299,8 @@ export function createOvnOverlay({ stateDir, runDir, dhcpDir }: OvnOptions): Ove
       await publishNames(namesByNetwork(state))
       await serveDhcp6(state.networks)
       await flushObsolete(state.routers ?? [], state.isHere)
+      const age = performance.now() - changedAt
+      if (age > FLUSH_BLOCKED.fromMs && age < FLUSH_BLOCKED.untilMs) await flushBlockedUdp()
       isComplete = true
     },
 

@@ -4,6 +4,7 @@ import { control } from './ovs-control.ts'
 
 /** A flush reads the whole table. */
 const FLUSH_MS = 60_000
+const PROTOCOL_NUMBERS = { tcp: 6, udp: 17 }
 
 /** In the direction in which it was opened. */
 export interface TrackedConnection {
@@ -43,8 +44,16 @@ export async function awaitRevalidation(): Promise<void> {
   await control('revalidator/wait', [], FLUSH_MS)
 }
 
+/**
+ * Deletes the UDP connections that a rule has ended. OVN drops all their replies, and each reply renews the entry, so a VM
+ * that keeps sending to that peer would stay blocked although its rules allow it.
+ */
+export async function flushBlockedUdp(): Promise<void> {
+  const params = [`mark=${BLOCKED}/${BLOCKED}`, `ct_nw_proto=${PROTOCOL_NUMBERS.udp}`]
+  await control('dpctl/flush-conntrack', params, FLUSH_MS)
+}
+
 type Tuple = Partial<Pick<TrackedConnection, 'source' | 'destination' | 'sourcePort' | 'port'>>
-const PROTOCOL_NUMBERS = { tcp: 6, udp: 17 }
 
 /** Deletes the IPv4 connections that match, in all zones. A tuple with a port needs a protocol. */
 export async function flushConnections(match: {
