@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import { blocker } from '../../core/api/obstacle.schema.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { pollUntil } from '../../core/lib/retry.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { CopiesPort, NeededPort } from '../storage.port.ts'
@@ -40,6 +41,8 @@ export interface PoolClusters extends CopiesPort {
   removeLostHost(poolId: string, request: CephHostRemoval, requestor: Requestor): Promise<Task>
   whyNeeded: NeededPort['whyNeeded']
 }
+
+const RECONNECT = { everyMs: 2_000, forMs: 60_000 }
 
 type ClusterType = PoolType<PoolSource> & Required<Pick<PoolType<PoolSource>, 'cluster'>>
 const isClusterType = (type: PoolType<PoolSource> | undefined): type is ClusterType => type?.cluster !== undefined
@@ -165,8 +168,16 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
         config: { ...config, source: withNetwork(CephSource.parse(config.source), network) },
       })
       const save = async () => void (await records.pools.update(id, moved, undefined, { ofAnyHost: true }))
-      const move = (_: OpenCluster, task: PoolTask) =>
-        type.changeNetwork?.(record, network, save, task).then(() => source)
+      const isOnline = async () => {
+        await pools.refresh(id)
+        return (await pools.get(id)).state.status === 'online'
+      }
+      const move = async (_: OpenCluster, task: PoolTask) => {
+        await type.changeNetwork?.(record, network, save, task)
+        // A check that began while a monitor moved times out, and VMs cannot start until the next one.
+        await pollUntil(isOnline, RECONNECT)
+        return source
+      }
       const how = { kind: 'pool.change-network', cancellable: true }
       return await change(pool, `Move ${name} to ${network ?? 'the management network'}`, requestor, move, how)
     },
