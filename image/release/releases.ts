@@ -20,7 +20,7 @@ const Released = z.strictObject({
   commit: z.string(),
   /** The highest feature level that it supports. */
   level: z.int(),
-  /** The releases of version 0.1.0 were source code, which each user built with keys of their own. */
+  /** The releases up to version 0.2.0 were source code, which each user built with keys of their own. */
   keys: Fingerprints.optional(),
 })
 export type Released = z.infer<typeof Released>

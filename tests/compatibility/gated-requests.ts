@@ -174,12 +174,15 @@ async function requestsOfLevel4(api: ApiClient): Promise<Request[]> {
   ]
 }
 
+/** One request for each place where a setting of feature level 5 can be given. */
+const requestsOfLevel5 = async (): Promise<Request[]> => []
+
 const send = (api: ApiClient, { method, path, body }: Request) =>
   api.call<{ message?: string }>(method, `/api/v1${path}`, { body, headers: { 'if-match': '*' } })
 
 /** The requests that need the level after `level`. */
 function requestsAbove(level: number, api: ApiClient, vmName: string): Promise<Request[]> {
-  const requestsOf = [requestsOfLevel2, requestsOfLevel3, requestsOfLevel4][level - 1]
+  const requestsOf = [requestsOfLevel2, requestsOfLevel3, requestsOfLevel4, requestsOfLevel5][level - 1]
   return requestsOf?.(api, vmName) ?? expect.fail(`no requests are listed for level ${level + 1}`)
 }
 

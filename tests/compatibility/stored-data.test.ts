@@ -7,5 +7,6 @@ import { standaloneStage } from './standalone.ts'
 standaloneStage('6198db09')
 standaloneStage('6e324a39')
 standaloneStage('e51e611c', ['confirmation'])
+standaloneStage('0b6b8113', ['confirmation'])
 standaloneStage(PREVIOUS, ['rollback', 'confirmation'])
 clusterStage(PREVIOUS)

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest'
 import type { OpenApi, Operation, Schema } from '../lib/openapi.ts'
-import { RELEASES } from '../lib/releases.ts'
+import { PREVIOUS, releasedFile } from '../lib/releases.ts'
 import { apiBreaks } from './api-breaks.ts'
-import { releasedApi } from './api-released.ts'
 import { textOf } from './files.ts'
+import { INTENDED_BREAKS } from './intended-breaks.ts'
 
 // openapi.test.ts keeps the document equal to what the routes declare.
 const current = (): OpenApi => JSON.parse(textOf('mgmt/openapi.json'))
+const released: OpenApi = JSON.parse(releasedFile(PREVIOUS, 'mgmt/openapi.json'))
 
-it.each(RELEASES)('the API offers everything that it did in %s', release => {
-  const released = releasedApi(release)
+it('the API offers what the previous release did, except for the intended breaks', () => {
   expect(Object.keys(released.paths).length).toBeGreaterThan(50)
-  expect(apiBreaks(released, current())).toEqual([])
+  expect(apiBreaks(released, current()).toSorted()).toEqual(INTENDED_BREAKS.toSorted())
 })
 
-it.each(RELEASES)('the comparison with %s sees a break in a schema that is reached through references', release => {
+it('the comparison sees a break in a schema that is reached through references', () => {
   const broken = current()
   delete broken.components?.schemas?.VmState?.properties?.power
   broken.components?.schemas?.NewNic?.required?.push('colour')
-  expect(apiBreaks(releasedApi(release), broken)).toEqual(
+  expect(apiBreaks(released, broken)).toEqual(
     expect.arrayContaining([
       'GET /api/v1/vms response.items[].state.power: gone',
       'POST /api/v1/vms request.nics[].colour: now required',

@@ -4,7 +4,7 @@ import type { LevelObstacle } from './level.schema.ts'
  * The highest level that this version supports. It increases with each version that stores something that the previous
  * one would drop or misread. `image/mkosi.finalize` writes the same number into the image.
  */
-export const SUPPORTED_LEVEL = 4
+export const SUPPORTED_LEVEL = 5
 
 /** The level of versions that do not store one. */
 export const FIRST_LEVEL = 1

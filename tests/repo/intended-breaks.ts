@@ -1,0 +1,5 @@
+/**
+ * What the API no longer offers as the previous release did, in the words of `apiBreaks`. Each break needs a gain for
+ * users, and its upgrade step in the changelog. Empty this list after a release.
+ */
+export const INTENDED_BREAKS: readonly string[] = []
