@@ -8395,7 +8395,7 @@ export type VmRestore = {
   replaceVmId?: string | undefined
   /** required to restore a backup with the lineage `other` in place */
   allowOtherInstallation?: boolean | undefined
-  /** of a new VM. A copy has its own id, BIOS UUID and MAC addresses; a takeover has those of its source, which must stay off. When absent, a takeover unless the source is in this installation */
+  /** of a new VM. A copy has its own id, BIOS UUID and MAC addresses; a takeover has those of its source, which must stay off. When absent, a copy beside its source, and a takeover of a VM that this installation has deleted; required for any other */
   identity?: 'copy' | 'takeover' | undefined
   /** of a new VM; that in the backup when absent */
   name?: string | undefined
@@ -8412,7 +8412,7 @@ export type VmRestore = {
     /** null omits the adapter */
     networkId: string | null
   }> | undefined
-  /** disconnects all network adapters */
+  /** disconnects all network adapters; by default those of a copy, whose guest keeps its static addresses */
   disconnected?: boolean | undefined
   /** starts the VM when it is restored */
   start?: boolean | undefined

@@ -95,7 +95,14 @@ async function twoBackups() {
   const settings = { maintenance: { time }, verifyDays: 256 }
   await done('/backup-targets', { name, location, passphrase: 'replaced', existing: true, ...settings })
   const schedule = { every: 'day', time }
-  await send('POST', '/backup-jobs', { name, backupTargetId: name, vmIds: ['web'], schedule, retention: { last: 1 } })
+  await send('POST', '/backup-jobs', {
+    name,
+    backupTargetId: name,
+    vmIds: ['web'],
+    includeSettings: false,
+    schedule,
+    retention: { last: 1 },
+  })
   const first = await backUp()
   const ofFirst = new Set(filesIn('{data/*,index,snapshots}/*'))
   await site.disk.write(CHUNK, 2 * CHUNK)

@@ -34,6 +34,8 @@ export function createScheduler(context: BackupContext, parts: Parts) {
   const { core, store, ports, repositories } = context
   const measuredAt = new Map<string, number>()
   const targetIds = new Set<string>()
+  /** The revisions of the jobs that an update has found without a settings report, which was their default. */
+  const formerJobs = new Map<string, number>()
   const workers = core.workers.group()
 
   /** The due times that this host has acted on. A store that refuses writes must not cause a new run at each tick. */
@@ -84,6 +86,8 @@ export function createScheduler(context: BackupContext, parts: Parts) {
       for (const vm of due) if (!core.owns(vm)) turns.delete(`${job.id} ${vm.id}`)
       const vms = due.filter(vm => core.owns(vm) && isNewTurn(`${job.id} ${vm.id}`, last))
       if (vms.length > 0) await jobs.start(job, vms, BY_SCHEDULE)
+      // A change of a job skips the runs that it has missed.
+      if (due.length === 0 && formerJobs.get(job.id) === job.revision) await jobs.includeSettings(job)
     }
     const able = cluster.members.filter(member => member.status === 'online' && runsVms(member))
     const [first = core.hostId] = able.map(({ id }) => id).sort()
@@ -115,6 +119,10 @@ export function createScheduler(context: BackupContext, parts: Parts) {
     } else targetIds.add(id)
   }
 
-  const start = () => store.targets.follow(noteTarget, { signal: workers.signal, log: core.log })
+  const start = async () => {
+    for (const { id, revision, config } of core.level.current() < 5 ? await store.jobs.list() : [])
+      if (!config.includeSettings) formerJobs.set(id, revision)
+    await store.targets.follow(noteTarget, { signal: workers.signal, log: core.log })
+  }
   return { tick, start, stop: workers.close }
 }

@@ -43,6 +43,7 @@ export function sharedTargetStage(hosts: ContainerHosts): void {
       name: 'nightly',
       backupTargetId: site.targetId,
       allVms: true,
+      includeSettings: false,
       schedule: { every: 'once', date: '2099-01-01' },
       retention: { last: 1 },
       excludedDisks: [{ vmId: vm.id, id: (await site.vm(vm.id)).config.disks[1]?.id }],
@@ -113,7 +114,7 @@ export function sharedTargetStage(hosts: ContainerHosts): void {
     await remount('ro')
     await expect(far.addTarget(nfs.source, { existing: true })).rejects.toThrow('connect it as read-only')
     await far.addTarget(nfs.source, { existing: true, readOnly: true })
-    await far.restore(await newestAt(far), { name: 'rehearsal' })
+    await far.restore(await newestAt(far), { name: 'rehearsal', identity: 'takeover' })
     await remount('rw')
     await far.context.api.change('PATCH', `/api/v1${TARGET}`, { readOnly: false })
   })

@@ -40,7 +40,7 @@ export function backupDamageStage(context: StageContext): void {
       await context.api.change('PATCH', `/api/v1/backup-targets/${backups.targetId}`, { maintenance: { time } })
       vmId = (await done('/vms', { name: 'ledger', memoryMiB: 128, disks: [{ sizeGiB: 1 }] })).id
       const job = { backupTargetId: backups.targetId, schedule: { every: 'day', time }, retention: { last: 1 } }
-      await backups.post('/backup-jobs', { ...job, name: 'last-one', vmIds: [vmId] })
+      await backups.post('/backup-jobs', { ...job, name: 'last-one', vmIds: [vmId], includeSettings: false })
       await onDisk('ledger', 'write', [1, 2, 3])
       intact = await runJob()
       await onDisk('ledger', 'write', [1, 4, 5])

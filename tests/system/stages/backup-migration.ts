@@ -106,7 +106,7 @@ export function backupMigrationStage(hosts: ThreeHosts): void {
     it('is made by one job for the VMs of both hosts', async () => {
       const vmIds = [vm.id, (await context.vm('copy')).id]
       const schedule = { every: 'day', time: new Date(Date.now() - 3_600_000).toISOString().slice(11, 16) }
-      const job = { name: 'both', backupTargetId: backups.targetId, vmIds, schedule }
+      const job = { name: 'both', backupTargetId: backups.targetId, vmIds, schedule, includeSettings: false }
       const { id } = await hosts.api.post<{ id: string }>('/api/v1/backup-jobs', job)
       await backups.done(backups.post('/backup-jobs/both/actions/run'))
       for (const vmId of vmIds) await expect.poll(async () => (await backups.list(vmId))[0]?.backupJobId).toBe(id)

@@ -65,7 +65,8 @@ export function backupSettingsStage(site: BackupRequests, secondSite: () => Prom
     expect(await far.context.run(`ip -br -4 address show ${network.state.bridge}`)).toContain('10.88.0.1/24')
 
     await far.done(far.post(`/backup-targets/${far.targetId}/actions/rescan`))
-    const restored = await far.restore((await far.list(vm.id))[0] ?? expect.fail('there is no backup'))
+    const backup = (await far.list(vm.id))[0] ?? expect.fail('there is no backup')
+    const restored = await far.restore(backup, { identity: 'takeover' })
     expect(restored.config).toMatchObject({ folderId: vm.config.folderId, nics: [{ networkId: network.id }] })
     expect(await get('/backup-jobs/office')).toMatchObject({
       config: { enabled: false, backupTargetId: far.targetId },

@@ -127,7 +127,13 @@ export function backupUsbStage(context: StageContext): void {
 
     it('raises an alert when no drive was plugged in for two days', async () => {
       const schedule = { every: 'day', time: '02:00' }
-      await requests.post('/backup-jobs', { name: 'nightly', backupTargetId: 'rotating', allVms: true, schedule })
+      await requests.post('/backup-jobs', {
+        name: 'nightly',
+        backupTargetId: 'rotating',
+        allVms: true,
+        schedule,
+        includeSettings: false,
+      })
       await context.run('systemctl stop systemd-timesyncd; date --set="+2 days"')
       await context.api.login(PASSWORD)
       const titles = async () => (await get<{ items: { title: string }[] }>('/alerts')).items.map(({ title }) => title)

@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { BackupRef, VmBackupRequest } from '../../vms/backup/backup.port.ts'
 import type { VmRestore } from '../../vms/backup/restore.schema.ts'
@@ -51,10 +52,24 @@ export function createBackupService(context: BackupContext, targets: TargetServi
     return backup
   }
 
-  const refuseOtherLineage = async ({ targetId, backupId }: BackupRef, replaceVmId: string) => {
+  /** Another installation may just have made it. */
+  const findAgain = async ({ targetId, backupId }: BackupRef) => {
     const target = await targets.require(targetId)
     const isIt = ({ id }: Backup) => id === backupId
-    const backup = (await catalog.of(target)).find(isIt) ?? (await catalog.reread(target)).find(isIt)
+    return (await catalog.of(target)).find(isIt) ?? (await catalog.reread(target)).find(isIt)
+  }
+
+  /** Only of its own VMs does an installation know that they are gone. */
+  const refuseUnknownSource = async (ref: BackupRef) => {
+    const backup = await findAgain(ref)
+    if (backup === undefined) throw failure('no_backup')
+    if ((backup.lineage === 'own' && backup.vmCreatedAt) || (await store.vms.has(backup.vmId))) return
+    const message = `"${backup.vmName}" may still run in another installation. Set identity to copy, or to takeover if it stays off there for good.`
+    throw invalidField('identity', message)
+  }
+
+  const refuseOtherLineage = async (ref: BackupRef, replaceVmId: string) => {
+    const backup = await findAgain(ref)
     if (backup?.vmId !== replaceVmId || backup.lineage !== 'other') return
     const message =
       'Another installation made this backup, of its own VM with the same ID. Restore it as a new VM, or set allowOtherInstallation to overwrite this VM with it.'
@@ -105,6 +120,7 @@ export function createBackupService(context: BackupContext, targets: TargetServi
     hostOfVm: async (vmId: string) => (await store.vms.header(vmId))?.hostId,
     async restore(ref: BackupRef, wanted: VmRestore, by: Requestor) {
       if (wanted.replaceVmId && !wanted.allowOtherInstallation) await refuseOtherLineage(ref, wanted.replaceVmId)
+      if (!wanted.replaceVmId && !wanted.identity) await refuseUnknownSource(ref)
       return await ports.vmBackups.restore(ref, wanted, by)
     },
   }

@@ -25,7 +25,7 @@ beforeAll(async () => {
   b = await backupSite('bravo', a.storage)
   await a.done('/vms', { name: 'prod', memoryMiB: 256, disks: [{ sizeGiB: 1 }], nics: [{ networkId: 'uplink' }] })
   prod = await a.send('GET', '/vms/prod')
-  await a.send('POST', '/backup-jobs', { ...job, retention: { last: 1 }, includeSettings: true })
+  await a.send('POST', '/backup-jobs', { ...job, retention: { last: 1 } })
   await a.done(RUN)
 })
 afterAll(async () => {
@@ -35,6 +35,8 @@ afterAll(async () => {
 
 it('a copy at the other site has an identity of its own, and a takeover is refused beside its source', async () => {
   const [backup] = await b.backups()
+  for (const body of [{ start: true }, { instant: true }])
+    expect((await b.send('POST', actionOn(backup, 'restore'), body)).message).toContain('Set identity')
   await b.done(actionOn(backup, 'restore'), { name: 'copy', identity: 'copy' })
   const copy: Vm = await b.send('GET', '/vms/copy')
   expect(copy.id).not.toBe(prod.id)
@@ -46,7 +48,8 @@ it('a copy at the other site has an identity of its own, and a takeover is refus
 
 it('the backups of a rehearsal with the same id are not those of the production VM', async () => {
   const [original] = await b.backups()
-  expect(await b.done(actionOn(original, 'restore'), { name: 'rehearsal' })).toContain('takes over the identity')
+  const takeover = { name: 'rehearsal', identity: 'takeover' }
+  expect(await b.done(actionOn(original, 'restore'), takeover)).toContain('takes over the identity')
   // The restored job has the id of the first site's.
   const [report] = (await b.send('GET', '/backup-targets/vault/settings')).hosts
   await b.done(`/backup-targets/vault/settings/${report.id}/actions/restore`, {})

@@ -73,7 +73,7 @@ export const BackupJobCreate = z.strictObject({
   schedule: Schedule,
   retention: BackupRetention.default({ last: 0, daily: 7, weekly: 4, monthly: 6, yearly: 0 }),
   quiesce: shape.quiesce.default(true),
-  includeSettings: shape.includeSettings.default(false),
+  includeSettings: shape.includeSettings.default(true),
   bandwidthMiBps: shape.bandwidthMiBps.default(null),
   bootTestDays: shape.bootTestDays.default(null),
   copyBackupTargetId: shape.copyBackupTargetId.default(null),

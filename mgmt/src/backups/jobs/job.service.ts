@@ -2,6 +2,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openKind } from '../../core/kinds/kind-store.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
 import { together } from '../../core/lib/together.ts'
 import { runOnPeer } from '../../core/tasks/run-on-peer.ts'
@@ -80,6 +81,9 @@ export function createJobService(context: BackupContext, parts: RunParts) {
   return {
     resources,
     start,
+    /** Without the checks of a request, which a job may no longer pass. */
+    includeSettings: ({ id, config, revision }: StoredJob) =>
+      openKind(core, jobKind).update(id, { config: { ...config, includeSettings: true } }, revision),
     async runNow(id: string, hostId: string | undefined, by: Requestor) {
       const job = await resources.store.require(id)
       const all = membersOf(job, await store.inventory()).map(({ vm }) => vm)

@@ -90,7 +90,7 @@ export async function planFailover(
   const start = wanted.start && !contents.config.template
   // Its source is superseded, so it must not become a copy with other addresses.
   const identity = standby.config.replication?.siteId ? 'takeover' : undefined
-  const restore = VmRestore.parse({ name: wanted.name ?? standby.name, nics, start, identity })
+  const restore = VmRestore.parse({ name: wanted.name ?? standby.name, nics, start, identity, disconnected: false })
   const copy = { contents, arrival, volumeOf: (diskId: string) => volumeOf(held, diskId) }
   const planned = await context.vms.copies.plan(copy, restore, by)
   await refuseTrunks(context, planned.vm, mapped.groupName)

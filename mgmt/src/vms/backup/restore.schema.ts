@@ -45,7 +45,7 @@ export const VmRestore = z.strictObject({
   }),
   identity: open(z.enum(['copy', 'takeover']).optional()).meta({
     description:
-      'of a new VM. A copy has its own id, BIOS UUID and MAC addresses; a takeover has those of its source, which must stay off. When absent, a takeover unless the source is in this installation',
+      'of a new VM. A copy has its own id, BIOS UUID and MAC addresses; a takeover has those of its source, which must stay off. When absent, a copy beside its source, and a takeover of a VM that this installation has deleted; required for any other',
   }),
   name: open(Name).optional().meta({ description: 'of a new VM; that in the backup when absent' }),
   hostId: adminOnly(Id).optional().meta({ description: 'host of a new VM; the one that gets the request when absent' }),
@@ -66,7 +66,9 @@ export const VmRestore = z.strictObject({
       .max(LIMITS.nics.max)
       .optional(),
   ).meta({ description: 'other networks for adapters; required for those whose network does not exist' }),
-  disconnected: open(z.boolean().default(false)).meta({ description: 'disconnects all network adapters' }),
+  disconnected: open(z.boolean().optional()).meta({
+    description: 'disconnects all network adapters; by default those of a copy, whose guest keeps its static addresses',
+  }),
   start: open(z.boolean().default(false)).meta({ description: 'starts the VM when it is restored' }),
   salvage: open(z.boolean().optional()).meta({
     description: 'restores what is readable of a damaged backup; the task logs the ranges that it fills with zeros',

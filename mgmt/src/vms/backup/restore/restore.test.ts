@@ -16,9 +16,11 @@ describe('as a new VM', () => {
     const backup = await t.backUp(id)
     await expect(t.restore(backup)).rejects.toMatchObject({ code: 'name_taken' })
     await expect(t.restore(backup, { name: 'copy', diskIds: [newId()] })).rejects.toThrow('has no disk')
-    const copy = t.configOf(await t.restore(backup, { name: 'copy', disconnected: true }))
+    const copy = t.configOf(await t.restore(backup, { name: 'copy' }))
     expect(copy).toMatchObject({ ...TWO_DISKS, autostart: false, nics: [{ connected: false }] })
     expect(copy.nics[0]?.mac).not.toBe(nics[0]?.mac)
+    const connected = t.configOf(await t.restore(backup, { name: 'connected', disconnected: false }))
+    expect(connected.nics[0]?.connected).toBe(true)
 
     await t.ended(t.service.remove(id, true, BY))
     expect(await t.restore(backup)).toBe(id)

@@ -68,7 +68,7 @@ async function nicsFor(
   isCopy: boolean,
   notes: string[],
 ) {
-  const { nics: chosen = [], disconnected, replaceVmId } = wanted
+  const { nics: chosen = [], disconnected = isCopy, replaceVmId } = wanted
   const unknown = chosen.find(({ id }) => manifest.config.nics.every(nic => nic.id !== id))
   if (unknown !== undefined) throw invalid(`The backup has no network adapter with the id ${unknown.id}.`, 'nics')
   const others = [...context.records.complete()].filter(({ id }) => id !== replaceVmId)
