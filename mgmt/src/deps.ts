@@ -22,12 +22,13 @@ import {
 } from './auth/index.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import { userRestorer } from './auth/user.restore.ts'
-import { encryptedHostStore, followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
+import { earlyContact, encryptedHostStore, followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
 import type { Core } from './core/api/ports.ts'
 import { createEventHub, type NumberedEventHub } from './core/events/index.ts'
 import { checkStore } from './core/kinds/raw-records.ts'
+import { SUPPORTED_LEVEL } from './core/level/level.rules.ts'
 import { startServices } from './core/lib/start-services.ts'
 import { stopInOrder } from './core/lib/stop-in-order.ts'
 import { version } from './core/lib/version.ts'
@@ -52,6 +53,7 @@ import { createHealth, type Health } from './host/health/index.ts'
 import { createLinuxHostDriver } from './host/overview/index.ts'
 import { createSimulation } from './sim.ts'
 import type { RequestDetails } from './timeline/index.ts'
+import { reachFloor } from './upgrade/index.ts'
 
 /** Milliseconds that running tasks get to end when the service stops. */
 const TASK_GRACE_MS = 10_000
@@ -87,22 +89,14 @@ export interface Deps {
   close(): Promise<void>
 }
 
-/** Opens the databases and builds everything; nothing runs yet. */
-export async function createDeps(config: Config, log: Logger): Promise<Deps> {
+/** Opens the databases, converts older data, and builds everything; nothing runs yet. */
+export async function createDeps(config: Config, log: Logger, untilNetwork?: () => Promise<unknown>): Promise<Deps> {
   await mkdir(config.stateDir, { recursive: true, mode: 0o700 })
   repairStateFiles(config.stateDir, log)
   const hostKeyring = await openHostKeyring(join(config.stateDir, 'secrets.key'))
   const hostStore = encryptedHostStore(openSqliteStore(join(config.stateDir, 'state.db')), hostKeyring)
   const store = exchangeableStore(hostStore)
-  const hostDb = openHostDatabase(join(config.stateDir, 'host.db'))
-  const clock = await openRetentionClock(join(config.stateDir, 'clock.json'), hostDb)
-  const trustedNow = () => clock.trusted(Date.now())
-  const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log, trustedNow)
   const events = createEventHub()
-  /** Users and projects are opened last. */
-  let holders: HolderNamed = asOwnGroup
-  const holderNamed: HolderNamed = name => holders(name)
-  const tasks = createTaskRunner(hostDb, events, log, { holderNamed, trustedNow })
   const workers = createWorkers(events, log)
   const sim = config.mode === 'sim' ? createSimulation(config, version, store) : undefined
   const hostDriver = sim?.hosts ?? createLinuxHostDriver({ ...config, version })
@@ -124,6 +118,28 @@ export async function createDeps(config: Config, log: Logger): Promise<Deps> {
     log,
     signal: closing.signal,
   })
+  const contact = async () => {
+    await untilNetwork?.()
+    const { listen, cluster } = config
+    const own = { name: self.name, addresses: [], port: listen.port, ports: cluster.ports }
+    return await earlyContact(local, { ...own, version, level: SUPPORTED_LEVEL }, workers)
+  }
+  await reachFloor({
+    hostId: self.id,
+    stateDir: config.stateDir,
+    store,
+    levels,
+    log,
+    contact: local.current && contact,
+  })
+  const hostDb = openHostDatabase(join(config.stateDir, 'host.db'))
+  const clock = await openRetentionClock(join(config.stateDir, 'clock.json'), hostDb)
+  const trustedNow = () => clock.trusted(Date.now())
+  const metrics = openMetricsArchive(join(config.stateDir, 'metrics.db'), log, trustedNow)
+  /** Users and projects are opened last. */
+  let holders: HolderNamed = asOwnGroup
+  const holderNamed: HolderNamed = name => holders(name)
+  const tasks = createTaskRunner(hostDb, events, log, { holderNamed, trustedNow })
   const roles = await followRoles(store, { hostId: self.id, signal: closing.signal, log })
   const core = {
     store,

@@ -149,7 +149,8 @@ async function start(config: Config, { setupCodeFile }: ServeOptions): Promise<(
   // A stray rejection is a bug, but ending the process for it could keep a host from ever starting.
   process.on('unhandledRejection', err => log.error({ err }, 'a failure was not handled'))
   const ended = endSignal()
-  const deps = await createDeps(config, log)
+  const network = async () => config.mode === 'appliance' && (await untilNetwork(log))
+  const deps = await createDeps(config, log, network)
   const supervision = readSupervision(process.env, process.pid)
   const supervisor = createSupervisor({
     watchdogMs: supervision.watchdogMs,
@@ -169,8 +170,8 @@ async function start(config: Config, { setupCodeFile }: ServeOptions): Promise<(
   const closeConsole = await listenForConsole(join(config.runDir, 'console.sock'), consoleService(deps, facts), err =>
     log.error({ err }, 'a console request failed'),
   )
-  // Nothing before this needs the network, and the routes are compiled while it comes up.
-  await Promise.all([config.mode === 'appliance' && untilNetwork(log), app.ready()])
+  // The routes are compiled while the network comes up.
+  await Promise.all([network(), app.ready()])
   await Promise.race([deps.start(), delay(START_WAIT_MS, undefined, { ref: false })])
 
   await deps.certificate.complete()

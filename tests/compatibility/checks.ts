@@ -8,7 +8,7 @@ import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { ApiClient } from '../lib/api.ts'
 import type { OpenApi } from '../lib/openapi.ts'
 import { inRepo } from '../lib/paths.ts'
-import { levelOf, type Release, releasedFile } from '../lib/releases.ts'
+import { type Release, releasedFile } from '../lib/releases.ts'
 import { PASSWORD, type SimService } from '../lib/service.ts'
 import { inventoryOf, losses } from './inventory.ts'
 import { createWithNewValues } from './new-values.ts'
@@ -94,9 +94,7 @@ export async function writeWithCurrent(api: ApiClient, release: Release) {
   const secrets = await populate(api, CURRENT, 'new', 1)
   const inventory = await inventoryOf(api, apiOf(release))
   const networkId = await idOf(api, '/networks', 'new-nat')
-  const { created, refused } = await createWithNewValues(api, apiOf(release), CURRENT, networkId)
-  if (levelOf(release) < 2)
-    expect(refused).toEqual(expect.arrayContaining(['disks.0.bus: nvme', 'nics.0.model: vmxnet3']))
+  const created = await createWithNewValues(api, apiOf(release), CURRENT, networkId)
   return { release, secrets, inventory, added: created }
 }
 type Written = Awaited<ReturnType<typeof writeWithCurrent>>

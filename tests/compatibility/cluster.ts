@@ -8,7 +8,7 @@ import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { levelOf, type Release } from '../lib/releases.ts'
-import { SimService } from '../lib/service.ts'
+import { type SimOptions, SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import {
   apiOf,
@@ -21,13 +21,48 @@ import {
   logIn,
   SLOW_POLL,
   SOON,
-  showsSecret,
   writeWithCurrent,
 } from './checks.ts'
 import { expectHigherLevelsToBeRefused } from './gated-requests.ts'
 import { type Inventory, inventoryOf, losses } from './inventory.ts'
 import { populate, type Secrets } from './populate.ts'
 import { finished, idOf, listOf } from './site.ts'
+
+/** Logs in when the host sees both members with their pools, and can write. */
+export async function whenWhole(service: SimService): Promise<ApiClient> {
+  const api = await until('it accepts the administrator', () => logIn(service), SOON)
+  const isWhole = async () => {
+    const { readOnlyReason, members } = await api.get<{
+      readOnlyReason: string | null
+      members: { status: string }[]
+    }>('/api/v1/cluster')
+    const hosts = await listOf<{ state: { status: string } }>(api, '/hosts')
+    const statuses = [...members, ...hosts.map(({ state }) => state)].map(({ status }) => status)
+    const pools = (await listOf<Pool>(api, '/pools')).flatMap(({ state }) => state.hosts ?? [])
+    const hasPools = pools.every(({ status }) => status === 'online')
+    return readOnlyReason === null && hasPools && statuses.filter(status => status === 'online').length === 4
+  }
+  await until('both members are online', isWhole, SOON)
+  return api
+}
+
+/** Two hosts of a release, of which alpha votes. */
+export async function startCluster(release: Release, options: SimOptions = {}) {
+  const alpha = await SimService.start({ ...options, release, seed: 0, host: 'alpha' })
+  /** Both hosts see the same files in the simulated NFS pool and on the backup targets. */
+  const prepare = async (stateDir: string) => {
+    for (const path of ['pool/pools', 'simulated-backups']) {
+      await mkdir(join(alpha.stateDir, path), { recursive: true })
+      await mkdir(dirname(join(stateDir, path)), { recursive: true })
+      await symlink(join(alpha.stateDir, path), join(stateDir, path))
+    }
+  }
+  const bravo = await SimService.start({ ...options, release, seed: 0, host: 'bravo', prepare })
+  const first = await alpha.setUp()
+  const access = { address: new URL(bravo.url).host, code: bravo.setupCode }
+  await finished(first, first.post('/api/v1/cluster/members', access))
+  return { alpha, bravo }
+}
 
 /** Two hosts are updated from `release` one after the other, rolled back, and updated for good. */
 export function clusterStage(release: Release): void {
@@ -39,24 +74,6 @@ export function clusterStage(release: Release): void {
     let stored: Inventory
     let secrets: Secrets
 
-    /** Logs in when the host sees both members with their pools, and can write. */
-    async function whenWhole(service: SimService): Promise<ApiClient> {
-      const api = await until('it accepts the administrator', () => logIn(service), SOON)
-      const isWhole = async () => {
-        const { readOnlyReason, members } = await api.get<{
-          readOnlyReason: string | null
-          members: { status: string }[]
-        }>('/api/v1/cluster')
-        const hosts = await listOf<{ state: { status: string } }>(api, '/hosts')
-        const statuses = [...members, ...hosts.map(({ state }) => state)].map(({ status }) => status)
-        const pools = (await listOf<Pool>(api, '/pools')).flatMap(({ state }) => state.hosts ?? [])
-        const hasPools = pools.every(({ status }) => status === 'online')
-        return readOnlyReason === null && hasPools && statuses.filter(status => status === 'online').length === 4
-      }
-      await until('both members are online', isWhole, SOON)
-      return api
-    }
-
     async function expectAllOn(service: SimService): Promise<void> {
       const api = await whenWhole(service)
       // Lists leave out what a member does not send within two seconds.
@@ -65,19 +82,7 @@ export function clusterStage(release: Release): void {
     }
 
     beforeAll(async () => {
-      alpha = await SimService.start({ release, seed: 0, host: 'alpha' })
-      /** Both hosts see the same files in the simulated NFS pool and on the backup targets. */
-      const prepare = async (stateDir: string) => {
-        for (const path of ['pool/pools', 'simulated-backups']) {
-          await mkdir(join(alpha.stateDir, path), { recursive: true })
-          await mkdir(dirname(join(stateDir, path)), { recursive: true })
-          await symlink(join(alpha.stateDir, path), join(stateDir, path))
-        }
-      }
-      bravo = await SimService.start({ release, seed: 0, host: 'bravo', prepare })
-      const first = await alpha.setUp()
-      const access = { address: new URL(bravo.url).host, code: bravo.setupCode }
-      await finished(first, first.post('/api/v1/cluster/members', access))
+      ;({ alpha, bravo } = await startCluster(release))
       const api = await whenWhole(alpha)
       secrets = await populate(api, apiOf(release), 'old', 0)
       const vm = { name: 'old-remote', hostId: await idOf(api, '/hosts', 'bravo'), memoryMiB: 512, nics: [] }
@@ -89,7 +94,7 @@ export function clusterStage(release: Release): void {
           start: true,
         }),
       )
-      if (level >= 3) await api.post('/api/v1/replications', { name: 'old-copy', vmId: 'old-cloud', enabled: false })
+      await api.post('/api/v1/replications', { name: 'old-copy', vmId: 'old-cloud', enabled: false })
       await api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
       // A host learns of the other one's new VM and its volume a moment after the task has ended.
       const other = await whenWhole(bravo)
@@ -122,7 +127,7 @@ export function clusterStage(release: Release): void {
     it('keeps its feature level, and names the host to update', async () => {
       const api = await whenWhole(alpha)
       expect(await levelOn(api)).toMatchObject({ current: level, supported: SUPPORTED_LEVEL })
-      await expectHigherLevelsToBeRefused(api, { level, vmName: 'old-web', remedy: 'Update bravo first.' })
+      await expectHigherLevelsToBeRefused(api, { vmName: 'old-web', remedy: 'Update bravo first.' })
       const refusal = { status: 409, body: { message: expect.stringContaining('Update bravo first.') } }
       expect(await api.call('POST', CONFIRM)).toMatchObject(refusal)
     })
@@ -141,7 +146,6 @@ export function clusterStage(release: Release): void {
         const { hostName, power } = (await api.get<Vm>(path)).state
         return `${power} on ${hostName}`
       }
-      // Level 1 fences the VM, and starts it again, when the voting host takes more than ten seconds to restart.
       await expect.poll(place, SLOW_POLL).toBe('running on bravo')
       const isIdle = async () => (await api.get<Vm>(path)).state.taskId === null
       await until('it has no task', isIdle, SOON)
@@ -189,7 +193,6 @@ export function clusterStage(release: Release): void {
         return current === level && obstacles.filter(({ needs }) => needs === 'confirmation').length === 2
       }
       await until('both await the confirmation', awaitsConfirmation, SOON)
-      expect([alpha, bravo].every(showsSecret), 'secrets are unencrypted at level 1').toBe(level < 2)
       expect((await api.post<Cluster>(CONFIRM)).level).toEqual({
         current: SUPPORTED_LEVEL,
         supported: SUPPORTED_LEVEL,
@@ -201,7 +204,6 @@ export function clusterStage(release: Release): void {
         async () => (await levelOn(other)).current === SUPPORTED_LEVEL,
         SOON,
       )
-      await until('their secrets are encrypted', () => ![alpha, bravo].some(showsSecret), SOON)
     })
 
     it('then refuses a host of the release, whichever side asks', async () => {
@@ -215,7 +217,6 @@ export function clusterStage(release: Release): void {
       })
       const access = await accessTo(charlie, old)
       const { obstacles } = await api.post<JoinPlan>('/api/v1/cluster/plans', access)
-      // A release that is two levels behind gives two reasons.
       expect(new Set(obstacles.map(each => each.split(':')[0]))).toEqual(new Set(['Update charlie first']))
       await expect(finished(api, api.post('/api/v1/cluster/members', access))).rejects.toThrow('Update charlie first')
       const joining = old.post('/api/v1/cluster/actions/join', await accessTo(alpha, api))

@@ -40,6 +40,7 @@ const LISTS: Readonly<Record<string, readonly string[]>> = {
   '/replications': [],
   '/vmware-sources': [],
   '/import-waves': [],
+  '/schedules': [],
   '/tasks': [],
   '/audit': [],
 }
@@ -54,6 +55,7 @@ const SETTINGS = [
   '/settings/audit-retention',
   '/settings/security',
   '/settings/update-feed',
+  '/settings/memory',
   '/prices',
   '/cluster/migration',
   '/cluster/balancing',

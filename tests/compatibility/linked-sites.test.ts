@@ -8,14 +8,14 @@ import type { Site, SiteCode } from '../../mgmt/src/sites/site.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import type { ApiClient } from '../lib/api.ts'
 import { inRepo } from '../lib/paths.ts'
-import type { Release } from '../lib/releases.ts'
+import { PREVIOUS, type Release } from '../lib/releases.ts'
 import { SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import { lqxVariables, Workstation } from '../lib/workstation.ts'
 import { CONFIRM, LONG, SLOW_POLL, SOON } from './checks.ts'
 import { finished } from './site.ts'
 
-/** The first release with sites. */
+/** The first release with sites. It writes the data, which has start locks in place of holdings. */
 const RELEASE: Release = '0b6b8113'
 const accepts = { role: 'administrator', replicas: { poolIds: ['local'] } }
 
@@ -54,7 +54,7 @@ async function expectCycle(from: End, to: End, name: string): Promise<void> {
   expect(Date.parse(after.backupTime ?? '')).toBeGreaterThan(Date.parse(backupTime ?? ''))
 }
 
-describe(`a site that is updated, and one that stays at ${RELEASE}`, { timeout: LONG }, () => {
+describe(`a site that is updated, and one that stays at ${PREVIOUS} and feature level 3`, { timeout: LONG }, () => {
   let old: End
   let updated: End
 
@@ -86,6 +86,8 @@ describe(`a site that is updated, and one that stays at ${RELEASE}`, { timeout: 
     await old.api.change('PATCH', '/api/v1/replications/untouched', { enabled: false })
     await protect(updated, old, 'moved')
     await post(old, '/recovery-plans/moved/actions/fail-over', { type: 'planned' })
+    await old.service.restart(PREVIOUS)
+    await untilLinked()
   }, LONG)
   afterAll(async () => void (await Promise.all([old, updated].map(end => end?.service.stop()))))
 
@@ -99,7 +101,7 @@ describe(`a site that is updated, and one that stays at ${RELEASE}`, { timeout: 
   })
 
   it('go on after a rollback, and when the update is confirmed', async () => {
-    await restart(RELEASE)
+    await restart(PREVIOUS)
     await expectCycles()
     await restart()
     await updated.api.post(CONFIRM)
@@ -156,7 +158,7 @@ describe(`a site that is updated, and one that stays at ${RELEASE}`, { timeout: 
       config: { accepts: { replicas: { failback: true } } },
     })
     expect((await get<Site>(old, '/sites/updated')).id).not.toBe(id)
-    // The release cannot continue a site, so its end of each replication has to be created again.
+    // Level 3 cannot continue a site, so its end of each replication has to be created again.
     await remove(updated, '/replications/later-out')
     await post(updated, '/replications', { name: 'later-out', vmId: 'later-out', siteId: id })
     await post(updated, '/replications/later-out/actions/run')

@@ -25,7 +25,7 @@ function withValue(body: unknown, [key, ...rest]: Path, value: unknown): unknown
 /**
  * Creates a resource with each choice that `current` offers and `released` does not, since a release rejects a stored
  * record with a value that it does not know. A choice that needs further fields is refused, and left out.
- * Returns what was created, and the choices that the feature level does not allow.
+ * Returns what was created.
  */
 export async function createWithNewValues(api: ApiClient, released: OpenApi, current: OpenApi, networkId: string) {
   const bodies: Record<string, (index: number) => object> = {
@@ -35,7 +35,6 @@ export async function createWithNewValues(api: ApiClient, released: OpenApi, cur
     '/tokens': () => ({ role: 'viewer' }),
   }
   const created: { list: string; id: string; choice: string }[] = []
-  const refused: string[] = []
   for (const [list, bodyOf] of Object.entries(bodies)) {
     const known = new Set(choicesOfCreating(released, list).map(choice => JSON.stringify(choice)))
     const added = choicesOfCreating(current, list).filter(choice => !known.has(JSON.stringify(choice)))
@@ -44,11 +43,10 @@ export async function createWithNewValues(api: ApiClient, released: OpenApi, cur
       const body = withValue({ name, ...bodyOf(index) }, path, value)
       const response = await api.call('POST', `/api/v1${list}`, { body })
       const choice = `${path.join('.')}: ${String(value)}`
-      if (response.status === 409 && response.bytes.includes('requires feature level')) refused.push(choice)
       if (response.status === 400 || response.status === 409) continue
       await finished(api, Promise.resolve(response.body))
       created.push({ list, id: await idOf(api, list, name), choice })
     }
   }
-  return { created, refused }
+  return created
 }

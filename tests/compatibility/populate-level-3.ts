@@ -1,11 +1,9 @@
 import type { Router } from '../../mgmt/src/network/routers/router.schema.ts'
 import { simFingerprint } from '../../mgmt/src/vmware/sources/source.driver.sim.ts'
 import { backupsOf } from './populate-level-2.ts'
-import { finished, type Site } from './site.ts'
+import { patch, type Site } from './site.ts'
 
 const SECRET = 'a secret of level 3'
-
-const patch = ({ api }: Site, path: string, body: object) => finished(api, api.change('PATCH', `/api/v1${path}`, body))
 
 async function addNetworking(site: Site): Promise<void> {
   const { api, prefix, index, create } = site

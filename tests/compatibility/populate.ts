@@ -5,6 +5,7 @@ import { sendBytes } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
 import { populateLevel2 } from './populate-level-2.ts'
 import { populateLevel3 } from './populate-level-3.ts'
+import { populateLevel4 } from './populate-level-4.ts'
 import { idOf, listOf, SSH_KEY, siteOf, USER_PASSWORD } from './site.ts'
 
 const GIB = 1024 ** 3
@@ -122,5 +123,6 @@ export async function populate(api: ApiClient, offered: OpenApi, prefix: string,
   const level = cluster?.level?.current ?? 1
   if (level >= 2) await populateLevel2(site)
   if (level >= 3) await populateLevel3(site)
+  if (level >= 4) await populateLevel4(site, Boolean(cluster?.id))
   return { token, user }
 }

@@ -38,3 +38,6 @@ export function siteOf(api: ApiClient, prefix: string, index: number, hostId: st
   return { api, prefix, index, hostId, post, put, create }
 }
 export type Site = ReturnType<typeof siteOf>
+
+export const patch = ({ api }: Site, path: string, body: object) =>
+  finished(api, api.change('PATCH', `/api/v1${path}`, body))

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
+import { FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
 import type { ApiClient } from '../lib/api.ts'
-import { levelOf, type Release } from '../lib/releases.ts'
+import { levelOf, PREVIOUS, type Release } from '../lib/releases.ts'
 import { SimService } from '../lib/service.ts'
 import { until } from '../lib/wait.ts'
 import {
@@ -23,18 +23,21 @@ import { expectHigherLevelsToBeRefused, expectHigherLevelsToWork } from './gated
 import { type Inventory, inventoryOf, losses } from './inventory.ts'
 import { populate, type Secrets } from './populate.ts'
 
-/** A standalone host is updated from `release`. The further steps need a release that can form a cluster. */
-export function standaloneStage(release: Release, steps: readonly ('rollback' | 'confirmation')[] = []): void {
-  const level = levelOf(release)
+type Step = 'through the previous release' | 'rollback' | 'confirmation'
 
-  describe(`a standalone host that ran ${release}`, { timeout: LONG }, () => {
+/** A standalone host is updated from `release`. The confirmation needs a release that can form a cluster. */
+export function standaloneStage(release: Release, steps: readonly Step[] = []): void {
+  const level = levelOf(release)
+  const isIndirect = steps.includes('through the previous release')
+
+  describe(`a standalone host that ran ${release}${isIndirect ? `, then ${PREVIOUS}` : ''}`, { timeout: LONG }, () => {
     let service: SimService
     let stored: Inventory
     let secrets: Secrets
     let session: ApiClient
 
     beforeAll(async () => {
-      service = await SimService.start({ release, seed: 0, ...(steps.length > 0 && { host: 'alpha' }) })
+      service = await SimService.start({ release, seed: 0, ...(steps.includes('confirmation') && { host: 'alpha' }) })
       session = await service.setUp()
       secrets = await populate(session, apiOf(release), 'old', 0)
       stored = await inventoryOf(session, apiOf(release))
@@ -42,6 +45,7 @@ export function standaloneStage(release: Release, steps: readonly ('rollback' | 
     afterAll(() => service?.stop())
 
     it('has all its data after the update', async () => {
+      if (isIndirect) await service.restart(PREVIOUS)
       await service.restart()
       // With the certificate and the session from before.
       expect(losses(stored, await inventoryOf(session, apiOf(release)))).toEqual([])
@@ -49,6 +53,8 @@ export function standaloneStage(release: Release, steps: readonly ('rollback' | 
       await expectVmsToStart(session, 'old')
       await expectTokensInTimeline(session, { all: 1, sealed: level < 2 ? 1 : 0 })
       if (level >= 2) await expectBackupsToRestore(session, 'old')
+      expect(await session.get('/api/v1/')).toMatchObject({ level: FLOOR_LEVEL })
+      expect(await session.get('/api/v1/settings/audit-retention')).toEqual({ days: level < 2 ? 3650 : 400 })
     })
 
     if (steps.includes('rollback'))
@@ -58,11 +64,11 @@ export function standaloneStage(release: Release, steps: readonly ('rollback' | 
         await service.restart(release)
         await expectReleaseToRead(session, written)
         await expectVmsToStart(await logIn(service), 'new')
-        if (level >= 2) await expectBackupsToRestore(session, 'new')
+        await expectBackupsToRestore(session, 'new')
         await session.post('/api/v1/tokens', { name: 'during-rollback', role: 'viewer' })
         await service.restart()
         expect(losses(beforeRollback, await inventoryOf(await logIn(service), CURRENT))).toEqual([])
-        await expectTokensInTimeline(session, { all: 3, sealed: level < 2 ? 2 : 0 })
+        await expectTokensInTimeline(session, { all: 3, sealed: 0 })
       })
 
     if (steps.includes('confirmation'))
@@ -70,18 +76,13 @@ export function standaloneStage(release: Release, steps: readonly ('rollback' | 
         const api = await logIn(service)
         const info = () => api.get<{ level: number; features: string[] }>('/api/v1/')
         const before = await info()
-        expect(before.level).toBe(level)
-        expect(before.features.includes('vm-identity'), 'a feature of level 2').toBe(level >= 2)
         const vmName = steps.includes('rollback') ? 'new-web' : 'old-web'
-        await expectHigherLevelsToBeRefused(api, { level, vmName, remedy: 'Confirm the update of alpha first.' })
-        // Guests that tag their own VLANs have worked on every release, so they need no confirmation.
-        await api.post('/api/v1/networks', { name: 'all-vlans', config: { type: 'bridged', trunk: 'all' } })
-        expect(showsSecret(service), 'secrets are unencrypted at level 1').toBe(level < 2)
+        await expectHigherLevelsToBeRefused(api, { vmName, remedy: 'Confirm the update of alpha first.' })
         await api.post(CONFIRM)
-        await until('its secrets are encrypted', () => !showsSecret(service), SOON)
-        const features = expect.arrayContaining([...before.features, 'vm-identity'])
+        await until('no file has an unencrypted secret', () => !showsSecret(service), SOON)
+        const features = expect.arrayContaining(before.features)
         expect(await info()).toMatchObject({ level: SUPPORTED_LEVEL, features })
-        await expectHigherLevelsToWork(api, level, vmName)
+        await expectHigherLevelsToWork(api, vmName)
       })
   })
 }

@@ -6,6 +6,7 @@ import { usableBytesIn } from '../../mgmt/src/storage/storage.rules.ts'
 import type { Pool, Upload, Volume } from '../../mgmt/src/storage/storage.schema.ts'
 import type { SnapshotList } from '../../mgmt/src/vms/snapshots/snapshot.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
+import { PREVIOUS } from '../lib/releases.ts'
 import { taskDone, taskEnd } from '../lib/tasks.ts'
 import { sendBytes } from '../lib/upload.ts'
 import { until } from '../lib/wait.ts'
@@ -83,7 +84,7 @@ onContainers('a disk of 256 GiB', { name: 'large-disks', tolerated: [KILLED_SERV
     ).reverse()
 
   it('migrates from and to a host of the previous release, and runs during its update', async () => {
-    await installRelease(hosts, '0b6b8113')
+    await installRelease(hosts, PREVIOUS)
     await hosts.bootAndJoin(BRAVO)
     await hosts.allOnline()
     const sideOf = async (name: string, host: Container) => {
@@ -101,7 +102,7 @@ onContainers('a disk of 256 GiB', { name: 'large-disks', tolerated: [KILLED_SERV
     await write(`write -s /lab/shared/random 200G ${DATA_MIB}M`)
 
     await migrate()
-    expect(await migrate()).toContain('earlier version')
+    await migrate()
     await done(`${path}/actions/start`)
     await updateFirstHost(hosts)
     await until('it responds', () => hosts.cluster(), often)

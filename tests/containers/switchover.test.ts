@@ -1,20 +1,13 @@
 import { expect, it } from 'vitest'
 import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
+import { levelOf, PREVIOUS } from '../lib/releases.ts'
 import { until } from '../lib/wait.ts'
 import { BRAVO } from '../system/three-hosts.ts'
 import type { Container } from './lab/container.ts'
 import { KILLED_SERVICE } from './lab/health.ts'
 import { onContainers } from './lab/suite.ts'
 import { Gate, type Moment } from './switchover/gate.ts'
-import {
-  installRelease,
-  often,
-  type Pair,
-  rollBackFirstHost,
-  run,
-  startPair,
-  updateFirstHost,
-} from './switchover/pair.ts'
+import { installRelease, often, type Pair, run, startPair, updateFirstHost } from './switchover/pair.ts'
 
 const FULL = process.env.FULL === '1'
 /** What libvirt reports depends on the moment of the fault. */
@@ -73,17 +66,11 @@ onContainers('a live migration', { name: 'switchover', tolerated }, hosts => {
     return release
   }
 
-  it('goes from a host of feature level 2 to an updated one, and back', async () => {
-    // The last release in which the source host resumes the guest.
-    await installRelease(hosts, 'e51e611c')
-    // That release is too old to admit a host of this version.
-    await updateFirstHost(hosts)
-    await until('it responds', () => hosts.cluster(), often)
+  it('goes from a host of the previous release to an updated one, and back', async () => {
+    await installRelease(hosts, PREVIOUS)
     await hosts.bootAndJoin(BRAVO)
-    await rollBackFirstHost(hosts)
-    await until('it can write', async () => (await hosts.cluster()).readOnlyReason === null, often)
     await hosts.allOnline()
-    expect((await hosts.cluster()).level.current).toBe(2)
+    expect((await hosts.cluster()).level.current).toBe(levelOf(PREVIOUS))
     pair = await startPair(hosts)
     await pair.expectToMigrate()
     await pair.expectToMigrate()

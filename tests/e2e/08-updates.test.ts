@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { levelStore, NO_RECORD } from '../../mgmt/src/cluster/level/level.store.ts'
-import { SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
+import { FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../mgmt/src/core/level/level.rules.ts'
 import { openSqliteStore } from '../../mgmt/src/core/store/sqlite.ts'
 import { encodeExtensionHead } from '../../mgmt/src/host/extensions/extension-file.schema.ts'
 import type { HostUpdate } from '../../mgmt/src/host/updates/update.schema.ts'
@@ -12,15 +12,15 @@ import { fixture } from './fixture.ts'
 
 const AVAILABLE = `Feature level ${SUPPORTED_LEVEL} is available`
 
-/** As after an update from a version of level 1. */
-async function atLevel1(stateDir: string): Promise<void> {
+/** As after an update from the previous release. */
+async function asUpdated(stateDir: string): Promise<void> {
   const store = openSqliteStore(join(stateDir, 'state.db'))
-  await levelStore(store).put(NO_RECORD)
+  await levelStore(store).put({ ...NO_RECORD, level: FLOOR_LEVEL })
   await store.close()
 }
 
 describe('updating a host', () => {
-  const at = fixture({ setUp: true, updateKey: KEYS.publicKey, prepare: atLevel1 })
+  const at = fixture({ setUp: true, updateKey: KEYS.publicKey, prepare: asUpdated })
   const bravo = () => at.hostNamed('bravo')
   const send = async (name: string, bytes: Buffer) => {
     const file = join(at.service.stateDir, name)

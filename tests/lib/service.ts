@@ -186,7 +186,8 @@ export class SimService {
     return api
   }
 
-  private async end(): Promise<void> {
+  /** Ends the process, and keeps its state for `restart`. */
+  async end(): Promise<void> {
     if (this.ended) return
     const ended = new Promise(resolve => this.child?.once('exit', resolve))
     this.child?.kill('SIGTERM')

@@ -45,6 +45,7 @@ import { createRotationService, type RotationService } from './trust/rotation.se
 import { roundTripTo } from './zones/delay.ts'
 import { zoneRoutes } from './zones/zone.routes.ts'
 
+export { earlyContact } from './level/early-contact.ts'
 export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
 export { encryptedHostStore } from './records/encryption.ts'

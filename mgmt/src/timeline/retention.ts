@@ -1,19 +1,17 @@
 import type { ResourceRef } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Core } from '../core/api/ports.ts'
-import { defineRecord } from '../core/kinds/declarations.ts'
 import { openSingleton } from '../core/kinds/record-store.ts'
 import { newId } from '../core/lib/id.ts'
 import type { ChainHead } from './chain.schema.ts'
 import type { Recorded } from './chain.store.ts'
 import { DETAIL } from './filter.rules.ts'
+import { retentionRecord } from './retention.kind.ts'
 import type { RetentionStore } from './retention.store.ts'
-import { AuditRetention } from './timeline.schema.ts'
+import type { AuditRetention } from './timeline.schema.ts'
 
 export const DAY_MS = 86_400_000
 const DEFAULT: AuditRetention = { days: 365 }
-
-const retentionRecord = defineRecord({ key: 'settings/audit-retention', schema: AuditRetention, scope: 'installation' })
 
 /** How long all hosts keep records. */
 export function createRetention(

@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import type { Cluster } from '../../../mgmt/src/cluster/cluster.schema.ts'
 import { confirmedStore, levelStore } from '../../../mgmt/src/cluster/level/level.store.ts'
-import { SUPPORTED_LEVEL } from '../../../mgmt/src/core/level/level.rules.ts'
+import { FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../../mgmt/src/core/level/level.rules.ts'
 import { openSqliteStore } from '../../../mgmt/src/core/store/sqlite.ts'
 import type { HostUpdate } from '../../../mgmt/src/host/updates/update.schema.ts'
 import { until } from '../../lib/wait.ts'
@@ -33,9 +34,8 @@ async function asUpdated(host: Container): Promise<void> {
 /** Ends with a cluster of the first host and bravo. */
 export function featureLevelStage(hosts: ContainerHosts): void {
   const updatePath = async () => `/api/v1/hosts/${(await hosts.cluster()).hostId}/update`
-  const trunk = { name: 'some-vlans', config: { type: 'bridged', description: '', trunk: '10,20' } }
 
-  it('a new host has the highest feature level, and an updated one level 1 and its rollback', async () => {
+  it('a new host has the highest feature level, and one that is updated from level 1 the floor', async () => {
     expect((await hosts.cluster()).level).toEqual({
       current: SUPPORTED_LEVEL,
       supported: SUPPORTED_LEVEL,
@@ -43,15 +43,20 @@ export function featureLevelStage(hosts: ContainerHosts): void {
     })
     await asUpdated(hosts.first)
     const { level, other } = await hosts.api.get<HostUpdate>(await updatePath())
-    expect(level).toEqual({ current: 1, supported: SUPPORTED_LEVEL, confirmed: 1 })
-    expect(other).toEqual({ version: OLD, state: 'ready', triesLeft: null })
+    expect(level).toEqual({ current: FLOOR_LEVEL, supported: SUPPORTED_LEVEL, confirmed: FLOOR_LEVEL })
+    const obstacle = expect.stringContaining(`${OLD} supports only feature level 1`)
+    expect(other).toEqual({ version: OLD, state: 'ready', triesLeft: null, obstacle })
+    expect((await hosts.first.sh('cd /var/lib/limiquantix/before-upgrade && stat -c "%a %n" *.db')).output).toMatch(
+      /600 host\.db\s+600 state\.db/,
+    )
   })
 
-  it('a new host joins it, and the cluster keeps feature level 1', async () => {
+  it('a new host joins it, and the cluster keeps its feature level', async () => {
     await hosts.bootAndJoin(BRAVO)
     const bravo = await hosts.loggedIn(BRAVO)
-    const { status, body } = await bravo.call<{ message: string }>('POST', '/api/v1/networks', { body: trunk })
-    expect([status, body.message]).toEqual([409, expect.stringContaining(`Confirm the update of ${HOST_NAME} first.`)])
+    const obstacles = [{ name: HOST_NAME, needs: 'confirmation' }]
+    const level = async () => (await bravo.get<Cluster>('/api/v1/cluster')).level
+    await expect.poll(level, { timeout: 60_000 }).toMatchObject({ current: FLOOR_LEVEL, obstacles })
   })
 
   it('the feature level rises with the confirmation, and the rollback is refused', async () => {
@@ -60,7 +65,6 @@ export function featureLevelStage(hosts: ContainerHosts): void {
       level: { current: SUPPORTED_LEVEL },
     })
     await until('the first host has it', async () => (await hosts.cluster()).level.current === SUPPORTED_LEVEL, soon)
-    await bravo.post('/api/v1/networks', trunk)
     const { status, body } = await hosts.api.call<{ message: string }>(
       'POST',
       `${await updatePath()}/actions/start-other`,

@@ -49,14 +49,8 @@ export async function installRelease(hosts: ContainerHosts, release: Release): P
   await hosts.logIn()
 }
 
-const RESTART = 'systemctl daemon-reload && systemctl restart limiquantixd'
-
 export async function updateFirstHost({ first }: ContainerHosts): Promise<void> {
-  await run(first, `mv ${DROP_IN} ${DROP_IN}.off && ${RESTART}`)
-}
-
-export async function rollBackFirstHost({ first }: ContainerHosts): Promise<void> {
-  await run(first, `mv ${DROP_IN}.off ${DROP_IN} && ${RESTART}`)
+  await run(first, `rm ${DROP_IN} && systemctl daemon-reload && systemctl restart limiquantixd`)
 }
 
 /** Two hosts, and a guest that writes the same blocks to its memory and its disk while it migrates between them. */

@@ -1,4 +1,4 @@
-import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
+import { FIRST_LEVEL, FLOOR_LEVEL } from '../../core/level/level.rules.ts'
 import type { LevelObstacle } from '../../core/level/level.schema.ts'
 
 /** When the feature level rises, and which hosts can share a cluster. Pure. */
@@ -68,6 +68,8 @@ export function whyNotAtLevel(cluster: { name: string; current: number }, host: 
   const has = `the cluster of ${cluster.name} has feature level ${cluster.current}`
   if (host.supported < cluster.current) return [`Update ${host.name} first: ${has}.`]
   if (host.confirmed < cluster.current) return [`Confirm the update of ${host.name} first: ${has}.`]
+  if (cluster.current < FLOOR_LEVEL)
+    return [`Confirm the update of the cluster first: ${has}, and ${host.name} needs level ${FLOOR_LEVEL}.`]
   if (host.used <= cluster.current) return []
   return [
     `${host.name} has used features of level ${host.used}, and ${has}. Update all hosts of the cluster and confirm the update first.`,

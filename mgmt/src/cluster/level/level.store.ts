@@ -3,7 +3,7 @@ import { Timestamp } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { openSingleton } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
-import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import { FIRST_LEVEL, FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { FeatureLevel } from '../../core/level/level.schema.ts'
 import { isEmpty } from '../../core/store/empty.ts'
 import type { Store } from '../../core/store/store.ts'
@@ -37,7 +37,7 @@ export const confirmedStore = (hostStore: Store) => openSingleton(hostStore, con
 export async function initialiseIfNew(hostStore: Store): Promise<void> {
   if (!(await isEmpty(hostStore))) return
   await transact(hostStore, [
-    levelStore(hostStore).putting({ ...NO_RECORD, level: SUPPORTED_LEVEL }),
+    levelStore(hostStore).putting({ ...NO_RECORD, level: SUPPORTED_LEVEL, used: FLOOR_LEVEL }),
     confirmedStore(hostStore).putting({ format: 1, level: SUPPORTED_LEVEL }),
   ])
 }

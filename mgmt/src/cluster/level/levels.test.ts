@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import { FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { newId } from '../../core/lib/id.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Store } from '../../core/store/store.ts'
@@ -63,9 +63,9 @@ describe('a standalone host', () => {
     const levels = await host.start()
     expect(levels.current()).toBe(SUPPORTED_LEVEL)
     expect(levels.confirmed.get()).toBe(SUPPORTED_LEVEL)
-    expect(levels.used()).toBe(1)
-    levels.require(2, 'A router')
-    await expect.poll(async () => (await host.start()).used()).toBe(2)
+    expect(levels.used()).toBe(FLOOR_LEVEL)
+    levels.require(SUPPORTED_LEVEL, 'A router')
+    await expect.poll(async () => (await host.start()).used()).toBe(SUPPORTED_LEVEL)
   })
 
   it('stays at level 1 after an update, until that is confirmed', async () => {
@@ -84,9 +84,10 @@ describe('a standalone host', () => {
 
   it('is limited to the level of a cluster while it joins', async () => {
     const levels = await hostOn('alpha', newStore()).start()
-    await expect(levels.limitedTo(1, async () => levels.require(2, 'A router'))).rejects.toThrow('level is 1')
+    const joining = levels.limitedTo(FLOOR_LEVEL, async () => levels.require(SUPPORTED_LEVEL, 'A router'))
+    await expect(joining).rejects.toThrow(`level is ${FLOOR_LEVEL}`)
     expect(levels.current()).toBe(SUPPORTED_LEVEL)
-    expect(levels.used()).toBe(1)
+    expect(levels.used()).toBe(FLOOR_LEVEL)
   })
 })
 
@@ -197,11 +198,12 @@ describe('the level of a cluster', () => {
 })
 
 it.each([
-  [2, { supported: 1, confirmed: 1, used: 1 }, ['Update bravo first']],
-  [2, { supported: 2, confirmed: 1, used: 1 }, ['Confirm the update of bravo first']],
-  [2, { supported: 2, confirmed: 2, used: 2 }, []],
-  [1, { supported: 2, confirmed: 2, used: 1 }, []],
-  [1, { supported: 2, confirmed: 2, used: 2 }, ['bravo has used features of level 2']],
+  [5, { supported: 4, confirmed: 4, used: 4 }, ['Update bravo first']],
+  [5, { supported: 5, confirmed: 4, used: 4 }, ['Confirm the update of bravo first']],
+  [5, { supported: 5, confirmed: 5, used: 5 }, []],
+  [4, { supported: 5, confirmed: 5, used: 4 }, []],
+  [4, { supported: 5, confirmed: 5, used: 5 }, ['bravo has used features of level 5']],
+  [3, { supported: 5, confirmed: 5, used: 4 }, ['Confirm the update of the cluster first']],
 ])('a cluster of level %i and a joining host with %j', (current, host, obstacles) => {
   expect(whyNotAtLevel({ name: 'alpha', current }, { name: 'bravo', ...host })).toEqual(
     obstacles.map(text => expect.stringContaining(text)),

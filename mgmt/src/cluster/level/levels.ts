@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
 import { ApiError } from '../../core/api/errors.ts'
-import { FIRST_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import { FIRST_LEVEL, FLOOR_LEVEL, SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
+import type { LevelObstacle } from '../../core/level/level.schema.ts'
 import { type ConfirmedLevel, type Level, levelOf } from '../../core/level/level.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Store } from '../../core/store/store.ts'
@@ -21,7 +22,9 @@ const ATTEMPTS = 5
  */
 export interface Levels extends Level {
   readonly confirmed: ConfirmedLevel
-  /** The highest level that a write has required. */
+  /** The hosts that keep the level below `level`, including this one. */
+  obstacles(level: number): LevelObstacle[]
+  /** The highest level that a write has required. Writes of the floor's level are not tracked, and always count. */
   used(): number
   view(): ClusterLevel
   /** Names the hosts that run a version below the level. */
@@ -60,7 +63,7 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   const [records, confirmation] = [levelStore(store), confirmedStore(hostStore)]
   let confirmed = (await confirmation.get())?.value.level ?? FIRST_LEVEL
   let known = { record: NO_RECORD, revision: 0 }
-  let used = FIRST_LEVEL
+  let used = FLOOR_LEVEL
   let limit = Number.POSITIVE_INFINITY
   const listeners: (() => void)[] = []
   const notify = () => {
@@ -83,11 +86,11 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   listeners.push(options.onChange)
 
   const current = () => Math.min(known.record.level, limit)
-  const floor = () => Math.max(confirmed, Math.min(known.record.level, SUPPORTED_LEVEL))
+  const lowest = () => Math.max(confirmed, Math.min(known.record.level, SUPPORTED_LEVEL))
   /** This host knows itself better than its record does. */
   const hostsOf = (all: readonly Member[]): HostLevels[] => [
     ...all.filter(({ id }) => id !== hostId),
-    { id: hostId, name: options.hostName(), level: SUPPORTED_LEVEL, confirmedLevel: floor() },
+    { id: hostId, name: options.hostName(), level: SUPPORTED_LEVEL, confirmedLevel: lowest() },
   ]
   const obstacles = (level: number) => {
     const hosts = hostsOf(members.all())
@@ -101,7 +104,6 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
 
   const publish = async () => {
     const found = await memberStore(store).get(hostId)
-    // Versions of level 1 take a joining member with an unknown field for a duplicate.
     if (found === undefined || found.member.state === 'joining') return
     const { id: _, ...record } = found.member
     if ((record.confirmedLevel ?? FIRST_LEVEL) !== confirmed)
@@ -124,14 +126,14 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
   const isUpToDate = () =>
     known.record.level >= SUPPORTED_LEVEL &&
     known.record.used === used &&
-    confirmed === floor() &&
+    confirmed === lowest() &&
     (members.get(hostId)?.confirmedLevel ?? (local.current === undefined ? confirmed : undefined)) === confirmed
   const inTurn = inTurns()
   const reconcile = () =>
     inTurn(async () => {
       if (signal.aborted || isUpToDate()) return
       // The host's own store may have been lost.
-      if (confirmed < floor()) await confirm(floor())
+      if (confirmed < lowest()) await confirm(lowest())
       if (local.writable() !== true) return
       await publish()
       await raise()
@@ -149,13 +151,14 @@ export async function openLevels(options: LevelOptions): Promise<Levels> {
       write({ ...known.record, used }, known.revision).then(isDone => isDone || notify(), notify)
     },
     confirmed: {
-      get: floor,
-      async raise() {
-        if (confirmed < SUPPORTED_LEVEL) await confirm(SUPPORTED_LEVEL)
+      get: lowest,
+      async raise(level = SUPPORTED_LEVEL) {
+        if (confirmed < level) await confirm(level)
         // The confirmation is stored, and a worker repeats the rest.
         await reconcile().catch(() => {})
       },
     },
+    obstacles,
     used: () => used,
     view() {
       const supported = Math.max(...hostsOf(members.all()).map(({ level }) => level))

@@ -6,6 +6,9 @@ import type { LevelObstacle } from './level.schema.ts'
  */
 export const SUPPORTED_LEVEL = 5
 
+/** Older data is converted to this level before any feature starts (`upgrade/`), so features never see a lower one. */
+export const FLOOR_LEVEL = 4
+
 /** The level of versions that do not store one. */
 export const FIRST_LEVEL = 1
 

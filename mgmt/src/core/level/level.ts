@@ -30,6 +30,6 @@ export function levelOf(current: () => number, obstacles: (level: number) => rea
 /** The level below which this host does not roll back. */
 export interface ConfirmedLevel {
   get(): number
-  /** Raises it to `SUPPORTED_LEVEL`, permanently. Needs no quorum; the feature level follows when it can. */
-  raise(): Promise<void>
+  /** Raises it permanently, by default to `SUPPORTED_LEVEL`. Needs no quorum; the feature level follows when it can. */
+  raise(level?: number): Promise<void>
 }
