@@ -1690,7 +1690,7 @@ export type EnrolKeys = {
 }
 
 export type ErrorBody = {
-  code: 'invalid_request' | 'unauthenticated' | 'setup_required' | 'forbidden' | 'csrf_failed' | 'not_found' | 'method_not_allowed' | 'name_taken' | 'illegal_state' | 'in_use' | 'offset_mismatch' | 'new_connection_required' | 'etag_mismatch' | 'too_large' | 'unsupported_media_type' | 'verification_failed' | 'locked' | 'precondition_required' | 'rate_limited' | 'internal' | 'unavailable' | 'no_space' | 'second_factor_required' | 'quota_exceeded'
+  code: 'invalid_request' | 'unauthenticated' | 'setup_required' | 'forbidden' | 'csrf_failed' | 'not_found' | 'method_not_allowed' | 'name_taken' | 'illegal_state' | 'in_use' | 'offset_mismatch' | 'new_connection_required' | 'etag_mismatch' | 'too_large' | 'unsupported_media_type' | 'verification_failed' | 'locked' | 'precondition_required' | 'rate_limited' | 'internal' | 'unavailable' | 'no_space' | 'second_factor_required' | 'quota_exceeded' | 'would_lose'
   /** What went wrong and what to do about it */
   message: string
   requestId: string
@@ -3709,6 +3709,23 @@ export type LoginRequest = {
   newPassword?: string | undefined
 }
 
+export type Loss = {
+  kind: LossKind
+  resource: ResourceRef
+  /** what would be lost, as a sentence */
+  message: string
+}
+
+export type LossDetails = {
+  /** at most 100, and only of resources that the caller can see */
+  losses: Loss[]
+  total: number
+  /** as `acceptLoss`, it accepts these losses and no others */
+  ticket: string
+}
+
+export type LossKind = 'backup' | 'filter' | 'encryption' | 'failover' | 'replica' | 'data' | 'uptime'
+
 /** For VMs whose host has lost a shared pool that another host reaches. `conservative` (the default) restarts them there, and resets their host for that only if it has no working VMs left. `aggressive` also resets a host that has. */
 export type LostStorageResponse = 'conservative' | 'aggressive' | 'disabled'
 
@@ -5062,6 +5079,8 @@ export type ProjectUpdate = {
   membersRaiseLimits?: boolean | undefined
   name?: string | undefined
 }
+
+export type Protection = 'backup' | 'filter' | 'encryption' | 'failover' | 'replica'
 
 /** `thin` allocates space as the guest writes; `thick` allocates all space up front */
 export type Provisioning = 'thin' | 'thick'
@@ -8608,6 +8627,8 @@ export type VmState = {
     protected: boolean
     reason: string | null
   } | undefined
+  /** what a request can only end with `acceptLoss`; absent if its host does not report it */
+  protections?: Protection[] | undefined
 }
 
 export type VmUndoFailover = {
@@ -11459,54 +11480,81 @@ export interface Operations {
   POST: {
     '/account/actions/change-password': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ChangePasswordRequest
       }
       response: Session
     }
     '/account/tokens': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PersonalTokenCreate
       }
       response: ApiTokenCreated
     }
     '/account/two-factor/actions/add-passkey': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PasskeyConfirmation
       }
       response: FactorAdded
     }
     '/account/two-factor/actions/add-totp': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: TotpConfirmation
       }
       response: FactorAdded
     }
     '/account/two-factor/actions/begin-passkey': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PasswordConfirmation
       }
       response: PasskeyEnrolment
     }
     '/account/two-factor/actions/begin-totp': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PasswordConfirmation
       }
       response: TotpEnrolment
     }
     '/account/two-factor/actions/remove-factor': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: FactorRemoval
       }
       response: undefined
     }
     '/account/two-factor/actions/replace-recovery-codes': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PasswordConfirmation
       }
       response: RecoveryCodes
     }
     '/alert-rules': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: AlertRuleCreate
         idempotencyKey?: string
       }
@@ -11518,6 +11566,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: AlertAcknowledge
         idempotencyKey?: string
       }
@@ -11525,12 +11576,18 @@ export interface Operations {
     }
     '/audit/actions/verify': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
     }
     '/backup-jobs': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BackupJobCreate
         idempotencyKey?: string
       }
@@ -11544,6 +11601,7 @@ export interface Operations {
         }
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -11551,6 +11609,9 @@ export interface Operations {
     }
     '/backup-targets': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BackupTargetCreate
         idempotencyKey?: string
       }
@@ -11560,6 +11621,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: BackupPassphraseChange
         idempotencyKey?: string
@@ -11571,6 +11635,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BackupsCopy
         idempotencyKey?: string
       }
@@ -11580,6 +11647,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: BackupsDelete
         idempotencyKey?: string
@@ -11591,6 +11661,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -11599,6 +11672,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -11609,6 +11685,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -11617,6 +11696,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -11627,6 +11709,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -11635,6 +11720,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -11648,6 +11736,7 @@ export interface Operations {
         }
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: BackupBootTestStart
         idempotencyKey?: string
@@ -11662,6 +11751,7 @@ export interface Operations {
         }
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -11672,6 +11762,9 @@ export interface Operations {
         params: {
           id: string
           backupId: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: BackupHoldCreate
         idempotencyKey?: string
@@ -11684,6 +11777,9 @@ export interface Operations {
           id: string
           backupId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -11694,6 +11790,9 @@ export interface Operations {
           id: string
           backupId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmRestore
         idempotencyKey?: string
       }
@@ -11703,6 +11802,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: BackupDrive
         idempotencyKey?: string
@@ -11715,6 +11817,9 @@ export interface Operations {
           id: string
           reportId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SettingsRestore
         idempotencyKey?: string
       }
@@ -11724,6 +11829,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: AcmeOrder
         idempotencyKey?: string
@@ -11734,6 +11840,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: CertificateRenewal
         idempotencyKey?: string
@@ -11745,6 +11852,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: Change
     }
@@ -11753,18 +11863,27 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: Change
     }
     '/cluster/actions/confirm-update': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: Cluster
     }
     '/cluster/actions/continue-alone': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ConfirmName
         idempotencyKey?: string
       }
@@ -11772,29 +11891,45 @@ export interface Operations {
     }
     '/cluster/actions/join': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: JoinRequest
       }
       response: TaskAccepted
     }
     '/cluster/actions/rotate-keys': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
     }
     '/cluster/balancing/actions/apply': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BalancingApply
         idempotencyKey?: string
       }
       response: TaskAccepted
     }
     '/cluster/code': {
-      request: unknown
+      request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
+      }
       response: JoinCode
     }
     '/cluster/host-networks/actions/test': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: HostNetworkTestRequest
         idempotencyKey?: string
       }
@@ -11802,6 +11937,9 @@ export interface Operations {
     }
     '/cluster/iscsi/targets': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ConnectTarget
         idempotencyKey?: string
       }
@@ -11809,12 +11947,18 @@ export interface Operations {
     }
     '/cluster/member-keys/actions/step': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: KeyStep
       }
       response: MemberKeyStatus
     }
     '/cluster/members': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: JoinRequest
       }
       response: TaskAccepted
@@ -11823,6 +11967,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ConfirmName
         idempotencyKey?: string
@@ -11834,6 +11981,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: MemberAddress
         idempotencyKey?: string
       }
@@ -11843,6 +11993,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmRecovery
         idempotencyKey?: string
@@ -11854,6 +12007,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BmcTestRequest
         idempotencyKey?: string
       }
@@ -11861,36 +12017,54 @@ export interface Operations {
     }
     '/cluster/pairing': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PairingRequest
       }
       response: PairingResponse
     }
     '/cluster/pairing/admission': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PairingToken
       }
       response: JoinAdmission
     }
     '/cluster/pairing/join': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PairingToken
       }
       response: JoinedHost
     }
     '/cluster/pairing/overview': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PairingToken
       }
       response: JoinOverview
     }
     '/cluster/pairing/plan': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PairingToken
       }
       response: JoinPlan
     }
     '/cluster/placement-rules': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PlacementRuleCreate
         idempotencyKey?: string
       }
@@ -11899,12 +12073,18 @@ export interface Operations {
     }
     '/cluster/plans': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: JoinPlanRequest
       }
       response: JoinPlan
     }
     '/cluster/rolling-restart': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RollingRequest
         idempotencyKey?: string
       }
@@ -11912,30 +12092,45 @@ export interface Operations {
     }
     '/cluster/rolling-restart/actions/continue': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
     }
     '/cluster/rolling-restart/actions/stop': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: RollingState
     }
     '/cluster/timeline/copies': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ChainCopy
       }
       response: ChainHead
     }
     '/cluster/update-feed/actions/check': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: UpdateFeed
     }
     '/cluster/update-feed/actions/install': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: FeedInstallRequest
         idempotencyKey?: string
       }
@@ -11943,6 +12138,9 @@ export interface Operations {
     }
     '/folders': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: FolderCreate
         idempotencyKey?: string
       }
@@ -11951,6 +12149,9 @@ export interface Operations {
     }
     '/grants': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: GrantCreate
         idempotencyKey?: string
       }
@@ -11966,6 +12167,7 @@ export interface Operations {
           moveVms?: boolean | undefined
           copyDisks?: boolean | undefined
           maxShutdowns?: number | undefined
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -11978,6 +12180,7 @@ export interface Operations {
         }
         query?: {
           returnVms?: boolean | undefined
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -11988,6 +12191,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: HostActionRequest
         idempotencyKey?: string
       }
@@ -11997,6 +12203,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: HostActionRequest
         idempotencyKey?: string
@@ -12009,6 +12218,9 @@ export interface Operations {
           id: string
           disk: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ReleaseDisk
         idempotencyKey?: string
       }
@@ -12020,6 +12232,9 @@ export interface Operations {
           id: string
           disk: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: WipeDisk
         idempotencyKey?: string
       }
@@ -12030,6 +12245,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: Blob
       }
       response: HostExtensions
@@ -12038,6 +12256,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: HostNetworkTestRequest
         idempotencyKey?: string
@@ -12049,6 +12270,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: DiscoverTargets
       }
       response: FoundTargets
@@ -12058,6 +12282,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: HostIscsi
@@ -12066,6 +12293,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ConnectTarget
         idempotencyKey?: string
@@ -12077,6 +12307,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ReplaceMirrorDisk
         idempotencyKey?: string
       }
@@ -12086,6 +12319,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: AnswerFileAssignment
         idempotencyKey?: string
@@ -12097,6 +12333,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: NvmeDiscoveryRequest
       }
       response: NvmeDiscovery
@@ -12106,6 +12345,9 @@ export interface Operations {
         params: {
           id: string
           poolId: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: PoolDisks
         idempotencyKey?: string
@@ -12118,6 +12360,9 @@ export interface Operations {
           id: string
           poolId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -12127,6 +12372,9 @@ export interface Operations {
         params: {
           id: string
           poolId: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: CephDiskRemoval
         idempotencyKey?: string
@@ -12138,6 +12386,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BindTpm
       }
       response: HostSecurity
@@ -12146,6 +12397,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ConfirmRecoveryKey
       }
@@ -12156,6 +12410,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: EnrolKeys
       }
       response: HostSecurity
@@ -12165,6 +12422,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RenewRecoveryKey
       }
       response: RecoveryKey
@@ -12173,6 +12433,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: SelfTestRun
         idempotencyKey?: string
@@ -12184,6 +12447,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -12192,6 +12458,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -12202,6 +12471,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: HostUpdate
@@ -12210,6 +12482,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: UpdateFetchRequest
         idempotencyKey?: string
@@ -12221,6 +12496,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: UpdateInstallRequest
         idempotencyKey?: string
       }
@@ -12231,6 +12509,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: HostUpdate
@@ -12239,6 +12520,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: Blob
       }
@@ -12249,6 +12533,9 @@ export interface Operations {
         params: {
           id: string
           disk: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: WipeDisk
         idempotencyKey?: string
@@ -12261,6 +12548,9 @@ export interface Operations {
           id: string
           group: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ReleaseVolumeGroup
         idempotencyKey?: string
       }
@@ -12268,6 +12558,9 @@ export interface Operations {
     }
     '/images/actions/import': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ImageImport
         idempotencyKey?: string
       }
@@ -12277,6 +12570,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ImageCopy
         idempotencyKey?: string
@@ -12288,6 +12584,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ImageCopy
         idempotencyKey?: string
       }
@@ -12298,6 +12597,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ProjectTransfer
         idempotencyKey?: string
       }
@@ -12307,6 +12609,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: ImportWaveCreate
         idempotencyKey?: string
@@ -12319,6 +12622,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: WaveCancel
         idempotencyKey?: string
       }
@@ -12328,6 +12634,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: WaveCutover
         idempotencyKey?: string
@@ -12339,6 +12648,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: WaveReturn
         idempotencyKey?: string
       }
@@ -12348,6 +12660,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: WaveSelection
         idempotencyKey?: string
@@ -12359,6 +12674,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: WaveCutover
         idempotencyKey?: string
       }
@@ -12368,6 +12686,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: WaveSelection
         idempotencyKey?: string
@@ -12379,6 +12700,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: WaveReturn
         idempotencyKey?: string
       }
@@ -12389,6 +12713,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: WaveTestStart
         idempotencyKey?: string
       }
@@ -12398,6 +12725,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: InstallationRequest
       }
@@ -12407,6 +12735,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
       }
       response: InstallationRecoveryKey
@@ -12415,6 +12744,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: InstallationAnswers
       }
@@ -12422,6 +12752,9 @@ export interface Operations {
     }
     '/networks': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: NetworkCreate
         idempotencyKey?: string
       }
@@ -12433,6 +12766,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ProjectTransfer
         idempotencyKey?: string
       }
@@ -12440,6 +12776,9 @@ export interface Operations {
     }
     '/notification-channels': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: NotificationChannelCreate
         idempotencyKey?: string
       }
@@ -12451,12 +12790,18 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: ChannelTestResult
     }
     '/nvme-subsystems': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: NvmeSubsystemCreate
         idempotencyKey?: string
       }
@@ -12465,6 +12810,9 @@ export interface Operations {
     }
     '/pools': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PoolCreate
         idempotencyKey?: string
       }
@@ -12474,6 +12822,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: PoolDisks
         idempotencyKey?: string
@@ -12485,6 +12836,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: CephNetworkChange
         idempotencyKey?: string
       }
@@ -12495,6 +12849,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PassphraseChange
       }
       response: TaskAccepted
@@ -12503,6 +12860,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VolumeImport
         idempotencyKey?: string
@@ -12514,6 +12874,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: CephCopies
         idempotencyKey?: string
       }
@@ -12524,6 +12887,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -12532,6 +12898,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: CephDiskRemoval
         idempotencyKey?: string
@@ -12543,6 +12912,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: CephHostRemoval
         idempotencyKey?: string
       }
@@ -12552,6 +12924,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: CephRepair
         idempotencyKey?: string
@@ -12563,6 +12938,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PoolDiskReplacement
         idempotencyKey?: string
       }
@@ -12573,6 +12951,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: AutomaticUnlock
       }
       response: TaskAccepted
@@ -12581,6 +12962,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: PoolUnlock
       }
@@ -12591,6 +12975,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: OutdatedDiskUse
         idempotencyKey?: string
       }
@@ -12598,6 +12985,9 @@ export interface Operations {
     }
     '/projects': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ProjectCreate
         idempotencyKey?: string
       }
@@ -12606,6 +12996,9 @@ export interface Operations {
     }
     '/recovery-plans': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RecoveryPlanCreate
         idempotencyKey?: string
       }
@@ -12617,6 +13010,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: undefined
@@ -12625,6 +13021,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: RecoveryPlanFailover
         idempotencyKey?: string
@@ -12636,6 +13035,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RecoveryPlanReverse
         idempotencyKey?: string
       }
@@ -12645,6 +13047,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: RecoveryPlanTest
         idempotencyKey?: string
@@ -12656,6 +13061,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RecoveryPlanUndo
         idempotencyKey?: string
       }
@@ -12663,6 +13071,9 @@ export interface Operations {
     }
     '/replications': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ReplicationCreate
         idempotencyKey?: string
       }
@@ -12674,12 +13085,18 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
     }
     '/resource-pools': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ResourcePoolCreate
         idempotencyKey?: string
       }
@@ -12688,6 +13105,9 @@ export interface Operations {
     }
     '/roles': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: AccessRoleCreate
         idempotencyKey?: string
       }
@@ -12696,6 +13116,9 @@ export interface Operations {
     }
     '/routers': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RouterCreate
         idempotencyKey?: string
       }
@@ -12704,6 +13127,9 @@ export interface Operations {
     }
     '/schedules': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmScheduleCreate
         idempotencyKey?: string
       }
@@ -12712,6 +13138,9 @@ export interface Operations {
     }
     '/security-groups': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SecurityGroupCreate
         idempotencyKey?: string
       }
@@ -12720,46 +13149,71 @@ export interface Operations {
     }
     '/session': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: LoginRequest
       }
       response: Session
     }
     '/session/saml': {
-      request: unknown
+      request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
+      }
       response: Session
     }
     '/session/saml/acs': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: Blob
       }
       response: undefined
     }
     '/session/single-sign-on': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SsoCallback
       }
       response: Session
     }
     '/settings/security/actions/apply-recommended': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: SecurityRecommendations
     }
     '/setup': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SetupRequest
       }
       response: Session
     }
     '/setup/actions/join': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SetupByJoining
       }
       response: JoinedHost
     }
     '/silences': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SilenceCreate
         idempotencyKey?: string
       }
@@ -12768,6 +13222,9 @@ export interface Operations {
     }
     '/sites': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SiteCreate
         idempotencyKey?: string
       }
@@ -12776,6 +13233,9 @@ export interface Operations {
     }
     '/sites/actions/make-code': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SiteCodeRequest
       }
       response: SiteCode
@@ -12784,6 +13244,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: SiteContinuation
         idempotencyKey?: string
@@ -12794,6 +13257,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: StandbyVmCreate
         idempotencyKey?: string
@@ -12806,6 +13270,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -12814,6 +13281,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: StandbyVmFailover
         idempotencyKey?: string
@@ -12825,6 +13295,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -12833,6 +13306,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: StandbyVmTestStart
         idempotencyKey?: string
@@ -12844,18 +13320,27 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: Task
     }
     '/tokens': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ApiTokenCreate
       }
       response: ApiTokenCreated
     }
     '/uploads': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: UploadCreate
         idempotencyKey?: string
       }
@@ -12866,6 +13351,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -12875,12 +13363,18 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
     }
     '/user-groups': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: UserGroupCreate
         idempotencyKey?: string
       }
@@ -12889,6 +13383,9 @@ export interface Operations {
     }
     '/users': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: UserCreate
       }
       response: User
@@ -12897,6 +13394,9 @@ export interface Operations {
       request: {
         params: {
           name: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: PasswordReset
       }
@@ -12907,6 +13407,9 @@ export interface Operations {
         params: {
           name: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: undefined
@@ -12915,6 +13418,7 @@ export interface Operations {
       request: {
         query?: {
           dryRun?: 'true' | 'false' | '' | undefined
+          acceptLoss?: string | undefined
         }
         body: VmCreate
         idempotencyKey?: string
@@ -12923,6 +13427,9 @@ export interface Operations {
     }
     '/vms/actions/import': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmImportRequest
         idempotencyKey?: string
       }
@@ -12930,6 +13437,9 @@ export interface Operations {
     }
     '/vms/actions/import-proxmox-backups': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ProxmoxBackupImport
         idempotencyKey?: string
       }
@@ -12937,6 +13447,9 @@ export interface Operations {
     }
     '/vms/actions/preview-import': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ImportPreviewRequest
         idempotencyKey?: string
       }
@@ -12944,6 +13457,9 @@ export interface Operations {
     }
     '/vms/actions/read-ovf': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ImportPreviewRequest
         idempotencyKey?: string
       }
@@ -12954,6 +13470,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: undefined
@@ -12962,6 +13481,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmBackUp
         idempotencyKey?: string
@@ -12973,6 +13495,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmBootOnce
         idempotencyKey?: string
       }
@@ -12983,6 +13508,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmClone
         idempotencyKey?: string
       }
@@ -12992,6 +13520,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -13004,6 +13535,7 @@ export interface Operations {
         }
         query?: {
           poolId?: string | undefined
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -13013,6 +13545,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmMigrate
         idempotencyKey?: string
@@ -13024,6 +13559,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmMigrateToSite
         idempotencyKey?: string
       }
@@ -13033,6 +13571,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmMoveDisks
         idempotencyKey?: string
@@ -13044,6 +13585,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13052,6 +13596,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VirtioPrepare
         idempotencyKey?: string
@@ -13063,6 +13610,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13071,6 +13621,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -13081,6 +13634,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13089,6 +13645,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmReverseReplication
         idempotencyKey?: string
@@ -13099,6 +13658,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -13112,6 +13674,7 @@ export interface Operations {
         query?: {
           dryRun?: 'true' | 'false' | '' | undefined
           overrideMemoryLimit?: boolean | undefined
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -13122,6 +13685,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13131,6 +13697,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13139,6 +13708,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ProjectTransfer
         idempotencyKey?: string
@@ -13150,6 +13722,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmUndoFailover
         idempotencyKey?: string
       }
@@ -13159,6 +13734,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VirtioUndo
         idempotencyKey?: string
@@ -13171,6 +13749,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: VmSecureBoot
@@ -13180,6 +13761,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: Blob
     }
@@ -13187,6 +13771,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: NewDisk
         idempotencyKey?: string
@@ -13198,6 +13785,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: GuestSshKeys
         idempotencyKey?: string
       }
@@ -13207,6 +13797,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: GuestFreeze
         idempotencyKey?: string
@@ -13218,6 +13811,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: GuestCommand
       }
       response: GuestOutput
@@ -13226,6 +13822,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: GuestPasswordChange
       }
@@ -13236,6 +13835,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: undefined
@@ -13245,6 +13847,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: undefined
@@ -13253,6 +13858,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: NewNic
         idempotencyKey?: string
@@ -13265,6 +13873,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SnapshotCreate
         idempotencyKey?: string
       }
@@ -13276,6 +13887,9 @@ export interface Operations {
           id: string
           snapshotId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SnapshotRevert
         idempotencyKey?: string
       }
@@ -13283,6 +13897,9 @@ export interface Operations {
     }
     '/vmware-sources': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmwareSourceCreate
         idempotencyKey?: string
       }
@@ -13294,6 +13911,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         idempotencyKey?: string
       }
       response: TaskAccepted
@@ -13303,6 +13923,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmwareMappingChoices
         idempotencyKey?: string
       }
@@ -13310,6 +13933,9 @@ export interface Operations {
     }
     '/volumes': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VolumeCreate
         idempotencyKey?: string
       }
@@ -13319,6 +13945,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VolumeClone
         idempotencyKey?: string
@@ -13332,6 +13961,7 @@ export interface Operations {
         }
         query?: {
           poolId?: string | undefined
+          acceptLoss?: string | undefined
         }
         idempotencyKey?: string
       }
@@ -13341,6 +13971,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VolumeMove
         idempotencyKey?: string
@@ -13352,6 +13985,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ProjectTransfer
         idempotencyKey?: string
       }
@@ -13359,6 +13995,9 @@ export interface Operations {
     }
     '/vpns': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VpnCreate
         idempotencyKey?: string
       }
@@ -13369,6 +14008,9 @@ export interface Operations {
   PUT: {
     '/account/ssh-keys': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: AccountSshKeysUpdate
       }
       response: AccountSshKeys
@@ -13377,6 +14019,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: CertificateUpload
         ifMatch: string
@@ -13387,6 +14030,7 @@ export interface Operations {
       request: {
         query?: {
           hostId?: string | undefined
+          acceptLoss?: string | undefined
         }
         body: AcmeUpdate
         ifMatch: string
@@ -13395,6 +14039,9 @@ export interface Operations {
     }
     '/cluster/host-networks': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: HostNetworkUpdate
         ifMatch: string
       }
@@ -13405,6 +14052,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BmcSettings
       }
       response: Bmc
@@ -13413,6 +14063,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: FirewallUpdate
         ifMatch: string
@@ -13424,6 +14077,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: GuestShutdown
         ifMatch: string
       }
@@ -13434,6 +14090,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VirtualFunctions
       }
       response: VirtualFunctions
@@ -13442,6 +14101,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: TuningUpdate
         ifMatch: string
@@ -13453,6 +14115,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: KernelUpdate
         ifMatch: string
       }
@@ -13462,6 +14127,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: KeyboardConfig
         ifMatch: string
@@ -13473,6 +14141,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ForwardConfigInput
         ifMatch: string
       }
@@ -13482,6 +14153,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ManagementNetworkUpdate
         ifMatch: string
@@ -13493,6 +14167,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PxeConfigInput
         ifMatch: string
       }
@@ -13502,6 +14179,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: TimeConfig
         ifMatch: string
@@ -13513,6 +14193,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: UpsUpdate
         ifMatch: string
       }
@@ -13522,6 +14205,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: PoolFencingSettings
       }
@@ -13535,6 +14221,7 @@ export interface Operations {
         }
         query?: {
           fillBytes?: number | undefined
+          acceptLoss?: string | undefined
         }
         body: Blob
       }
@@ -13550,6 +14237,7 @@ export interface Operations {
           base?: string | undefined
           totalBytes?: number | undefined
           role: 'backing' | 'current'
+          acceptLoss?: string | undefined
         }
         body: Blob
       }
@@ -13557,6 +14245,9 @@ export interface Operations {
     }
     '/prices': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PricesInput
         ifMatch: string
       }
@@ -13568,6 +14259,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: QuotaLimitsInput
         ifMatch: string
       }
@@ -13576,6 +14270,9 @@ export interface Operations {
     }
     '/settings/audit-retention': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: AuditRetention
         ifMatch: string
       }
@@ -13583,6 +14280,9 @@ export interface Operations {
     }
     '/settings/customer-port': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: CustomerPortSettingsInput
         ifMatch: string
       }
@@ -13590,6 +14290,9 @@ export interface Operations {
     }
     '/settings/downloads': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: DownloadSettings
         ifMatch: string
       }
@@ -13597,6 +14300,9 @@ export interface Operations {
     }
     '/settings/ldap': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: LdapUpdate
         ifMatch: string
       }
@@ -13605,6 +14311,9 @@ export interface Operations {
     }
     '/settings/memory': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: MemorySettingsUpdate
         ifMatch: string
       }
@@ -13612,6 +14321,9 @@ export interface Operations {
     }
     '/settings/proxy': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ProxyUpdate
         ifMatch: string
       }
@@ -13619,6 +14331,9 @@ export interface Operations {
     }
     '/settings/saml': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SamlUpdate
         ifMatch: string
       }
@@ -13627,6 +14342,9 @@ export interface Operations {
     }
     '/settings/security': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SecuritySettingsInput
         ifMatch: string
       }
@@ -13635,6 +14353,9 @@ export interface Operations {
     }
     '/settings/single-sign-on': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SsoUpdate
         ifMatch: string
       }
@@ -13643,6 +14364,9 @@ export interface Operations {
     }
     '/settings/two-factor': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: TwoFactorSettings
         ifMatch: string
       }
@@ -13651,6 +14375,9 @@ export interface Operations {
     }
     '/settings/update-feed': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: UpdateFeedSettingsInput
         ifMatch: string
       }
@@ -13663,6 +14390,7 @@ export interface Operations {
         }
         query: {
           path: string
+          acceptLoss?: string | undefined
         }
         body: Blob
       }
@@ -13673,6 +14401,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ReceiveVmMetricsRequest
       }
       response: undefined
@@ -13681,6 +14412,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: SnapshotScheduleInput
         ifMatch: string
@@ -13695,6 +14429,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: AlertRuleUpdate
         ifMatch: string
       }
@@ -13705,6 +14442,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: BackupJobUpdate
         ifMatch: string
@@ -13717,6 +14457,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BackupTargetUpdate
         ifMatch: string
       }
@@ -13725,12 +14468,18 @@ export interface Operations {
     }
     '/cluster': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ClusterUpdate
       }
       response: Cluster
     }
     '/cluster/balancing': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: BalancingUpdate
         ifMatch: string
       }
@@ -13739,6 +14488,9 @@ export interface Operations {
     }
     '/cluster/failover-capacity': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: FailoverCapacityUpdate
         ifMatch: string
       }
@@ -13747,6 +14499,9 @@ export interface Operations {
     }
     '/cluster/high-availability': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: FailoverSettings
       }
       response: FailoverState
@@ -13756,12 +14511,18 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ClusterMemberUpdate
       }
       response: ClusterMember
     }
     '/cluster/migration': {
       request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: MigrationSettingsUpdate
         ifMatch: string
       }
@@ -13772,6 +14533,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: PlacementRuleUpdate
         ifMatch: string
@@ -13784,6 +14548,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: FolderUpdate
         ifMatch: string
       }
@@ -13794,6 +14561,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: GrantUpdate
         ifMatch: string
@@ -13806,6 +14576,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: HostRename
         ifMatch: string
       }
@@ -13815,6 +14588,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ImageUpdate
         ifMatch: string
@@ -13827,6 +14603,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ImportWaveUpdate
         ifMatch: string
       }
@@ -13837,6 +14616,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: NetworkUpdate
         ifMatch: string
@@ -13849,6 +14631,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: NotificationChannelUpdate
         ifMatch: string
       }
@@ -13859,6 +14644,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: NvmeSubsystemUpdate
         ifMatch: string
@@ -13871,6 +14659,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: PoolUpdate
         ifMatch: string
       }
@@ -13881,6 +14672,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ProjectUpdate
         ifMatch: string
@@ -13893,6 +14687,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RecoveryPlanUpdate
         ifMatch: string
       }
@@ -13903,6 +14700,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: ReplicationUpdate
         ifMatch: string
@@ -13915,6 +14715,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: ResourcePoolUpdate
         ifMatch: string
       }
@@ -13925,6 +14728,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: AccessRoleUpdate
         ifMatch: string
@@ -13937,6 +14743,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: RouterUpdate
         ifMatch: string
       }
@@ -13947,6 +14756,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmScheduleUpdate
         ifMatch: string
@@ -13959,6 +14771,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SecurityGroupUpdate
         ifMatch: string
       }
@@ -13969,6 +14784,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: SilenceUpdate
         ifMatch: string
@@ -13981,6 +14799,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SiteUpdate
         ifMatch: string
       }
@@ -13991,6 +14812,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: StandbyVmUpdate
         ifMatch: string
@@ -14003,6 +14827,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: Blob
       }
       response: undefined
@@ -14011,6 +14838,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: UserGroupUpdate
         ifMatch: string
@@ -14022,6 +14852,9 @@ export interface Operations {
       request: {
         params: {
           name: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: UserUpdate
         ifMatch: string
@@ -14036,6 +14869,7 @@ export interface Operations {
         query?: {
           dryRun?: 'true' | 'false' | '' | undefined
           overrideMemoryLimit?: boolean | undefined
+          acceptLoss?: string | undefined
         }
         body: VmUpdate
         ifMatch: string
@@ -14049,6 +14883,9 @@ export interface Operations {
           id: string
           diskId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VmDiskUpdate
       }
       response: Vm
@@ -14059,6 +14896,9 @@ export interface Operations {
         params: {
           id: string
           nicId: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmNicUpdate
       }
@@ -14071,6 +14911,9 @@ export interface Operations {
           id: string
           snapshotId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: SnapshotUpdate
       }
       response: Snapshot
@@ -14079,6 +14922,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VmwareSourceUpdate
         ifMatch: string
@@ -14091,6 +14937,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         body: VolumeUpdate
         ifMatch: string
       }
@@ -14101,6 +14950,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         body: VpnUpdate
         ifMatch: string
@@ -14115,6 +14967,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: undefined
     }
@@ -14122,6 +14977,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14132,6 +14990,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14140,6 +15001,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14151,6 +15015,9 @@ export interface Operations {
           id: string
           drive: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: undefined
     }
@@ -14158,6 +15025,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
       }
       response: TaskAccepted
@@ -14167,6 +15037,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: TaskAccepted
     }
@@ -14174,6 +15047,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
       }
       response: undefined
@@ -14183,18 +15059,28 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
     }
     '/cluster/rolling-restart': {
-      request: unknown
+      request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
+      }
       response: undefined
     }
     '/exports/{id}': {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
       }
       response: undefined
@@ -14204,6 +15090,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: undefined
     }
@@ -14211,6 +15100,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14220,6 +15112,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14231,6 +15126,9 @@ export interface Operations {
           id: string
           targetId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: TaskAccepted
     }
@@ -14239,6 +15137,9 @@ export interface Operations {
         params: {
           id: string
           mac: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
       }
       response: undefined
@@ -14249,6 +15150,9 @@ export interface Operations {
           id: string
           sessionId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: undefined
     }
@@ -14258,6 +15162,9 @@ export interface Operations {
           id: string
           bundleId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: undefined
     }
@@ -14266,6 +15173,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: undefined
     }
@@ -14273,6 +15183,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14283,6 +15196,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14291,6 +15207,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14301,6 +15220,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14309,6 +15231,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14321,6 +15246,7 @@ export interface Operations {
         }
         query?: {
           forget?: boolean | undefined
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14331,6 +15257,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14339,6 +15268,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14349,6 +15281,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14357,6 +15292,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14367,6 +15305,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14375,6 +15316,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14385,6 +15329,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14394,18 +15341,28 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
     }
     '/session': {
-      request: unknown
+      request: {
+        query?: {
+          acceptLoss?: string | undefined
+        }
+      }
       response: undefined
     }
     '/silences/{id}': {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14416,6 +15373,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14424,6 +15384,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14434,6 +15397,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: undefined
     }
@@ -14441,6 +15407,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
       }
       response: undefined
@@ -14450,6 +15419,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: undefined
@@ -14458,6 +15430,9 @@ export interface Operations {
       request: {
         params: {
           name: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14470,6 +15445,7 @@ export interface Operations {
         }
         query?: {
           deleteVolumes?: boolean | undefined
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14483,6 +15459,7 @@ export interface Operations {
         }
         query?: {
           deleteVolume?: boolean | undefined
+          acceptLoss?: string | undefined
         }
       }
       response: TaskAccepted
@@ -14493,6 +15470,9 @@ export interface Operations {
           id: string
           nicId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: Vm
       etag: true
@@ -14501,6 +15481,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14512,6 +15495,9 @@ export interface Operations {
           id: string
           snapshotId: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
       }
       response: TaskAccepted
     }
@@ -14519,6 +15505,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }
@@ -14529,6 +15518,9 @@ export interface Operations {
         params: {
           id: string
         }
+        query?: {
+          acceptLoss?: string | undefined
+        }
         ifMatch: string
       }
       response: TaskAccepted
@@ -14537,6 +15529,9 @@ export interface Operations {
       request: {
         params: {
           id: string
+        }
+        query?: {
+          acceptLoss?: string | undefined
         }
         ifMatch: string
       }

@@ -23,6 +23,7 @@ import { createServer } from './core/http/server.ts'
 import { serveUi } from './core/http/static-ui.ts'
 import { setTls } from './core/http/transport.ts'
 import { webSocketUpgrades } from './core/http/upgrades.ts'
+import { judgeRequests } from './core/loss/hook.ts'
 import { taskRoutes } from './core/tasks/index.ts'
 import type { Deps } from './deps.ts'
 import type { Feature } from './feature.ts'
@@ -79,6 +80,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   // Injected requests have no connection.
   if (tls !== undefined) limitCallers(app)
   guardDryRuns(app, core.level)
+  judgeRequests(app, deps.features.protections.service)
   resolveNames(app, nameLookups(deps))
   deps.access.guard.beforeForwarding(app)
   const holdings = {

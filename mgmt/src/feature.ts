@@ -48,6 +48,7 @@ import type { NetworkPort } from './network/network.port.ts'
 import type { RoutingPort } from './network/routers/router.port.ts'
 import type { ConnectionPort } from './network/security/security.port.ts'
 import type { ReportPort } from './notifications/report.port.ts'
+import type { ProtectionsPort } from './protection/protection.port.ts'
 import type { Simulation } from './sim.ts'
 import type { SitesPort } from './sites/sites.port.ts'
 import type { PoolFencePort, RegistrationPort } from './storage/fencing/fence.port.ts'
@@ -132,6 +133,7 @@ export interface Ports {
   readonly vmMoves: VmMovePort
   readonly failover: FailoverPort & LostStoragePort & TakeOverPreviewPort
   readonly protection: ProtectionPort & RegistrationPort
+  readonly protections: ProtectionsPort
   readonly guestShutdown: GuestShutdownPort
   readonly extensions: ExtensionPort
   readonly maintenance: MaintenancePort & MaintenanceModePort

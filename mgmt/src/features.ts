@@ -47,6 +47,7 @@ import { routersFeature } from './network/routers/index.ts'
 import { securityGroupsFeature } from './network/security/index.ts'
 import { notificationsFeature } from './notifications/index.ts'
 import { prometheusFeature } from './prometheus/index.ts'
+import { protectionsFeature } from './protection/index.ts'
 import { proxyFeature } from './proxy/index.ts'
 import { secretsFeature } from './secrets/index.ts'
 import { sitesFeature } from './sites/index.ts'
@@ -84,6 +85,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     memory: () => features.memory.service,
     failover: () => features.vms.service.failover,
     protection: () => failover.service,
+    protections: () => features.protections.service,
     vmBackups: () => features.vms.service.backups,
     replication: () => features.replication.service,
     replicas: () => features.replication.replicas,
@@ -154,6 +156,7 @@ export async function createFeatures(context: FeatureContext, hostDriver: HostDr
     hosts,
     // Before any task starts.
     timeline: timelineFeature(context, ports),
+    protections: protectionsFeature(context),
     // Before VMs start with their host.
     maintenance,
     ups,

@@ -90,6 +90,7 @@ export const monitoringPort = (
     ...(await features().standbys.service.problems()),
     ...(await features().replication.service.problems()),
   ],
+  unacceptedLosses: () => features().protections.service.problems(),
   importProblems: () => features().vmware.service.waves.watch.problems(),
   backupInventory: () => features().backups.service.inventory(),
   alertRules: async () => await readKind(store, alertRuleKind).list(),

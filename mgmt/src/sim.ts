@@ -73,7 +73,16 @@ export interface Simulation {
     core: Core,
     ports: Pick<
       Ports,
-      'hosts' | 'maintenance' | 'placement' | 'peers' | 'protection' | 'storage' | 'networks' | 'connections' | 'memory'
+      | 'hosts'
+      | 'maintenance'
+      | 'placement'
+      | 'peers'
+      | 'protection'
+      | 'protections'
+      | 'storage'
+      | 'networks'
+      | 'connections'
+      | 'memory'
     >,
   ): Promise<void>
 }

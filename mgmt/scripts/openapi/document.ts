@@ -1,6 +1,7 @@
 import { ErrorBody } from '../../src/core/api/error-body.ts'
 import { withArticle } from '../../src/core/kinds/names.ts'
 import { collectionNamed } from '../../src/core/kinds/registry.ts'
+import { LossDetails } from '../../src/core/loss/loss.schema.ts'
 import type { Route } from '../../src/testing/route-table.ts'
 import { withReadOnly } from './annotations.ts'
 import { createComponents } from './components.ts'
@@ -80,7 +81,10 @@ export async function documentOf(routes: readonly Route[]): Promise<Document> {
     const path = pathOf(route)
     paths[path] = { ...paths[path], [route.method.toLowerCase()]: operationOf(route, components) }
   }
-  const responses = errorResponses(components.body(ErrorBody, 'output', 'ErrorBody'))
+  const responses = errorResponses(
+    components.body(ErrorBody, 'output', 'ErrorBody'),
+    components.body(LossDetails, 'output', 'LossDetails'),
+  )
   const { result, schemas } = components.finish({ paths, responses })
   return {
     openapi: '3.1.0',

@@ -37,12 +37,13 @@ export const errorsOf = (traits: Traits): Record<string, Response> => ({
 })
 
 /** `components.responses`. */
-export function errorResponses(schema: Schema): Record<string, Response> {
+export function errorResponses(schema: Schema, lossDetails: Schema): Record<string, Response> {
   const content = { [JSON_TYPE]: { schema } }
   const listed = ERRORS.map(([status, name]) => {
     const codes = Object.entries(ERROR_STATUS).filter(([, each]) => each === status)
     const description = `${STATUS_CODES[status]}: ${codes.map(([code]) => `\`${code}\``).join(', ')}`
-    return [name, { description, ...headerReferences(status === 503 ? ['Retry-After'] : []), content }]
+    const details = status === ERROR_STATUS.would_lose && { 'x-details': { would_lose: lossDetails } }
+    return [name, { description, ...headerReferences(status === 503 ? ['Retry-After'] : []), content, ...details }]
   })
   return {
     ...Object.fromEntries(listed),

@@ -1,6 +1,7 @@
 import { STATUS_CODES } from 'node:http'
 import { z } from 'zod'
 import { collectionOfParameter } from '../../src/core/api/references.ts'
+import { LossKind } from '../../src/core/loss/loss.schema.ts'
 import type { Route } from '../../src/testing/route-table.ts'
 import { acceptingNames, referenceOf } from './annotations.ts'
 import type { Components } from './components.ts'
@@ -9,6 +10,15 @@ import { headerReferences, headersOf } from './headers.ts'
 import { type Content, JSON_TYPE, mapValues, type Operation, type Parameter, type Response } from './model.ts'
 
 const capitalised = (word: string) => word.charAt(0).toUpperCase() + word.slice(1)
+
+/** A hook gives it to every operation that changes something (`core/loss/hook.ts`). */
+const ACCEPT_LOSS: Parameter = {
+  name: 'acceptLoss',
+  in: 'query',
+  required: false,
+  description: `what it may take away: the ticket of a \`would_lose\`, or any of ${LossKind.options.join(',')}`,
+  schema: { type: 'string' },
+}
 
 /** Bodies that are not JSON. */
 const rawContent = (types: readonly string[]): Content =>
@@ -74,7 +84,11 @@ export function operationOf(route: Route, components: Components): Operation {
   if (operationId === undefined) throw new Error(`${route.name} has no operationId`)
   const name = capitalised(operationId)
   const headers = headersOf(route)
-  const parameters = [...parametersOf(route, components), ...headers.request]
+  const parameters = [
+    ...parametersOf(route, components),
+    ...(route.method === 'GET' ? [] : [ACCEPT_LOSS]),
+    ...headers.request,
+  ]
   const takes = (parameter: string) => parameters.some(each => each.name === parameter)
   const requestBody = requestBodyOf(route, components, name)
   const isPublic = config?.permission === 'public'

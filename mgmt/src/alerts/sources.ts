@@ -181,6 +181,7 @@ export function ownSources(
       every: 0,
       check: async () => pathProblems(host, (await port.hostNetworks(host.id))?.paths ?? []),
     },
+    protections: { kinds: ['vm'], every: 0, check: () => port.unacceptedLosses() },
     'import waves': { kinds: ['service'], every: 0, check: () => port.importProblems() },
     UPS: { kinds: ['service'], every: 0, check: async () => upsProblems(host, await port.ups(host.id)) },
     NVMe: { kinds: ['service'], every: MINUTE / 4, check: async () => nvmeProblems(host, await port.nvme(host.id)) },

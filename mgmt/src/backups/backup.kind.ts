@@ -51,6 +51,7 @@ export const jobKind = defineKind({
   noun: 'backup job',
   restore: 'preselected',
   config: BackupJobConfig,
+  protects: 'backup',
   references: {
     backupTargetId: { to: 'backup-targets', ids: config => [config.backupTargetId] },
     copyBackupTargetId: { to: 'backup-targets', ids: config => [config.copyBackupTargetId] },

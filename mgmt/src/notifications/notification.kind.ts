@@ -31,5 +31,6 @@ export const silenceKind = defineKind({
   config: SilenceConfig,
   // Like acknowledging an alert, this is part of an operator's work.
   permissions: { read: 'hosts:read', write: 'tasks:write' },
+  protects: 'nothing',
   references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },
 })

@@ -83,6 +83,8 @@ const protection: VmPorts['protection'] = {
   whyNotHere: async () => undefined,
 }
 
+const protections: VmPorts['protections'] = { of: () => [] }
+
 /** A host of 128 GiB without a limit. */
 const memory: VmPorts['memory'] = { emptyAccount: () => ({ memoryMiB: 128 * 1024, givenMemoryMiB: 0 }) }
 
@@ -180,6 +182,7 @@ export async function testVms(options: TestVmsOptions = {}) {
       maintenance,
       memory,
       protection: options.protection ?? protection,
+      protections,
       placement: { ...placement, otherHost, ...options.placement },
       peers: (wrapped ? undefined : options.laterStreams) ?? options.streams ?? noStreams,
     }
@@ -200,7 +203,18 @@ export async function testVms(options: TestVmsOptions = {}) {
   await options.prepare?.({
     core,
     driver,
-    ports: { storage, networks, connections, hosts, maintenance, memory, placement, protection, peers: noStreams },
+    ports: {
+      storage,
+      networks,
+      connections,
+      hosts,
+      maintenance,
+      memory,
+      placement,
+      protection,
+      protections,
+      peers: noStreams,
+    },
   })
   if (!options.isStopped) await service.start()
   const services = [service]
@@ -263,6 +277,7 @@ export const simPorts = (t: { core: { hostId: string }; storage: StoragePort }):
   memory,
   placement,
   protection,
+  protections,
   peers: noStreams,
   storage: t.storage,
   networks,

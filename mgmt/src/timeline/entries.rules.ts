@@ -46,7 +46,9 @@ export function objectsIn(target: string): { kind: string; id: string }[] {
 function detailOf({ who, action, outcome }: AuditRecord, { taskId, changes }: RequestDetails): Detail {
   if (who === 'system') return DETAIL.internal
   if (action === REFUSED_READ) return DETAIL.requests
-  const isCovered = taskId !== undefined && !changes.some(({ from, hidden }) => from !== null || hidden)
+  const isCovered =
+    taskId !== undefined &&
+    !changes.some(({ field, from, hidden }) => from !== null || hidden || field === 'acceptLoss')
   return outcome === 'ok' && (isCovered || ROUTINE.test(action)) ? DETAIL.requests : DETAIL.events
 }
 

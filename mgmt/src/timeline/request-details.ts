@@ -143,7 +143,10 @@ export function observeRequests(
         isReadable: field => readable.has(field),
         names,
       })
-      return { objects, changes: isAction ? changes.filter(({ hidden }) => !hidden) : changes, taskId }
+      const shown = isAction ? changes.filter(({ hidden }) => !hidden) : changes
+      const accepted = [...(request.acceptance?.stated ?? [])].join(', ')
+      if (accepted !== '') shown.push({ field: 'acceptLoss', from: null, to: accepted, hidden: false })
+      return { objects, changes: shown, taskId }
     },
   }
 }

@@ -11,6 +11,7 @@ import type { Virtualisation } from '../host/overview/host.schema.ts'
 import type { NetworkPort } from '../network/network.port.ts'
 import { candidateOf } from '../network/security/membership.rules.ts'
 import type { ConnectionPort } from '../network/security/security.port.ts'
+import type { ProtectionsPort } from '../protection/protection.port.ts'
 import type { StoragePort } from '../storage/storage.port.ts'
 import { createMemoryClaims, type MemoryClaims } from './context/memory-claims.ts'
 import type { Checks } from './context/vm.checks.ts'
@@ -58,6 +59,7 @@ export interface VmPorts {
   placement: PlacementPort
   peers: StreamPort
   protection: ProtectionPort
+  protections: ProtectionsPort
 }
 
 /** All that the parts of VMs share. Each takes only the members that it needs. */
@@ -229,6 +231,7 @@ export function createContext(
       customisationProblem: record.config.customisation && customisationProblems.get(record.id),
       hasAgent: parts.hasAgent(record.id),
       highAvailability: ports.protection.protectionOf(record.id),
+      protections: ports.protections.of(record.id),
       cpuPercent: rounded(point?.cpuPercent, 10),
       memoryUsedMiB: rounded(point?.memoryUsedMiB, 1),
       residentMiB: sampler.residentMiB(record.id),

@@ -10,6 +10,7 @@ import {
   wantedProject,
 } from '../core/api/common.schema.ts'
 import { adminOnly, open, readOnly, refersTo } from '../core/api/field-marks.ts'
+import { Protection } from '../core/loss/loss.schema.ts'
 import { HeldSize } from '../core/quotas/quota.schema.ts'
 import {
   AddressWithPrefix,
@@ -178,6 +179,9 @@ export const VmState = z.strictObject({
   guestAgent: z.boolean().optional().meta({ description: 'true when a guest agent has responded in it before' }),
   highAvailability: z.strictObject({ protected: z.boolean(), reason: z.string().nullable() }).optional().meta({
     description: 'whether it starts on another host when its own fails, and if not, why; absent while that is off',
+  }),
+  protections: z.array(Protection).optional().meta({
+    description: 'what a request can only end with `acceptLoss`; absent if its host does not report it',
   }),
 })
 export type VmState = z.infer<typeof VmState>

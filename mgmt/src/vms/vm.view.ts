@@ -43,6 +43,7 @@ export interface ViewContext extends ConfigContext {
   /** A guest agent has responded in it before. */
   hasAgent?: boolean
   highAvailability?: VmState['highAvailability']
+  protections?: VmState['protections']
   cpuPercent: number | null
   memoryUsedMiB: number | null
   residentMiB?: number | undefined
@@ -198,6 +199,9 @@ export function viewOf(record: StoredVm, around: ViewContext): Vm {
   if (heldSize) vm.state.heldSize = heldSize
   if (around.hasAgent) vm.state.guestAgent = true
   if (around.highAvailability) vm.state.highAvailability = around.highAvailability
+  // High availability also knows obstacles that no record shows.
+  const isStuck = around.highAvailability?.protected === false
+  if (around.protections) vm.state.protections = around.protections.filter(kind => !isStuck || kind !== 'failover')
   return vm
 }
 

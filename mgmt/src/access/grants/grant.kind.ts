@@ -25,6 +25,7 @@ export const grantKind = defineKind({
   name: 'grants',
   noun: 'grant',
   config: GrantConfig,
+  protects: 'nothing',
   references: {
     roleId: { to: 'roles', ids: config => [config.roleId] },
     userGroupId: { to: 'user-groups', ids: config => [config.userGroupId] },

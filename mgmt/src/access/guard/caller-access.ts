@@ -3,8 +3,10 @@ import type { CallerAccess } from '../../core/api/access.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Principal } from '../../core/api/http.ts'
 import { UnresolvedNameError } from '../../core/http/names.ts'
+import { describeLosses } from '../../core/loss/acceptance.ts'
+import { LossDetails } from '../../core/loss/loss.schema.ts'
 import { callOf, type GuardContext } from './context.ts'
-import { redacted, redactedDetails, redactedText } from './redaction.rules.ts'
+import { redacted, redactedDetails, redactedText, type Sight } from './redaction.rules.ts'
 import { sightOf } from './sight.ts'
 import { fieldsOf } from './subject.ts'
 import * as shown from './views.rules.ts'
@@ -24,6 +26,13 @@ export function shownResponse(context: GuardContext, request: FastifyRequest, pa
     ? { ...payload, items: items.map(view), ...(problems?.length && { problems: [UNREADABLE_TARGET] }) }
     : view(payload)
   return redacted(viewed, sightOf(context, caller, sentIn(request)))
+}
+
+/** The losses of others are only counted. */
+function shownLosses(all: LossDetails, sight: Sight): ApiError {
+  const own = all.losses.filter(({ resource }) => sight.seesRef(resource))
+  const details = { ...all, losses: redacted(own, sight) }
+  return new ApiError('would_lose', describeLosses(details), { details })
 }
 
 const NO_CAPACITY = 'No host can run this VM. Reduce its size, or ask an administrator.'
@@ -62,6 +71,7 @@ export const accessOf = (context: GuardContext, request: FastifyRequest): Caller
     // It only repeats the request, whose body may not have been parsed on this host.
     if (error instanceof UnresolvedNameError) return error
     const sight = sightOf(context, caller, sentIn(request))
+    if (code === 'would_lose') return shownLosses(LossDetails.parse(details), sight)
     return new ApiError(code, redactedText(message, sight), details && { details: redactedDetails(details, sight) })
   },
 })

@@ -11,6 +11,7 @@ export const alertRuleKind = defineKind({
   restore: 'preselected',
   config: AlertRuleConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
+  protects: 'nothing',
   references: {
     vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
     poolIds: { to: 'pools', ids: config => config.poolIds, weak: true },

@@ -10,5 +10,6 @@ export const affinityRuleKind = defineKind({
   restore: 'preselected',
   config: PlacementRuleConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },
+  protects: 'nothing',
   references: { vmIds: { to: 'vms', ids: config => config.vmIds, weak: true } },
 })

@@ -1,11 +1,8 @@
-import { defineRecord } from '../../core/kinds/declarations.ts'
 import { type FollowOptions, openRecords, openSingleton } from '../../core/kinds/record-store.ts'
 import { transact } from '../../core/kinds/transaction.ts'
 import type { Store } from '../../core/store/store.ts'
-import { leaseRecord } from './failover.kind.ts'
-import { FailoverSettings, type Lease } from './failover.schema.ts'
-
-const settingsRecord = defineRecord({ key: 'settings/high-availability', schema: FailoverSettings, scope: 'cluster' })
+import { failoverSettingsRecord, leaseRecord } from './failover.kind.ts'
+import type { FailoverSettings, Lease } from './failover.schema.ts'
 
 const DISABLED: FailoverSettings = { enabled: false }
 
@@ -15,7 +12,7 @@ export interface StoredLease {
 }
 
 export function failoverStore(store: Store) {
-  const settings = openSingleton(store, settingsRecord)
+  const settings = openSingleton(store, failoverSettingsRecord)
   const leases = openRecords(store, leaseRecord)
   return {
     settings: async () => (await settings.get())?.value ?? DISABLED,

@@ -24,6 +24,7 @@ export const ERROR_STATUS = {
   no_space: 507,
   second_factor_required: 401,
   quota_exceeded: 409,
+  would_lose: 409,
 } as const
 
 export type ErrorCode = keyof typeof ERROR_STATUS

@@ -3,6 +3,7 @@ import { Id, Name, ResourceRef, Timestamp } from '../api/common.schema.ts'
 import type { ApiError } from '../api/errors.ts'
 import type { Permission } from '../api/permissions.ts'
 import type { ServedBy } from '../api/serving.rules.ts'
+import type { Protection } from '../loss/loss.schema.ts'
 import type { Usage } from '../quotas/quota.rules.ts'
 import type { SecretFields } from '../secrets/secret.schema.ts'
 import { register, registerCollection } from './registry.ts'
@@ -137,6 +138,8 @@ export interface KindOptions<C, S extends Scope>
   readonly builtIn?: readonly Resource<NoInfer<C>>[]
   /** By field name. */
   readonly references?: Readonly<Record<string, Reference<C>>>
+  /** What it gives the VMs that it selects. A request on the kind may end that. Required with a weak reference to VMs or folders. */
+  readonly protects?: Protection | 'nothing'
   /** Replaces the standard error for the deletion of a resource that `users` refer to. */
   inUse?(name: string, users: readonly Referrer[]): ApiError
   /** With the scope `owner`: all hosts use a resource with such a config, so the cluster keeps it when its owner leaves. */

@@ -3,6 +3,7 @@ import type { Logger } from 'pino'
 import type { ResourceRef } from '../api/common.schema.ts'
 import { ApiError, notFound } from '../api/errors.ts'
 import type { EventHub } from '../events/event-hub.ts'
+import { asTask } from '../loss/check-loss.ts'
 import { asOwnGroup, type Holder } from '../shares/share.rules.ts'
 import { createShares, type Release } from '../shares/shares.ts'
 import type { SqlDatabase } from '../store/database.ts'
@@ -155,7 +156,7 @@ export function createTaskRunner(
     taskLocks.take(task)
     events.task(task)
     notifyTargets(task)
-    entry.ended = Promise.resolve().then(() => execute(entry, run))
+    entry.ended = asTask(task.title, () => Promise.resolve().then(() => execute(entry, run)))
     sincePrune += 1
     if (sincePrune >= pruneEvery) {
       sincePrune = 0

@@ -14,6 +14,7 @@ export const replicationKind = defineKind({
   restore: { never: 'It would overwrite the replica with the restored VM.' },
   config: ReplicationConfig,
   permissions: { read: 'backups:read', write: 'backups:write' },
+  protects: 'replica',
   references: {
     vmId: { to: 'vms', ids: config => [config.vmId], weak: true },
     // Trust in a site can be withdrawn at any time.

@@ -13,6 +13,7 @@ export const routerKind = defineKind({
   permissions: { read: 'networks:read', write: 'networks:write' },
   usage: { addresses: () => 1 },
   usedBy: { kind: 'vms', ids: config => config.floatingIps.flatMap(({ vmId }) => vmId ?? []) },
+  protects: 'nothing',
   references: {
     networkIds: { to: 'networks', ids: config => [...config.networkIds, config.uplink?.networkId] },
     projectId: { to: 'projects', ids: config => config.loadBalancers.map(each => inProjectOf(each).projectId) },

@@ -12,6 +12,7 @@ export const securityGroupKind = defineKind({
   config: SecurityGroupConfig,
   inProjects: true,
   permissions: { read: 'networks:read', write: 'networks:write' },
+  protects: 'filter',
   references: {
     vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
     projectIds: {

@@ -4,7 +4,7 @@ type Received = Readonly<Record<string, string | string[] | undefined>>
 
 const OF_REQUESTS = [
   ...['accept', 'content-type', 'content-length', 'if-match', 'if-none-match', 'if-range', 'range'],
-  ...['idempotency-key', 'last-event-id', 'upload-offset'],
+  ...['idempotency-key', 'last-event-id', 'upload-offset', 'x-lqx-accept-loss'],
   ...['sec-websocket-key', 'sec-websocket-version', 'sec-websocket-protocol'],
 ]
 const OF_RESPONSES = [

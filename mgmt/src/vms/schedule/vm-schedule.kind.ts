@@ -17,6 +17,7 @@ export const vmScheduleKind = defineKind({
   nameSchema: VmScheduleName,
   config: Authored,
   permissions: { read: 'vms:read', write: 'vms:write' },
+  protects: 'nothing',
   references: {
     vmIds: { to: 'vms', ids: config => config.vmIds, weak: true },
     excludedVmIds: { to: 'vms', ids: config => config.excludedVmIds, weak: true },

@@ -1,0 +1,27 @@
+import type { Change } from '../core/loss/judge.ts'
+import { volumeKind } from '../storage/storage.kind.ts'
+import { vmKind } from '../vms/vm.kind.ts'
+import type { VmConfig } from '../vms/vm.schema.ts'
+
+/** What operations tell `checkLoss` before they start a task. Of a volume, the judge only needs the pool. */
+
+export const withConfig = (vmId: string, config: VmConfig): Change => ({ kind: vmKind, id: vmId, record: { config } })
+
+/** A volume that is created in a pool, or moved to it. */
+export const inPool = (volumeId: string, poolId: string, name?: string): Change => ({
+  kind: volumeKind,
+  id: volumeId,
+  record: { config: { poolId }, ...(name !== undefined && { name }) },
+})
+
+export const copyOfVolume = (sourceId: string, poolId: string): Change => ({
+  ...inPool(`copy of ${sourceId}`, poolId),
+  copyOf: sourceId,
+})
+
+export const copyOfVm = (sourceId: string, copy: { config: VmConfig; projectId?: string | undefined }): Change => ({
+  kind: vmKind,
+  id: `copy of ${sourceId}`,
+  record: { config: copy.config, projectId: copy.projectId },
+  copyOf: sourceId,
+})

@@ -1,0 +1,89 @@
+import { jobKind } from '../backups/backup.kind.ts'
+import type { Kind, ResourceOf } from '../core/kinds/declarations.ts'
+import type { Change } from '../core/loss/judge.ts'
+import { replicationKind } from '../disaster-recovery/replication/replication.kind.ts'
+import { networkKind } from '../network/network.kind.ts'
+import { securityGroupKind } from '../network/security/security-group.kind.ts'
+import { imageKind, poolKind, volumeKind } from '../storage/storage.kind.ts'
+import { folderKind } from '../vms/folders/folder.kind.ts'
+import { snapshotKind } from '../vms/snapshots/snapshot.kind.ts'
+import { vmKind } from '../vms/vm.kind.ts'
+
+/** The kinds on which protections depend. */
+export const WORLD_KINDS = {
+  vms: vmKind,
+  volumes: volumeKind,
+  snapshots: snapshotKind,
+  pools: poolKind,
+  images: imageKind,
+  networks: networkKind,
+  folders: folderKind,
+  jobs: jobKind,
+  groups: securityGroupKind,
+  replications: replicationKind,
+}
+export type Part = keyof typeof WORLD_KINDS
+export const PARTS = Object.keys(WORLD_KINDS) as Part[]
+
+export type RecordOf<P extends Part> = (typeof WORLD_KINDS)[P] extends Kind<infer C, infer S> ? ResourceOf<C, S> : never
+
+/** The records of all hosts, by id. */
+export type World = { readonly [P in Part]: Map<string, RecordOf<P>> } & { hasFailover: boolean }
+
+export const emptyWorld = (): World =>
+  ({ ...Object.fromEntries(PARTS.map(part => [part, new Map()])), hasFailover: false }) as World
+
+export const partOf = ({ kind }: Change): Part | undefined => PARTS.find(part => WORLD_KINDS[part] === kind)
+
+/** Writes a change into `world`. */
+export function apply(world: World, change: Change): void {
+  const part = partOf(change)
+  if (part === undefined) return
+  const { id, record, copyOf } = change
+  const records: Map<string, object> = world[part]
+  if (record === undefined) records.delete(id)
+  // A whole record is kept as it is, because other readers share it.
+  else records.set(id, record.id === id ? record : { ...records.get(copyOf ?? id), ...record, id })
+}
+
+export function worldAfter(world: World, changes: readonly Change[]): World {
+  const parts = new Set(changes.flatMap(change => partOf(change) ?? []))
+  const next = { ...world, ...Object.fromEntries([...parts].map(part => [part, new Map<string, object>(world[part])])) }
+  for (const change of changes) apply(next, change)
+  return next
+}
+
+export const hasVolume = ({ config }: { config: { disks: readonly { volumeId: string }[] } }, id: string): boolean =>
+  config.disks.some(({ volumeId }) => volumeId === id)
+
+const keepingInSnapshots = ({ snapshots }: World, volumeId: string): string[] =>
+  [...snapshots.values()].filter(snapshot => hasVolume(snapshot, volumeId)).map(({ config }) => config.vmId)
+
+export const vmWith = ({ vms }: World, volumeId: string) => vms.values().find(vm => hasVolume(vm, volumeId))
+
+/** The ids of the VMs whose protections a change of `world` can affect. */
+export function concernedBy(world: World, change: Change): string[] {
+  const { id, record } = change
+  const configs = <P extends Part>(part: P) =>
+    [world[part].get(id)?.config, record?.config] as (RecordOf<P>['config'] | undefined)[]
+  switch (partOf(change)) {
+    case undefined:
+      return []
+    case 'vms': {
+      const [before = [], after = []] = configs('vms').map(config => config?.disks.map(({ volumeId }) => volumeId))
+      const attachedOrDetached = new Set(before).symmetricDifference(new Set(after))
+      return [id, ...[...attachedOrDetached].flatMap(volumeId => keepingInSnapshots(world, volumeId))]
+    }
+    case 'volumes': {
+      const [before, after] = configs('volumes')
+      if (before?.poolId === after?.poolId) return []
+      return [vmWith(world, id)?.id ?? [], keepingInSnapshots(world, id)].flat()
+    }
+    case 'snapshots':
+      return configs('snapshots').flatMap(config => config?.vmId ?? [])
+    case 'replications':
+      return configs('replications').flatMap(config => config?.vmId ?? [])
+    default:
+      return [...world.vms.keys()]
+  }
+}
