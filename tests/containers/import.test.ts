@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -69,7 +70,7 @@ function ovaOf({ os, controller, firmware = 'bios', nics }: (typeof EXPORTS)[num
 }
 
 function importStage(context: StageContext): void {
-  const run = async (name: string, source: { uploadId: string } | { url: string }) => {
+  const run = async (name: string, source: { uploadId: string } | { url: string; checksum: string }) => {
     const { id } = await context.network('nat')
     const choices = { networks: { LAN: id, vmbr0: id }, keepMacAddresses: true, keepBiosUuid: true, start: true }
     const accepted = await context.api.post<{ taskId: string }>('/api/v1/vms/actions/import', {
@@ -134,7 +135,7 @@ scsi0: local:vm-100-disk-0\nscsihw: lsi\nsmbios1: uuid=${uuid},serial=UFZFLTE=,b
     const content = zstdCompressSync(vma(config, { 'drive-scsi0': await guestAs('raw') }))
     await using server = await fileServer({ '/backup.vma.zst': { content } })
     await context.api.change('PUT', '/api/v1/settings/downloads', { allowPrivateAddresses: true })
-    await run('proxmox', { url: `http://10.0.2.2:${server.port}/backup.vma.zst` })
+    await run('proxmox', { url: `http://10.0.2.2:${server.port}/backup.vma.zst`, checksum: hash('sha256', content) })
     expect(await hardwareOf('proxmox')).toEqual({
       disks: ['sym53c8xx'],
       nics: { 'bc:24:11:00:00:01': 'virtio_net' },

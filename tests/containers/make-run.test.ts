@@ -1,4 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { createReadStream, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -134,7 +135,8 @@ it('a VM runs on the share, from a downloaded image, and can download too', asyn
   await run('pools', { name: 'shared', source: { type: 'nfs', server, path } })
   const { id: poolId } = await untilPoolIsOnline()
   await context.api.change('PUT', '/api/v1/settings/downloads', { allowPrivateAddresses: true })
-  await run('images/actions/import', { name: 'guest', url: `http://${WEB_SERVER.name}/guest.qcow2`, poolId })
+  const checksum = hash('sha256', readFileSync(GUESTS.disk))
+  await run('images/actions/import', { name: 'guest', url: `http://${WEB_SERVER.name}/guest.qcow2`, checksum, poolId })
   await context.api.change('PATCH', HIGH_AVAILABILITY, { enabled: true })
   vm = await context.createVm({
     name: 'web',

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -81,6 +82,7 @@ describe('files from users', () => {
       await page.getByRole('button', { name: 'Import from URL' }).click()
       const dialog = page.getByRole('dialog')
       await dialog.getByLabel('URL').fill(`${server.url}/served.iso`)
+      await dialog.getByLabel('Checksum').fill(hash('sha256', content))
       await dialog.getByRole('button', { name: 'Import' }).click()
       await dialog.waitFor({ state: 'detached' })
     }
@@ -129,6 +131,7 @@ describe('files from users', () => {
     await page.getByRole('button', { name: 'Import from URL' }).click()
     const dialog = page.getByRole('dialog')
     await dialog.getByLabel('URL of the OVA').fill(`${server.url}/shop.ova`)
+    await dialog.getByLabel('Checksum').fill(hash('sha256', content))
     await dialog.getByRole('button', { name: 'Next' }).click()
     await dialog.getByLabel('Name', { exact: true }).fill('shop')
     await dialog.getByLabel('Network for "VM Network"').waitFor()

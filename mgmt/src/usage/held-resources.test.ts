@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type Customer, type Provider, provider } from '../testing/customers.ts'
@@ -121,11 +122,13 @@ describe('storage', () => {
   it.each([true, false])('includes a download (without a length: %s)', async isChunked => {
     const api = await nearlyFull(`downloading-${isChunked}`)
     await t.admin.send('PUT', '/settings/downloads', { allowPrivateAddresses: true })
+    const small = tinyIso(0.75 * MIB)
     await using server = await fileServer({
       '/large.iso': { content: tinyIso(4 * MIB), isChunked },
-      '/small.iso': { content: tinyIso(0.75 * MIB), isChunked },
+      '/small.iso': { content: small, isChunked },
     })
-    const download = (name: string) => api.errorOf('/images/actions/import', { name, url: `${server.url}/${name}.iso` })
+    const download = (name: string) =>
+      api.errorOf('/images/actions/import', { name, url: `${server.url}/${name}.iso`, checksum: hash('sha256', small) })
     const error = await download('large')
     expect(error?.code).toBe('quota_exceeded')
     expect((await api.get('/uploads')).items).toEqual([])

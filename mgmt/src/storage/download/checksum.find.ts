@@ -1,4 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { invalidField } from '../../core/api/invalid-field.ts'
 import { type Checksum, checksumFor, checksumUrls } from './checksum.rules.ts'
 import { redactedUrl } from './download.schema.ts'
 
@@ -17,7 +18,7 @@ function pathOf(url: string): string {
 
 /**
  * The published checksum of a file: from the list that the user specified, which must contain it, or from a list next
- * to the file. The names of those are guessed, so a server error for one of them does not fail the download.
+ * to the file. Undefined only if the server has no list with it, and the file comes over HTTPS.
  */
 export async function findPublishedChecksum(
   { url, checksumUrl }: { url: string; checksumUrl: string | null },
@@ -28,14 +29,15 @@ export async function findPublishedChecksum(
     const listPath = pathOf(address)
     const name = listPath.split('/').at(-1)
     try {
-      return { name, checksum: checksumFor(pathOf(url), (await read(address)) ?? '', { of, listPath }) }
+      const text = await read(address)
+      return { name, isMissing: text === undefined, checksum: checksumFor(pathOf(url), text ?? '', { of, listPath }) }
     } catch (error) {
       if (checksumUrl !== null || !(error instanceof ApiError)) throw error
       return { name, error }
     }
   }
   const lists = checksumUrl === null ? checksumUrls(url) : [{ address: checksumUrl, of: 'file' as const }]
-  let failure: string | undefined
+  const searched: Awaited<ReturnType<typeof searchIn>>[] = []
   for (let done = 0; done < lists.length; done += AT_ONCE) {
     const results = await Promise.all(lists.slice(done, done + AT_ONCE).map(searchIn))
     const found = results.find(({ checksum }) => checksum !== undefined)
@@ -43,13 +45,21 @@ export async function findPublishedChecksum(
       log(`Found the checksum in ${found.name}`)
       return found.checksum
     }
-    const failed = results.flatMap(({ name, error }) => (error ? [`${name} could not be read: ${error.message}`] : []))
-    failure ??= failed[0]
-    if (failed.length === results.length) break
+    searched.push(...results)
+    if (results.every(({ error }) => error && !error.details?.isDenied)) break
   }
   if (checksumUrl !== null)
     throw new ApiError('invalid_request', `${redactedUrl(checksumUrl)} contains no checksum for this file.`)
-  if (failure !== undefined) log(failure)
-  log('No published checksum was found: the file will not be verified')
+
+  // Object stores deny access to what they do not have. Only on other servers does a denial show that a list exists.
+  const reportsMissing = searched.some(({ isMissing }) => isMissing)
+  const { name, error } = searched.find(({ error }) => error && (reportsMissing || !error.details?.isDenied)) ?? {}
+  if (error) {
+    const message = `${error.message} The checksum list ${name} could not be read, so the file cannot be verified.`
+    throw new ApiError(error.code, message, { cause: error })
+  }
+  if (new URL(url).protocol === 'http:')
+    throw invalidField('checksum', 'A download over plain HTTP needs a checksum, and the server has none. Enter one.')
+  log('No published checksum was found: the file is only protected by HTTPS')
   return undefined
 }

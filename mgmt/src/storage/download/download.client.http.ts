@@ -64,12 +64,12 @@ export function createHttpDownloads(proxies: ProxyPort = NO_PROXY): DownloadClie
 
     async text(url, options) {
       const found = await get(url, {}, options)
-      if (found.response.statusCode !== 200) {
-        const error = failure(found)
-        if (error.code === 'unavailable') throw error
-        return undefined
-      }
-      return await readText(found.response)
+      const status = found.response.statusCode ?? 0
+      if (status === 200) return await readText(found.response)
+      const error = failure(found)
+      if (status === 404 || status === 410) return undefined
+      if (error.code === 'unavailable' || status >= 500) throw error
+      throw new ApiError(error.code, error.message, { details: { isDenied: true } })
     },
   }
 }

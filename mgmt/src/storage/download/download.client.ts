@@ -31,6 +31,6 @@ export interface Download {
  */
 export interface DownloadClient {
   open(url: string, options: ContinueOptions): Promise<Download>
-  /** A small text file; undefined when it does not exist. */
+  /** A small text file; undefined when it does not exist. The error has `details.isDenied` if the server refuses it. */
   text(url: string, options: DownloadOptions): Promise<string | undefined>
 }

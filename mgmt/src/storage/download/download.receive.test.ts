@@ -51,15 +51,20 @@ it.each(['sha256sums', 'CHECKSUM', 'a.iso.sha256sum'])('the list %s is found', a
   expect(ended.error?.code).toBe('verification_failed')
 })
 
-it('an error at a guessed list does not end the download, but one at a named list does', async () => {
-  const lists = {
-    SHA256SUMS: new ApiError('unavailable', 'The server responds with 500.'),
-    SHA512SUMS: new ApiError('invalid_request', 'It redirects in a loop.'),
-  }
-  const { ended } = await download('a.iso', lists)
-  expect(ended.status).toBe('succeeded')
-  expect(ended.log.map(line => line.message)).toContain('SHA256SUMS could not be read: The server responds with 500.')
-  expect((await download('a.iso', lists, { checksumUrl: `${FOLDER}/SHA256SUMS` })).ended.status).toBe('failed')
+const DENIED = new ApiError('invalid_request', 'The server denied access.', { details: { isDenied: true } })
+
+it.each([
+  ['SHA256SUMS', new ApiError('unavailable', 'The server returned 503.')],
+  ['sha512sums', new ApiError('invalid_request', 'It redirects in a loop.')],
+  ['CHECKSUM', DENIED],
+])('an unreadable %s ends the download', async (name, error) => {
+  const { ended, bodies } = await download('a.iso', { [name]: error })
+  expect([ended.error?.message, bodies]).toEqual([expect.stringContaining(`${name} could not be read`), []])
+  expect((await download('a.iso', { [name]: error }, { checksumUrl: `${FOLDER}/${name}` })).ended.status).toBe('failed')
+})
+
+it('a server that denies access to every other name has no list', async () => {
+  expect((await download('a.iso', new Proxy({}, { get: () => DENIED }))).ended.status).toBe('succeeded')
 })
 
 it('secrets in the URL of a list are not shown', async () => {

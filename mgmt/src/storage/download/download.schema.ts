@@ -23,7 +23,8 @@ export const ImageImport = z.strictObject({
   ...wantedProject,
   url: open(WebAddress).meta({ description: 'HTTPS or HTTP' }),
   checksum: open(Checksum).optional().meta({
-    description: 'SHA-256 or SHA-512; by default, a checksum published next to the file is used',
+    description:
+      'SHA-256 or SHA-512; by default, a checksum published next to the file is used. HTTP needs one of them',
   }),
   checksumUrl: open(WebAddress).optional().meta({
     description: 'URL of a checksum list that includes the file',

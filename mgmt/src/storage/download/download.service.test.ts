@@ -119,13 +119,21 @@ describe('a download', () => {
 
   it('of one part of a split disk is refused by its URL, whatever the image is called', async () => {
     await using s = await stage({ '/web-f002.vmdk': { content: Buffer.alloc(4096, 1) } })
-    const { ended } = await s.get('/web-f002.vmdk', { name: 'data' })
+    const { ended } = await s.get('/web-f002.vmdk', { name: 'data', checksum: digest(Buffer.alloc(4096, 1)) })
     expect(ended.error?.message).toContain('one part of a split disk')
+  })
+
+  it('over plain HTTP is refused without a checksum, before the file is requested', async () => {
+    await using s = await stage({ '/a.iso': { content: tinyIso() }, '/latest.iso': '/a.iso' })
+    for (const path of ['/a.iso', '/latest.iso'])
+      expect((await s.get(path)).ended.error?.message).toContain('needs a checksum')
+    expect(s.server.asked.filter(line => /^\/\w+\.iso(\s|$)/.test(line))).toEqual([])
+    expect(await s.left()).toEqual([])
   })
 
   it('is cancelled, and leaves nothing behind', async () => {
     await using s = await stage({ '/a.img': { content: randomBytes(MIB), breaks: [5000, 0, 0, 0, 0] } })
-    const { task } = await s.begin('/a.img')
+    const { task } = await s.begin('/a.img', { checksum: 'a'.repeat(64) })
     await expect.poll(async () => (await s.t.storage.uploads.list())[0]?.config.sizeBytes).toBe(MIB)
     s.t.core.tasks.cancel(task.id)
     expect((await s.t.core.tasks.wait(task.id)).status).toBe('cancelled')
@@ -139,7 +147,7 @@ describe('a download', () => {
       '/page': text('<!doctype html>Log in'),
     })
     const reasonFor = async (path: string) => {
-      const { ended } = await s.get(path)
+      const { ended } = await s.get(path, { checksum: digest(Buffer.from('<!doctype html>Log in')) })
       return ended.error?.message
     }
     expect(await reasonFor('/none.img')).toContain('no such file')

@@ -83,7 +83,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
       <Field
         label="Checksum"
         error={errorOf('checksum')}
-        hint="SHA-256 or SHA-512. If empty, the host looks for SHA256SUMS or SHA512SUMS next to the file."
+        hint="SHA-256 or SHA-512. If empty, the host looks for SHA256SUMS or SHA512SUMS next to the file. Plain HTTP needs a checksum."
       >
         <Input value={checksum} onChange={event => setChecksum(event.target.value)} autoComplete="off" />
       </Field>

@@ -43,7 +43,10 @@ export function ImportVmFromUrl({ onFound, onClose }: { onFound: (found: Exporte
           onChange={event => setText(event.target.value)}
         />
       </Field>
-      <Field label="Checksum" hint="SHA-256 or SHA-512. If empty, the host looks for a checksum file next to it.">
+      <Field
+        label="Checksum"
+        hint="SHA-256 or SHA-512. If empty, the host looks for a checksum file next to it. Plain HTTP needs a checksum."
+      >
         <Input value={checksum} onChange={event => setChecksum(event.target.value)} autoComplete="off" />
       </Field>
     </FormDialog>
