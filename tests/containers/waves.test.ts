@@ -130,7 +130,7 @@ function wavesStage(context: StageContext): void {
     const lqx = (command: string) => user.run(`lqx import-wave ${command}`, variables)
     await lqx(`create old --vmware-source vc --vms 'Old Wiki'`)
     await lqx('copy old')
-    expect(await lqx('check-cutover old --keep-power-state')).toMatch(/Old Wiki +passed +nothing +no /)
+    expect(await lqx('check-cutover old')).toMatch(/Old Wiki +passed +nothing +no /)
     await lqx('cut-over old --no-start --yes')
     expect(await lqx('list')).toContain('old\tcomplete\tcold\tOld Wiki')
     await expectCutOver(context, peer, { ...vm, name: 'Old-Wiki' })

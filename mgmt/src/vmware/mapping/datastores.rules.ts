@@ -1,7 +1,16 @@
 import { formatSize } from '../../core/lib/size.ts'
 import { usedBytesOfDisks } from '../inventory.rules.ts'
-import { choicesByRef, chosenFrom, countVms, diskRef, type MappingInput, type Site, withId } from './mapping.rules.ts'
-import type { VmwareMappingItem } from './mapping.schema.ts'
+import {
+  choicesByRef,
+  chosenFrom,
+  countVms,
+  diskRef,
+  diskTitle,
+  type MappingInput,
+  type Site,
+  withId,
+} from './mapping.rules.ts'
+import type { StoredMapping, VmwareMappingItem } from './mapping.schema.ts'
 
 type Decision = Pick<VmwareMappingItem, 'status' | 'choice' | 'target' | 'note'>
 type Pool = Site['pools'][number]
@@ -17,10 +26,14 @@ const decided = (pool: Pool | undefined, status: Decision['status']): Decision =
 const asChosen = ({ pools }: Site, choice: string, field: string): Decision =>
   decided(choice === 'local' ? undefined : chosenFrom(pools, choice, field, 'pool'), 'proposed')
 
-function asMapped({ pools }: Site, poolId: string | null): Decision {
+const undecided = (note: string): Decision => ({ status: 'undecided', choice: null, target: null, note })
+
+function asMapped({ pools }: Site, { poolId, name }: StoredMapping['disks'][number], currentName: string): Decision {
+  if (name !== undefined && name !== currentName)
+    return undecided(`Its ID in VMware was mapped as "${name}". Choose its pool again.`)
   const pool = withId(pools, poolId)
   if (poolId === null || pool !== undefined) return decided(pool, 'mapped')
-  return { status: 'undecided', choice: null, target: null, note: 'Its pool is not available. Choose another one.' }
+  return undecided('Its pool is not available. Choose another one.')
 }
 
 /** The pool for each datastore with disks. Each is proposed the pool with most space left, a shared one if possible. */
@@ -44,7 +57,7 @@ export function planDatastores({ inventory, stored, choices, site }: MappingInpu
   return datastores.map(({ ref, name, type, bytes }) => {
     const [wanted, entry] = [chosen.get(ref), withId(stored.datastores, ref)]
     const [emptiest] = candidates.sort((a, b) => b.freeBytes - a.freeBytes)
-    const current = entry ? asMapped(site, entry.poolId) : decided(emptiest, 'proposed')
+    const current = entry ? asMapped(site, entry, name) : decided(emptiest, 'proposed')
     const decision = wanted === undefined ? current : asChosen(site, wanted, 'datastores')
     const pool = withId(candidates, decision.choice)
     if (pool !== undefined) pool.freeBytes -= bytes
@@ -57,13 +70,13 @@ export function planDatastores({ inventory, stored, choices, site }: MappingInpu
 export function planDisks({ inventory, stored, choices, site }: MappingInput): VmwareMappingItem[] {
   if (stored.disks.length === 0 && choices.disks === undefined) return []
   const disks = inventory.vms.flatMap(vm =>
-    vm.disks.map(disk => ({ ref: diskRef(vm, disk), name: `${vm.name}/${disk.label}`, sizeBytes: disk.sizeBytes })),
+    vm.disks.map(disk => ({ ref: diskRef(vm, disk), name: diskTitle(vm, disk), sizeBytes: disk.sizeBytes })),
   )
   const chosen = choicesByRef(disks, choices.disks, 'disks', 'disk')
   return disks.flatMap(({ ref, name, sizeBytes }) => {
     const [wanted, entry] = [chosen.get(ref), withId(stored.disks, ref)]
     if (wanted === 'datastore') return []
-    const decision = wanted === undefined ? entry && asMapped(site, entry.poolId) : asChosen(site, wanted, 'disks')
+    const decision = wanted === undefined ? entry && asMapped(site, entry, name) : asChosen(site, wanted, 'disks')
     return decision ? { ref, name, detail: formatSize(sizeBytes), vms: 1, ...decision } : []
   })
 }

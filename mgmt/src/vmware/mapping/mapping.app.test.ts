@@ -112,3 +112,19 @@ it('creates a resource pool without a reservation that does not fit, and says so
   const expected = { memoryReservationMiB: 0, description: expect.stringContaining('did not fit') }
   expect((await api.get('/resource-pools/Huge')).config).toMatchObject(expected)
 })
+
+it('asks again when the ID of a datastore or a disk has come to mean another one', async () => {
+  const source = '/vmware-sources/reused'
+  const inventory = demoInventory()
+  await connect('reused', inventory)
+  await api.completed(apply({ disks: { 'shop-db/Hard disk 2': 'local' } }, source))
+  const { plan } = host.deps.features.vmware.service.mappings
+  const sourceId = await api.idOf('/vmware-sources', 'reused')
+  const vm = inventory.vms.find(({ name }) => name === 'shop-db') ?? expect.fail()
+  const unpooled = async (other: typeof vm) =>
+    (await plan(sourceId, other)).blockers.filter(text => text.includes('has no pool'))
+  expect(await unpooled(vm)).toEqual([])
+  const disks = vm.disks.map(disk => ({ ...disk, path: disk.path.replace(/^\[.*]/, '[scratch]') }))
+  expect(await unpooled({ ...vm, disks })).toEqual([expect.stringContaining('Hard disk 1')])
+  expect(await unpooled({ ...vm, name: 'other' })).toEqual([expect.stringContaining('Hard disk 2')])
+})

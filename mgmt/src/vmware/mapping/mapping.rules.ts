@@ -56,9 +56,17 @@ export const isSameName = (a: string, b: string): boolean => a.toLowerCase() ===
 export const diskRef = (vm: InventoryVm, disk: InventoryDisk): string => `${vm.ref}/${disk.key}`
 export const folderRef = ({ datacenter, folder }: InventoryVm): string => JSON.stringify([datacenter, ...folder])
 
+export const diskTitle = (vm: InventoryVm, disk: InventoryDisk): string => `${vm.name}/${disk.label}`
+
 /** Undefined while its datastore is not mapped, and null for the local pool. */
-export const poolOfDisk = (mapping: StoredMapping, vm: InventoryVm, disk: InventoryDisk) =>
-  (withId(mapping.disks, diskRef(vm, disk)) ?? withId(mapping.datastores, disk.datastoreRef))?.poolId
+export function poolOfDisk(mapping: StoredMapping, vm: InventoryVm, disk: InventoryDisk) {
+  const own = withId(mapping.disks, diskRef(vm, disk))
+  if (own) return own.name === undefined || own.name === diskTitle(vm, disk) ? own.poolId : undefined
+  const entry = withId(mapping.datastores, disk.datastoreRef)
+  // VMware escapes these characters in some places, and a path does not have to name its datastore.
+  const isComparable = entry?.name !== undefined && !/[%/\\]/.test(entry.name) && /^\[[^\]]/.test(disk.path)
+  return !isComparable || disk.path.startsWith(`[${entry.name}]`) ? entry?.poolId : undefined
+}
 
 /** The number of VMs that have each key. */
 export function countVms(vms: readonly InventoryVm[], keysOf: (vm: InventoryVm) => (string | null)[]) {

@@ -13,6 +13,9 @@ const Options = z.strictObject({
 /** The `id` of each entry identifies the object in VMware. */
 const entries = <Shape extends z.ZodRawShape>(shape: Shape) => z.array(z.strictObject({ id: z.string(), ...shape }))
 
+/** VMware uses IDs again, so an entry only applies to an object that still has its `name`. That requires level 5. */
+const poolEntries = entries({ name: z.string().optional(), poolId: Id.nullable() })
+
 /** All that it takes to import a VM without reading the whole inventory again. */
 export const StoredMapping = z.strictObject({
   appliedAt: Timestamp.nullable(),
@@ -20,8 +23,8 @@ export const StoredMapping = z.strictObject({
   /** Without a network, the adapters are left out. `vlans` are those that the port group had when it was mapped. */
   portGroups: entries({ name: z.string(), vlans: z.string(), networkId: Id.nullable() }),
   /** Without a pool, disks go to the local pool of the importing host. */
-  datastores: entries({ poolId: Id.nullable() }),
-  disks: entries({ poolId: Id.nullable() }),
+  datastores: poolEntries,
+  disks: poolEntries,
   folders: entries({ folderId: Id }),
   resourcePools: entries({ resourcePoolId: Id }),
   rules: entries({

@@ -26,9 +26,11 @@ import { ambiguousNamesIn, localVms, type VmChoices } from './vm.rules.ts'
 export type MappingService = ReturnType<typeof createMappingService>
 
 /** An item that is undecided keeps its former entry, so that the next proposal does not decide it silently. */
-const poolsOf = (items: readonly VmwareMappingItem[], before: StoredMapping['disks']) =>
-  items.flatMap(({ ref, choice }) =>
-    choice === null ? (withId(before, ref) ?? []) : { id: ref, poolId: choice === 'local' ? null : choice },
+const poolsOf = (items: readonly VmwareMappingItem[], before: StoredMapping['disks'], hasNames: boolean) =>
+  items.flatMap(({ ref, name, choice }) =>
+    choice === null
+      ? (withId(before, ref) ?? [])
+      : { id: ref, ...(hasNames && { name }), poolId: choice === 'local' ? null : choice },
   )
 
 export function createMappingService(
@@ -92,6 +94,7 @@ export function createMappingService(
       return vm && local.copyOf(sourceVmOf(vm))?.id
     }
     const rules = plan.options.keepRules ? plan.rules.flatMap(({ entry }) => entry ?? []) : []
+    const hasNames = core.level.current() >= 5
     await sources.store.require(sourceId)
     await records.change(sourceId, record => {
       const before = record?.value ?? NO_MAPPING
@@ -100,8 +103,8 @@ export function createMappingService(
         options: plan.options,
         ...created,
         portGroups: [...created.portGroups, ...before.portGroups.filter(({ id }) => !withId(created.portGroups, id))],
-        datastores: poolsOf(plan.datastores, before.datastores),
-        disks: poolsOf(plan.disks, before.disks),
+        datastores: poolsOf(plan.datastores, before.datastores, hasNames),
+        disks: poolsOf(plan.disks, before.disks, hasNames),
         rules: rulesToStore(rules, before.rules, copyOf),
         ambiguousNames: ambiguousNamesIn(input.inventory.vms),
       }

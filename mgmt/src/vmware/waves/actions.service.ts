@@ -147,8 +147,12 @@ export function createWaveActions(
 
   return {
     request(id: string, action: Request['action'], body: WaveSelection & RequestOptions, by: Requestor) {
-      const { vms: _, ...options } = body
-      if (options.keepPowerState) context.core.level.require(4, 'Keeping the power state of VMs')
+      const { vms: _, ignoreFailedTest, keepSourceConnected, ...options } = body
+      const waived = {
+        ...(ignoreFailedTest && { ignoreFailedTest }),
+        ...(keepSourceConnected && { keepSourceConnected }),
+      }
+      if (ignoreFailedTest || keepSourceConnected) context.core.level.require(5, 'Overriding the check of a cutover')
       return act(id, action, body, by, async (wave, member, at) => {
         // A return that interrupts a cutover replaces its undo, and has to wait for the guest as that would.
         const state = await states.get(wave, member)
@@ -156,6 +160,7 @@ export function createWaveActions(
         const request = {
           shutdownSeconds,
           ...options,
+          ...waived,
           action,
           at,
           requestor: by.name,

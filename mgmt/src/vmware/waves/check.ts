@@ -119,9 +119,16 @@ export async function checkCutover(
   const noStart = starts ? await subject.vms.whyNotStart(vm, earlier) : undefined
   if (noStart?.details?.isOvercommitted) warnings.push(noStart.message)
   else if (noStart) obstacles.push(`It would not start here. ${noStart.message}`)
-  if (cannot.reconfigure && !facts.isTemplate)
-    warnings.push(`Its network adapters stay connected in VMware. ${cannot.reconfigure.message}`)
-  if (lastTest?.status === 'failed') warnings.push(`Its last test has failed. ${lastTest.message}`)
+  const object = (fault: string, isAllowed: boolean | undefined, advice: string) =>
+    isAllowed ? warnings.push(fault) : obstacles.push(`${fault} ${advice}`)
+  if (cannot.reconfigure && !facts.isTemplate && facts.nics.some(({ startsConnected }) => startsConnected))
+    object(
+      `Its network adapters cannot be disconnected in VMware. ${cannot.reconfigure.message}`,
+      options.keepSourceConnected,
+      'Correct that, or allow the source to stay connected.',
+    )
+  if (lastTest?.status === 'failed')
+    object(`Its last test has failed. ${lastTest.message}`, options.ignoreFailedTest, 'Test it again, or ignore that.')
   else if (lastTest?.status !== 'passed') warnings.push(...whyMayNotBoot(vm.plan))
 
   const usedBytes = cannot.export

@@ -37,6 +37,7 @@ describe('the check before the downtime', () => {
   it.each<[string, string, (vm: SimSourceVm) => unknown, RegExp]>([
     ['has more memory than the host', 'cold', vm => Object.assign(vm.facts, { memoryMiB: 2 ** 19 }), /would not start/],
     ['cannot be read', 'cold', vm => deny(vm, 'export', 'readFiles'), /cannot be read/],
+    ['could not be disconnected', 'cold', vm => deny(vm, 'reconfigure'), /cannot be disconnected/],
     ['could not be powered on again', 'cold', vm => deny(vm, 'powerOn'), /Allow powerOn/],
     ['runs vCenter', 'cold', vm => Object.assign(vm, { access: { isServer: true } }), /runs the vCenter/],
     ['has passed its ID on', 'cold', vm => Object.assign(vm.facts, { instanceUuid: randomUUID() }), /another VM/],
@@ -171,16 +172,17 @@ describe('the copy of a running VM', () => {
 })
 
 describe('a cutover', () => {
-  it('keeps the power states on request, there and back, and uses the chosen disk bus', async () => {
+  it('keeps the power states, there and back, and uses the chosen disk bus', async () => {
     const [on, off] = [t.take(), takeStopped()]
     const wave = await t.createWave([on, off], { diskBuses: [{ vm: off.facts.name, bus: 'sata' }] })
-    const body = { keepPowerState: true }
-    expect((await wave.ask('check-cutover', body)).vms).toMatchObject([{ willStart: true }, { willStart: false }])
-    await wave.done('cut-over', body)
+    const all = await wave.ask('check-cutover', { keepPowerState: false })
+    expect(all.vms).toMatchObject([{ willStart: true }, { willStart: true }])
+    expect((await wave.ask('check-cutover')).vms).toMatchObject([{ willStart: true }, { willStart: false }])
+    await wave.done('cut-over')
     await t.expectCutOver(on)
     await t.expectCutOver(off, 'off')
     expect((await t.vmOf(off)).config.disks).toMatchObject([{ bus: 'sata' }])
-    await wave.done('return', body)
+    await wave.done('return')
     expect([on.facts.power, off.facts.power]).toEqual(['on', 'off'])
   })
 
@@ -262,6 +264,10 @@ it('a guest that never leaves its firmware does not count as tested', async () =
   await wave.done('copy')
   expect(await wave.failure('test', { bootSeconds: 1 })).toMatch(/never left its firmware/)
   expect(await wave.vms()).toMatchObject([{ status: 'copied', lastTest: { status: 'failed' } }])
+  expect(await wave.failure('cut-over')).toMatch(/Its last test has failed/)
+  expect(vm.facts.power).toBe('on')
+  await wave.done('cut-over', { ignoreFailedTest: true, start: false })
+  expect(await wave.vms()).toMatchObject([{ status: 'cut-over' }])
 })
 
 it('a return does not shut down a VM that was started here again while VMware was silent', async () => {

@@ -86,7 +86,7 @@ async function prepareDisks(job: Job, request: Request, access: SourceAccess | u
 
   if (method === 'stream') {
     await job.awaitTurn('start')
-    await setSourceConnected(job, false)
+    await setSourceConnected(job, false, !request.keepSourceConnected)
     return { vm: surveyed.vm, ...(await prepareStream(job, surveyed)) }
   }
   if (slowedBy && job.wave.config.method === 'instant')
@@ -94,7 +94,7 @@ async function prepareDisks(job: Job, request: Request, access: SourceAccess | u
   const copy = current ?? (await copyStopped(job, surveyed, { mayCopyAll }))
   if (starts) await job.awaitTurn('start')
   await requireUnchanged(job, surveyed, copy)
-  await setSourceConnected(job, false)
+  await setSourceConnected(job, false, !request.keepSourceConnected)
   // Our edit changes the revision, and may be what makes vCenter read the content IDs again.
   const edited = await requireOff(job)
   if (!hasSameContent(surveyed.status, edited)) throw new SourceChanged(edited)

@@ -86,8 +86,11 @@ export const adaptersToSet = ({ nics }: InventoryVm, cutover: Cutover | null, st
     .filter(({ key, startsConnected }) => cutover?.connectedKeys.includes(key) && startsConnected !== startConnected)
     .map(({ key }) => ({ key, startConnected }))
 
-/** Connects the adapters of the source again, or disconnects them and says in its notes that it has moved. */
-export async function setSourceConnected(job: Job, isConnected: boolean): Promise<void> {
+/**
+ * Connects the adapters of the source again, or disconnects them and says in its notes that it has moved. Unless the
+ * adapters `areRequired`, a refusal by VMware only leaves a note.
+ */
+export async function setSourceConnected(job: Job, isConnected: boolean, areRequired = isConnected): Promise<void> {
   const { source, member, signal } = job
   await (isConnected ? statusOfSource(job) : requireOff(job))
   const facts = await source.vm(member.ref, signal)
@@ -96,7 +99,7 @@ export async function setSourceConnected(job: Job, isConnected: boolean): Promis
   if (facts.isTemplate || (adapters.length === 0 && notes === facts.notes)) return
   job.step(isConnected ? 'Reconnecting the VM in VMware' : 'Disconnecting the VM in VMware')
   await source.reconfigure(member.ref, { notes, adapters }, signal).catch(error => {
-    if (!failedWith(error, 'licence', 'privilege') || (isConnected && adapters.length > 0)) throw error
+    if (!failedWith(error, 'licence', 'privilege') || (areRequired && adapters.length > 0)) throw error
     const left = isConnected
       ? 'Its notes in VMware still say that it has moved.'
       : 'Its network adapters in VMware are still connected, so keep it off there.'

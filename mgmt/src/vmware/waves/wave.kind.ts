@@ -92,6 +92,9 @@ const Request = z.strictObject({
   keepPowerState: z.boolean().optional(),
   allowFullCopy: z.boolean().optional(),
   continueOnFailure: z.boolean().optional(),
+  /** These two require level 5. */
+  ignoreFailedTest: z.boolean().optional(),
+  keepSourceConnected: z.boolean().optional(),
   /** A request allows one shutdown, so that no repetition undoes what an administrator has done since. */
   mayShutDown: z.boolean().optional(),
   /** Whether the VM was running here when its return began. */

@@ -122,7 +122,7 @@ export const WaveTestStart = WaveSelection.extend({
 })
 export type WaveTestStart = z.infer<typeof WaveTestStart>
 
-const keepPowerState = z.boolean().default(false).meta({
+const keepPowerState = z.boolean().default(true).meta({
   description: 'starts only the VMs that were running in VMware before their cutover',
 })
 
@@ -136,6 +136,10 @@ export const WaveCutover = WaveSelection.extend({
   keepPowerState,
   allowFullCopy: z.boolean().default(false).meta({
     description: 'copies everything while a VM is down if the faster method of the wave turns out to be impossible',
+  }),
+  ignoreFailedTest: z.boolean().default(false).meta({ description: 'cuts over a VM whose last test has failed' }),
+  keepSourceConnected: z.boolean().default(false).meta({
+    description: 'cuts over a VM whose network adapters cannot be disconnected in VMware, as with the free licence',
   }),
   continueOnFailure: z.boolean().default(false).meta({
     description: 'cuts over later VMs even while an earlier one is being retried or has failed',

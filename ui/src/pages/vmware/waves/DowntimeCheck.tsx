@@ -2,7 +2,6 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { WaveVmCheck } from '../../../../../mgmt/api-types.ts'
 import { api } from '../../../api/client.ts'
-import { queries } from '../../../api/queries.ts'
 import { FormError } from '../../../components/FormError.tsx'
 import { Button } from '../../../ui/Button.tsx'
 import { Field } from '../../../ui/Field.tsx'
@@ -19,14 +18,12 @@ const STARTS = [
 
 /** Which VMs run afterwards: the field, and its part of the request. */
 export function useStartChoice() {
-  const canKeep = (useQuery(queries.cluster()).data?.level.current ?? 4) >= 4
-  const [choice = canKeep ? 'as-before' : 'all', setChoice] = useState<(typeof STARTS)[number]['value']>()
-  const options = STARTS.map(option => ({ ...option, disabled: option.value === 'as-before' && !canKeep }))
+  const [choice, setChoice] = useState<(typeof STARTS)[number]['value']>('as-before')
   return {
-    body: { start: choice !== 'none', ...(choice === 'as-before' && { keepPowerState: true }) },
+    body: { start: choice !== 'none', keepPowerState: choice !== 'all' },
     field: (
-      <Field label="Power state" hint={canKeep ? undefined : 'To keep the power states, confirm the update first.'}>
-        <Select options={options} value={choice} onChange={setChoice} />
+      <Field label="Power state">
+        <Select options={STARTS} value={choice} onChange={setChoice} />
       </Field>
     ),
   }

@@ -50,7 +50,12 @@ export function TestDialog({ id, vms, onClose }: Props) {
 }
 
 export function CutOverDialog({ id, vms, onClose }: Props) {
-  const [options, setOptions] = useState({ force: false, allowFullCopy: false })
+  const [options, setOptions] = useState({
+    force: false,
+    allowFullCopy: false,
+    ignoreFailedTest: false,
+    keepSourceConnected: false,
+  })
   const [continueOnFailure, setContinues] = useState(false)
   const start = useStartChoice()
   const title = `Cut over ${nounOf(vms)}`
@@ -88,6 +93,20 @@ export function CutOverDialog({ id, vms, onClose }: Props) {
         hint="If the faster method of the wave is not possible, everything is copied while the VM is down."
         checked={options.allowFullCopy}
         onChange={allowFullCopy => setOptions({ ...options, allowFullCopy })}
+      />
+      {vms.some(({ lastTest }) => lastTest?.status === 'failed') && (
+        <Checkbox
+          label="Ignore failed tests"
+          hint="These VMs may not boot here."
+          checked={options.ignoreFailedTest}
+          onChange={ignoreFailedTest => setOptions({ ...options, ignoreFailedTest })}
+        />
+      )}
+      <Checkbox
+        label="Allow sources to stay connected"
+        hint="If VMware refuses to disconnect their adapters, as with the free licence. Such a source must stay off."
+        checked={options.keepSourceConnected}
+        onChange={keepSourceConnected => setOptions({ ...options, keepSourceConnected })}
       />
       {vms.length > 1 && (
         <Checkbox
