@@ -2865,7 +2865,7 @@ export type ImageImport = {
   projectId?: string | undefined
   /** HTTPS or HTTP */
   url: string
-  /** SHA-256 or SHA-512; by default, a checksum published next to the file is used */
+  /** SHA-256 or SHA-512; by default, a checksum published next to the file is used. HTTP needs one of them */
   checksum?: string | undefined
   /** URL of a checksum list that includes the file */
   checksumUrl?: string | undefined
@@ -5350,7 +5350,7 @@ export type RecoveryPlanFailover = {
   vms?: string[] | undefined
   /** starts from the last recovery point at or before this time, instead of the newest */
   at?: string | undefined
-  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, and for a paused replica */
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true, except in a planned failover */
   keepPoints?: boolean | undefined
   /** how long a guest may take to shut down */
   shutdownSeconds?: number | undefined
@@ -5367,7 +5367,7 @@ export type RecoveryPlanList = {
 export type RecoveryPlanReverse = {
   /** only these VMs of the plan, by name or id */
   vms?: string[] | undefined
-  /** you have checked that the VMs work here; required for those whose guest agent does not respond. By default the same as `discardChanges` */
+  /** you have checked that the VMs work here; required for those whose guest agent does not respond */
   confirmed?: boolean | undefined
   /** required if a superseded VM has snapshots or unreplicated writes, or is protected */
   discardChanges?: boolean | undefined
@@ -6979,7 +6979,7 @@ export type StandbyVm = {
     /** failed: its last update has; paused: at this site; abandoned: its replication was deleted, or its site removed. Whenever it has a backupTime, it can be started */
     status: 'empty' | 'ready' | 'lagging' | 'failed' | 'paused' | 'source-paused' | 'abandoned'
     problem: string | null
-    /** when an abandoned replica is deleted, unless it is paused, in a recovery plan, or being tested */
+    /** when it is deleted: a replica that has failed over after the hours of its points, and an abandoned one unless it is paused, in a recovery plan, or being tested */
     expiresAt?: string | undefined
     /** it is current, and the dry run of its failover has passed */
     isReady?: boolean | undefined
@@ -7109,7 +7109,7 @@ export type StandbyVmFailover = {
   update?: boolean | undefined
   /** starts from the last recovery point at or before this time, instead of the newest */
   at?: string | undefined
-  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, and for a paused replica */
+  /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true, except in a planned failover */
   keepPoints?: boolean | undefined
   /** of the VM; that of the standby when absent */
   name?: string | undefined
@@ -8442,7 +8442,7 @@ export type VmRestore = {
 }
 
 export type VmReverseReplication = {
-  /** you have checked that the VMs work here; required for those whose guest agent does not respond. By default the same as `discardChanges` */
+  /** you have checked that the VMs work here; required for those whose guest agent does not respond */
   confirmed?: boolean | undefined
   /** required if a superseded VM has snapshots or unreplicated writes, or is protected */
   discardChanges?: boolean | undefined
@@ -9198,6 +9198,10 @@ export type WaveCutover = {
   keepPowerState?: boolean | undefined
   /** copies everything while a VM is down if the faster method of the wave turns out to be impossible */
   allowFullCopy?: boolean | undefined
+  /** cuts over a VM whose last test has failed */
+  ignoreFailedTest?: boolean | undefined
+  /** cuts over a VM whose network adapters cannot be disconnected in VMware, as with the free licence */
+  keepSourceConnected?: boolean | undefined
   /** cuts over later VMs even while an earlier one is being retried or has failed */
   continueOnFailure?: boolean | undefined
 }

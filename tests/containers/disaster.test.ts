@@ -164,7 +164,7 @@ onContainers('the day of a disaster', { name: 'disaster' }, hosts => {
 
   it('fails back to its old address, with what it has written since', async () => {
     await inGuest(dr, 'write more-orders', /stored/)
-    await done(dr, `${PLAN}/actions/reverse`, { discardChanges: true })
+    await done(dr, `${PLAN}/actions/reverse`, { discardChanges: true, confirmed: true })
     await failOver(hq, { type: 'planned' })
     expect(await noteAt(hq)).toBe('more-orders')
     await expectFilteredAt(AT_HQ, AT_DR)

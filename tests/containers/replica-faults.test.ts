@@ -225,7 +225,7 @@ onContainers('the replica of a guest that writes to two disks', { name: 'replica
     await expect(send('large')).rejects.toThrow('The pool of the replica is too full')
     await until('the target says so', async () => (await standbyOf('large')).problem?.includes('too full'), soon)
     await send('small')
-    await failOver('small', {})
+    await failOver('small', { keepPoints: false })
     await expectDisks(atTarget, await target.vm('small'), small.disks)
 
     await source.run('systemctl stop limiquantixd')

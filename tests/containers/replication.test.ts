@@ -188,6 +188,7 @@ onContainers('replication between two sites', { name: 'replication' }, hosts => 
     await choose('shop', 'Fail over…')
     await field('Adapters on nat').selectOption({ label: 'uplink' })
     await visitor.page.getByRole('checkbox', { name: 'Start the VM' }).uncheck()
+    await visitor.page.getByRole('checkbox', { name: 'Keep the recovery points' }).uncheck()
     await visitor.screenshot('replica fail over')
     await click('Fail over')
     await visitor.page.getByText('No standby VMs', { exact: true }).waitFor()

@@ -56,7 +56,7 @@ export function replicaStage(context: StageContext, from: string, to: string): v
       await context.act(name, 'stop')
       const last = await countOn(context, await volumeIdsOf(context, name))
       expect(await cycle()).toBeNull()
-      await runTask(context, `/standby-vms/${id}/actions/fail-over`, { update: false, start: false })
+      await runTask(context, `/standby-vms/${id}/actions/fail-over`, { update: false, start: false, keepPoints: false })
       await expectIn(context, name, to)
       expect(await countOn(context, await volumeIdsOf(context, name))).toBe(last)
     })

@@ -28,7 +28,7 @@ it('compares the whole disks while the guest still runs, before a planned failov
 
 it('overwrites the former disks of a VM without a guest agent only when a user has confirmed it', async () => {
   const path = '/recovery-plans/plain/actions/reverse'
-  const unchecked = { discardChanges: true, confirmed: false }
+  const unchecked = { discardChanges: true }
   expect((await ended(sites.dr, path, {})).error?.message).toContain('No guest agent responds')
   expect((await ended(sites.dr, path, unchecked)).error?.message).toContain('No guest agent responds')
   await done(sites.dr, `/vms/${NO_AGENT}/actions/stop`)

@@ -156,9 +156,8 @@ export type RecoveryPlanFailover = z.infer<typeof RecoveryPlanFailover>
 
 export const RecoveryPlanReverse = z.strictObject({
   vms: selection,
-  confirmed: z.boolean().optional().meta({
-    description:
-      'you have checked that the VMs work here; required for those whose guest agent does not respond. By default the same as `discardChanges`',
+  confirmed: z.boolean().default(false).meta({
+    description: 'you have checked that the VMs work here; required for those whose guest agent does not respond',
   }),
   discardChanges: z.boolean().default(false).meta({
     description: 'required if a superseded VM has snapshots or unreplicated writes, or is protected',

@@ -75,7 +75,7 @@ export function createPlanService(
   const { store } = resources
 
   const start = async (plan: StoredPlan, spec: Omit<RunSpec, 'vms'> & Pick<RecoveryPlanTest, 'vms'>, by: Starter) => {
-    if (spec.at !== undefined || spec.keepPoints) {
+    if (spec.at !== undefined) {
       context.core.level.require(4, 'Choosing a recovery point')
       const message = 'A planned failover takes the last changes. For an earlier point, choose an unplanned one.'
       if (spec.type === 'planned') throw new ApiError('invalid_request', message, { details: { field: 'at' } })

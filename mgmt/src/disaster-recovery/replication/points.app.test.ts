@@ -117,6 +117,26 @@ describe('an earlier recovery point', () => {
   })
 })
 
+it('keeps the points for their hours after a failover to the newest state, and longer without its VM', async () => {
+  const { dr } = sites
+  const { first } = await withHistory('new')
+  await withHistory('lone')
+  for (const name of ['new', 'lone']) await done(dr, action(name, 'fail-over'), { networkMappings, start: false })
+  await dr.api.completed(dr.api.send('DELETE', '/vms/lone'))
+  await expectVm('new', 2, 1)
+  expect((await timesOf('new'))[0]).toBe(first)
+  expect((await standbyOf('new')).state).toMatchObject({ status: 'paused', expiresAt: expect.any(String) })
+  const remainingAfter = async (hours: number) => {
+    using _later = vi.spyOn(dr.deps.core.clock, 'trusted').mockImplementation(time => time + hours * HOUR_MS)
+    await dr.deps.features.replication.background['abandoned replicas'].tick()
+    const { items }: { items: StandbyVm[] } = await dr.api.get('/standby-vms')
+    return items.map(({ name }) => name).filter(name => ['new', 'lone'].includes(name))
+  }
+  expect(await remainingAfter(23)).toHaveLength(2)
+  expect(await remainingAfter(25)).toEqual(['lone'])
+  expect(await volumesOf('new')).toHaveLength(1)
+})
+
 it('pauses the standby of a failover that was interrupted when its VM had the copies', async () => {
   const { dr } = sites
   const { first } = await withHistory('cut')
@@ -261,6 +281,6 @@ it('keeps the key of its logs in its encrypted pool, and deletes it with the rem
     intervalSeconds: 3600,
   })
   expect([await cycle('ledger'), await problemsOf('ledger')]).toEqual([null, []])
-  await done(dr, action('secret', 'fail-over'), { update: false, networkMappings, start: false })
+  await done(dr, action('secret', 'fail-over'), { update: false, keepPoints: false, networkMappings, start: false })
   await expect.poll(() => volumesOf('secret'), SOON).toHaveLength(1)
 })

@@ -1,5 +1,5 @@
 import type { Problem } from '../../alerts/problems.rules.ts'
-import { formerVolumeIds } from './points.rules.ts'
+import { formerVolumeIds, retentionOf } from './points.rules.ts'
 import type { StandbyState, StoredStandby } from './standby.kind.ts'
 import type { StandbyVmConfig } from './standby.schema.ts'
 
@@ -25,6 +25,12 @@ export function expiryOf({ standby, state }: Replica): string | undefined {
   if (!state?.abandonedAt || days === null) return undefined
   const since = Math.max(Date.parse(state.abandonedAt), Date.parse(state.held?.backupTime ?? state.abandonedAt))
   return new Date(since + days * DAY_MS).toISOString()
+}
+
+/** When the recovery points that a failover has left behind have had their hours. */
+export function endOfPoints({ standby: { config }, state }: Replica): string | undefined {
+  if (!state?.failedOverAt || config.enabled) return undefined
+  return new Date(Date.parse(state.failedOverAt) + retentionOf(config, []).hours * 3_600_000).toISOString()
 }
 
 /** The age of a replica that raises an alert. Another site can lower it, but not raise it. */

@@ -36,7 +36,7 @@ export const pointFields = {
   }),
   keepPoints: z.boolean().optional().meta({
     description:
-      'the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true with `at`, and for a paused replica',
+      'the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true, except in a planned failover',
   }),
 }
 export type PointChoice = z.infer<z.ZodObject<typeof pointFields>>

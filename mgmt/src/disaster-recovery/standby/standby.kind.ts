@@ -88,6 +88,8 @@ const StandbyState = z.strictObject({
   refusal: z.string().nullable().optional(),
   /** The spare volumes that have keys for its logs. Requires level 4. */
   keyVolumeIds: z.array(Id).optional(),
+  /** When a failover to the newest state left it behind with its points, which end after their hours. Requires level 5. */
+  failedOverAt: Timestamp.optional(),
 })
 export type StandbyState = z.infer<typeof StandbyState>
 

@@ -102,7 +102,8 @@ export const StandbyVm = z.strictObject({
     }),
     problem: z.string().nullable(),
     expiresAt: Timestamp.optional().meta({
-      description: 'when an abandoned replica is deleted, unless it is paused, in a recovery plan, or being tested',
+      description:
+        'when it is deleted: a replica that has failed over after the hours of its points, and an abandoned one unless it is paused, in a recovery plan, or being tested',
     }),
     isReady: z.boolean().optional().meta({ description: 'it is current, and the dry run of its failover has passed' }),
     preview: FailoverPreview.optional(),

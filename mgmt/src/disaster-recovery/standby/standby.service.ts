@@ -8,7 +8,7 @@ import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import { withResult } from '../../core/tasks/with-result.ts'
 import type { Ports } from '../../feature.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
-import { expiryOf } from './abandonment.rules.ts'
+import { endOfPoints, expiryOf } from './abandonment.rules.ts'
 import { checkMappings } from './mappings.rules.ts'
 import { planReplacement, replacedVmOf } from './replace.ts'
 import { BY_THE_SERVICE, type StandbyContext } from './standby.context.ts'
@@ -69,7 +69,7 @@ export function createStandbyService(
       hostId,
       status: statusOf(judged),
       problem: standbyProblems(judged)[0]?.message ?? error,
-      expiresAt: expiryOf(judged),
+      expiresAt: endOfPoints(judged) ?? expiryOf(judged),
       backupTime: held?.backupTime ?? null,
       installation: held?.source?.installation,
       excludedDisks: held?.excludedDisks,

@@ -37,12 +37,21 @@ export async function takeState(
   const { replicas } = context.ports
   if (standby.config.replication) await replicas.seal(standby)
   // What has already failed over is refused by `finishUpdate`.
-  const point = (await isHandedOver(context, standby)) ? undefined : await replicas.points.choose(standby, choice)
+  let point = (await isHandedOver(context, standby)) ? undefined : await replicas.points.choose(standby, choice)
+  const isRoutine = choice.at === undefined && standby.config.enabled
+  if (point?.keepsPoints && isRoutine) {
+    // Applying the queued logs discards a damaged one, which would fail the copy.
+    await finishUpdate(context, standby, task).catch(withWayOut)
+    point = await replicas.points.choose(standby, { keepPoints: true })
+  }
   if (point?.keepsPoints) {
     // Until the VM has the copies, the seal keeps cycles out, and so keeps points from expiring.
     const release = async () => {
       await standbys.pause(standby)
-      task.log('The standby is paused. Delete it when the VM has proven good')
+      const expires = isRoutine && context.core.level.current() >= 5
+      await standbys.change(standby, { failedOverAt: expires ? new Date().toISOString() : undefined })
+      if (expires) task.log('The standby is paused, and is deleted when its recovery points have had their hours')
+      else task.log('The standby is paused. Delete it when the VM has proven good')
     }
     return { held: await replicas.points.copy(standby, point, task), release }
   }

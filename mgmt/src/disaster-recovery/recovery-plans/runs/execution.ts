@@ -33,7 +33,8 @@ export function createExecution(
   onChange: () => void,
 ) {
   const { signal } = task
-  const mappings = mappingsIn(config)
+  // Copying the disks would prolong the downtime of a guest that is known to work.
+  const mappings = mappingsIn(run.type === 'planned' ? { ...config, keepPoints: config.keepPoints ?? false } : config)
   const began = Date.parse(run.startedAt)
   const seconds = (ms: number) => Math.max(0, Math.round(ms / 1000))
   const groups = config.groups

@@ -48,8 +48,7 @@ export async function reverse(
       isStandbyUnknown ||= current.state.standby === null
       return
     }
-    // As released, `discardChanges` alone also overrides a VM that is off. The UI asks for both.
-    await requireConfirmed(context, vmId, confirmed ?? discardChanges)
+    await requireConfirmed(context, vmId, confirmed)
     const seed = await sites
       .call(siteId, SOURCE.describeSuperseded, { vmId: seedVmId, attemptId, discardChanges })
       .catch(error => {

@@ -4,7 +4,8 @@ import type { inTurnsByKey } from '../../../core/lib/in-turn.ts'
 import { oneByOne } from '../../../core/lib/together.ts'
 import { planKind } from '../../recovery-plans/plan.kind.ts'
 import { memberIdsOf } from '../../recovery-plans/plan.rules.ts'
-import { expiryOf } from '../../standby/abandonment.rules.ts'
+import { takeoverStore } from '../../recovery-plans/takeover.store.ts'
+import { endOfPoints, expiryOf } from '../../standby/abandonment.rules.ts'
 import { type StoredStandby, standbyKind } from '../../standby/standby.kind.ts'
 import type { ReplicationContext } from '../replication.context.ts'
 import type { ReplicaStates } from './replica-state.ts'
@@ -32,11 +33,29 @@ export function createAbandonment(
     return true
   }
 
+  /** Whether this site has the VM that a standby has failed over to, or a later replica of it. */
+  const hasSuccessor = async ({ id, config }: StoredStandby) => {
+    if (context.vms.find(await takeoverStore(core).vmIdOf(id))) return true
+    for (const other of await store.list()) {
+      const { sourceVmId, replication, enabled } = other.config
+      const isOfSource = sourceVmId === config.sourceVmId && replication?.siteId === config.replication?.siteId
+      if (isOfSource && enabled && (await standbys.get(other)).held) return true
+    }
+    return false
+  }
+
   const expire = async (id: string) => {
     const standby = await store.get(id)
-    const expiry = standby && expiryOf({ standby, state: await standbys.get(standby) })
-    if (!standby || !expiry || Date.parse(expiry) > core.clock.trusted(Date.now())) return
-    if (await removeUnlessInUse(standby)) core.log.info({ standby: standby.name }, 'an abandoned replica was deleted')
+    if (standby === undefined) return
+    const state = await standbys.get(standby)
+    const isOver = (time?: string) => time !== undefined && Date.parse(time) <= core.clock.trusted(Date.now())
+    // It has been resumed, so a later pause is an administrator's.
+    if (state.failedOverAt && standby.config.enabled) await standbys.change(standby, { failedOverAt: undefined })
+    else if (isOver(endOfPoints({ standby, state })) && !core.tasks.holder(id) && (await hasSuccessor(standby))) {
+      await removeStandby(id)
+      core.log.info({ standby: standby.name }, 'the recovery points of a failover have expired')
+    } else if (isOver(expiryOf({ standby, state })) && (await removeUnlessInUse(standby)))
+      core.log.info({ standby: standby.name }, 'an abandoned replica was deleted')
   }
 
   const worker = workers.add('abandoned-replicas', {

@@ -87,8 +87,9 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
 
     async choose(standby, { at, keepPoints }) {
       const newest = await standbys.requireHeld(standby)
-      // Whoever has paused a standby distrusts its source, so the newest state may be the damaged one.
-      const keepsPoints = keepPoints ?? (at !== undefined || (!standby.config.enabled && core.level.current() >= 4))
+      // The newest state may be the damaged one. Whoever has paused a standby already suspects that.
+      const keepsPoints =
+        keepPoints ?? (at !== undefined || !standby.config.enabled || (await list(standby)).items.length > 1)
       if (at === undefined && !keepsPoints) return { held: newest, isNewest: true, keepsPoints: false }
       core.level.require(4, 'Choosing a recovery point')
       const timeMs = at === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(at)

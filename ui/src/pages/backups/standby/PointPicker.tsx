@@ -1,7 +1,6 @@
 import { useQueries, useQuery } from '@tanstack/react-query'
 import { ChevronLeft, ChevronRight } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
-import { queries } from '../../../api/queries.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { IconButton } from '../../../ui/IconButton.tsx'
@@ -119,9 +118,7 @@ export function usePointPicker(
   const [keepPoints, setKeepPoints] = useState(true)
   const isEarlier = start === 'earlier' && standbyIds.length > 0
   const standbys = useQuery(standbyQueries.list()).data
-  const hasPaused = standbys?.some(({ id, config }) => standbyIds.includes(id) && config.replication && !config.enabled)
-  const hasPoints = (useQuery(queries.cluster()).data?.level.current ?? 4) >= 4
-  const mayKeep = canKeep && (isEarlier || (hasPaused && hasPoints))
+  const mayKeep = canKeep && standbys?.some(({ id, config }) => standbyIds.includes(id) && config.replication)
   const lists = useQueries({ queries: (isEarlier ? standbyIds : []).slice(0, MAX_STANDBYS).map(standbyQueries.points) })
   const error = lists.find(list => list.error)?.error
   const points = lists.some(({ isPending }) => isPending) ? [] : mergePoints(lists.flatMap(({ data }) => data ?? []))
@@ -139,7 +136,7 @@ export function usePointPicker(
       {isEarlier && points.length > 0 && <Timeline points={points} timeMs={timeMs ?? 0} onChange={setChosenMs} />}
       {mayKeep && (
         <Checkbox
-          label={isEarlier ? 'Keep the recovery points' : 'Keep the recovery points of paused standbys'}
+          label="Keep the recovery points"
           hint="The disks are copied, and the standby stays, paused, so that you can try another point. Without it, the failover is faster and needs no space, but all other points are lost."
           checked={keepPoints}
           onChange={setKeepPoints}
@@ -147,7 +144,7 @@ export function usePointPicker(
       )}
     </>
   )
-  // The service keeps them by default in both cases, and decides for each standby of a plan.
+  // The service keeps them by default, and decides for each standby of a plan.
   const choice = {
     ...(isEarlier && isValid && { at: isoOf(timeMs) }),
     ...(mayKeep && !keepPoints && { keepPoints }),
