@@ -4228,13 +4228,15 @@ export type NewDisk = {
   sourceImageId?: string | null | undefined
   /** alias of `sourceImageId` */
   imageId?: string | null | undefined
-  /** pool for the new volume; the one of the host when absent */
+  /** pool for the new volume; when absent, that of the first disk. The first disk gets a shared pool while high availability is on, and else local storage */
   poolId?: string | undefined
   /** how the new volume takes space; thin when absent */
   provisioning?: Provisioning | undefined
   bus?: DiskBus | undefined
   /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
   serial?: string | undefined
+  /** true when its volume was not created for this VM; such a volume is kept when the VM is deleted */
+  attached?: boolean | undefined
   limits?: DiskLimits | undefined
 }
 
@@ -6855,8 +6857,10 @@ export type SnapshotOfVmList = {
 }
 
 export type SnapshotRevert = {
-  /** take a snapshot of the current state first, with this name; without it, that state is lost */
+  /** name of the snapshot that saves the current state first; "Before reverting to …" when absent */
   saveAs?: string | undefined
+  /** do not save the current state: everything that was written since the last snapshot is lost */
+  discardCurrentState?: boolean | undefined
   /** restore only disks and settings: a running VM boots from them, and one that is off stays off */
   withoutMemory?: boolean | undefined
 }
@@ -8035,6 +8039,8 @@ export type VmDiskEntry = {
   limits?: DiskLimits | undefined
   /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
   serial?: string | undefined
+  /** true when its volume was not created for this VM; such a volume is kept when the VM is deleted */
+  attached?: boolean | undefined
   /** added to prepare the switch to VirtIO, which deletes it */
   temporary?: boolean | undefined
   /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
@@ -8323,6 +8329,8 @@ export type VmPreview = {
       limits?: DiskLimits | undefined
       /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
       serial?: string | undefined
+      /** true when its volume was not created for this VM; such a volume is kept when the VM is deleted */
+      attached?: boolean | undefined
       /** added to prepare the switch to VirtIO, which deletes it */
       temporary?: boolean | undefined
       /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */
@@ -8533,6 +8541,8 @@ export type VmShownDisk = {
   limits?: DiskLimits | undefined
   /** the serial number that the guest sees; a new disk gets a new one, unless an import keeps it */
   serial?: string | undefined
+  /** true when its volume was not created for this VM; such a volume is kept when the VM is deleted */
+  attached?: boolean | undefined
   /** added to prepare the switch to VirtIO, which deletes it */
   temporary?: boolean | undefined
   /** set while a removed disk is still in use by the running guest; it goes when the guest releases it, restarts or is switched off */

@@ -84,7 +84,7 @@ function guestIdentity(context: StageContext): void {
   it('continues in another QEMU process, where devices are added and removed while it runs', async () => {
     await post('snapshots', { name: 'running', memory: true })
     const { items } = await context.api.get<{ items: { id: string }[] }>(`/api/v1/vms/${vm.id}/snapshots`)
-    await post(`snapshots/${items[0]?.id}/actions/revert`, {})
+    await post(`snapshots/${items[0]?.id}/actions/revert`, { discardCurrentState: true })
     await agentResponds(context, vm.id)
     await change('POST', 'nics', { networkId: 'nat' })
     await post('disks', { sizeGiB: 1 })

@@ -179,7 +179,7 @@ onContainers('a disk of 256 GiB', { name: 'large-disks', tolerated: [KILLED_SERV
     await done(`${path}/snapshots`, { name: 'two', memory: true })
     expect([await caches(), await caches('--inactive')]).toEqual([[OVERLAY, OVERLAY, BASE], []])
     const { items: snapshots } = await hosts.api.get<SnapshotList>(`/api/v1/${path}/snapshots`)
-    await done(`${path}/snapshots/${snapshots[1]?.id}/actions/revert`, {})
+    await done(`${path}/snapshots/${snapshots[1]?.id}/actions/revert`, { discardCurrentState: true })
     expect(await cachesAtStart()).toEqual([OVERLAY, OVERLAY, BASE])
     await migrate({ live: true })
     expect([await cachesAtStart(), await caches('--inactive')]).toEqual([[OVERLAY, OVERLAY, BASE], []])

@@ -188,7 +188,7 @@ onContainers('Windows VMs', { name: 'windows', tolerated }, hosts => {
       await run('snapshots', { name: 'during-setup', memory: true })
       await hosts.api.post(path('actions/discard-windows-setup'))
       const { currentId } = await hosts.api.get<{ currentId: string }>(path('snapshots'))
-      await run(`snapshots/${currentId}/actions/revert`, {})
+      await run(`snapshots/${currentId}/actions/revert`, { discardCurrentState: true })
       await context.expectPower(vm, 'running')
       expect(await context.virsh(`dumpxml ${vm.id}`)).toContain('ua-windows-setup')
       expect(await filesWith(PRODUCT_KEY)).toBe('')

@@ -139,7 +139,7 @@ export class ModelledVm {
   }
 
   async revert(snapshot: string): Promise<void> {
-    await this.backups.done(this.backups.post(`${snapshot}/actions/revert`))
+    await this.backups.done(this.backups.post(`${snapshot}/actions/revert`, { discardCurrentState: true }))
     this.disks = this.copy(this.snapshots.get(snapshot))
   }
 

@@ -68,7 +68,7 @@ export function operationsOverApi(context: StageContext, contents: Contents) {
       const memory = state.power === 'running' && /[02468]$/.test(of.snapshot)
       return await post(`vms/${id}/snapshots`, { name: of.snapshot, memory })
     },
-    revert: async of => await post(`${await snapshot(of)}/actions/revert`),
+    revert: async of => await post(`${await snapshot(of)}/actions/revert`, { discardCurrentState: true }),
     forget: async of => await remove(await snapshot(of)),
     export: async of => await post(`vms/${(await vm(of.vm)).id}/actions/export`),
     import: async ({ vm: name, file }) =>

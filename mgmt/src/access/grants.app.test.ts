@@ -67,7 +67,7 @@ describe('a grant', () => {
     )
     await api.completed(api.send('POST', '/vms/deep/snapshots', { name: 'with-key' }))
     await admin.send('PATCH', '/vms/deep', { usbDevices: [] })
-    await api.completed(api.send('POST', '/vms/deep/snapshots/with-key/actions/revert', {}))
+    await api.completed(api.send('POST', '/vms/deep/snapshots/with-key/actions/revert', { discardCurrentState: true }))
     expect((await api.get('/vms/deep')).config.usbDevices).toEqual([])
   })
 

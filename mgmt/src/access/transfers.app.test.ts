@@ -46,7 +46,7 @@ it('an inserted image keeps a VM and the image in their project', async () => {
   await acme.run('/vms/installing/snapshots', { name: 'inserted' })
   await acme.change('/vms/installing', { cdromImageId: null })
   expect(await transfer('/vms/installing')).toBe('204')
-  await zenith.run('/vms/installing/snapshots/inserted/actions/revert', {})
+  await zenith.run('/vms/installing/snapshots/inserted/actions/revert', { discardCurrentState: true })
   expect((await admin.get('/vms/installing')).config.cdromImageId).toBeNull()
 })
 
@@ -107,7 +107,7 @@ it('saved memory can be loaded although another project has taken the former nam
   await acme.run('/vms/web/actions/stop')
   await acme.change('/vms/web', { name: 'shop' })
   await zenith.createVm({ name: 'web', memoryMiB: 256, start: true })
-  await acme.run('/vms/shop/snapshots/warm/actions/revert', {})
+  await acme.run('/vms/shop/snapshots/warm/actions/revert', { discardCurrentState: true })
   expect((await acme.get('/vms/shop')).state.power).toBe('running')
 })
 

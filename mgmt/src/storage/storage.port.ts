@@ -7,7 +7,7 @@ import type { DiskLimits } from '../vms/hardware/hardware.schema.ts'
 import type { ArchivePort } from './archive/archive.port.ts'
 import type { ExportPort } from './export/export.port.ts'
 import type { VolumeMovePort } from './migration/move.port.ts'
-import type { BootFirmware, Volume } from './storage.schema.ts'
+import type { BootFirmware, Pool, Volume } from './storage.schema.ts'
 import type { TrackingPort } from './tracking/tracking.port.ts'
 import type { CopyTask, LayerPort } from './volumes/layer.port.ts'
 import type { Provisioning } from './volumes/provisioning.schema.ts'
@@ -115,6 +115,8 @@ export interface ImagePort {
 export interface PoolPort {
   /** The pool that volumes are created in by default. */
   localPoolId(): string
+  /** The pools that this host uses. */
+  listPools(): Promise<Pool[]>
   /**
    * Throws `not_found` when this host has no such pool, `invalid_request` when the pool does not support such volumes.
    */

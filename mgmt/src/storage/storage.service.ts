@@ -154,6 +154,7 @@ export function createStorageService(
     tracking,
     collectGarbage: background.collectGarbage,
     localPoolId: () => pools.localId(),
+    listPools: pools.list,
     requirePool(poolId, provisioning) {
       pools.driverOf(poolId)
       if (provisioning === 'thick') pools.refuseThinOnly(poolId)

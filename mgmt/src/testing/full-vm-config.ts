@@ -70,6 +70,7 @@ export function fullVmConfig(given: FullVmReferences = {}): FullVmConfig {
         limits: { ...LIMITS, ceiling: CEILING },
         serial: '6000c29a1b2c3d4e',
         temporary: true,
+        attached: true,
         removal: 'keep-volume',
       },
     ],

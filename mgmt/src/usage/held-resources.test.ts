@@ -57,9 +57,11 @@ describe('a running VM', () => {
     await api.run('/vms/large/actions/stop')
     await expect.poll(() => used('saving')).toMatchObject(small)
     await api.createVm({ name: 'second', memoryMiB: 3072 })
-    expect(await api.outcome('POST', '/vms/large/snapshots/warm/actions/revert', {})).toMatch(QUOTA)
+    expect(
+      await api.outcome('POST', '/vms/large/snapshots/warm/actions/revert', { discardCurrentState: true }),
+    ).toMatch(QUOTA)
     await api.completed(api.send('DELETE', '/vms/second'))
-    await api.run('/vms/large/snapshots/warm/actions/revert', {})
+    await api.run('/vms/large/snapshots/warm/actions/revert', { discardCurrentState: true })
     expect(await used('saving')).toMatchObject({ cpus: 3, memoryMiB: 3072 })
   })
 
@@ -89,9 +91,11 @@ describe('storage', () => {
     await api.run('/vms/db/snapshots', { name: 'small' })
     await api.change(`/volumes/${config.disks[0]?.volumeId}`, { sizeBytes: 3 * GIB })
     await api.run('/vms/db/snapshots', { name: 'large' })
-    await api.run('/vms/db/snapshots/small/actions/revert', {})
+    await api.run('/vms/db/snapshots/small/actions/revert', { discardCurrentState: true })
     await api.run('/volumes', { name: 'more', sizeBytes: 3 * GIB })
-    expect(await api.outcome('POST', '/vms/db/snapshots/large/actions/revert', {})).toMatch(QUOTA)
+    expect(await api.outcome('POST', '/vms/db/snapshots/large/actions/revert', { discardCurrentState: true })).toMatch(
+      QUOTA,
+    )
   })
 
   it('includes a pending upload', async () => {

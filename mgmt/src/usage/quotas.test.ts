@@ -68,7 +68,7 @@ it('lets a project above its quota shrink, start and migrate, but not revert to 
   await limit({ vms: 0, cpus: 0, memoryMiB: 0, storageGiB: 0, snapshots: 0 })
   expect(await refusal('PATCH', web, { cpus: 2 })).toBe(200)
   const [{ id }] = (await t.send('GET', `${web}/snapshots`)).body.items
-  expect(await refusal('POST', `${web}/snapshots/${id}/actions/revert`, {})).toBe('cpus')
+  expect(await refusal('POST', `${web}/snapshots/${id}/actions/revert`, { discardCurrentState: true })).toBe('cpus')
   await t.done(`${web}/actions/start`)
   await t.done(`${web}/actions/migrate`, { live: true })
   await limit({})

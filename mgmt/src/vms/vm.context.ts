@@ -256,6 +256,7 @@ export function createContext(
     observer,
     checks: parts.checks,
     tools: {
+      level: core.level,
       ...parts.tools,
       records,
       driver,

@@ -347,7 +347,7 @@ export type VmClone = z.infer<typeof VmClone>
 
 export const VmDeleteQuery = z.strictObject({
   deleteVolumes: open(z.enum(['true', 'false']).default('true')).meta({
-    description: 'also delete the volumes of its disks',
+    description: 'also delete the volumes that were created for it; one that was only attached is always kept',
   }),
 })
 

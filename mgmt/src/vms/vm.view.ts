@@ -3,6 +3,7 @@ import type { SilentHost } from '../core/api/silent-host.ts'
 import type { Volume } from '../storage/storage.schema.ts'
 import { shownCloudInit } from './cloud-init/cloud-init.ts'
 import { shownCustomisation } from './customisation/customisation.schema.ts'
+import { wasAttached } from './devices/attached.rules.ts'
 import type { VmDisk, VmShownDisk } from './devices/device-config.schema.ts'
 import { busOf, modelOf } from './devices/devices.rules.ts'
 import { serialOf } from './devices/serial.rules.ts'
@@ -98,7 +99,8 @@ function shownDisk({ controller, ...disk }: VmDisk, { observed, volumeOf }: Conf
   const limits = withoutCeiling(disk.limits ?? observed?.hardware.disks.find(({ id }) => id === disk.id)?.limits ?? {})
   const volume = volumeOf(disk.volumeId)
   const serial = serialOf({ ...disk, controller })
-  return { ...disk, bus: busOf({ bus: disk.bus, controller }), serial, limits, ...(volume && shownVolume(volume)) }
+  const origin = { ...(wasAttached(disk) && { attached: true }), ...(volume && shownVolume(volume)) }
+  return { ...disk, bus: busOf({ bus: disk.bus, controller }), serial, limits, ...origin }
 }
 
 /** The properties of a volume that its disk reports. */

@@ -54,7 +54,9 @@ export function guestStage(site: Site): void {
       )
       await until('its copy is deleted', async () => (await context.machine.sh(`test -e ${iso}`)).code === 1, soon)
 
-      expect((await site.run(await revertPath('warm'))).log).toContain('The CD drive is left empty')
+      expect((await site.run(await revertPath('warm'), { discardCurrentState: true })).log).toContain(
+        'The CD drive is left empty',
+      )
       expect([await vms.bootOf(vm), await read()]).toEqual([boot, 'warm warm'])
     })
 
@@ -66,7 +68,7 @@ export function guestStage(site: Site): void {
       await vms.moveTo(vm, site.spare.name)
       site.swapHosts()
       await site.untilIdle(vm)
-      await expect(site.run(await revertPath('warm'))).rejects.toThrow(
+      await expect(site.run(await revertPath('warm'), { discardCurrentState: true })).rejects.toThrow(
         `memory of this snapshot is on ${site.spare.name}`,
       )
       expect([await vms.bootOf(vm), await read()]).toEqual([boot, 'present present'])
@@ -90,7 +92,7 @@ export function guestStage(site: Site): void {
 
     it('loses its host in the middle of a revert, and runs on another with both disks reverted', async () => {
       const path = await revertPath(`s${SNAPSHOTS}`)
-      await site.cutPowerAtSwitch(vm.id, () => site.requests.post(path, {}))
+      await site.cutPowerAtSwitch(vm.id, () => site.requests.post(path, { discardCurrentState: true }))
       await site.untilIdle(vm)
       const tasks = await hosts.list<Task>(`tasks?target=${vm.id}&status=succeeded`)
       expect(tasks.map(({ title }) => title)).toContain(`Finish the revert to "s${SNAPSHOTS}" of guest`)
@@ -118,10 +120,12 @@ export function guestStage(site: Site): void {
     })
 
     it('reverts with memory on the host that has it, and without', async () => {
-      expect((await site.run(await revertPath('warm'))).log).toContain('Restoring the memory')
+      expect((await site.run(await revertPath('warm'), { discardCurrentState: true })).log).toContain(
+        'Restoring the memory',
+      )
       expect(await read()).toBe('warm warm')
       const boot = await vms.bootOf(vm)
-      await site.run(await revertPath('warm'), { withoutMemory: true })
+      await site.run(await revertPath('warm'), { discardCurrentState: true, withoutMemory: true })
       expect(await read()).toBe('warm warm')
       expect(await vms.bootOf(vm)).not.toBe(boot)
       await context.act(vm.id, 'stop')

@@ -7,7 +7,7 @@ import type { Site } from './site.ts'
 /** The requests that start operations on a VM and its newest snapshot, by their paths. */
 const OPERATIONS: Record<string, (vm: string, snapshot: string) => [method: string, path: string, body?: object]> = {
   snapshot: vm => ['POST', `${vm}/snapshots`, { name: 'cut' }],
-  revert: (_, snapshot) => ['POST', `${snapshot}/actions/revert`, {}],
+  revert: (_, snapshot) => ['POST', `${snapshot}/actions/revert`, { discardCurrentState: true }],
   'snapshot with memory': vm => ['POST', `${vm}/snapshots`, { name: 'cut', memory: true }],
   'revert that saves first': (_, snapshot) => ['POST', `${snapshot}/actions/revert`, { saveAs: 'cut' }],
   merge: (_, snapshot) => ['DELETE', snapshot],
@@ -92,7 +92,7 @@ export function walkStage(site: Site): void {
         const count = await context.run(`ls ${file.replace(/\.\d+\.qcow2$/, '.*.*')} | wc -l`)
         expect(Number(count)).toBe(vm.snapshots.size + 1)
         for (const [path, content] of vm.snapshots) {
-          await site.run(`${path}/actions/revert`, { withoutMemory: true })
+          await site.run(`${path}/actions/revert`, { discardCurrentState: true, withoutMemory: true })
           await compare(vm, content)
         }
       }

@@ -49,14 +49,16 @@ export function heldResourcesStage(context: StageContext): void {
     await member.act(vm.id, 'stop')
     await expect.poll(usedMiB).toBe(128)
     const { id } = await member.createVm(second)
-    expect(await refusalOf('POST', `${VM}/snapshots/warm/actions/revert`, {})).toBe('quota_exceeded')
+    expect(await refusalOf('POST', `${VM}/snapshots/warm/actions/revert`, { discardCurrentState: true })).toBe(
+      'quota_exceeded',
+    )
     await member.deleteVm(id)
   })
 
   it("the provider's limits hold in a guest that is loaded from saved memory", async () => {
     await context.api.change('PATCH', VM, { disks: [{ name: 'root', limits: { iops: 100 } }] })
     expect(await refusalOf('PATCH', `${VM}/disks/root`, { limits: {} })).toBe('forbidden')
-    await done(`${VM}/snapshots/warm/actions/revert`, {})
+    await done(`${VM}/snapshots/warm/actions/revert`, { discardCurrentState: true })
     expect(await runningIops()).toBe('100')
     expect(await usedMiB()).toBe(256)
   })

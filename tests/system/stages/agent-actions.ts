@@ -113,7 +113,7 @@ export function agentActionsStage(context: StageContext): void {
 
       await run('echo changed >/root/before; echo later >/root/later; sync')
       const [snapshot] = (await context.api.get<SnapshotList>(snapshots)).items
-      await done(await context.api.post(`${snapshots}/${snapshot?.id}/actions/revert`))
+      await done(await context.api.post(`${snapshots}/${snapshot?.id}/actions/revert`, { discardCurrentState: true }))
       await agentResponds(context, vm.id)
       expect(await run(read)).toBe(written)
       expect(await run('ls /root/later /root/freezes 2>/dev/null; cat /root/freezes')).toBe('/root/freezes\nfreeze')

@@ -134,7 +134,11 @@ export function largeVmStage(context: StageContext): void {
 
       await taskDone(context.api, await context.api.post(`${path}/snapshots`, { name: 'on', memory: true }), GUEST_MS)
       const { currentId } = await context.api.get<SnapshotList>(`${path}/snapshots`)
-      await taskDone(context.api, await context.api.post(`${path}/snapshots/${currentId}/actions/revert`, {}), GUEST_MS)
+      await taskDone(
+        context.api,
+        await context.api.post(`${path}/snapshots/${currentId}/actions/revert`, { discardCurrentState: true }),
+        GUEST_MS,
+      )
       await expectPinned()
       using serial = await guestConsole(context, vm)
       await expect.poll(() => networkQueuesIn(serial, 'eth1'), { timeout: GUEST_MS }).toEqual(TWO_QUEUES)

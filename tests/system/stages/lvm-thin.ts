@@ -62,7 +62,7 @@ export function lvmThinStage(context: StageContext): void {
 
     it("returns the guest's old data, and keeps one volume when the snapshot is deleted", async () => {
       const [snapshot] = (await context.api.get<SnapshotList>(path())).items
-      await done(context.api.post(`${path()}/${snapshot?.id}/actions/revert`, {}))
+      await done(context.api.post(`${path()}/${snapshot?.id}/actions/revert`, { discardCurrentState: true }))
       using serial = await guestConsole(context, vm)
       expect(await sum(serial)).toBe(written)
       await done(context.api.call<{ taskId: string }>('DELETE', `${path()}/${snapshot?.id}`).then(({ body }) => body))

@@ -44,7 +44,8 @@ export function migratingSnapshotsStage(hosts: ThreeHosts): void {
       const { items } = await hosts.api.get<SnapshotList>(`/api/v1/vms/${vm.id}/snapshots`)
       return `snapshots/${items.find(snapshot => snapshot.name === name)?.id}`
     }
-    const revert = async (name: string) => await done(post(`${await snapshotPath(name)}/actions/revert`))
+    const revert = async (name: string) =>
+      await done(post(`${await snapshotPath(name)}/actions/revert`, { discardCurrentState: true }))
 
     const write = async (word: keyof typeof SECTORS) => {
       using serial = await guestConsole(context, vm)

@@ -81,7 +81,9 @@ export async function addProtectedCounter({ first, hostOf, hostId, poolId, backu
 
     const { items } = await first().api.get<SnapshotList>(`/api/v1/vms/${vm.id}/snapshots`)
     for (const [name, counts] of Object.entries(atSnapshot)) {
-      await runTask(first(), `/vms/${vm.id}/snapshots/${items.find(each => each.name === name)?.id}/actions/revert`, {})
+      await runTask(first(), `/vms/${vm.id}/snapshots/${items.find(each => each.name === name)?.id}/actions/revert`, {
+        discardCurrentState: true,
+      })
       expectBetween(await countOfVm(NAME), counts)
     }
   }

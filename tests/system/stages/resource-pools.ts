@@ -63,7 +63,7 @@ export function resourcePoolsStage(context: StageContext, { hasControlGroups = t
         const { state } = await context.api.change<Vm>('PATCH', `/api/v1/vms/${vm.id}`, { resourcePoolId: 'outer' })
         expect(state.pending).toMatchObject([{ name: 'resource pool' }])
         const { items } = await context.api.get<{ items: { id: string }[] }>(`/api/v1/vms/${vm.id}/snapshots`)
-        await done(`/snapshots/${items[0]?.id}/actions/revert`)
+        await done(`/snapshots/${items[0]?.id}/actions/revert`, { discardCurrentState: true })
         expect(await definition()).toContain(`<partition>/machine/${groups.outer}</partition>`)
       })
 

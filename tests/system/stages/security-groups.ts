@@ -288,7 +288,7 @@ export function securityGroupsStage(hosts: ThreeHosts): void {
               await context.run(`systemctl mask --runtime --now ${CONTROLLER}`)
               try {
                 const revert = `${snapshots}/${currentId}/actions/revert`
-                await taskDone(hosts.api, await hosts.api.post(revert, {}), BUSY_MS)
+                await taskDone(hosts.api, await hosts.api.post(revert, { discardCurrentState: true }), BUSY_MS)
                 expect(await context.virsh(`domstate ${vm.id}`)).toBe('running')
                 await untilStatus({ vm }, 'blocked')
                 expect(await connect(address, 22)).not.toBe(0)

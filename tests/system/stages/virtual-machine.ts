@@ -77,7 +77,7 @@ export function machineStage(context: StageContext): void {
       for (const memory of [false, true]) {
         await done(`${vm.id}/snapshots`, { name: 'then', memory })
         const { currentId } = await context.api.get<SnapshotList>(`/api/v1/vms/${vm.id}/snapshots`)
-        await done(`${vm.id}/snapshots/${currentId}/actions/revert`)
+        await done(`${vm.id}/snapshots/${currentId}/actions/revert`, { discardCurrentState: true })
         seen.push(await generationOf(vm))
       }
       await context.act(vm.id, 'stop')

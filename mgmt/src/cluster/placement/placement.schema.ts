@@ -16,7 +16,7 @@ export const PlacementQuery = z.strictObject({
   cpuModel: HardwareOptions.shape.cpuModel,
   hardwareVirtualisation: z.enum(['true', 'false']).optional(),
   diskGiB: z.coerce.number().int().min(1).optional(),
-  poolId: Id.optional().meta({ description: 'the pool of the disk; by default local storage of the host' }),
+  poolId: Id.optional().meta({ description: 'the pool of the disk; by default the one that a new VM gets' }),
   images: list('ids of its ISOs and of the image that its disk is copied from'),
   networks: list('ids of its networks'),
   tags: list('its tags'),

@@ -1,11 +1,15 @@
 import { z } from 'zod'
+import { projectKind } from '../../access/projects/project.kind.ts'
+import { isPoolAvailableIn } from '../../access/projects/sharing.rules.ts'
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { projectIdOf } from '../../core/api/project-id.ts'
 import { idsByName, readKind } from '../../core/kinds/kind-reader.ts'
 import type { Store } from '../../core/store/store.ts'
 import { charged, chargeOf } from '../../host/memory/ledger.rules.ts'
 import type { Host } from '../../host/overview/host.schema.ts'
 import { networkKind } from '../../network/network.kind.ts'
+import { poolForProtectedVm } from '../../storage/pools/default-pool.rules.ts'
 import { imageKind, poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import type { Pool } from '../../storage/storage.schema.ts'
 import { neededCpuLevel } from '../../vms/hardware/cpu-level.rules.ts'
@@ -13,6 +17,7 @@ import { HardwareOptions } from '../../vms/hardware/hardware.schema.ts'
 import { sizeOnHost } from '../../vms/resource-pools/held-size.rules.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
+import { failoverStore } from '../failover/failover.store.ts'
 import type { Choice } from '../peers/chosen.ts'
 import type { Others } from '../peers/others.ts'
 import { runsVms } from '../roles/role.rules.ts'
@@ -64,6 +69,7 @@ const Wanted = z.object({
   placement: z.enum(['spread', 'pack']).default('spread'),
   tags: z.array(z.string()).default([]),
   resourcePoolId: z.string().nullish(),
+  restartElsewhere: z.boolean().optional(),
 })
 type Wanted = z.infer<typeof Wanted>
 
@@ -214,6 +220,16 @@ export function capacitiesOf(hosts: readonly Host[], vms: readonly Vm[], pools: 
 
 const newDisksOf = ({ disks }: Wanted) => disks.filter(({ volumeId }) => volumeId === undefined)
 
+/** The pool that the host of a new VM gives to the disks that name none; undefined for its own. */
+async function defaultPoolOf(wanted: Wanted, store: Store, pools: readonly Pool[]): Promise<string | undefined> {
+  const [first] = wanted.disks
+  if (first?.volumeId !== undefined) return (await placed(store, 'volumes', first.volumeId))?.config.poolId
+  if (first === undefined || first.poolId !== undefined || wanted.restartElsewhere === false) return first?.poolId
+  if (!(await failoverStore(store).settings()).enabled) return undefined
+  const project = await readKind(store, projectKind).get(projectIdOf(wanted))
+  return poolForProtectedVm(pools.filter(pool => isPoolAvailableIn(project, pool)))?.id
+}
+
 /** What a new VM with these images needs, and what each host has left for it. */
 async function judgeHosts(
   wanted: Wanted,
@@ -221,7 +237,9 @@ async function judgeHosts(
   store: Store,
   all: AllHosts,
 ) {
-  const newDisks = newDisksOf(wanted)
+  const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
+  const defaultPoolId = await defaultPoolOf(wanted, store, pools)
+  const newDisks = newDisksOf(wanted).map(({ poolId = defaultPoolId, sizeGiB }) => ({ poolId, sizeGiB }))
   const images = await neededImages(
     store,
     imageIds.flatMap(id => id ?? []),
@@ -240,7 +258,6 @@ async function judgeHosts(
   }
   const { cpus } = wanted
   const needs: Needs = { cpus, cpuLevel: neededCpuLevel(wanted), cpuLayout: wanted, ...chargeOf(wanted), diskGiB, only }
-  const [hosts, vms, pools] = await Promise.all([all.hosts(), all.vms(), all.pools()])
   const stored = imageIds.map((id): Reference => ['images', 'image', id])
   const away = await unreachablePools(store, [...references, ...stored], pools)
   const incoming = await reservedVms(store, hosts)

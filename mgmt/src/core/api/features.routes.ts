@@ -132,6 +132,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'mirrored-pools': 4,
   'encrypted-shared-pools': 4,
   'ceph-network': 4,
+  'attached-disks': 5,
 }
 
 const ApiInfo = z

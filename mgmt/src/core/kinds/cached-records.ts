@@ -55,7 +55,7 @@ export function cachedRecords<C>(
     },
     find: id => cache.get(id),
     all: () => cache.values(),
-    create: async record => keep(await records.create(record)),
+    create: async (...record) => keep(await records.create(...record)),
     update: async (...change) => keep(await records.update(...change)),
     async delete(id, ...more) {
       await records.delete(id, ...more)

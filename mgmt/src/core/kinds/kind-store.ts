@@ -48,8 +48,10 @@ export interface ChangeOptions {
   ofAnyHost?: boolean
   /** For rollbacks and recovery, which no quota may refuse. */
   ignoresLimits?: boolean
-  /** Further records that `update` writes in the same commit. */
+  /** Further records that `create` and `update` write in the same commit. */
   together?: Step
+  /** The id of a resource that the same commit creates, and that can therefore be referred to. */
+  createdId?: string
 }
 
 /**
@@ -64,7 +66,7 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   /** Undefined unless exactly one resource has this name. */
   findByName(name: string, projectId?: string): Promise<R | undefined>
   /** Throws `name_taken`, `invalid_request` for a reference to nothing, and `illegal_state` below the kind's level. */
-  create(resource: NewResource<R>): Promise<R>
+  create(resource: NewResource<R>, options?: Pick<ChangeOptions, 'together'>): Promise<R>
   /**
    * A function gets the current resource, and is called again when that was changed in between. Throws `not_found`,
    * `etag_mismatch`, what `create` does, and `in_use` for the phase `deleting`.
@@ -81,7 +83,7 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   /** Releases its name; does nothing when it does not exist. Throws `etag_mismatch` and `in_use`. */
   delete(id: string, ifRevision?: number, options?: ChangeOptions): Promise<void>
   /** The step of a transaction that changes the config of a resource. It publishes no event. */
-  updating(id: string, change: (config: C) => C): Step
+  updating(id: string, change: (config: C) => C, options?: Pick<ChangeOptions, 'createdId'>): Step
   /** The step of a transaction that gives `current` to another project. It fails when `current` has changed. */
   transferring(current: R, projectId: string, config?: C): Step
   /** The step of a transaction that gives `current`, which has no owner, an unused id. It publishes no event. */
@@ -170,7 +172,7 @@ export function openKind<C, S extends Scope>(
     return joinWrites(
       { operations: [{ op: 'put', key: keyOf(kind, next.id), value }], reads: others.map(asRead) },
       name,
-      await addReferences(store, kind, next.config, before?.config),
+      await addReferences(store, kind, next.config, before?.config, options?.createdId),
       isNewInProject ? await referTo(store, 'projects', projectId, 'projectId') : {},
       next.phase === 'deleting' && before?.phase === 'ready' ? await requireUnused(store, kind, next) : {},
       options?.ignoresLimits ? {} : { allocations: await allocatedBy(store, kind, next, before) },
@@ -205,7 +207,7 @@ export function openKind<C, S extends Scope>(
       return id === undefined || another !== undefined ? undefined : await get(id)
     },
 
-    async create(resource) {
+    async create(resource, options) {
       const now = new Date().toISOString()
       const { projectId: _, ...fields } = resource
       const next = {
@@ -216,7 +218,9 @@ export function openKind<C, S extends Scope>(
         createdAt: now,
         updatedAt: now,
       } as unknown as R
-      const revision = await commit(async () => joinWrites(await writing(next), { conditions: [asRead(next)] }))
+      const revision = await commit(async () =>
+        joinWrites(await writing(next), (await options?.together?.()) ?? {}, { conditions: [asRead(next)] }),
+      )
       if (revision === undefined) throw new Error(`${kind.name} ${next.id} exists already`)
       publish(next.id, 'created')
       return { ...next, revision }
@@ -258,13 +262,13 @@ export function openKind<C, S extends Scope>(
       return { ...(result as R), revision } as R
     },
 
-    updating: (id, change) => async () => {
+    updating: (id, change, options) => async () => {
       const found = await read(id)
       if (found === undefined) throw notFound(kind.noun, id)
       const current: Fields = found.current
       requireChangeable(current)
       const next = { ...current, config: change(current.config), updatedAt: new Date().toISOString() }
-      return joinWrites(await writing(next, current, found.stored), { reads: [asRead(current)] })
+      return joinWrites(await writing(next, current, found.stored, options), { reads: [asRead(current)] })
     },
 
     changingId: (current, id, config) => async () => {

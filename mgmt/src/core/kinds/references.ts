@@ -35,13 +35,19 @@ export async function referTo(store: Store, to: string, id: string, field: strin
 }
 
 /** The part of a commit for the references that `next` adds. Throws `invalid_request` when a target does not exist. */
-export async function addReferences<C>(store: Store, kind: Kind<C>, next: C, before?: C): Promise<Write> {
+export async function addReferences<C>(
+  store: Store,
+  kind: Kind<C>,
+  next: C,
+  before?: C,
+  createdId?: string,
+): Promise<Write> {
   const writes: Write[] = []
   for (const [field, reference] of Object.entries(kind.references ?? {})) {
     const { to, weak } = reference
     const known = new Set(before === undefined ? [] : reference.ids(before))
     for (const id of new Set(reference.ids(next))) {
-      if (id === null || id === undefined || known.has(id)) continue
+      if (id === null || id === undefined || id === createdId || known.has(id)) continue
       const write = await referTo(store, to, id, field)
       if (!weak) writes.push(write)
     }

@@ -24,6 +24,12 @@ export function newId(): string {
   return `${hex.slice(0, 8)}-${hex.slice(8)}-7${lastCount.toString(16).padStart(3, '0')}${id.slice(18)}`
 }
 
+/** A new id that sorts before `other`, which is one of `newId`. */
+export function idBefore(other: string): string {
+  const hex = (Number.parseInt(other.slice(0, 8) + other.slice(9, 13), 16) - 1).toString(16).padStart(12, '0')
+  return `${hex.slice(0, 8)}-${hex.slice(8)}${randomUUIDv7().slice(13)}`
+}
+
 /** An id that all hosts and versions derive from the same name: UUID version 8 (RFC 9562, section 5.8). */
 export function idFromName(name: string): string {
   const hex = hash('sha256', name)

@@ -43,7 +43,7 @@ it('a new limit stops no VM, and keeps none from rebooting or reverting', async 
   await setLimit(100)
   await api.completed(api.send('POST', '/vms/a/snapshots', { name: 'before', memory: true }))
   const snapshotId = await api.idOf('/vms/a/snapshots', 'before')
-  await api.completed(api.send('POST', `/vms/a/snapshots/${snapshotId}/actions/revert`, {}))
+  await api.completed(api.send('POST', `/vms/a/snapshots/${snapshotId}/actions/revert`, { discardCurrentState: true }))
   await api.completed(api.send('POST', '/vms/b/actions/boot-once', { from: 'menu' }))
   expect((await api.get('/vms?power=running')).items.map(({ name }: Vm) => name)).toEqual(['a', 'b', 'c'])
 })

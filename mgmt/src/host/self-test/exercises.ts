@@ -148,7 +148,7 @@ export async function checkSnapshot(run: Run, vm: TestVm): Promise<Verdict> {
   await writeData(vm)
   const { currentId } = await snapshots.list(vm.id)
   if (currentId === null) throw new Error('The snapshot has disappeared.')
-  await complete(run, () => snapshots.revert(vm.id, currentId, {}, BY_SELF_TEST))
+  await complete(run, () => snapshots.revert(vm.id, currentId, { discardCurrentState: true }, BY_SELF_TEST))
   await expectData(vm, checksum)
   return passed('After a revert, the guest continued with the memory and the disk of its snapshot.')
 }

@@ -8,7 +8,7 @@ import { normalProtocol, PROTOCOL_HINT } from './protocols.rules.ts'
 
 export const MAX_RULES = 100
 const MAX_CIDRS = 100
-const MAX_VMS = 1000
+export const MAX_VMS = 1000
 const MAX_PROJECTS = 1000
 const PRIORITIES = `enter a priority from ${RULE_PRIORITY.first} to ${RULE_PRIORITY.last}`
 

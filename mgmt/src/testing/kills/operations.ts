@@ -67,7 +67,8 @@ export function operationsOn({ core, service, storage }: KillableHost) {
     clone: ({ name, linked, count, ...of }) =>
       done(service.clone(vmOf(of).id, VmClone.parse({ name, linked, count }), BY)),
     take: of => done(service.snapshots.take(vmOf(of).id, SnapshotCreate.parse({ name: of.snapshot }), BY)),
-    revert: async of => await done(service.snapshots.revert(vmOf(of).id, await snapshotOf(of), {}, BY)),
+    revert: async of =>
+      await done(service.snapshots.revert(vmOf(of).id, await snapshotOf(of), { discardCurrentState: true }, BY)),
     forget: async of => await done(service.snapshots.remove(vmOf(of).id, await snapshotOf(of), BY)),
     async export({ file, ...of }) {
       const { task, exportId } = await service.export(vmOf(of).id, BY)

@@ -102,7 +102,14 @@ export class WalkVm {
   async revert(name: string, how: SnapshotRevert = {}): Promise<Task> {
     const { id, state } = await this.snapshot(name)
     const withoutMemory = state.memoryProblem !== undefined
-    return await this.done(this.service.snapshots.revert(this.id, id, { withoutMemory, ...how }, BY))
+    return await this.done(
+      this.service.snapshots.revert(
+        this.id,
+        id,
+        { withoutMemory, discardCurrentState: how.saveAs === undefined, ...how },
+        BY,
+      ),
+    )
   }
   async deleteSnapshot(name: string): Promise<void> {
     const { id } = await this.snapshot(name)

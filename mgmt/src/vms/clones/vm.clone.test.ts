@@ -209,9 +209,13 @@ test('a VM that was a template stays a VM when it is reverted to that time', asy
   await convert(true)
   expect((await s.clone({ name: 'copy', linked: true })).error).toBeNull()
   const [snapshot] = (await s.t.service.snapshots.list(s.id)).snapshots
-  await expect(s.t.service.snapshots.revert(s.id, snapshot?.id ?? '', {}, BY)).rejects.toThrow(/template/)
+  await expect(
+    s.t.service.snapshots.revert(s.id, snapshot?.id ?? '', { discardCurrentState: true }, BY),
+  ).rejects.toThrow(/template/)
   await convert(false)
-  expect((await s.t.ended(s.t.service.snapshots.revert(s.id, snapshot?.id ?? '', {}, BY))).error).toBeNull()
+  expect(
+    (await s.t.ended(s.t.service.snapshots.revert(s.id, snapshot?.id ?? '', { discardCurrentState: true }, BY))).error,
+  ).toBeNull()
   expect(s.t.service.get(s.id).vm.config.template).toBe(false)
 })
 

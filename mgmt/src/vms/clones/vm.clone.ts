@@ -15,7 +15,9 @@ import { type Customise, customisationOfClones } from '../customisation/of-clone
 import { answersFor } from '../customisation/windows/answers.rules.ts'
 import { withoutAddresses } from '../devices/device-config.ts'
 import { withOwnIdentity } from '../devices/identity.ts'
+import { withCurrentSettings } from '../lifecycle/current-settings.rules.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
+import { joiningGroupsOf } from '../lifecycle/vm.groups.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planClone } from '../lifecycle/vm.plan.ts'
 import { amountsOfVm } from '../lifecycle/vm.quota.ts'
@@ -91,10 +93,7 @@ export async function cloneVm(
   context.assertCan('snapshot', original)
   context.checks.host(original.hostId)
   const saved = wanted.snapshotId === undefined ? undefined : await snapshots.settingsOf(original.id, wanted.snapshotId)
-  const { folderId: _, resourcePoolId: _pool, ...settings } = (saved ?? original).config
-  // The folder or resource pool that a snapshot names may have been deleted since.
-  const { folderId, resourcePoolId } = original.config
-  const config = { ...settings, ...(folderId && { folderId }), ...(resourcePoolId && { resourcePoolId }) }
+  const config = withCurrentSettings(original.config, (saved ?? original).config)
   const source = await settingsToCopy(core.store, { ...original, config }, original, by)
   if (source.disks.length === 0)
     throw new ApiError('illegal_state', `${original.name} has no disk to clone. Create a new VM instead.`)
@@ -176,7 +175,8 @@ export async function cloneVm(
     const create = async (each: string, index: number) => {
       const config = configOf({ ...source, ...(cloudInit && { cloudInit }) }, each, networks[index] ?? [], customise)
       const { projectId, hostId } = original
-      clones[index] = await records.create({ name: each, projectId, config, phase: 'creating', hostId })
+      const clone = { id: newId(), name: each, projectId, config, phase: 'creating', hostId } as const
+      clones[index] = await records.create(clone, { together: joiningGroupsOf(core, original.id, clone) })
     }
     await together(names.map(create))
     const more = clones.map(({ id, name }) => ({ kind: 'vms', id, name }) as const)

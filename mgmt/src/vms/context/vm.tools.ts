@@ -1,3 +1,4 @@
+import type { Level } from '../../core/level/level.ts'
 import type { StoragePort } from '../../storage/storage.port.ts'
 import type { WindowsSetups } from '../customisation/windows/setup.store.ts'
 import type { Layouts } from '../layout/layouts.ts'
@@ -20,6 +21,7 @@ export interface StepTools {
   /** Throws when a volume, an image or a network of the VM cannot be used. It does not ask the hypervisor. */
   checkReferences(vm: StoredVm): Promise<void>
   readonly gate: StartGate
+  level: Pick<Level, 'current'>
   records: VmRecords
   driver: VmDriver
   storage: StoragePort

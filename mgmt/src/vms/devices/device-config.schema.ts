@@ -24,6 +24,11 @@ const PciSlot = readOnly(z.number().int().min(1).max(8191).optional()).meta({
   readOnly: true,
 })
 
+const Attached = readOnly(z.boolean().optional()).meta({
+  description: 'true when its volume was not created for this VM; such a volume is kept when the VM is deleted',
+  readOnly: true,
+})
+
 /** What happens to the volume of a removed disk. */
 export const DiskRemoval = z.enum(['keep-volume', 'delete-volume'])
 
@@ -37,6 +42,8 @@ export const VmDisk = z.strictObject({
   limits: StoredDiskLimits.optional(),
   // Requires level 3. Only stored when an import has kept it.
   serial: Serial,
+  // Requires level 5. Read it with `wasAttached`.
+  attached: Attached,
   // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
   temporary: readOnly(z.boolean().optional()).meta({
     description: 'added to prepare the switch to VirtIO, which deletes it',
@@ -75,14 +82,16 @@ export const NewDisk = z
       .optional()
       .meta({ description: 'disk image to copy into the new volume' }),
     imageId: refersTo('images', Id).nullable().optional().meta({ description: 'alias of `sourceImageId`' }),
-    poolId: refersTo('pools', Id)
-      .optional()
-      .meta({ description: 'pool for the new volume; the one of the host when absent' }),
+    poolId: refersTo('pools', Id).optional().meta({
+      description:
+        'pool for the new volume; when absent, that of the first disk. The first disk gets a shared pool while high availability is on, and else local storage',
+    }),
     provisioning: open(Provisioning)
       .optional()
       .meta({ description: 'how the new volume takes space; thin when absent' }),
     bus: open(DiskBus).default('virtio'),
     serial: Serial,
+    attached: Attached,
     limits: lowerOnly(DiskLimits, lowestDiskLimits).optional(),
   })
   .refine(({ volumeId, sizeGiB }) => volumeId !== undefined || sizeGiB !== undefined, {

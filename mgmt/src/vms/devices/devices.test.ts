@@ -45,7 +45,7 @@ test('each revert gives a new generation ID, and resets options that were chosen
   const { currentId } = await t.service.snapshots.list(id)
   const seen = [t.service.get(id).vm.config.generationId]
   for (const _ of [1, 2]) {
-    await t.ended(t.service.snapshots.revert(id, currentId ?? '', {}, BY))
+    await t.ended(t.service.snapshots.revert(id, currentId ?? '', { discardCurrentState: true }, BY))
     seen.push(t.service.get(id).vm.config.generationId)
   }
   expect(new Set([undefined, ...seen]).size).toBe(4)

@@ -5,6 +5,7 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import type { VmVerbs } from '../context/vm.locks.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
+import { poolForNewDisk } from '../lifecycle/vm.default-pool.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { planAddDisk, planRemoveDisk } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
@@ -46,7 +47,8 @@ export async function prepareVirtio(
       await redefine(context, vm, ({ config }) => ({ config: { ...config, ...medium } }), undefined, isOn)
     }
     if (!needsDisk) return
-    const volume = { name: `${vm.name.slice(0, 51)}-virtio-prep`, sizeBytes: GIB, imageId: null, poolId: undefined }
+    const poolId = await poolForNewDisk(context, vm, by)
+    const volume = { name: `${vm.name.slice(0, 51)}-virtio-prep`, sizeBytes: GIB, imageId: null, poolId }
     const disk = { kind: 'createVolume', diskId: newId(), ...volume, bus: 'virtio', temporary: true } as const
     await runSteps(context.tools, vm.id, planAddDisk(disk, isOn), task)
     await context.observer.refresh(vm.id)

@@ -8,6 +8,7 @@ import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
 import { startLockOf } from '../context/vm.locks.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
+import { poolForNewDisk } from '../lifecycle/vm.default-pool.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { refuseOriginal } from '../lifecycle/vm.original.ts'
@@ -43,8 +44,10 @@ function refuseHotPlug(bus: DiskBus): void {
 }
 
 /** Adds a new or an existing volume as a disk, to the running guest too. */
-export async function addDisk(context: Context, record: StoredVm, wanted: NewDisk, by: Requestor): Promise<Task> {
+export async function addDisk(context: Context, record: StoredVm, request: NewDisk, by: Requestor): Promise<Task> {
   context.assertCan('attachDisk', record)
+  const isPlaced = (request.volumeId ?? request.poolId) !== undefined
+  const wanted = isPlaced ? request : { ...request, poolId: await poolForNewDisk(context, record, by) }
   if (record.config.disks.length >= LIMITS.disks.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.disks.max} disks.`)
   const on = isOn(context, record)

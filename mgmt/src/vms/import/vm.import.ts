@@ -11,6 +11,7 @@ import { storedModel } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
 import { presetGrowth, presetPlatform } from '../hardware/presets.rules.ts'
 import { buildVm, undoCreate } from '../lifecycle/vm.create.ts'
+import { poolForNewVm } from '../lifecycle/vm.default-pool.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import type { Step } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
@@ -185,7 +186,7 @@ export async function importOpened(
 ): Promise<{ task: Task; vmId: string }> {
   const { core, records, checks, tools } = context
   const { archives } = tools.storage
-  const { poolId, projectId } = wanted
+  const { projectId, poolId = await poolForNewVm(context, wanted) } = wanted
   const level = core.level.current()
   const plan = await planInSandbox(core, { descriptor, request: wanted, level }, by)
   checkFiles(plan)

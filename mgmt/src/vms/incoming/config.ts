@@ -1,4 +1,4 @@
-import { newId } from '../../core/lib/id.ts'
+import { idBefore } from '../../core/lib/id.ts'
 import type { BackupContext } from '../backup/backup.context.ts'
 import { storedBus } from '../devices/devices.rules.ts'
 import { configFor } from '../import/vm.import.ts'
@@ -16,9 +16,10 @@ export async function settingsOf(context: BackupContext, vm: IncomingVm): Promis
   }
 }
 
+/** The volumes were created for this VM, which the order of the ids has to say. */
 export const disksOn = ({ plan, volumeIds }: Pick<CopiedVm, 'plan' | 'volumeIds'>): VmConfig['disks'] =>
   plan.disks.map(({ bus, serial }, index) => {
     const volumeId = volumeIds[index]
     if (volumeId === undefined) throw new Error(`disk ${index + 1} of ${plan.name} has no volume`)
-    return { id: newId(), volumeId, ...storedBus(bus), ...(serial && { serial }) }
+    return { id: idBefore(volumeId), volumeId, ...storedBus(bus), ...(serial && { serial }) }
   })

@@ -240,7 +240,8 @@ describe('a config that was read', () => {
       devices: [...disks, ...nics].map(withoutId),
       packages: cloudInit?.packages,
     })
-    expect(comparable(again)).toEqual({ ...comparable(vm), protected: true })
+    const disks = vm.config.disks.map(disk => ({ ...disk, attached: true }))
+    expect(comparable(again)).toEqual(comparable({ ...vm, config: { ...vm.config, disks, protected: true } }))
     expect((await api.send('DELETE', `/vms/${again.id}`)).json().message).toMatch(/protected/)
   })
 })

@@ -12,6 +12,7 @@ import type { Medium } from '../context/vm.checks.ts'
 import { DISPUTED, IN_DISPUTE } from '../context/vm.locks.ts'
 import { bringMedia } from '../context/vm.media.ts'
 import { answersForInstallation } from '../customisation/windows/answers.rules.ts'
+import { ownDisks } from '../devices/attached.rules.ts'
 import { checkNames, checkNewDisk, newNic } from '../devices/device-config.ts'
 import { whyUefiCannotBoot } from '../devices/devices.rules.ts'
 import { newIdentity } from '../devices/identity.ts'
@@ -25,6 +26,8 @@ import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
 import { shownConfig, shownVolume } from '../vm.view.ts'
 import { resolveCloudImage, withImage } from './vm.cloud-image.ts'
+import { withDefaultPools } from './vm.default-pool.ts'
+import { joiningGroupsOf } from './vm.groups.ts'
 import { forPreview, requireLevelFor } from './vm.level.ts'
 import { refuseOriginal } from './vm.original.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
@@ -124,7 +127,7 @@ async function hasSharedDisks({ core, tools }: Context, { disks }: VmCreate): Pr
 
 /** The VM that `createVm` would create. Throws what that would throw before it starts its task, and what its start would. */
 export async function previewVm(context: Context & StartCheckContext, request: VmCreate): Promise<VmPreview> {
-  const wanted = await resolveCloudImage(forPreview(context), request)
+  const wanted = await withDefaultPools(context, await resolveCloudImage(forPreview(context), request))
   const { storage } = context.tools
   const { hostId, config } = await newConfig(forPreview(context), wanted)
   context.checks.name(wanted)
@@ -137,18 +140,20 @@ export async function previewVm(context: Context & StartCheckContext, request: V
     )
   }
   const { generationId: _, ...shown } = shownConfig(config, { observed: undefined, volumeOf: () => undefined })
-  const disks = wanted.disks.map(async ({ id: _id, serial: _serial, imageId, sourceImageId, ...disk }) => {
-    if (disk.volumeId === undefined)
-      return {
-        provisioning: 'thin' as const,
-        limits: {},
-        ...disk,
-        sourceImageId: sourceImageId ?? imageId ?? undefined,
-      }
-    const volume = storage.describeVolume(disk.volumeId)
-    const { limits = {} } = await storage.volumeForVm(disk.volumeId)
-    return { limits: withoutCeiling(limits), ...disk, ...(volume && shownVolume(volume)) }
-  })
+  const disks = wanted.disks.map(
+    async ({ id: _id, serial: _serial, attached: _attached, imageId, sourceImageId, ...disk }) => {
+      if (disk.volumeId === undefined)
+        return {
+          provisioning: 'thin' as const,
+          limits: {},
+          ...disk,
+          sourceImageId: sourceImageId ?? imageId ?? undefined,
+        }
+      const volume = storage.describeVolume(disk.volumeId)
+      const { limits = {} } = await storage.volumeForVm(disk.volumeId)
+      return { limits: withoutCeiling(limits), ...disk, attached: true, ...(volume && shownVolume(volume)) }
+    },
+  )
   const nics = shown.nics.map(({ id: _id, ...nic }, index) => ({ ...nic, mac: wanted.nics[index]?.mac }))
   return { name: wanted.name, hostId, config: { ...shown, disks: await Promise.all(disks), nics } }
 }
@@ -162,7 +167,7 @@ export async function createVm(
   request: VmCreate,
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
-  const wanted = await resolveCloudImage(context, request)
+  const wanted = await withDefaultPools(context, await resolveCloudImage(context, request))
   const { tools } = context
   const { name, projectId } = wanted
   // Locked too: two VMs that request one volume at the same time must not both get it.
@@ -188,12 +193,22 @@ export async function buildVm(
     kind,
     title,
     by,
+    sourceId,
     ...locked
-  }: { kind: string; title: string; by: Requestor; volumeIds?: string[]; more?: ResourceRef[] },
+  }: {
+    kind: string
+    title: string
+    by: Requestor
+    /** The VM that it is a copy of, whose security groups it joins. */
+    sourceId?: string | undefined
+    volumeIds?: string[]
+    more?: ResourceRef[]
+  },
   build: (vm: StoredVm, task: TaskContext) => Promise<void>,
 ): Promise<{ task: Task; vmId: string }> {
   const { core, records, observer } = context
-  const vm = await records.create({ ...fields, phase: 'creating' })
+  const record = { ...fields, id: fields.id ?? newId(), phase: 'creating' } as const
+  const vm = await records.create(record, sourceId ? { together: joiningGroupsOf(core, sourceId, record) } : {})
   core.events.resource('vms', vm.id, 'created')
   const run = async (task: TaskContext) => {
     try {
@@ -237,8 +252,8 @@ async function checkMedia(context: Pick<VmContext, 'checks' | 'tools'>, wanted: 
 }
 
 /**
- * Deletes a VM that is off, with the volumes of its disks unless they are to be kept. When its creation failed,
- * everything is deleted.
+ * Deletes a VM that is off, with the volumes that were created for it unless they are to be kept. When its creation
+ * failed, those are always deleted.
  */
 export async function deleteVm(
   context: Context,
@@ -248,7 +263,7 @@ export async function deleteVm(
 ): Promise<Task> {
   context.assertCan('delete', record)
   if (deleteVolumes && context.core.tasks.hasHold(record.id, DISPUTED)) throw new ApiError('illegal_state', IN_DISPUTE)
-  if (deleteVolumes && record.phase === 'ready') await refuseOriginal(context, record)
+  if (deleteVolumes && record.phase === 'ready') await refuseOriginal(context, record, ownDisks(record.config.disks))
   const run = async (task: TaskContext) => {
     if (record.phase === 'creating') return await undoCreate(context, record.id, task)
     await runSteps(context.tools, record.id, planDelete(record.config, deleteVolumes), task)

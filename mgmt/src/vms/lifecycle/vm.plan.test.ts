@@ -64,7 +64,7 @@ describe('deleting', () => {
 
   test('volumes that are kept are not part of it', () => {
     const steps = planDelete(config, false)
-    expect(steps[1]).toEqual({ kind: 'markDeleting', keepVolumes: true })
+    expect(steps[1]).toEqual({ kind: 'markDeleting', keptIds: [disk.volumeId] })
     expect(steps).toContainEqual({ kind: 'deleteVolumes', volumeIds: [] })
   })
 })

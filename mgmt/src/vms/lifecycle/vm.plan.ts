@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import type { ArchivedFile } from '../../storage/archive/archive.port.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import type { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { ownDisks } from '../devices/attached.rules.ts'
 import type { DiskRemoval, NewDisk } from '../devices/device-config.schema.ts'
 import { busOf } from '../devices/devices.rules.ts'
 import type { DiskLimits } from '../hardware/hardware.schema.ts'
@@ -48,7 +49,7 @@ export type Step =
   | { kind: 'copyVariables'; snapshotId: string }
   | { kind: 'setReady' }
   | { kind: 'start' }
-  | { kind: 'markDeleting'; keepVolumes: boolean }
+  | { kind: 'markDeleting'; keptIds: string[] }
   | { kind: 'undefine' }
   | { kind: 'deleteSnapshots' }
   | { kind: 'deleteVolumes'; volumeIds: string[] }
@@ -110,19 +111,17 @@ export function planClone(
 
 /**
  * Deleting: the mark comes first, so that an interrupted deletion is completed at the next start and never half undone.
- * The same commit removes kept volumes from the config.
+ * The same commit removes kept volumes from the config. One that was only attached is always kept.
  */
 export function planDelete(config: VmConfig, deleteVolumes: boolean): Step[] {
-  return [
-    { kind: 'finishRemovals' },
-    { kind: 'markDeleting', keepVolumes: !deleteVolumes },
-    ...planFinishDelete(deleteVolumes ? config : undefined),
-  ]
+  const deleted = deleteVolumes ? ownDisks(config.disks) : []
+  const keptIds = config.disks.filter(disk => !deleted.includes(disk)).map(disk => disk.volumeId)
+  return [{ kind: 'finishRemovals' }, { kind: 'markDeleting', keptIds }, ...planFinishDelete({ disks: deleted })]
 }
 
 /** The rest of a deletion that was marked; all steps are idempotent. */
-export function planFinishDelete(config: Pick<VmConfig, 'disks'> | undefined): Step[] {
-  const disks = config?.disks.filter(disk => disk.removal !== 'keep-volume') ?? []
+export function planFinishDelete(config: Pick<VmConfig, 'disks'>): Step[] {
+  const disks = ownDisks(config.disks).filter(disk => disk.removal !== 'keep-volume')
   const volumeIds = disks.map(disk => disk.volumeId)
   return [
     { kind: 'undefine' },

@@ -2,6 +2,7 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import { together } from '../../core/lib/together.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import type { StepTools } from '../context/vm.tools.ts'
+import { ATTACHED_LEVEL } from '../devices/attached.rules.ts'
 import { storedBus } from '../devices/devices.rules.ts'
 import { underCeilingOf } from '../hardware/lowest-limits.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -27,6 +28,7 @@ const withDisks = (change: (disks: VmConfig['disks']) => VmConfig['disks']) => (
 
 /** The implementation of each step; the returned function undoes it. The compiler checks that no kind is missing. */
 function executors({
+  level,
   records,
   driver,
   storage,
@@ -116,6 +118,7 @@ function executors({
         volumeId,
         ...storedBus(bus),
         ...(limits && { limits }),
+        ...(level.current() >= ATTACHED_LEVEL && { attached: true }),
       })
     },
     async plugDisk({ diskId, ifTakenBack }, vm, _, undos) {
@@ -176,11 +179,20 @@ function executors({
       }
       return undefined
     },
-    async markDeleting({ keepVolumes }, vm) {
+    async markDeleting({ keptIds }, vm, task) {
       await noteFiles(vm)
-      if (keepVolumes) for (const { volumeId, limits } of vm.config.disks) await storage.keepLimits(volumeId, limits)
-      const change = keepVolumes ? { config: { ...vm.config, disks: [] } } : {}
-      await records.update(vm.id, { ...change, phase: 'deleting' })
+      const { kept = [], disks = [] } = Object.groupBy(vm.config.disks, disk =>
+        keptIds.includes(disk.volumeId) ? 'kept' : 'disks',
+      )
+      for (const { volumeId, limits } of kept) {
+        await storage.keepLimits(volumeId, limits)
+        const name = await storage.volumeForVm(volumeId).then(
+          volume => volume.name,
+          () => volumeId,
+        )
+        task.log(`Keeping the volume ${name}`)
+      }
+      await records.update(vm.id, { config: { ...vm.config, disks }, phase: 'deleting' })
       return undefined
     },
     async undefine(_, vm) {

@@ -35,7 +35,7 @@ async function history({ a }: TwoHosts, { isLive }: { isLive: boolean }) {
   await take('two')
   const volumeIds = a.service.get(id).vm.config.disks.map(disk => disk.volumeId)
   const ids = (await a.service.snapshots.list(id)).snapshots.map(snapshot => snapshot.id)
-  await done(a.service.snapshots.revert(id, ids[0] ?? '', {}, BY))
+  await done(a.service.snapshots.revert(id, ids[0] ?? '', { discardCurrentState: true }, BY))
   await write(3)
   if (isLive) await done(a.service.power(id, 'start', BY))
   return { id, ids, volumeIds }
@@ -74,7 +74,7 @@ async function expectWhole(
   }
   const found = [await values()]
   for (const snapshotId of ids) {
-    await service.snapshots.revert(id, snapshotId, {}, BY)
+    await service.snapshots.revert(id, snapshotId, { discardCurrentState: true }, BY)
     await expect.poll(() => service.get(id).vm.state.taskId, { interval: 5 }).toBeNull()
     found.push(await values())
   }

@@ -81,7 +81,7 @@ async function expectWhole(
   const values = async () =>
     await Promise.all(((await here.driver.get(id))?.hardware.disks ?? []).map(disk => readSimDisk(disk.path)))
   expect(await values()).toEqual([3, 3])
-  await service.snapshots.revert(id, ids[0] ?? '', {}, BY)
+  await service.snapshots.revert(id, ids[0] ?? '', { discardCurrentState: true }, BY)
   await expect.poll(() => service.get(id).vm.state.taskId).toBeNull()
   expect(await values()).toEqual([1, 1])
   expect(service.get(id).vm.config.cdromImageId).toBe(hasMoved ? null : isoId)

@@ -4,6 +4,7 @@ import { listingsOf } from '../backup/origin.ts'
 import { explainUnreadable, withExport } from '../backup/restore/exports.ts'
 import { FAILING_OVER, SUPERSEDED, startLockOf } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
+import { ownDisks } from '../devices/attached.rules.ts'
 import { updateNic } from '../devices/vm.devices.ts'
 import { deleteVm } from '../lifecycle/vm.create.ts'
 import { refuseOriginal } from '../lifecycle/vm.original.ts'
@@ -29,7 +30,7 @@ const controlOf = (context: BackupContext): VmControl => ({
     context.core.tasks.setHold(id, SUPERSEDED, lock === 'superseded')
   },
   hasStartLock: id => startLockOf(context.core, id) !== undefined,
-  refuseOriginal: vm => refuseOriginal(context, vm),
+  refuseOriginal: vm => refuseOriginal(context, vm, ownDisks(vm.config.disks)),
   remove: (id, by) => deleteVm(context, context.require(id), true, by),
   async removeKeepingVolumes({ id, config }, task) {
     await runSteps(context.tools, id, planDelete(config, false), task)

@@ -9,6 +9,7 @@ import { type BackupContext, messageOf } from '../backup/backup.context.ts'
 import { settingsFor } from '../backup/restore/settings.ts'
 import type { VmRestore } from '../backup/restore.schema.ts'
 import { packFirmware } from '../context/firmware.ts'
+import { onVolume } from '../devices/attached.rules.ts'
 import { unchanged } from '../failover/failover.context.ts'
 import { leftoverRecord } from '../failover/failover.kind.ts'
 import { migrationStore } from '../migration/migration.store.ts'
@@ -47,7 +48,8 @@ export async function planReplacement(
   const { firmware } = contents
   context.checks.host(hostId)
   const { config: settings, notes } = await settingsFor(context, contents, wanted, { hostId, isCopy: false })
-  const config = { ...settings, disks: contents.config.disks.map(disk => ({ ...disk, volumeId: volumeOf(disk.id) })) }
+  const disks = contents.config.disks.map(disk => onVolume(disk, volumeOf(disk.id), core.level.current()))
+  const config = { ...settings, disks }
   const [migrations, snapshots, volumes] = [
     migrationStore(core),
     openKind(core, snapshotKind),

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
+import { withCurrentSettings } from '../lifecycle/current-settings.rules.ts'
 import { VmConfig } from '../vm.schema.ts'
-import { configAfter, SAVED_REFERENCES, usableSettings } from './saved-settings.rules.ts'
+import { SAVED_REFERENCES, usableSettings } from './saved-settings.rules.ts'
 
 /** The dotted paths of all fields in a JSON schema that are named like a reference. */
 function referencesIn(schema: unknown, path: string[] = []): string[] {
@@ -33,7 +34,7 @@ test.each(Object.entries(SAVED_REFERENCES).filter(([, rule]) => rule !== 'blocks
       configOf({}),
       here,
     )
-    expect(JSON.stringify(configAfter(configOf({}), config))).not.toContain('gone')
+    expect(JSON.stringify(withCurrentSettings(configOf({}), config))).not.toContain('gone')
     expect(changes).toHaveLength(rule === 'dropped on use' ? 1 : 0)
   },
 )

@@ -55,27 +55,3 @@ export function usableSettings(
   }
   return { config, changes }
 }
-
-/** Settings of a VM after a revert: the hardware of the snapshot, the current notes. */
-export function configAfter(now: VmConfig, then: VmConfig): VmConfig {
-  const {
-    template: _,
-    protected: _protected,
-    startOrder: _order,
-    folderId: _folder,
-    resourcePoolId: _pool,
-    ...hardware
-  } = then
-  const { description, tags, autostart, template, protected: isProtected, startOrder, folderId } = now
-  return {
-    ...hardware,
-    description,
-    tags,
-    autostart,
-    ...(template !== undefined && { template }),
-    ...(isProtected !== undefined && { protected: isProtected }),
-    ...(startOrder !== undefined && { startOrder }),
-    ...(folderId !== undefined && { folderId }),
-    ...(now.resourcePoolId && { resourcePoolId: now.resourcePoolId }),
-  }
-}

@@ -1,6 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
+import { checkQuota } from '../../core/quotas/within-quota.ts'
+import { whyNoMemory } from '../hardware/hardware.rules.ts'
+import { LIMITS } from '../hardware/limits.rules.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
+import type { StoredVm } from '../vm.store.ts'
 import { type SnapshotContext, sameFile } from './snapshot.context.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
@@ -55,4 +59,30 @@ export function refuseInSnapshot(snapshots: Pick<SnapshotRecords, 'all'>, volume
   if (names.length === 0) return
   const message = `The volume is part of the snapshots ${names.join(', ')}. Delete them first, or keep the volume.`
   throw new ApiError('in_use', message)
+}
+
+export const whyNoMemoryOf = ({ vms }: SnapshotContext, vm: StoredVm): string | undefined =>
+  whyNoMemory(vms.observer.get(vm.id)?.live ?? { options: {}, disks: [] })
+
+/** Throws when no snapshot of this VM can be taken now. */
+export function checkTake(context: SnapshotContext, vm: StoredVm, { memory = false } = {}): void {
+  context.vms.assertCan('snapshot', vm)
+  if (vm.config.disks.length === 0)
+    throw new ApiError('illegal_state', 'This VM has no disks to snapshot. Add a disk first.')
+  if (vm.config.disks.some(disk => disk.removal !== undefined))
+    throw new ApiError('illegal_state', 'A disk is being removed. Wait until the guest has released it.')
+  const reason = memory ? whyNoMemoryOf(context, vm) : undefined
+  if (reason !== undefined)
+    throw new ApiError(
+      'illegal_state',
+      `The memory of ${vm.name} cannot be saved, because ${reason}. Take the snapshot without memory.`,
+    )
+  if (context.snapshots.ofVm(vm.id).length >= LIMITS.snapshots.max)
+    throw new ApiError('illegal_state', `A VM can have at most ${LIMITS.snapshots.max} snapshots. Delete some first.`)
+}
+
+/** Throws when the backing chains of the VM, or the quota of its project, allow no further snapshot. */
+export async function checkSpaceForOneMore({ storage, vms }: SnapshotContext, vm: StoredVm): Promise<void> {
+  for (const { volumeId } of vm.config.disks) await storage.layers.checkDepth(volumeId)
+  await checkQuota(vms.core.store, vm, { snapshots: 1 })
 }

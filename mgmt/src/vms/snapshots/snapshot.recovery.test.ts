@@ -65,7 +65,7 @@ const OPERATIONS: [string, 'on' | 'off', Operation, Allowed][] = [
   [
     'going back to the first',
     'on',
-    (service, id, ids) => service.snapshots.revert(id, ids[0] ?? '', {}, BY),
+    (service, id, ids) => service.snapshots.revert(id, ids[0] ?? '', { discardCurrentState: true }, BY),
     { now: [4, 1], left: [ALL] },
   ],
   [
@@ -104,7 +104,7 @@ async function expectWhole(t: Test, service: VmService, id: string, power: 'on' 
   const files = 2 * (2 + snapshots.length)
   expect(await readdir(directory)).toHaveLength(files)
   for (const { id: snapshotId, name } of snapshots) {
-    const task = await service.snapshots.revert(id, snapshotId, {}, BY)
+    const task = await service.snapshots.revert(id, snapshotId, { discardCurrentState: true }, BY)
     await expect.poll(() => service.get(id).vm.state.taskId).not.toBe(task.id)
     const paths = (await t.driver.get(id))?.hardware.disks.map(disk => disk.path) ?? []
     const value = ['', 'one', 'two', 'three', 'four'].indexOf(name)

@@ -4,6 +4,7 @@ import { checkQuota } from '../../core/quotas/within-quota.ts'
 import { switchFiles } from '../context/vm.locks.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
+import { withCurrentSettings } from '../lifecycle/current-settings.rules.ts'
 import { adjust } from '../lifecycle/vm.edit.ts'
 import { startVm } from '../power/start.ts'
 import { checkStart } from '../power/start-check.ts'
@@ -13,7 +14,6 @@ import { type Caller, keepsRestrictions, settingsToReturn } from '../restriction
 import { refuseWithdrawnHardware } from '../restrictions/saved-memory.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { hasFirmwareState } from './saved-firmware.ts'
-import { configAfter } from './saved-settings.rules.ts'
 import { savedSettings, whyNoResume } from './saved-settings.ts'
 import { isOn, redefineVm, type SnapshotContext, type Work } from './snapshot.context.ts'
 import { removeUnused, switchedOf, toNext } from './snapshot.files.ts'
@@ -61,7 +61,7 @@ export async function checkRevert(
   }
   await checkQuota(vms.core.store, vm, await addedByRevert(context, vm, snapshot, memory))
   if (memory && keepsRestrictions(vm, by)) refuseWithdrawnHardware(snapshot.config.vm, vm.config)
-  const config = configAfter(vm.config, (await settingsOf(context, snapshot, by)).config)
+  const config = withCurrentSettings(vm.config, (await settingsOf(context, snapshot, by)).config)
   if (config.pinnedCpus !== snapshot.config.vm.pinnedCpus) vms.checks.cpuLayout(config, vm.hostId)
   await vms.tools.checkReferences({ ...vm, config })
   // The current files are about to be replaced, and may be the reason for the revert.
@@ -132,7 +132,7 @@ async function switchToSnapshot(
   const added = vms.require(vmId).config.disks.filter(now => then.disks.every(disk => disk.volumeId !== now.volumeId))
   for (const { volumeId, limits } of added) await storage.keepLimits(volumeId, limits)
   const reverted = ({ config }: StoredVm) => ({
-    config: { ...replacing(config, configAfter(config, then)), ...newGeneration() },
+    config: { ...replacing(config, withCurrentSettings(config, then)), ...newGeneration() },
   })
   await redefineVm(context, await vms.records.update(vmId, reverted, undefined, options))
   await restoreFirmware(context, snapshot, task)

@@ -99,7 +99,7 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
         schema: {
           operationId: 'revertToVmSnapshot',
           tags,
-          summary: 'Revert to a snapshot; the current state is lost unless it is saved',
+          summary: 'Revert to a snapshot; the current state is saved as a snapshot first',
           params: SnapshotParams,
           body: SnapshotRevert,
           response: { 202: TaskAccepted },

@@ -81,7 +81,10 @@ export type SnapshotUpdate = z.infer<typeof SnapshotUpdate>
 
 export const SnapshotRevert = z.strictObject({
   saveAs: open(SnapshotName).optional().meta({
-    description: 'take a snapshot of the current state first, with this name; without it, that state is lost',
+    description: 'name of the snapshot that saves the current state first; "Before reverting to …" when absent',
+  }),
+  discardCurrentState: open(z.boolean().optional()).meta({
+    description: 'do not save the current state: everything that was written since the last snapshot is lost',
   }),
   withoutMemory: open(z.boolean().optional()).meta({
     description: 'restore only disks and settings: a running VM boots from them, and one that is off stays off',

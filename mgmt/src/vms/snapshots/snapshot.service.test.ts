@@ -56,7 +56,7 @@ test('a revert restores the content of the disks, and other branches are kept', 
   const two = await s.take('two')
   await s.write(3)
   expect(await s.read()).toEqual([3, 3])
-  await s.succeeds(s.snapshots.revert(s.id, one, {}, BY))
+  await s.succeeds(s.snapshots.revert(s.id, one, { discardCurrentState: true }, BY))
   expect(await s.read()).toEqual([1, 1])
   await s.write(4)
   await s.succeeds(s.snapshots.revert(s.id, two, { saveAs: 'the other way' }, BY))
@@ -68,7 +68,7 @@ test('a revert restores the content of the disks, and other branches are kept', 
     ['two', one],
     ['the other way', one],
   ])
-  await s.succeeds(s.snapshots.revert(s.id, snapshots[2]?.id ?? '', {}, BY))
+  await s.succeeds(s.snapshots.revert(s.id, snapshots[2]?.id ?? '', { discardCurrentState: true }, BY))
   expect(await s.read()).toEqual([4, 4])
 })
 
@@ -86,7 +86,7 @@ test.each([
       ids.push(await s.take(`state ${value}`))
     }
     // Another branch, which starts from the second.
-    await s.succeeds(s.snapshots.revert(s.id, ids[1] ?? '', {}, BY))
+    await s.succeeds(s.snapshots.revert(s.id, ids[1] ?? '', { discardCurrentState: true }, BY))
     await s.write(4)
     for (const [index, which] of order.entries()) {
       await s.succeeds(s.snapshots.remove(s.id, ids[which] ?? '', BY))
@@ -96,7 +96,7 @@ test.each([
       await s.succeeds(s.snapshots.revert(s.id, ids[left] ?? '', { saveAs: 'now' }, BY))
       expect(await s.read()).toEqual([left + 1])
       const now = (await s.snapshots.list(s.id)).snapshots.find(({ name }) => name === 'now')?.id ?? ''
-      await s.succeeds(s.snapshots.revert(s.id, now, {}, BY))
+      await s.succeeds(s.snapshots.revert(s.id, now, { discardCurrentState: true }, BY))
       await s.succeeds(s.snapshots.remove(s.id, now, BY))
       expect(await s.read()).toEqual([4])
     }
@@ -127,7 +127,7 @@ test('a version that does not know snapshots opens the current files, and its wr
   }
   expect(await s.read()).toEqual([5, 5])
   expect((await s.paths()).every(path => !made.includes(path))).toBe(true)
-  await next.snapshots.revert(s.id, one, {}, BY)
+  await next.snapshots.revert(s.id, one, { discardCurrentState: true }, BY)
   await expect.poll(s.read).toEqual([1, 1])
 })
 
@@ -165,7 +165,7 @@ test.each(['add', 'useAll', 'restoreFirmware'])(
     const before = await readdir(s.directory)
     await s.succeeds(s.t.service.power(s.id, 'start', BY))
     fails = true
-    expect((await s.t.ended(s.snapshots.revert(s.id, one, {}, BY))).status).toBe('failed')
+    expect((await s.t.ended(s.snapshots.revert(s.id, one, { discardCurrentState: true }, BY))).status).toBe('failed')
     await expect.poll(() => s.t.service.get(s.id).vm.state.power).toBe('running')
     await s.succeeds(s.t.service.power(s.id, 'stop', BY))
     expect(await s.read()).toEqual([2, 2])
@@ -219,8 +219,8 @@ test('backing files of one that virsh named are kept', async () => {
   await createOverlay(named, { path, format: 'qcow2' }, 2 ** 30)
   s.t.driver.simulate.snapshot(s.id, disk?.id ?? '', named)
   const two = await s.take('two')
-  await s.succeeds(s.snapshots.revert(s.id, one, {}, BY))
-  await s.succeeds(s.snapshots.revert(s.id, two, {}, BY))
+  await s.succeeds(s.snapshots.revert(s.id, one, { discardCurrentState: true }, BY))
+  await s.succeeds(s.snapshots.revert(s.id, two, { discardCurrentState: true }, BY))
   expect(await s.read()).toEqual([2])
 })
 
@@ -231,9 +231,9 @@ test('memory is loaded into a VM that was renamed, unless another one has its fo
   await s.succeeds(s.t.service.power(s.id, 'stop', BY))
   await s.t.service.update(s.id, { name: 'renamed' }, s.t.service.get(s.id).revision)
   const other = await s.t.make({ name: 'web-1', disks: [] })
-  await expect(s.snapshots.revert(s.id, one, {}, BY)).rejects.toThrow(/"web-1"/)
+  await expect(s.snapshots.revert(s.id, one, { discardCurrentState: true }, BY)).rejects.toThrow(/"web-1"/)
   await s.t.service.update(other, { name: 'web-2' }, s.t.service.get(other).revision)
-  await s.succeeds(s.snapshots.revert(s.id, one, {}, BY))
+  await s.succeeds(s.snapshots.revert(s.id, one, { discardCurrentState: true }, BY))
 })
 
 test('a snapshot with memory needs no guest agent to flush data', async () => {
@@ -281,7 +281,7 @@ test('a disk that was added after a snapshot keeps its limits with its volume wh
   const limits = { iops: 500 }
   await t.service.updateDisk(id, added?.id ?? '', { limits })
   const [snapshot] = (await t.service.snapshots.list(id)).snapshots
-  await t.ended(t.service.snapshots.revert(id, snapshot?.id ?? '', {}, BY))
+  await t.ended(t.service.snapshots.revert(id, snapshot?.id ?? '', { discardCurrentState: true }, BY))
   expect(t.service.get(id).vm.config.disks).toHaveLength(1)
   expect((await t.storage.volumeForVm(added?.volumeId ?? '')).limits).toMatchObject(limits)
 })

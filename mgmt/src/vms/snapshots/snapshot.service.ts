@@ -1,16 +1,13 @@
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
-import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { REPAIR_RETRY_MS, repairInTask } from '../context/vm.tasks.ts'
-import { whyNoMemory } from '../hardware/hardware.rules.ts'
-import { LIMITS } from '../hardware/limits.rules.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { UsableSettings } from './saved-settings.rules.ts'
 import { savedSettings, whyNoResume } from './saved-settings.ts'
-import { requireSpaceForMerge } from './snapshot.checks.ts'
+import { checkSpaceForOneMore, checkTake, requireSpaceForMerge } from './snapshot.checks.ts'
 import {
   chainIn,
   createSnapshotContext,
@@ -22,6 +19,7 @@ import { deleteSnapshot } from './snapshot.delete.ts'
 import { removeUnused } from './snapshot.files.ts'
 import type { SnapshotConfig } from './snapshot.kind.ts'
 import { checkRevert, recoverRevert, revertTo } from './snapshot.revert.ts'
+import { planSaving } from './snapshot.save.ts'
 import type { Snapshot, SnapshotCreate, SnapshotOfVm, SnapshotRevert, SnapshotUpdate } from './snapshot.schema.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 import { currentSnapshot, recoverTake, takeSnapshot } from './snapshot.take.ts'
@@ -152,22 +150,6 @@ export function createSnapshotService(
     task.log(`Taking the snapshot "${wanted.name}"`)
     return await takeSnapshot(context, vm, wanted, task)
   }
-  const whyNoMemoryOf = (vm: StoredVm) => whyNoMemory(vms.observer.get(vm.id)?.live ?? { options: {}, disks: [] })
-  const checkTake = (vm: StoredVm, { memory = false } = {}) => {
-    vms.assertCan('snapshot', vm)
-    if (vm.config.disks.length === 0)
-      throw new ApiError('illegal_state', 'This VM has no disks to snapshot. Add a disk first.')
-    if (vm.config.disks.some(disk => disk.removal !== undefined))
-      throw new ApiError('illegal_state', 'A disk is being removed. Wait until the guest has released it.')
-    const reason = memory ? whyNoMemoryOf(vm) : undefined
-    if (reason !== undefined)
-      throw new ApiError(
-        'illegal_state',
-        `The memory of ${vm.name} cannot be saved, because ${reason}. Take the snapshot without memory.`,
-      )
-    if (snapshots.ofVm(vm.id).length >= LIMITS.snapshots.max)
-      throw new ApiError('illegal_state', `A VM can have at most ${LIMITS.snapshots.max} snapshots. Delete some first.`)
-  }
 
   /** Removes all snapshots of a VM. It is idempotent. */
   const forget = async (vmId: string) => {
@@ -254,9 +236,8 @@ export function createSnapshotService(
 
     async take(vmId, wanted, by) {
       const vm = vms.require(vmId)
-      checkTake(vm, wanted)
-      for (const { volumeId } of vm.config.disks) await storage.layers.checkDepth(volumeId)
-      await checkQuota(vms.core.store, vm, { snapshots: 1 })
+      checkTake(context, vm, wanted)
+      await checkSpaceForOneMore(context, vm)
       const run = async (task: Work) => void (await take(vm, wanted, task))
       return await vms.task('vm.snapshot', `Take a snapshot of ${vm.name}`, vm, by, run, { verbs: ['snapshot'] })
     },
@@ -273,21 +254,17 @@ export function createSnapshotService(
       return await (await viewer([record]))(record)
     },
 
-    async revert(vmId, id, { saveAs, withoutMemory }, by) {
+    async revert(vmId, id, how, by) {
       const vm = vms.require(vmId)
       vms.assertCan('revert', vm)
       const snapshot = findReady(vmId, id)
-      const revert = { snapshot, memory: snapshot.config.memory && !withoutMemory, by }
+      const revert = { snapshot, memory: snapshot.config.memory && !how.withoutMemory, by }
       await checkRevert(context, vm, revert)
-      if (saveAs !== undefined) checkTake(vm)
+      const save = await planSaving(context, vm, revert, how)
       const run = async (task: Work) => {
         // An arrival that is completed later would overwrite the firmware state of the snapshot.
         await vms.finishArrival(vmId)
-        if (saveAs !== undefined) {
-          const canSave = vms.view(vm).state.power === 'running' && whyNoMemoryOf(vm) === undefined
-          const memory = canSave && revert.memory
-          await take(vms.require(vmId), { name: saveAs, description: '', memory, quiesce: false }, task)
-        }
+        await save?.(task)
         await revertTo(context, vms.require(vmId), { ...revert, snapshot: findReady(vmId, id) }, task)
       }
       const title = `Revert ${vm.name} to "${snapshot.config.title}"`
@@ -331,7 +308,7 @@ export function createSnapshotService(
       await take(vm, { name, description: '', memory: false, quiesce: false, beforeVirtio: true }, task)
     },
 
-    refuseTake: checkTake,
+    refuseTake: vm => checkTake(context, vm),
     async takeScheduled(vm, { keep, quiesce, scheduleId }, task) {
       for (const { volumeId } of vm.config.disks) {
         if ((await storage.layers.space(volumeId)).spareBytes === 0)

@@ -17,7 +17,7 @@ type Props = {
   /** The cluster chooses the host, so the default pool is not known yet. */
   isPlaced?: boolean
   /** The service chooses among the pools unless the user does, and this says how. */
-  automaticLabel?: string
+  automaticLabel?: string | undefined
   onChange: (poolId: string | null) => void
 }
 
@@ -50,7 +50,9 @@ export function PoolField({ content, value, hostId, isPlaced: isPlacedByCluster,
   const preset = isPlaced
     ? undefined
     : pools.find(pool => pool.state.default && isOn(pool, hostId ?? (cluster && defaultHostId(cluster))))
-  const automatic = isPlaced ? [{ value: '', label: automaticLabel ?? 'Automatic: local storage of its host' }] : []
+  const automatic = isPlaced
+    ? [{ value: '', label: automaticLabel ?? (seesHosts ? 'Automatic: local storage of its host' : 'Automatic') }]
+    : []
   return (
     <Field label="Pool">
       <Select

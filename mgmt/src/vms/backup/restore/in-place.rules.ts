@@ -1,11 +1,6 @@
 import { replacing } from '../../hardware/hardware.rules.ts'
+import { withCurrentSettings } from '../../lifecycle/current-settings.rules.ts'
 import type { VmConfig } from '../../vm.schema.ts'
-
-/** How a VM is organised and operated, as opposed to what its guest sees. */
-const KEPT = [
-  ...['description', 'tags', 'folderId', 'template', 'protected'],
-  ...['autostart', 'startOrder', 'restartElsewhere', 'resourcePoolId', 'minMemoryMiB'],
-]
 
 /** The restored disks, and in their former positions those that were excluded from the backup and that the VM still has. */
 export function withExcludedDisks(
@@ -31,19 +26,15 @@ export function withExcludedDisks(
 /** The config after a restore in place: with the hardware of `settings`, or without them only with other disks. */
 export function configAfter(now: VmConfig, settings: VmConfig | undefined, restored: VmConfig['disks']): VmConfig {
   if (settings === undefined) {
-    const replaced = now.disks.map(disk => ({
-      ...disk,
-      volumeId: restored.find(({ id }) => id === disk.id)?.volumeId ?? disk.volumeId,
-    }))
+    const replaced = now.disks.map(disk => {
+      const { volumeId, attached } = restored.find(({ id }) => id === disk.id) ?? disk
+      return { ...disk, volumeId, ...(attached && { attached }) }
+    })
     // Another disk may have the name by now.
     const added = restored
       .filter(disk => now.disks.every(({ id }) => id !== disk.id))
       .map(({ name: _, ...disk }) => disk)
     return { ...now, disks: [...replaced, ...added] }
   }
-  const part = (config: VmConfig, isKept: boolean) =>
-    Object.entries(config).filter(([key]) => KEPT.includes(key) === isKept)
-  // Each key comes from one of two complete configs.
-  const merged = Object.fromEntries([...part(settings, false), ...part(now, true)]) as VmConfig
-  return replacing(now, { ...merged, disks: restored })
+  return replacing(now, { ...withCurrentSettings(now, settings), disks: restored })
 }

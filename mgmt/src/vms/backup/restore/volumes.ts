@@ -5,6 +5,7 @@ import { withFreeName } from '../../../core/store/own.ts'
 import { forEachDisk } from '../../../core/tasks/for-each-disk.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
 import type { Provisioning } from '../../../storage/volumes/provisioning.schema.ts'
+import { onVolume } from '../../devices/attached.rules.ts'
 import type { VmDisk } from '../../devices/device-config.schema.ts'
 import { type Caller, mayUsePool } from '../../restrictions/restrictions.ts'
 import { volumeName } from '../../vm.rules.ts'
@@ -48,7 +49,7 @@ export async function planDisks(
     const isShared = await mayUsePool(core.store, records.find(wanted.replaceVmId ?? '') ?? manifest, former.poolId, by)
     const poolId = wanted.poolId ?? (fits && isShared ? former.poolId : undefined)
     return {
-      disk: { ...disk, volumeId: newId() },
+      disk: onVolume(disk, newId(), core.level.current()),
       number: manifest.config.disks.indexOf(disk) + 1,
       sizeBytes: stored.sizeBytes,
       poolId,

@@ -4,6 +4,7 @@ import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { ProvisioningField } from '../../volumes/ProvisioningField.tsx'
+import { SHARED_POOL_LABEL, useProtectedPool } from '../../volumes/useProtectedPool.ts'
 import { leastGiB } from './draft.ts'
 import type { VmCreateForm } from './useVmCreate.ts'
 
@@ -15,6 +16,7 @@ const SPACE = {
 /** The first disk. */
 export function DiskSection({ form }: { form: VmCreateForm }) {
   const { draft, dispatch, image, warnings, placement, isCluster } = form
+  const protectedPool = useProtectedPool()
   const copied = draft.source === 'image'
   const least = copied && image ? `The image needs at least ${leastGiB(image.state.virtualSizeBytes)} GiB. ` : ''
   return (
@@ -50,11 +52,12 @@ export function DiskSection({ form }: { form: VmCreateForm }) {
               content="volumes"
               hostId={placement.poolsOf}
               isPlaced={isCluster && placement.poolsOf === undefined}
+              automaticLabel={protectedPool && SHARED_POOL_LABEL}
               value={draft.poolId}
               onChange={poolId => dispatch({ type: 'set', values: { poolId, provisioning: 'thin' } })}
             />
             <ProvisioningField
-              poolId={draft.poolId}
+              poolId={draft.poolId ?? protectedPool?.id ?? null}
               value={draft.provisioning}
               onChange={provisioning => dispatch({ type: 'set', values: { provisioning } })}
             />

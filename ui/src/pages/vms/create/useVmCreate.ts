@@ -16,6 +16,7 @@ import { useSearchParam } from '../../../components/page.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { freeName, takenNames, vmNameFrom } from '../../names.ts'
 import { firstNetwork } from '../../networks/first-network.ts'
+import { useProtectedPool } from '../../volumes/useProtectedPool.ts'
 import { firstLogins } from '../cloud-init/FirstLogin.tsx'
 import { askAboutMemory } from '../memory-question.ts'
 import { vmApi } from '../vm-api.ts'
@@ -105,13 +106,17 @@ export function useVmCreate(
   const cluster = useQuery(queries.cluster()).data
   const isCluster = (cluster?.id ?? null) !== null
   const hereId = cluster && defaultHostId(cluster)
-  const placement = placementOf(draft, {
-    hosts: hosts ?? [],
-    pools: pools ?? [],
-    networks: networks ?? [],
-    isCluster,
-    hereId,
-  })
+  const protectedPool = useProtectedPool()
+  const placement = placementOf(
+    { ...draft, poolId: draft.poolId ?? protectedPool?.id ?? null },
+    {
+      hosts: hosts ?? [],
+      pools: pools ?? [],
+      networks: networks ?? [],
+      isCluster,
+      hereId,
+    },
+  )
   const hostWith = (hostId: string | undefined) => hosts?.find(({ id }) => id === hostId)
   /** Undefined while the cluster is free to choose. */
   const host = hostWith(placement.hostId)

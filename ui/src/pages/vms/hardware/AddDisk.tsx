@@ -15,6 +15,7 @@ import { Select } from '../../../ui/Select.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
 import { type Provisioning, ProvisioningField } from '../../volumes/ProvisioningField.tsx'
+import { SHARED_POOL_LABEL, useProtectedPool } from '../../volumes/useProtectedPool.ts'
 import { leastGiB, wholeNumber } from '../create/draft.ts'
 import { DISK_PROBLEM } from '../create/validate.ts'
 import { type DiskRequest, type VmDisk, vmApi } from '../vm-api.ts'
@@ -62,6 +63,9 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
     provisioning: 'thin',
     bus: 'virtio',
   })
+  const [first] = vm.config.disks
+  const protectedPool = useProtectedPool()
+  const automaticLabel = first ? 'Automatic: the pool of the first disk' : protectedPool && SHARED_POOL_LABEL
   const set = (values: Partial<Draft>) => setDraft(current => ({ ...current, ...values }))
   const images = useQuery(queries.images()).data?.filter(image => image.state.kind === 'disk') ?? []
   const volumes = useQuery(queries.volumes()).data ?? []
@@ -158,11 +162,12 @@ export function AddDisk({ vm, onClose }: { vm: Vm; onClose: () => void }) {
           <PoolField
             content="volumes"
             hostId={vm.state.hostId}
+            automaticLabel={automaticLabel}
             value={draft.poolId}
             onChange={poolId => set({ poolId, provisioning: 'thin' })}
           />
           <ProvisioningField
-            poolId={draft.poolId}
+            poolId={draft.poolId ?? first?.poolId ?? protectedPool?.id ?? null}
             value={draft.provisioning}
             onChange={provisioning => set({ provisioning })}
           />

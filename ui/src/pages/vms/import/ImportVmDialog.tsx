@@ -13,6 +13,7 @@ import { Switch } from '../../../ui/Switch.tsx'
 import { formatBytes } from '../../../util/units.ts'
 import { freeName, nameProblem, takenNames } from '../../names.ts'
 import { PoolField } from '../../volumes/PoolField.tsx'
+import { SHARED_POOL_LABEL, useProtectedPool } from '../../volumes/useProtectedPool.ts'
 import { wholeNumber } from '../create/draft.ts'
 import { type ExportedVm, packed } from './exported-vm.ts'
 import { ImportHardwareFields, ImportIdentityFields } from './ImportHardwareFields.tsx'
@@ -31,6 +32,7 @@ export function ImportVmDialog({ exported, onClose }: Props) {
   const [name, setName] = useState(() => freeName(preview.name, takenVms))
   const [typed, setTyped] = useState<{ cpus?: string; memory?: string }>({})
   const [poolId, setPoolId] = useState<string | null>(null)
+  const automaticLabel = useProtectedPool() && SHARED_POOL_LABEL
   const [verifyManifest, setVerifyManifest] = useState(true)
   const [start, setStart] = useState(false)
   const { cpus = String(preview.cpus), memory = String(preview.memoryMiB) } = typed
@@ -152,7 +154,7 @@ export function ImportVmDialog({ exported, onClose }: Props) {
               />
             </Field>
           ))}
-          <PoolField content="images" value={poolId} onChange={setPoolId} />
+          <PoolField content="images" automaticLabel={automaticLabel} value={poolId} onChange={setPoolId} />
           <ImportIdentityFields preview={preview} choices={choices} onChange={choose} />
           {hasManifest && <Switch label="Verify the manifest" checked={verifyManifest} onChange={setVerifyManifest} />}
           <Switch label="Start after import" checked={start} onChange={setStart} />

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import type { Snapshot, Vm } from '../../../../../mgmt/api-types.ts'
+import { nameBeforeRevert } from '../../../../../mgmt/src/vms/snapshots/snapshot-name.rules.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
@@ -15,15 +16,25 @@ function consequence(vm: Vm, resumes: boolean): string {
   return isOn(vm) ? 'The VM is stopped and started again.' : 'The VM stays off.'
 }
 
-/** Asks before the current state is replaced, and offers to keep it. */
-export function RevertSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Snapshot; onClose: () => void }) {
+type Props = { vm: Vm; snapshot: Snapshot; snapshots: readonly Snapshot[]; onClose: () => void }
+
+/** Asks before the current state is replaced, and keeps that unless the user discards it. */
+export function RevertSnapshot({ vm, snapshot, snapshots, onClose }: Props) {
   const [saves, setSaves] = useState(true)
-  const [name, setName] = useState(`Before reverting to ${snapshot.name}`.slice(0, 100))
+  const [name, setName] = useState(() =>
+    nameBeforeRevert(
+      snapshot.name,
+      snapshots.map(each => each.name),
+    ),
+  )
   const [wantsMemory, setWantsMemory] = useState(true)
   const { memory } = snapshot.config
   const { memoryProblem, warnings = [] } = snapshot.state
   const resumes = memory && wantsMemory && memoryProblem === undefined
-  const request = { ...(saves && { saveAs: name }), ...(memory && !resumes && { withoutMemory: true }) }
+  const request = {
+    ...(saves ? { saveAs: name } : { discardCurrentState: true }),
+    ...(memory && !resumes && { withoutMemory: true }),
+  }
   const revert = useAction({
     title: `Revert ${vm.name}`,
     run: () => snapshotApi.revert(vm.id, snapshot.id, request),

@@ -157,7 +157,9 @@ export function SnapshotsTab({ vm }: { vm: Vm }) {
       {panel?.kind === 'edit' && <EditSnapshot vm={vm} snapshot={panel.snapshot} onClose={close} />}
       {panel?.kind === 'clone' && <CloneVm vm={vm} snapshot={panel.snapshot} onClose={close} />}
       {panel?.kind === 'disk' && <CloneDisk snapshot={panel.snapshot} onClose={close} />}
-      {panel?.kind === 'revert' && <RevertSnapshot vm={vm} snapshot={panel.snapshot} onClose={close} />}
+      {panel?.kind === 'revert' && (
+        <RevertSnapshot vm={vm} snapshot={panel.snapshot} snapshots={query.data?.items ?? []} onClose={close} />
+      )}
     </div>
   )
 }
