@@ -14,8 +14,7 @@ const PAGES = [
   ['/help/answer-file', 'The answer file'],
   ['/help/management-network', 'Management network and firewall'],
   ['/help/metrics', 'Performance and metrics'],
-  // An address of a released version.
-  ['/help/clusters#when-hosts-fail', 'Quorum and host failures'],
+  ['/help/quorum', 'Quorum and host failures'],
   ['/help/updates', 'Updates'],
   ['/help/secure-boot', 'Secure Boot'],
   ['/help/boot-mirror', 'Boot mirror'],
@@ -150,12 +149,9 @@ describe('every page', () => {
     await opener.and(page.locator(':focus')).waitFor()
   })
 
-  it('opens a moved section of Help from its old address, and shows the pictures of the manual', async () => {
+  it('shows the pictures of the manual', async () => {
     const { page } = at.visitor
-    await page.goto('/help/console#factory-reset')
-    await page.waitForURL('**/help/console-menu#factory-reset')
-    await page.goto('/help/clusters#two-hosts')
-    await page.waitForURL('**/help/high-availability#two-hosts')
+    await page.goto('/help/high-availability#two-hosts')
     await page.getByRole('link', { name: 'A three-host cluster with HA' }).first().click()
     for (const name of [/^Three hosts with shared storage/, /^The cluster page/]) {
       const picture = page.getByRole('img', { name })

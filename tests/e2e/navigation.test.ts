@@ -40,15 +40,6 @@ it('the settings are chosen with the arrow keys, and found by the palette', asyn
   await at.visitor.screenshot('e2e navigation settings')
 })
 
-it('the former URLs of the account lead to it', async () => {
-  const { page } = at.visitor
-  await page.goto('/settings?tab=account')
-  await selectedTab('Profile')
-  await page.goto('/settings?tab=automation')
-  await heading('Account')
-  await selectedTab('Automation')
-})
-
 it('an administrator creates a personal token in the account', async () => {
   const { page } = at.visitor
   await openAccount(page, 'API tokens')

@@ -31,10 +31,6 @@ function git(release: Release, ...args: string[]): Buffer {
 export const releasedFile = (release: Release, path: string): string =>
   git(release, 'show', `${release}:${path}`).toString('utf8')
 
-/** The paths of what a release has in a folder. */
-export const releasedPaths = (release: Release, folder: string): string[] =>
-  git(release, 'ls-tree', '--name-only', release, `${folder}/`).toString('utf8').trim().split('\n')
-
 /** Writes these paths of a release below `directory`. */
 export function extractRelease(release: Release, paths: readonly string[], directory: string): void {
   execFileSync('tar', ['-x', '-C', directory], { input: git(release, 'archive', release, ...paths) })

@@ -2,13 +2,11 @@ import { basename } from 'node:path'
 import { expect, it } from 'vitest'
 import { renderDoc } from '../../ui/docs.ts'
 import { CHAPTERS } from '../../ui/src/pages/help/chapters.ts'
-import { movedTo } from '../../ui/src/pages/help/moved.ts'
 import { inRepo } from '../lib/paths.ts'
-import { RELEASES, releasedFile, releasedPaths } from '../lib/releases.ts'
 import { isTest, repoFiles, someOf, textOf } from './files.ts'
 
 const CONTENTS = 'docs/README.md'
-const isPage = (path: string) => /^(mgmt\/)?docs\/[^/]+\.md$/.test(path) && path !== CONTENTS
+const isPage = (path: string) => /^docs\/[^/]+\.md$/.test(path) && path !== CONTENTS
 const nameOf = (path: string) => basename(path, '.md')
 const pages = someOf(repoFiles().filter(isPage), 'pages')
 
@@ -31,26 +29,6 @@ it('the UI links to pages and sections that exist', () => {
     ),
   )
   expect(someOf(links, 'links').filter(link => !current.has(link))).toEqual([])
-})
-
-it.each(RELEASES)('the Help addresses of %s still open their content; others belong in moved.ts', release => {
-  const released = ['docs', 'mgmt/docs']
-    .flatMap(folder => releasedPaths(release, folder))
-    .filter(isPage)
-    .flatMap(path => addressesOf(path, releasedFile(release, path)))
-  const lost = someOf(released, 'addresses').filter(address => {
-    const [page = '', section = ''] = address.split('#')
-    return !current.has(movedTo(page, section) ?? address)
-  })
-  expect(lost).toEqual([])
-})
-
-it('no current address is redirected', () => {
-  const redirected = [...current].filter(address => {
-    const [page = '', section = ''] = address.split('#')
-    return movedTo(page, section) !== undefined
-  })
-  expect(redirected).toEqual([])
 })
 
 it(`${CONTENTS} has the same chapters and pages as Help`, () => {

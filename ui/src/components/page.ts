@@ -48,19 +48,9 @@ export function useSearchParam(name: string, fallback: string): [string, (value:
   return [value ?? fallback, next => replace(next === fallback ? [] : [next])]
 }
 
-/** Bookmarks from earlier versions have a JSON array in place of a repeated parameter. */
-function valuesOf(text: string): string[] {
-  try {
-    const list: unknown = JSON.parse(text)
-    return Array.isArray(list) ? list.map(String) : [text]
-  } catch {
-    return [text]
-  }
-}
-
 /** Several values in the URL, as a parameter that is repeated: the same array until they change. */
 export function useSearchList(name: string): [readonly string[], (values: readonly string[]) => void] {
   const json = useLocation({ select: ({ searchStr }) => JSON.stringify(new URLSearchParams(searchStr).getAll(name)) })
-  const values = useMemo(() => valuesOf(json).flatMap(valuesOf).filter(Boolean), [json])
+  const values = useMemo(() => (JSON.parse(json) as string[]).filter(Boolean), [json])
   return [values, useReplace(name)]
 }

@@ -7,7 +7,6 @@ import { PageHeader } from '../../ui/PageHeader.tsx'
 import { cx } from '../../util/cx.ts'
 import { paths } from '../../util/paths.ts'
 import { helpChapters, helpPages, type HelpPage as Page } from './help-pages.ts'
-import { movedTo } from './moved.ts'
 import { Notices } from './Notices.tsx'
 
 /** A help page. Links within the documentation open in the UI, and the section in the URL is scrolled to. */
@@ -102,9 +101,6 @@ function NoSuchPage() {
 /** Documentation for operators. */
 export function HelpPage() {
   const { name } = useParams({ strict: false }) as { name?: string }
-  const { hash } = useLocation()
-  const moved = name === undefined ? undefined : movedTo(name, hash)
-  if (moved !== undefined) return <Redirect key={moved} href={`/help/${moved}`} />
   const first = helpPages[0]
   if (name === undefined && first !== undefined) return <Redirect href={paths.help(first.name)} />
   const page = helpPages.find(each => each.name === name)

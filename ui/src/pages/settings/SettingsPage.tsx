@@ -4,6 +4,7 @@ import { Redirect } from '../../components/Link.tsx'
 import { usePage, useSearchParam } from '../../components/page.ts'
 import { PageHeader } from '../../ui/PageHeader.tsx'
 import { SideTabs } from '../../ui/SideTabs.tsx'
+import { paths } from '../../util/paths.ts'
 import { visitedSite } from '../../util/visited-site.ts'
 import { PermissionsTab } from '../permissions/PermissionsTab.tsx'
 import { CertificateTab } from './CertificateTab.tsx'
@@ -16,7 +17,7 @@ import { SsoTab } from './providers/SsoTab.tsx'
 import { SessionsTab } from './SessionsTab.tsx'
 import { SecretsTab } from './secrets/SecretsTab.tsx'
 import { SecurityTab } from './security/SecurityTab.tsx'
-import { movedToAccount, SETTINGS_TABS, type SettingsTab } from './settings-tabs.ts'
+import { ACCOUNT_TABS, SETTINGS_TABS, type SettingsTab } from './settings-tabs.ts'
 import { TokensTab } from './TokensTab.tsx'
 import { UsersTab } from './UsersTab.tsx'
 
@@ -40,8 +41,8 @@ const TABS = SETTINGS_TABS.map(tab => ({ ...tab, content: CONTENT[tab.id] }))
 export function SettingsPage() {
   usePage('Settings')
   const [tab, setTab] = useSearchParam('tab', 'users')
-  const moved = movedToAccount(tab, useMayEverywhere('settings:read'))
-  if (moved !== undefined) return <Redirect href={moved} />
+  const readsSettings = useMayEverywhere('settings:read')
+  if (!readsSettings) return <Redirect href={paths.account(ACCOUNT_TABS.find(({ id }) => id === tab)?.id)} />
   return (
     <>
       <PageHeader

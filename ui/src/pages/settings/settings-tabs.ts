@@ -1,5 +1,3 @@
-import { paths } from '../../util/paths.ts'
-
 /** The settings of the installation. The palette also finds a tab by its `words`. */
 export const SETTINGS_TABS = [
   { id: 'users', label: 'Users', group: 'Access', words: 'accounts two-factor policy' },
@@ -26,9 +24,3 @@ export const ACCOUNT_TABS = [
   { id: 'automation', label: 'Automation', words: 'lqx cli terraform ansible api reference' },
 ] as const
 export type AccountTab = (typeof ACCOUNT_TABS)[number]['id']
-
-/** The account was part of the settings. This is where such a URL leads now; undefined for one of the settings. */
-export function movedToAccount(tab: string, readsSettings: boolean): string | undefined {
-  if (readsSettings && tab !== 'account' && tab !== 'automation') return undefined
-  return paths.account(ACCOUNT_TABS.find(({ id }) => id === tab)?.id)
-}
