@@ -5852,6 +5852,8 @@ export type Router = {
     /** the host that carries the traffic of the uplink */
     activeHostId: string | null
     backends: LoadBalancerBackend[]
+    /** named by floating IPs and forwards, which are only reserved until a restore brings the VM back */
+    deletedVmIds?: string[] | undefined
     /** absent when there are none */
     virtualAddresses?: RouterVirtualAddress[] | undefined
   }
@@ -7809,6 +7811,10 @@ export type VmClone = {
   poolId?: string | undefined
   /** host for the clones; that of the original when absent. Another one needs a pool that it uses */
   hostId?: string | undefined
+  /** the current ones of the source when absent */
+  tags?: string[] | undefined
+  /** that of the source when absent; null at the top */
+  folderId?: string | null | undefined
   /** distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool */
   spread?: boolean | undefined
   /** needed when the VM got a fixed IP address by cloud-init: one for each clone, or `dhcp` */
@@ -7822,6 +7828,11 @@ export type VmClone = {
   /** without cloud-init, `user` is required */
   access?: GuestAccess | undefined
   start?: boolean | undefined
+}
+
+export type VmClonePreview = {
+  /** the schedules, backup jobs, security groups, and routers with load balancers that select the clone */
+  joins: ResourceRef[]
 }
 
 export type VmConfig = {
@@ -8095,6 +8106,18 @@ export type VmImportRequest = {
   url?: string | undefined
   /** SHA-256 or SHA-512 of the file at `url` */
   checksum?: string | undefined
+}
+
+export type VmIngress = {
+  type: 'floating-ip' | 'port-forward' | 'load-balancer' | 'route'
+  router: ResourceRef
+  /** that clients connect to; the destination of a route */
+  address: string
+  protocol?: 'tcp' | 'udp' | undefined
+  /** a port or a range, such as 8000-8010 */
+  ports?: string | undefined
+  /** false when other VMs can take this traffic */
+  isOnlyTarget: boolean
 }
 
 export type VmList = {
@@ -8415,6 +8438,22 @@ export type VmRecoveryPreview = {
     /** what it loses, one sentence each */
     changes: string[]
   }>
+}
+
+export type VmRelations = {
+  /** the VMs, and the volumes without a VM, whose backing files belong to its disks */
+  linkedClones: ResourceRef[]
+  /** of a linked clone: the VMs that have its backing files, or the volumes that they have left */
+  cloneSources: ResourceRef[]
+  /** they are deleted with it */
+  snapshots: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+  }>
+  ingress: VmIngress[]
+  /** why linked clones and sources may be missing from the lists */
+  problem: string | null
 }
 
 export type VmRestore = {
@@ -11230,6 +11269,18 @@ export interface Operations {
       response: Vm
       etag: true
     }
+    '/vms/{id}/clone-preview': {
+      request: {
+        params: {
+          id: string
+        }
+        query?: {
+          tag?: string[] | undefined
+          folderId?: string | undefined
+        }
+      }
+      response: VmClonePreview
+    }
     '/vms/{id}/cloud-init/user-data': {
       request: {
         params: {
@@ -11300,6 +11351,14 @@ export interface Operations {
         }
       }
       response: VmMoveOptions
+    }
+    '/vms/{id}/relations': {
+      request: {
+        params: {
+          id: string
+        }
+      }
+      response: VmRelations
     }
     '/vms/{id}/screenshot': {
       request: {
@@ -15458,12 +15517,13 @@ export interface Operations {
           id: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           deleteVolumes?: boolean | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
       }
-      response: TaskAccepted
+      response: VmRelations | TaskAccepted
     }
     '/vms/{id}/disks/{diskId}': {
       request: {

@@ -22,6 +22,8 @@ import { obstacleRoutes } from './obstacles/obstacle.routes.ts'
 import { bootOnceRoutes } from './power/boot-once.routes.ts'
 import type { RecoverableVmPort } from './recoverable/recoverable.port.ts'
 import { createRecoverableVms } from './recoverable/recoverable.ts'
+import { relationRoutes } from './relations/relations.routes.ts'
+import { createRelations } from './relations/relations.ts'
 import { followHeldSizes } from './resource-pools/held-sizes.ts'
 import { scheduleRestorer } from './schedule/schedule.restore.ts'
 import { secureBootRoutes } from './secure-boot/secure-boot.routes.ts'
@@ -47,6 +49,7 @@ export function vmsFeature(
   const openScreen = (id: string, signal: AbortSignal, holder: Holder) => service.openConsole(id, 'vnc', signal, holder)
   // Several simulations run on one computer.
   const viewers = createViewers(openScreen, core.log, sim && 0, () => ports.certificate.trustedContext())
+  const relations = createRelations(service.backups.context, service.snapshots, ports)
   const limits = migrationSettings(core)
   const incoming = createIncomingVms(
     service.backups.context,
@@ -60,8 +63,9 @@ export function vmsFeature(
     routes: [
       importRoutes(service),
       proxmoxBackupRoutes(service.proxmoxBackups),
-      vmRoutes(service),
+      vmRoutes(service, relations),
       bootOnceRoutes(service),
+      relationRoutes(relations),
       secureBootRoutes(service.secureBoot),
       windowsSetupRoutes(service.windowsSetup),
       viewerRoutes(service, viewers),

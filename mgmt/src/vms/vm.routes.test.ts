@@ -9,6 +9,7 @@ import { useSchemas } from '../core/http/serializer.ts'
 import { createServer } from '../core/http/server.ts'
 import { newId } from '../core/lib/id.ts'
 import { NETWORK_ID, testVms } from '../testing/vms.ts'
+import { createRelations } from './relations/relations.ts'
 import { SERIAL_MARKER } from './sim/serial.ts'
 import { vmRoutes } from './vm.routes.ts'
 
@@ -21,7 +22,10 @@ async function serve() {
   app.decorateRequest('stillAllowed', () => true)
   await app.register(websocket)
   // The schemas are zod's; only the provider type tells the compiler so.
-  await app.register(async scope => vmRoutes(t.service)(scope as unknown as Api), { prefix: '/api/v1' })
+  const relations = createRelations(t.service.backups.context, t.service.snapshots, {
+    routing: { plan: async () => [] },
+  })
+  await app.register(async scope => vmRoutes(t.service, relations)(scope as unknown as Api), { prefix: '/api/v1' })
   await app.listen({ host: '127.0.0.1', port: 0 })
   const { port } = app.server.address() as AddressInfo
   const call = async (method: string, path: string, body?: unknown, headers: Record<string, string> = {}) => {

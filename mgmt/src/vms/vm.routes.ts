@@ -18,6 +18,8 @@ import { updateRoutes } from './lifecycle/vm.update.routes.ts'
 import { VmMigrate, VmMoveOptions } from './migration/migration.schema.ts'
 import { overrideOf } from './power/memory-limit.routes.ts'
 import { MemoryLimitQuery, VmStartPreview } from './power/start.schema.ts'
+import { VmRelations } from './relations/relations.schema.ts'
+import type { RelationService } from './relations/relations.ts'
 import { scheduleRoutes } from './schedule/schedule.routes.ts'
 import { snapshotRoutes } from './snapshots/snapshot.routes.ts'
 import {
@@ -46,7 +48,7 @@ const ACTION_TEXT: Record<VmAction, string> = {
 }
 
 /** `/vms`: virtual machines, their power, devices and consoles. */
-export function vmRoutes(service: VmService): Routes {
+export function vmRoutes(service: VmService, relations: RelationService): Routes {
   return async api => {
     api.get(
       '/vms',
@@ -144,15 +146,17 @@ export function vmRoutes(service: VmService): Routes {
           operationId: 'deleteVm',
           tags: ['vms'],
           summary: 'Delete a VM',
+          description: 'A dry run responds with status 200 and what depends on the VM, or fails as the deletion would.',
           params: IdParams,
           querystring: VmDeleteQuery,
-          response: { 202: TaskAccepted },
+          response: { 200: VmRelations, 202: TaskAccepted },
         },
-        config: { permission: 'vms:write', audit: 'vm.delete' },
+        config: { permission: 'vms:write', audit: 'vm.delete', dryRun: true },
       },
       async (request, reply) => {
         const { id } = request.params
         requireIfMatch(request, service.get(id).revision)
+        if (isDryRun(request)) return await relations.previewDeletion(id, request.query.deleteVolumes === 'true')
         const task = await service.remove(id, request.query.deleteVolumes === 'true', requestorOf(request))
         return accepted(reply, task, id)
       },

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import {
   Description,
+  DryRunQuery,
   Id,
   listOf,
   Name,
@@ -321,6 +322,8 @@ export const VmClone = z.strictObject({
   hostId: adminOnly(Id).optional().meta({
     description: 'host for the clones; that of the original when absent. Another one needs a pool that it uses',
   }),
+  tags: open(TagsInput).optional().meta({ description: 'the current ones of the source when absent' }),
+  folderId: FolderId.meta({ description: 'that of the source when absent; null at the top' }),
   spread: open(z.boolean().optional()).meta({
     description: 'distribute the clones evenly over all suitable hosts, instead of `hostId`; needs a shared pool',
   }),
@@ -346,6 +349,7 @@ export const VmClone = z.strictObject({
 export type VmClone = z.infer<typeof VmClone>
 
 export const VmDeleteQuery = z.strictObject({
+  ...DryRunQuery.shape,
   deleteVolumes: open(z.enum(['true', 'false']).default('true')).meta({
     description: 'also delete the volumes that were created for it; one that was only attached is always kept',
   }),

@@ -4,12 +4,14 @@ import { useNavigateTo } from '../components/Link.tsx'
 import { useAction } from '../components/useAction.ts'
 import { ReplicateVms } from '../pages/backups/replication/ReplicateVms.tsx'
 import { ExportDialog } from '../pages/exports/ExportDialog.tsx'
+import { reportBulk } from '../pages/vms/bulk.ts'
 import { CloneVm } from '../pages/vms/CloneVm.tsx'
 import { DeleteVmsDialog } from '../pages/vms/DeleteVmsDialog.tsx'
 import { EditTags } from '../pages/vms/EditTags.tsx'
 import { MoveVms } from '../pages/vms/folders/MoveVms.tsx'
 import { MoveToPool } from '../pages/vms/MoveToPool.tsx'
 import { MigrateDialog } from '../pages/vms/move/MigrateDialog.tsx'
+import { deleteAll, type Related } from '../pages/vms/relations.ts'
 import { snapshotApi } from '../pages/vms/snapshots/snapshot-api.ts'
 import { requestOf } from '../pages/vms/snapshots/snapshot-draft.ts'
 import { TakeSnapshot } from '../pages/vms/snapshots/TakeSnapshot.tsx'
@@ -72,7 +74,6 @@ export function Tag(props: Props) {
 
 export function Delete(props: Props) {
   const { items, item, skipped, onClose, onDone } = props
-  const forEach = useForEach(props, 'Delete')
   const go = useNavigateTo()
   const isOnItsPage = useLocation().pathname === paths.vm(item.id)
   const remove = useAction({
@@ -82,9 +83,16 @@ export function Delete(props: Props) {
     refresh: [['vms'], ['tasks']],
     onSuccess: () => (isOnItsPage ? go(paths.vms()) : onDone()),
   })
-  const confirmed = (withDisks: boolean) => {
-    if (items.length > 1) return forEach(vm => vmApi.delete(vm.id, withDisks))
-    remove.mutate(withDisks)
+  const removeAll = useAction({
+    title: 'Delete',
+    run: async ([withDisks, related]: [boolean, readonly Related[]]) =>
+      reportBulk(await deleteAll(related, withDisks), 'Delete'),
+    refresh: [['vms'], ['tasks']],
+    onSuccess: onDone,
+  })
+  const confirmed = (withDisks: boolean, related: readonly Related[]) => {
+    if (items.length > 1) removeAll.mutate([withDisks, related])
+    else remove.mutate(withDisks)
     onClose()
   }
   return <DeleteVmsDialog vms={items} skipped={skipped} onClose={onClose} onDelete={confirmed} />

@@ -36,7 +36,8 @@ export const connectTo =
       await api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId: nic.id }, body: { networkId } })
   }
 
-async function succeeded(id: string): Promise<void> {
+/** Waits for a task, and throws unless it succeeds. */
+export async function succeeded(id: string): Promise<void> {
   for (;;) {
     const task = await api('GET', '/tasks/{id}', { params: { id }, query: { wait: 20 } })
     if (task.status === 'succeeded') return

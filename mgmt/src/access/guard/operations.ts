@@ -54,7 +54,7 @@ export const OPERATIONS: ReadonlyMap<string, Operation> = new Map([
   ...each({ on: 'container' }, 'cloneVm cloneVolume'),
   ...each(
     { on: 'resource' },
-    'getVm updateVm deleteVm exportVm getVmUserData getVmMetrics moveVmDisks',
+    'getVm updateVm deleteVm exportVm getVmUserData getVmMetrics moveVmDisks getVmRelations previewVmClone',
     'startVm shutdownVm stopVm rebootVm resetVm bootVmOnce pauseVm resumeVm',
     'openSerialConsole openVncConsole createVmViewerFile getVmScreenshot',
     'addVmDisk updateVmDisk removeVmDisk addVmNic updateVmNic removeVmNic',

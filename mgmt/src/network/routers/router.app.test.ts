@@ -182,10 +182,32 @@ describe('the API of routers', () => {
     expect(await backends()).toEqual(['app'])
   })
 
-  it('is degraded, with an alert, by a stopped backend and by a deleted VM, and can still be changed', async () => {
+  it('tells a VM what leads to it, and which load balancers its clones join', async () => {
+    const ingress = async (vm: string) => (await send('GET', `vms/${vm}/relations`)).ingress
+    const router = { name: 'edge' }
+    expect(await ingress('web')).toMatchObject([{ type: 'floating-ip', address: '203.0.113.11', router }])
+    expect(await ingress('app')).toMatchObject([
+      { type: 'port-forward', address: '203.0.113.10', protocol: 'tcp', ports: '22' },
+      { type: 'load-balancer', address: '10.90.2.3', ports: '80', isOnlyTarget: true },
+      { type: 'route', address: '172.16.0.0/16' },
+    ])
+    expect((await send('GET', 'vms/web/clone-preview?tag=app')).joins).toMatchObject([router])
+    expect((await send('GET', 'vms/lone/clone-preview?tag=app')).joins).toEqual([])
+  })
+
+  it('keeps the floating IP of a deleted VM reserved, and stays active', async () => {
+    const { id } = await send('GET', 'vms/web')
+    await run('POST', 'vms/web/actions/stop', {})
+    await run('DELETE', 'vms/web')
+    await expect.poll(state, patient).toMatchObject({ status: 'active', problem: null, deletedVmIds: [id] })
+  })
+
+  it('is degraded, with an alert, by a stopped backend and by a VM that has left, and can still be changed', async () => {
     await run('POST', 'vms/app/actions/stop', {})
     await expect.poll(async () => (await state()).problem, patient).toContain('No backend of the load balancer "api"')
-    await run('DELETE', 'vms/app')
+    const [nic] = (await send('GET', 'vms/app')).config.nics
+    await send('DELETE', `vms/app/nics/${nic.id}`)
+    await expect.poll(async () => (await state()).backends, patient).toEqual([])
     expect(routerProblems(await send('PATCH', 'routers/edge', { loadBalancers: [] }))).toMatchObject([
       { title: 'Router edge is degraded', message: expect.stringContaining('forward of TCP port 22 leads to a VM') },
     ])

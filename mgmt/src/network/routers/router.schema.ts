@@ -161,6 +161,9 @@ export const Router = z.strictObject({
     problem: z.string().nullable(),
     activeHostId: Id.nullable().meta({ description: 'the host that carries the traffic of the uplink' }),
     backends: z.array(LoadBalancerBackend),
+    deletedVmIds: z.array(Id).optional().meta({
+      description: 'named by floating IPs and forwards, which are only reserved until a restore brings the VM back',
+    }),
     virtualAddresses: z.array(RouterVirtualAddress).optional().meta({ description: 'absent when there are none' }),
   }),
   createdAt: Timestamp,

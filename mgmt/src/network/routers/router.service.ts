@@ -3,6 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { vmKind } from '../../vms/vm.kind.ts'
 import type { NetworkService } from '../network.service.ts'
 import { networkRecords } from '../network.store.ts'
 import { tunnelKeyOf } from '../overlay/overlay.rules.ts'
@@ -58,11 +59,14 @@ export function createRouterService(
     async view(routers): Promise<Router[]> {
       const plan = await routing.planner()
       const unwell = (await networks.list()).map(networks.view).filter(({ state }) => state.problem !== null)
+      const vmIds = new Set(await readKind(core.store, vmKind).ids())
       return routers.map(({ revision: _, ...router }) => {
-        const { networkIds, uplink } = router.config
+        const { networkIds, uplink, floatingIps, portForwards } = router.config
+        const named = new Set([...floatingIps, ...portForwards].flatMap(({ vmId }) => vmId ?? []))
         const network = unwell.find(({ id }) => networkIds.includes(id) || id === uplink?.networkId)
         const state = stateOf(plan(router), {
           isNew: Date.now() - Date.parse(router.updatedAt) < TIMES.takeOverMs,
+          deletedVmIds: [...named.difference(vmIds)],
           networkProblem: network && `Network "${network.name}": ${network.state.problem}`,
         })
         return { ...router, state }

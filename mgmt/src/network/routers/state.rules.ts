@@ -11,6 +11,8 @@ export interface Circumstances {
   readonly isNew: boolean
   /** What is wrong with one of its networks. */
   readonly networkProblem: string | undefined
+  /** The VMs that its entries name, and that do not exist. The entries stay, because a restore can bring a VM back. */
+  readonly deletedVmIds: string[]
 }
 
 const NO_GATEWAY =
@@ -32,8 +34,12 @@ function balancerProblem({ name, backends }: PlannedBalancer): string[] {
   ]
 }
 
-function targetProblems({ networks, floatingIps, portForwards, routes }: PlannedRouter): string[] {
-  const isLost = ({ target }: { target: unknown }) => target === undefined
+function targetProblems(
+  { networks, floatingIps, portForwards, routes }: PlannedRouter,
+  deletedVmIds: string[],
+): string[] {
+  const isLost = ({ target, vmId }: { target: unknown; vmId?: string | null }) =>
+    target === undefined && !deletedVmIds.includes(vmId ?? '')
   return [
     ...floatingIps.filter(each => isLost(each) && each.vmId !== null).map(each => `floating IP ${each.address}`),
     ...portForwards.filter(isLost).map(each => `forward of ${each.protocol.toUpperCase()} port ${rangeText(each)}`),
@@ -66,18 +72,21 @@ function virtualAddressesOf({ networks }: PlannedRouter): Pick<Router['state'], 
   return all.length === 0 ? {} : { virtualAddresses: all }
 }
 
-export function stateOf(router: PlannedRouter, { isNew, networkProblem }: Circumstances): Router['state'] {
+export function stateOf(
+  router: PlannedRouter,
+  { isNew, networkProblem, deletedVmIds }: Circumstances,
+): Router['state'] {
   const { uplink, loadBalancers, vpn } = router
   const backends = loadBalancers.flatMap(({ id, backends: own }) =>
     own.map(({ vmId, vmName, address, healthy }) => ({ loadBalancerId: id, vmId, vmName, address, healthy })),
   )
-  const lists = { backends, ...virtualAddressesOf(router) }
+  const lists = { backends, ...virtualAddressesOf(router), ...(deletedVmIds.length > 0 && { deletedVmIds }) }
   if (uplink?.isUp === false)
     return { status: isNew ? 'starting' : 'down', problem: isNew ? null : NO_GATEWAY, activeHostId: null, ...lists }
   const problems = [
     networkProblem ?? [],
     (vpn && vpnProblem(vpn)) ?? [],
-    targetProblems(router),
+    targetProblems(router, deletedVmIds),
     virtualAddressProblems(router),
     loadBalancers.flatMap(balancerProblem),
   ].flat()

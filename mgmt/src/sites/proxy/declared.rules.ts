@@ -89,7 +89,7 @@ export const OPEN_TO_SITES = operations(
   'deleteVmSnapshot updateVmSnapshot revertToVmSnapshot getVmWindowsSetup listResourcePools createResourcePool',
   'deleteResourcePool getResourcePool updateResourcePool listSchedules createSchedule deleteSchedule getSchedule',
   'updateSchedule getGuest addGuestSshKeys freezeGuest runGuestCommand setGuestPassword setGuestTime thawGuest',
-  'readGuestFile writeGuestFile',
+  'readGuestFile writeGuestFile getVmRelations previewVmClone',
   // Projects
   'transferImage transferNetwork getPrices setPrices listProjects createProject deleteProject getProject',
   'updateProject getProjectQuota setProjectQuota getProjectUsage exportProjectUsage getUsage exportUsage transferVm',

@@ -9,18 +9,12 @@ import { localVolume, type StorageContext } from '../storage.context.ts'
 import { hasFiles, type VolumeDriver } from '../storage.driver.ts'
 import type { DiskFile } from '../storage.port.ts'
 import { checkNewVolume, reserveReached, usableBytesIn } from '../storage.rules.ts'
-import type { LayerPort, VolumeLayer } from './layer.port.ts'
+import type { LayerPort } from './layer.port.ts'
+import { builtOn } from './layer.rules.ts'
 import { undoVolume } from './volume.undo.ts'
 
 /** With less, a guest that writes would pause again at once. */
 const ENOUGH_BYTES = 256 * 1024 ** 2
-
-/** Other volumes that use files of this one as backing files. */
-export function builtOn(layers: readonly VolumeLayer[], volumeId: string): string[] {
-  const own = new Set(layers.filter(layer => layer.volumeId === volumeId).map(layer => layer.path))
-  const built = layers.filter(({ volumeId: id, base }) => id !== volumeId && base !== undefined && own.has(base.path))
-  return [...new Set(built.map(layer => layer.volumeId))]
-}
 
 /** The files that volumes consist of, by the volume that they belong to. */
 export function createLayerService(context: StorageContext): LayerPort {

@@ -93,7 +93,12 @@ export async function cloneVm(
   context.assertCan('snapshot', original)
   context.checks.host(original.hostId)
   const saved = wanted.snapshotId === undefined ? undefined : await snapshots.settingsOf(original.id, wanted.snapshotId)
-  const config = withCurrentSettings(original.config, (saved ?? original).config)
+  const { folderId: inherited, ...settings } = withCurrentSettings(original.config, (saved ?? original).config)
+  const { folderId = inherited, tags = settings.tags } = wanted
+  if (wanted.folderId) await context.checks.folder(wanted.folderId)
+  for (const { networkId } of wanted.tags ? settings.nics : [])
+    await context.checks.network(networkId, { vmId: '', projectId: original.projectId, tags })
+  const config = { ...settings, tags, ...(folderId && { folderId }) }
   const source = await settingsToCopy(core.store, { ...original, config }, original, by)
   if (source.disks.length === 0)
     throw new ApiError('illegal_state', `${original.name} has no disk to clone. Create a new VM instead.`)

@@ -251,6 +251,13 @@ async function checkMedia(context: Pick<VmContext, 'checks' | 'tools'>, wanted: 
   return images.find(image => image !== undefined)
 }
 
+/** Throws what `deleteVm` would throw before it starts its task. */
+export async function checkDelete(context: Context, record: StoredVm, deleteVolumes: boolean): Promise<void> {
+  context.assertCan('delete', record)
+  if (deleteVolumes && context.core.tasks.hasHold(record.id, DISPUTED)) throw new ApiError('illegal_state', IN_DISPUTE)
+  if (deleteVolumes && record.phase === 'ready') await refuseOriginal(context, record, ownDisks(record.config.disks))
+}
+
 /**
  * Deletes a VM that is off, with the volumes that were created for it unless they are to be kept. When its creation
  * failed, those are always deleted.
@@ -261,9 +268,7 @@ export async function deleteVm(
   deleteVolumes: boolean,
   by: Requestor,
 ): Promise<Task> {
-  context.assertCan('delete', record)
-  if (deleteVolumes && context.core.tasks.hasHold(record.id, DISPUTED)) throw new ApiError('illegal_state', IN_DISPUTE)
-  if (deleteVolumes && record.phase === 'ready') await refuseOriginal(context, record, ownDisks(record.config.disks))
+  await checkDelete(context, record, deleteVolumes)
   const run = async (task: TaskContext) => {
     if (record.phase === 'creating') return await undoCreate(context, record.id, task)
     await runSteps(context.tools, record.id, planDelete(record.config, deleteVolumes), task)

@@ -14,7 +14,7 @@ function FloatingIpDialog(props: EntryProps<'floatingIps'>) {
   const { form, dialog, errorOf } = useEntryForm('floatingIps', props, {
     toDraft: entry => ({
       address: entry?.address ?? '',
-      vmId: entry?.vmId ?? null,
+      vmId: entry?.vmId && !router.state.deletedVmIds?.includes(entry.vmId) ? entry.vmId : null,
       isVirtual: entry?.targetAddress !== undefined,
       targetAddress: entry?.targetAddress ?? router.state.virtualAddresses?.[0]?.address ?? '',
     }),

@@ -17,6 +17,7 @@ import { poolOption } from '../volumes/PoolField.tsx'
 import { accessIssues, accessOf, CloneAccess } from './CloneAccess.tsx'
 import { addressProblem, addressRequest, CloneAddresses } from './CloneAddresses.tsx'
 import { CloneHost, SPREAD } from './CloneHost.tsx'
+import { ClonePlace, type Place } from './ClonePlace.tsx'
 import type { AccessDraft } from './cloud-init/AccessFields.tsx'
 import { wholeNumber } from './create/draft.ts'
 import { vmApi } from './vm-api.ts'
@@ -47,6 +48,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
     hostId === SPREAD
       ? poolsOfHosts(allPools, [vm.state.hostId]).filter(({ config }) => config.shared)
       : poolsOfHosts(allPools, [hostId])
+  const [place, setPlace] = useState<Place>({})
   const [start, setStart] = useState(false)
   const [addresses, setAddresses] = useState<string[]>([])
   const { cloudInit } = vm.config
@@ -74,6 +76,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
         count: number ?? 1,
         linked: kind === 'linked',
         start,
+        ...place,
         ...(snapshot && { snapshotId: snapshot.id }),
         ...(kind === 'full' && poolId !== '' && { poolId }),
         ...(isElsewhere && (hostId === SPREAD ? { spread: true } : { hostId })),
@@ -109,6 +112,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
       <Field label="Number of clones">
         <Input inputMode="numeric" value={count} onChange={event => setCount(event.target.value)} />
       </Field>
+      <ClonePlace vm={vm} place={place} onChange={setPlace} />
       <CloneAddresses cloudInit={cloudInit} typed={addresses} onChange={setAddresses} count={number || 1} />
       <RadioCards
         label="Disks"
@@ -119,7 +123,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
           {
             value: 'linked',
             label: 'Linked clone',
-            description: 'Ready immediately; stores only changes. The source VM cannot be deleted before its clones.',
+            description: 'Ready immediately; stores only changes. The source’s disks cannot be deleted before it.',
           },
         ]}
       />

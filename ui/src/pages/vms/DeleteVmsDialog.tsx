@@ -1,10 +1,12 @@
-import { useRef, useState } from 'react'
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import type { Vm } from '../../../../mgmt/api-types.ts'
-import { FormDialog } from '../../components/FormDialog.tsx'
+import { FRESH } from '../../plan/check.ts'
+import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
-import { TypedPhrase } from '../../ui/TypedPhrase.tsx'
 import { plural } from '../../util/units.ts'
 import { NameList, SkippedNotice } from './NameList.tsx'
+import { deletionPlan, type Related, readRelations, remainingClones } from './relations.ts'
 import { vmApi } from './vm-api.ts'
 
 type Props = {
@@ -12,7 +14,7 @@ type Props = {
   /** How many of the selected cannot be deleted now. */
   skipped?: number
   onClose: () => void
-  onDelete: (deleteVolumes: boolean) => void
+  onDelete: (deleteVolumes: boolean, related: readonly Related[]) => void
 }
 
 function diskHint(disks: number, deleted: boolean): string {
@@ -22,28 +24,34 @@ function diskHint(disks: number, deleted: boolean): string {
     : 'They are kept as volumes that other VMs can use.'
 }
 
-/** Asks before VMs are deleted; the user has to type the VM's name, or their number. */
+/** Shows what depends on VMs before they are deleted; the user has to type the VM's name, or their number. */
 export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) {
-  const [typed, setTyped] = useState('')
   const [withDisks, setWithDisks] = useState(true)
-  const input = useRef<HTMLInputElement>(null)
+  const check = useQuery({
+    queryKey: ['vm-deletion', vms.map(({ id }) => id)],
+    queryFn: () => readRelations(vms),
+    ...FRESH,
+  })
+  const related = check.data ?? []
   const [only] = vms
   const single = vms.length === 1 && only !== undefined
-  const phrase = single ? only.name : `delete ${vms.length}`
   const disks = vms.reduce((sum, vm) => sum + vm.config.disks.length, 0)
+  const isBlocked = withDisks && remainingClones(related).length > 0
+  const blocked = 'Delete the linked clones first, or keep the disks'
   return (
-    <FormDialog
+    <PlanDialog
       requests={() => vms.map(vm => vmApi.delete(vm.id, withDisks))}
       role="alertdialog"
-      size="sm"
       onClose={onClose}
       title={single ? `Delete ${only.name}?` : `Delete ${plural(vms.length, 'virtual machine')}?`}
       description="This cannot be undone."
-      initialFocus={input}
+      check={check}
+      plan={check.data && deletionPlan(check.data)}
+      typeName={single ? only.name : `delete ${vms.length}`}
       action="Delete"
-      reason={typed === phrase ? null : `Type ${phrase} to confirm`}
+      reason={isBlocked ? blocked : null}
       danger
-      onSubmit={() => onDelete(withDisks)}
+      onSubmit={() => onDelete(withDisks, related)}
     >
       {!single && <NameList names={vms.map(vm => vm.name)} />}
       <SkippedNotice count={skipped} />
@@ -52,10 +60,9 @@ export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) 
           checked={withDisks}
           onChange={setWithDisks}
           label={`Also delete ${single ? 'its' : 'their'} ${disks === 1 ? 'disk' : plural(disks, 'disk')}`}
-          hint={diskHint(disks, withDisks)}
+          hint={isBlocked ? <span className="text-bad">{blocked}.</span> : diskHint(disks, withDisks)}
         />
       )}
-      <TypedPhrase ref={input} phrase={phrase} typed={typed} onChange={setTyped} />
-    </FormDialog>
+    </PlanDialog>
   )
 }

@@ -46,7 +46,7 @@ export const vmApi = {
     api('PATCH', '/vms/{id}', { params: { id }, query, body, ifMatch }),
   /** The user has confirmed the VM by name, so any ETag is accepted. */
   delete: (id: string, deleteVolumes: boolean) =>
-    api('DELETE', '/vms/{id}', { params: { id }, query: { deleteVolumes }, ifMatch: '*' }),
+    api('DELETE', '/vms/{id}', { params: { id }, query: { deleteVolumes }, ifMatch: '*' }) as Promise<TaskAccepted>,
   addDisk: (id: string, body: DiskRequest) => api('POST', '/vms/{id}/disks', { params: { id }, body }),
   removeDisk: (id: string, diskId: string, deleteVolume: boolean) =>
     api('DELETE', '/vms/{id}/disks/{diskId}', { params: { id, diskId }, query: { deleteVolume } }),

@@ -12,6 +12,7 @@ import { WindowsSetupNotice } from '../windows/WindowsSetupNotice.tsx'
 import { CertificatesNotice } from './CertificatesNotice.tsx'
 import { CustomisationNotice } from './CustomisationNotice.tsx'
 import { LostHostNotice } from './LostHostNotice.tsx'
+import { RelationsCard } from './RelationsCard.tsx'
 import { Screenshot } from './Screenshot.tsx'
 import { VmCharts } from './VmCharts.tsx'
 import { VmPaths } from './VmPaths.tsx'
@@ -47,6 +48,7 @@ export function SummaryTab({ vm, onConsole }: { vm: Tagged<Vm>; onConsole: () =>
           </div>
         </div>
       </div>
+      {!isLost && vm.state.phase === 'ready' && <RelationsCard vm={vm} />}
       {seesHosts && <VmPaths vm={vm} isLost={isLost} />}
       <BottlenecksCard vm={vm} />
       {vm.state.power !== 'unknown' && !vm.config.template && <VmCharts vm={vm} />}
