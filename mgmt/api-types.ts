@@ -1839,6 +1839,8 @@ export type FeedInstallRequest = {
   version: string
   /** In a cluster, migrate VMs if possible; the others are shut down, and start again after the restart */
   moveVms?: boolean | undefined
+  /** stop the VMs that do not shut down in time, instead of failing */
+  force?: boolean | undefined
 }
 
 export type FenceMethod = 'scsi-reservation' | 'ceph-blocklist'
@@ -2189,7 +2191,7 @@ export type GuestPasswordChange = {
 }
 
 export type GuestShutdown = {
-  /** Total time for all VMs to shut down; those still running are then forced off */
+  /** Time for a VM to shut down, for each 32 GiB of its memory. In a power outage, and with the power button, the total for all VMs, which are then stopped */
   timeoutSeconds: number
 }
 
@@ -2328,6 +2330,8 @@ export type Host = {
 
 export type HostActionRequest = {
   confirmName: string
+  /** stop the VMs that do not shut down in time, instead of failing */
+  force?: boolean | undefined
 }
 
 export type HostDisk = {
@@ -4824,7 +4828,7 @@ export type PoolCreate = {
   passphrase?: string | undefined
   /** store a second key on the host, to unlock the pool automatically; requires an encrypted system disk */
   unlockAutomatically?: boolean | undefined
-  /** with false, a Ceph pool refuses to mix hard disks and SSDs; by default, it reports that as a problem */
+  /** lets a Ceph pool have both hard disks and SSDs, which is otherwise refused */
   allowMixedDisks?: boolean | undefined
 }
 
@@ -4838,7 +4842,7 @@ export type PoolDisks = {
   disks: string[]
   /** passphrase of an encrypted pool; never stored */
   passphrase?: string | undefined
-  /** with false, a Ceph pool refuses to mix hard disks and SSDs; by default, it reports that as a problem */
+  /** lets a Ceph pool have both hard disks and SSDs, which is otherwise refused */
   allowMixedDisks?: boolean | undefined
 }
 
@@ -5802,6 +5806,8 @@ export type RollingRequest = {
   update?: boolean | undefined
   /** Move VMs to other hosts if possible; the others are shut down, and start again after the restart */
   moveVms?: boolean | undefined
+  /** stop the VMs that do not shut down in time, instead of failing */
+  force?: boolean | undefined
 }
 
 export type RollingRestart = {
@@ -12240,6 +12246,7 @@ export interface Operations {
           moveVms?: boolean | undefined
           copyDisks?: boolean | undefined
           maxShutdowns?: number | undefined
+          force?: boolean | undefined
           acceptLoss?: string | undefined
         }
         idempotencyKey?: string

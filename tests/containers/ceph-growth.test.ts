@@ -48,7 +48,7 @@ onContainers('two hosts with one disk each', options, hosts => {
     await classify('ssd', '0')
     await classify('hdd', '1')
     expect((await site.problem('MIXED_DISKS')).advice).toMatch(/^This concerns disk 1 [^,]*of bravo\./)
-    const refused = site.act(hosts.first, 'add-disks', { disks: ['sdc'], allowMixedDisks: false })
+    const refused = site.act(hosts.first, 'add-disks', { disks: ['sdc'] })
     await expect(refused).rejects.toThrow('both hard disks and SSDs')
     await classify('ssd', '1')
     expect((await site.state()).problems.map(({ code }) => code)).not.toContain('MIXED_DISKS')

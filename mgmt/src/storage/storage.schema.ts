@@ -96,7 +96,7 @@ const CephKey = z
   .meta({ description: 'key of the user of an existing Ceph cluster; never returned' })
 
 const allowMixedDisks = z.boolean().optional().meta({
-  description: 'with false, a Ceph pool refuses to mix hard disks and SSDs; by default, it reports that as a problem',
+  description: 'lets a Ceph pool have both hard disks and SSDs, which is otherwise refused',
 })
 
 export const PoolCreate = z.strictObject({

@@ -84,7 +84,7 @@ export function feedInstaller(
     if (next === version) throw refused(`Version ${version} is installed. Restart the host to run it.`)
   }
 
-  return async ({ version, moveVms }, requestor) => {
+  return async ({ version, ...choices }, requestor) => {
     const release = await feed.release(version)
     const isCluster = (await ports.cluster.get()).members.length > 1
     await requireReady(version, isCluster)
@@ -93,7 +93,7 @@ export function feedInstaller(
     return await tasks.start({ ...spec, requestor: requestor.name }, async context => {
       await download(release, context)
       if (!isCluster) return await install(requestor, context)
-      await ports.rolling.begin({ update: true, moveVms }, requestor)
+      await ports.rolling.begin({ update: true, ...choices }, requestor)
       context.log('The rolling update has started')
     })
   }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { Timestamp } from '../core/api/common.schema.ts'
+import { FORCE } from '../host/guest-shutdown/guest-shutdown.schema.ts'
 import { UpdateFetchRequest, Version } from '../host/updates/update.schema.ts'
 
 export const FeedUrl = z.string().trim().pipe(UpdateFetchRequest.shape.url)
@@ -61,5 +62,6 @@ export const FeedInstallRequest = z.strictObject({
   moveVms: z.boolean().default(true).meta({
     description: 'In a cluster, migrate VMs if possible; the others are shut down, and start again after the restart',
   }),
+  force: z.boolean().optional().meta(FORCE),
 })
 export type FeedInstallRequest = z.infer<typeof FeedInstallRequest>

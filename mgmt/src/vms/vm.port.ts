@@ -53,15 +53,21 @@ export interface MemoryUsagePort {
   killedOn(hostId: string): KilledVm[]
 }
 
+export interface RunningGuest {
+  id: string
+  name: string
+  isPaused: boolean
+  startPosition?: number | undefined
+  memoryMiB?: number | undefined
+}
+
 /** Guests of a host, for its shutdown. */
 export interface GuestPort {
   /**
    * Running VMs on this host, including those of other tools. Throws `unavailable` while the hypervisor does not
    * respond.
    */
-  running(
-    hostId: string,
-  ): Promise<{ id: string; name: string; isPaused: boolean; startPosition?: number | undefined }[]>
+  running(hostId: string): Promise<RunningGuest[]>
   /** Waits until the VMs that come to this host by post-copy are among `running`, or for `forMs`. */
   awaitArrivals(hostId: string, task: Pick<TaskContext, 'signal' | 'log'>, forMs?: number): Promise<void>
   /** `shutdown` asks the guest and may not return until it has shut down; `stop` forces it off. */

@@ -12,6 +12,6 @@ const SIM_POLL_MS = 500
 export function rollingRestartFeature(context: FeatureContext, ports: Ports): Feature<RollingService> {
   const plans = planStore(context.core.store)
   const worker = createRollingWorker(context, ports, plans, ownHost(context, ports), context.sim && SIM_POLL_MS)
-  const service = createRollingService(context.core.hostId, plans, rollingChecks(context, ports), worker)
+  const service = createRollingService(context.core, plans, rollingChecks(context, ports), worker)
   return { service, routes: [rollingRoutes(service)], background: { 'restart of all hosts': service } }
 }

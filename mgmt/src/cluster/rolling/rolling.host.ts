@@ -59,8 +59,8 @@ export function ownHost({ core, health }: FeatureContext, ports: Ports): OwnHost
       }
       await done(ports.updates.install(id, false, by))
     },
-    enterMaintenance: ({ moveVms, shutdownVmIds, requestor }) =>
-      done(ports.maintenance.enter(id, { name: requestor }, { moveVms, shutdownVmIds })),
+    enterMaintenance: ({ moveVms, shutdownVmIds, force, requestor }) =>
+      done(ports.maintenance.enter(id, { name: requestor }, { moveVms, shutdownVmIds, force })),
     exitMaintenance: requestor => done(ports.maintenance.exit(id, { name: requestor })),
     setPlannedDowntime: isAbsent => ports.storage.setPlannedDowntime(isAbsent),
     reboot: requestor => done(ports.hosts.act(id, 'reboot', ports.hosts.hostName(id), { name: requestor })),

@@ -105,6 +105,7 @@ export const viewOf = ({
   sourceId: __,
   taskHostId: ___,
   shutdownVmIds: _ids,
+  force: _force,
   hosts,
   ...plan
 }: Plan): RollingRestart => ({

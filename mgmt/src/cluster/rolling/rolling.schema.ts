@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { Obstacle } from '../../core/api/obstacle.schema.ts'
+import { FORCE } from '../../host/guest-shutdown/guest-shutdown.schema.ts'
 
 export const RollingStep = z.enum(['waiting', 'preparing', 'emptying', 'restarting', 'returning', 'done'])
 export type RollingStep = z.infer<typeof RollingStep>
@@ -57,15 +58,18 @@ export const Plan = z.strictObject({
   taskHostId: Id,
   /** With `moveVms`: the VMs that could not be live migrated when a user began or continued it. Requires level 4. */
   shutdownVmIds: z.array(z.string()).optional(),
+  /** Guests that do not shut down are stopped. Requires level 5. */
+  force: z.boolean().optional(),
   hosts: z.array(Turn),
 })
 export type Plan = z.infer<typeof Plan>
 
 export const RollingRequest = z.strictObject({
   update: z.boolean().default(false).meta({ description: 'Install the update that was uploaded to this host' }),
-  moveVms: z.boolean().default(false).meta({
+  moveVms: z.boolean().default(true).meta({
     description: 'Move VMs to other hosts if possible; the others are shut down, and start again after the restart',
   }),
+  force: z.boolean().optional().meta(FORCE),
 })
 export type RollingRequest = z.infer<typeof RollingRequest>
 

@@ -1,5 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
-import type { Requestor, Service } from '../../core/api/ports.ts'
+import type { Core, Requestor, Service } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { RollingChecks } from './rolling.check.ts'
 import type { RollingPort } from './rolling.port.ts'
@@ -19,7 +19,7 @@ export interface RollingService extends Service, RollingChecks, RollingPort {
 }
 
 export function createRollingService(
-  hostId: string,
+  { hostId, level }: Pick<Core, 'hostId' | 'level'>,
   plans: PlanStore,
   checks: RollingChecks,
   worker: RollingWorker,
@@ -68,7 +68,8 @@ export function createRollingService(
       requireOk((await checks.check(false)).obstacles)
     },
 
-    async begin({ update, moveVms }, { name: requestor }) {
+    async begin({ update, moveVms, force }, { name: requestor }) {
+      if (force) level.require(5, 'A rolling restart with force')
       const before = await plans.get()
       requireOver(before?.plan)
       const { version, hosts, obstacles } = await checks.check(update)
@@ -77,6 +78,7 @@ export function createRollingService(
         format: 1,
         version,
         moveVms,
+        ...(force && { force }),
         requestor,
         startedAt: new Date().toISOString(),
         status: 'running',

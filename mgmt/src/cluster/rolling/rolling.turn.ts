@@ -25,7 +25,7 @@ export interface OwnHost {
   hasStarted(): Promise<boolean>
   /** Copies the update from another host, and installs it. */
   install(version: string, sourceId: string, requestor: string): Promise<void>
-  enterMaintenance(plan: Pick<Plan, 'moveVms' | 'shutdownVmIds' | 'requestor'>): Promise<void>
+  enterMaintenance(plan: Pick<Plan, 'moveVms' | 'shutdownVmIds' | 'force' | 'requestor'>): Promise<void>
   exitMaintenance(requestor: string): Promise<void>
   /** Whether others keep the copies that are on its disks. */
   setPlannedDowntime(isAbsent: boolean): Promise<void>

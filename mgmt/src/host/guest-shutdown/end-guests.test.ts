@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { GuestPort } from '../../vms/vm.port.ts'
-import { endGuests } from './end-guests.ts'
+import { endGuests, shutDownInOrder } from './end-guests.ts'
 
 const LONG = { deadlineMs: 10_000, pollMs: 5 }
 const SHORT = { deadlineMs: 300, pollMs: 5 }
@@ -16,6 +16,7 @@ interface Guest {
   isPaused?: boolean
   refuses?: boolean
   startPosition?: number
+  memoryMiB?: number
 }
 
 /** A hypervisor whose command returns when the guest has obeyed, as libvirt's does with a guest agent. */
@@ -28,7 +29,7 @@ function hypervisor(guests: Record<string, Guest>) {
       for (const [name, guest] of on) {
         if (guest.asked && !guest.isPaused && guest.obeysAfter-- <= 0) on.delete(name)
       }
-      return [...on].map(([name, { isPaused = false, startPosition }]) => ({ id: name, name, isPaused, startPosition }))
+      return [...on].map(([name, { isPaused = false, ...more }]) => ({ ...more, id: name, name, isPaused }))
     },
     async act(id, action) {
       calls.push(`${action} ${id}`)
@@ -75,7 +76,7 @@ test('only guests that do not shut down in time are forced off', async () => {
   const { context, lines } = task()
   await endGuests(guests, 'host', context, SHORT)
   expect(guests.calls).toEqual(['shutdown good', 'shutdown stubborn', 'stop stubborn'])
-  expect(lines.at(-1)).toBe('Forcing off 1 virtual machine that did not shut down in time: stubborn')
+  expect(lines.at(-1)).toBe('Stopping 1 virtual machine that did not shut down in time: stubborn')
 })
 
 test('a paused guest is resumed first, and a guest that cannot be asked does not prevent forcing off others', async () => {
@@ -139,4 +140,31 @@ test('guests are asked in the opposite order of their start, and one that does n
     'shutdown database',
     'stop stubborn',
   ])
+})
+
+const PLANNED = { timeoutMs: 300, pollMs: 1, force: false }
+const DEAF = { obeysAfter: Number.POSITIVE_INFINITY }
+
+test('planned work fails and names a guest that does not shut down, and leaves those that it depends on running', async () => {
+  const guests = hypervisor({ good: { obeysAfter: 1 }, deaf: DEAF, database: { obeysAfter: 0, startPosition: 1 } })
+  await expect(shutDownInOrder(guests, 'host', task().context, PLANNED)).rejects.toThrow('in time: deaf.')
+  expect(guests.calls).toEqual(['shutdown good', 'shutdown deaf'])
+})
+
+test('with force it stops only the guests that have used their own time, which grows with their memory', async () => {
+  const slow = { obeysAfter: 40 }
+  const guests = hypervisor({
+    small: slow,
+    large: { ...slow, memoryMiB: 128 * 1024 },
+    database: { obeysAfter: 10, startPosition: 1 },
+  })
+  await shutDownInOrder(guests, 'host', task().context, { ...PLANNED, force: true })
+  expect(guests.calls).toEqual(['shutdown small', 'shutdown large', 'stop small', 'shutdown database'])
+})
+
+test('planned work needs force when the hypervisor does not say what runs', async () => {
+  const guests = hypervisor({})
+  const silent = { ...guests, running: () => guests.running('').then(() => Promise.reject(new Error('no'))) }
+  await expect(shutDownInOrder(silent, 'host', task().context, PLANNED)).rejects.toThrow('may still be running')
+  await shutDownInOrder(silent, 'host', task().context, { ...PLANNED, force: true })
 })

@@ -1,7 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import type { GuestPort } from '../../vms/vm.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
-import { endGuests } from './end-guests.ts'
+import { endGuests, shutDownInOrder } from './end-guests.ts'
 import type { GuestShutdownDriver } from './guest-shutdown.driver.ts'
 import type { GuestShutdownPort } from './guest-shutdown.port.ts'
 import type { GuestShutdown } from './guest-shutdown.schema.ts'
@@ -37,10 +37,13 @@ export function createGuestShutdownService(
       core.events.resource('hosts', hostId, 'updated')
       return config
     },
-    async end(hostId, task, elsewhere) {
+    async end(hostId, task, { force }) {
+      const timeoutMs = (await driver.read(hostId)).timeoutSeconds * 1000
+      await ports.guests.awaitArrivals(hostId, task, force ? timeoutMs : undefined)
+      await shutDownInOrder(ports.guests, hostId, task, { timeoutMs, force })
+    },
+    async endBeforePowerFails(hostId, task, elsewhere) {
       const { timeoutSeconds } = await driver.read(hostId)
-      // With `elsewhere`, the power is about to fail.
-      if (elsewhere === undefined) await ports.guests.awaitArrivals(hostId, task, timeoutSeconds * 1000)
       await endGuests(ports.guests, hostId, task, { deadlineMs: timeoutSeconds * 1000 }, elsewhere)
     },
   }

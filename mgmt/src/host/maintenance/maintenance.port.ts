@@ -14,7 +14,7 @@ export interface MaintenanceModePort {
   enter(
     hostId: string,
     requestor: Requestor,
-    options: { moveVms: boolean; shutdownVmIds?: readonly string[] | undefined },
+    options: { moveVms: boolean; shutdownVmIds?: readonly string[] | undefined; force?: boolean | undefined },
   ): Promise<Task>
   preview(hostId: string): Promise<HostMaintenancePreview>
   exit(hostId: string, requestor: Requestor): Promise<Task>

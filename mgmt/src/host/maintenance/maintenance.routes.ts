@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { FORCE } from '../guest-shutdown/guest-shutdown.schema.ts'
 import { HostMaintenancePreview } from './maintenance.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
 
@@ -17,14 +18,15 @@ const PreviewQuery = z.object({
 })
 
 const EnterQuery = z.strictObject({
-  moveVms: z.enum(['true', 'false']).default('false').meta({
-    description: 'migrate the VMs whose disks are in shared pools to other hosts, and start those that were running',
+  moveVms: z.enum(['true', 'false']).default('true').meta({
+    description: 'migrate the VMs whose disks are in shared pools to other hosts; with false, all VMs are shut down',
   }),
   ...PreviewQuery.shape,
   maxShutdowns: z.coerce.number().int().min(0).optional().meta({
     description:
       'fail without shutting anything down if more than this many VMs are left after the live migrations; by default, if one is left that the preview would have live migrated',
   }),
+  force: z.enum(['true', 'false']).default('false').meta(FORCE),
 })
 
 const ExitQuery = z.object({
@@ -70,8 +72,13 @@ export const maintenanceRoutes =
       },
       async (request, reply) => {
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        const { moveVms, copyDisks, maxShutdowns } = request.query
-        const options = { moveVms: moveVms === 'true', copyDisks: copyDisks === 'true', maxShutdowns }
+        const { moveVms, copyDisks, maxShutdowns, force } = request.query
+        const options = {
+          moveVms: moveVms === 'true',
+          copyDisks: copyDisks === 'true',
+          maxShutdowns,
+          force: force === 'true',
+        }
         return accepted(reply, await service.enter(request.params.id, requestor, options))
       },
     )

@@ -15,6 +15,8 @@ import { type MaintenanceRecord, maintenanceStore } from './maintenance.store.ts
 export type EnterOptions = Pick<MaintenanceRecord, 'moveVms' | 'copyDisks' | 'maxShutdowns'> & {
   /** The VMs whose shutdown an earlier preview has announced. */
   shutdownVmIds?: readonly string[] | undefined
+  /** Stops the guests that do not shut down. A task that continues after a restart of the service does not. */
+  force?: boolean | undefined
 }
 
 export interface MaintenanceService extends Service, MaintenancePort {
@@ -61,7 +63,7 @@ export function createMaintenanceService(
   ports: {
     readonly hosts: HostPort
     readonly guests: GuestPort
-    readonly guestShutdown: GuestShutdownPort
+    readonly guestShutdown: Pick<GuestShutdownPort, 'end'>
     readonly vmMoves: Pick<VmMovePort, 'returns'>
   },
 ): MaintenanceService {
@@ -101,7 +103,7 @@ export function createMaintenanceService(
   }
 
   const enter: MaintenanceService['enter'] = async (hostId, { name: requestor }, options = {}) => {
-    const { moveVms = false, copyDisks = false } = options
+    const { moveVms = false, copyDisks = false, force = false } = options
     const name = nameOf(hostId)
     const spec = { kind: 'host.enter-maintenance', title: `Enter maintenance mode on ${name}`, cancellable: true }
     let hasAskedGuests = current.has(hostId)
@@ -135,7 +137,7 @@ export function createMaintenanceService(
           refuseShutdowns(`More VMs would have to be shut down than the ${maxShutdowns} you confirmed`, left)
       }
       hasAskedGuests = true
-      await ports.guestShutdown.end(hostId, task)
+      await ports.guestShutdown.end(hostId, task, { force })
       if (moveVms) await ports.guests.moveAway(hostId, { ...moving, start: vmIds }, task)
       await note(hostId, { phase: 'on', vmIds })
     })
@@ -146,6 +148,12 @@ export function createMaintenanceService(
       if (!isOver || !current.has(hostId)) return
       // Otherwise exiting maintenance mode would wait for guests that were never asked to shut down.
       if (!hasAskedGuests) await note(hostId, { phase: 'leaving', vmIds: [] })
+      else if (status === 'failed') {
+        // Nor does it wait for those that have had their time: their user may be about to stop them.
+        const running = await ports.guests.running(hostId).catch(() => [])
+        const vmIds = current.get(hostId)?.vmIds.filter(id => !running.some(vm => vm.id === id)) ?? []
+        await note(hostId, { phase: 'leaving', vmIds })
+      }
       await exit(hostId, { name: requestor })
     }
     takeBack().catch(error => core.log.error({ err: error, host: name }, 'could not exit maintenance mode'))

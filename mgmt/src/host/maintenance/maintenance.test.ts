@@ -24,7 +24,7 @@ let isForgotten: boolean
 
 function create(): MaintenanceService {
   isAsked = false
-  const guestShutdown: GuestShutdownPort = {
+  const guestShutdown: Pick<GuestShutdownPort, 'end'> = {
     async end(_hostId, { signal }) {
       await new Promise<void>((resolve, reject) => {
         isAsked = true

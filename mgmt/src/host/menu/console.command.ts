@@ -13,6 +13,7 @@ import type { JournalEntry } from '../../system/systemd/journalctl.parse.ts'
 import { journalBackwards, journalFollow } from '../../system/systemd/journalctl.ts'
 import { failedUnits, powerOff, reboot, restartUnit } from '../../system/systemd/systemctl.ts'
 import { isOver } from '../changes/change.rules.ts'
+import { shutDownGuestsFirst } from '../guest-shutdown/guest-shutdown.command.ts'
 import { ManagementConfig } from '../management/management.schema.ts'
 import { ENABLED_MARK } from '../terminal/terminal.rules.ts'
 import { askService, ServiceDown } from './console.client.ts'
@@ -116,6 +117,7 @@ function portsOn(tty: string, atScreen: boolean): MenuPorts {
       task: id => askService(SOCKET, ['GET', `/tasks/${id}`], ConsoleTask),
     },
     restartService: () => restartUnit(SERVICE, 180_000),
+    shutDownGuests: shutDownGuestsFirst,
     powerOff,
     reboot,
     async lastLines() {

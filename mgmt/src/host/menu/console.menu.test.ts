@@ -106,6 +106,7 @@ async function dialogue(typed: readonly string[], changed: Partial<MenuPorts> = 
     openFirewall: does('open firewall'),
     continueAlone: async name => void done.push(`continue ${name}`),
     restartService: does('restart'),
+    shutDownGuests: async () => {},
     powerOff: does('off'),
     reboot: does('reboot'),
     lastLines: async () => ['a\u001b[2Jb'],
@@ -235,6 +236,16 @@ describe('the menu', () => {
     const { done, screen } = await dialogue(typed, { note })
     expect(done).toEqual([what])
     expect(screen).toContain('This was recorded in the journal only: the disk is full')
+  })
+
+  it.each([
+    ['', []],
+    ['force', ['reboot']],
+  ])('reboots with a guest that does not shut down only when that is forced: "%s"', async (typed, expected) => {
+    const shutDownGuests = () => Promise.reject(new Error('These VMs did not shut down in time: db.'))
+    const { done, screen } = await dialogue([REBOOT, 'reboot', typed], { shutDownGuests })
+    expect(done).toEqual(['note reboot', ...expected])
+    expect(screen).toContain('in time: db.')
   })
 
   it('opens no shell and resets nothing if that cannot be recorded', async () => {

@@ -37,6 +37,8 @@ export interface MenuPorts extends RepairPorts, TerminalMenuPorts {
   drives: UsbPorts
   selfTest: SelfTestMenuPorts
   restartService(): Promise<void>
+  /** Throws for guests that do not shut down, and stops none. */
+  shutDownGuests(log: (line: string) => void): Promise<void>
   powerOff(): Promise<void>
   lastLines(): Promise<string[]>
   /** Calls `write` with new lines until aborted. */
@@ -146,6 +148,13 @@ const power =
     const typed = await terminal.line(`${vms}; they are shut down first. Type "${action}" to continue: `)
     if (typed.trim() !== action) return
     await noteIfPossible(terminal, ports, action)
+    try {
+      await ports.shutDownGuests(line => terminal.write(`${printable(line)}\n`))
+    } catch (error) {
+      terminal.write(`${reasonOf(error)}\n`)
+      // The shutdown of the host stops them.
+      if ((await terminal.line('Type "force", or press Enter to leave the host running: ')).trim() !== 'force') return
+    }
     await (action === 'reboot' ? ports.reboot() : ports.powerOff())
     return 'idle'
   }

@@ -21,7 +21,7 @@ export interface HostStatePort {
 }
 
 export interface HostPowerPort {
-  act(hostId: string, action: 'reboot', confirmName: string, requestor: Requestor): Promise<Task>
+  act(hostId: string, action: 'reboot', confirmName: string, requestor: Requestor, force?: boolean): Promise<Task>
 }
 
 /** Capabilities of a host. */

@@ -112,7 +112,13 @@ export function hostRoutes(service: HostService, ports: { readonly changes: Chan
         },
         async (request, reply) => {
           const requestor = { name: request.principal?.name ?? 'unknown' }
-          const task = await service.act(request.params.id, action, request.body.confirmName, requestor)
+          const task = await service.act(
+            request.params.id,
+            action,
+            request.body.confirmName,
+            requestor,
+            request.body.force,
+          )
           return accepted(reply, task)
         },
       )

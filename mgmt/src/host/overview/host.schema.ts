@@ -3,6 +3,7 @@ import { HostName } from '../../auth/auth.schema.ts'
 import { HostRole } from '../../cluster/roles/role.schema.ts'
 import { Id, listOf, Timestamp } from '../../core/api/common.schema.ts'
 import { ConfirmWithin } from '../changes/change.schema.ts'
+import { FORCE } from '../guest-shutdown/guest-shutdown.schema.ts'
 import { HostMemory, ReclaimedMemory } from '../memory/memory.schema.ts'
 
 export const HostDiskSummary = z.strictObject({
@@ -94,5 +95,8 @@ export type HostRename = z.infer<typeof HostRename>
 
 export const HostAction = z.enum(['power-off', 'reboot'])
 export type HostAction = z.infer<typeof HostAction>
-/** Both actions stop all VMs on the host, so they are confirmed with its name. */
-export const HostActionRequest = z.strictObject({ confirmName: z.string().max(253) })
+/** Both actions shut down all VMs on the host, so they are confirmed with its name. */
+export const HostActionRequest = z.strictObject({
+  confirmName: z.string().max(253),
+  force: z.boolean().default(false).meta(FORCE),
+})

@@ -15,7 +15,8 @@ let driver: HostDriver
 let clock: { now: number }
 let running: { id: string; name: string }[]
 
-const guestShutdown: GuestShutdownPort = {
+const guests = { running: async () => [], startAgain: async () => {} }
+const guestShutdown: Pick<GuestShutdownPort, 'end'> = {
   async end(_hostId, task) {
     task.signal.throwIfAborted()
     running = []
@@ -36,7 +37,7 @@ async function startService(names = ['alpha', 'bravo', 'charlie']): Promise<Host
   driver = createSimHostDriver({ version: '1', now: () => clock.now, downMs: 20_000, names })
   const hosts = await driver.hosts()
   const options = { sampleMs: 0, graceMs: 0 }
-  const made = createHostService(coreOf(hosts), driver, { usage, guestShutdown, maintenance, memory }, options)
+  const made = createHostService(coreOf(hosts), driver, { usage, guests, guestShutdown, maintenance, memory }, options)
   await made.start()
   return made
 }
@@ -83,7 +84,7 @@ describe('hosts', () => {
     const second = createHostService(
       coreOf(hosts),
       { ...driver, hosts: async () => hosts },
-      { usage, guestShutdown, maintenance, memory },
+      { usage, guests, guestShutdown, maintenance, memory },
     )
     await second.start()
     expect(second.hostName(id)).toBe(`alpha-${id.slice(-6)}`)

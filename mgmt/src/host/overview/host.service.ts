@@ -9,7 +9,7 @@ import { FINE_SECONDS } from '../../core/metrics/history.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { HostCounters } from '../../monitoring.port.ts'
-import type { HostUsagePort } from '../../vms/vm.port.ts'
+import type { GuestPort, HostUsagePort } from '../../vms/vm.port.ts'
 import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts'
 import type { MaintenancePort } from '../maintenance/maintenance.port.ts'
 import type { MemoryStatePort } from '../memory/memory.port.ts'
@@ -23,7 +23,8 @@ import { type HostRecord, hostStore, validHostName } from './host.store.ts'
 
 export interface HostPorts {
   usage: HostUsagePort
-  guestShutdown: GuestShutdownPort
+  guests: Pick<GuestPort, 'running' | 'startAgain'>
+  guestShutdown: Pick<GuestShutdownPort, 'end'>
   maintenance: Pick<MaintenancePort, 'stateOf'>
   memory: MemoryStatePort
 }
@@ -48,9 +49,10 @@ export interface HostService extends Service, HostPort, PlatformPort {
   counters(id: string): HostCounters | undefined
   /**
    * Shuts down all guests, then the host, after the task has succeeded. Throws `not_found`, `invalid_request` when
-   * `confirmName` is not its name, `illegal_state` when it is offline or going down.
+   * `confirmName` is not its name, `illegal_state` when it is offline or going down. Without `force`, the task fails
+   * when a guest does not shut down; the others then start again.
    */
-  act(id: string, action: HostAction, confirmName: string, requestor: Requestor): Promise<Task>
+  act(id: string, action: HostAction, confirmName: string, requestor: Requestor, force?: boolean): Promise<Task>
   /** Changes the name until the next reboot; `undefined` restores the permanent one. */
   setHostNameUntilReboot(hostId: string, name: string | undefined): Promise<void>
   /** Renames a host, by default this one: persisted first, then applied. */
@@ -175,11 +177,21 @@ export function createHostService(
     })
   }
 
+  const runningIds = async (hostId: string) => (await ports.guests.running(hostId).catch(() => [])).map(({ id }) => id)
+
+  /** The host stays up, so the VMs that were shut down for nothing run again. */
+  const stayUp = async (known: KnownHost, wereRunning: readonly string[]) => {
+    setStatus(known, 'online')
+    const running = await runningIds(known.record.id)
+    const off = wereRunning.filter(id => !running.includes(id))
+    if (off.length > 0) await ports.guests.startAgain(off, workers.signal)
+  }
+
   /** Waits for a power task and runs the power action when it has succeeded. */
-  const powerDown = async (known: KnownHost, action: HostAction, taskId: string) => {
+  const powerDown = async (known: KnownHost, action: HostAction, taskId: string, wereRunning: readonly string[]) => {
     try {
-      const { status } = await core.tasks.wait(taskId)
-      if (status !== 'succeeded') return setStatus(known, 'online')
+      const { status, error } = await core.tasks.wait(taskId)
+      if (status !== 'succeeded') return await stayUp(known, error?.code === 'interrupted' ? [] : wereRunning)
       await delay(graceMs, undefined, { signal: workers.signal })
       core.log.info({ host: known.record.name, action }, 'host is shutting down')
       await driver.act(known.record.id, action)
@@ -228,7 +240,7 @@ export function createHostService(
     },
     metrics: (id, seconds, end) => require(id).monitor.history.read(id, seconds, end),
 
-    async act(id, action, confirmName, requestor) {
+    async act(id, action, confirmName, requestor, force = false) {
       const known = require(id)
       const { name } = known.record
       const mismatch = whyNotConfirmed(action, confirmName, name)
@@ -239,11 +251,12 @@ export function createHostService(
       if (reason !== undefined) throw new ApiError('illegal_state', reason)
       const targets = [{ kind: 'hosts' as const, id, name }]
       const spec = { kind: `host.${action}`, title: actionTitle(action, name), targets, requestor: requestor.name }
+      const wereRunning = await runningIds(id)
       const task = await core.tasks.start({ ...spec, cancellable: true }, async context => {
         setStatus(known, 'shutting-down')
-        await ports.guestShutdown.end(id, context)
+        await ports.guestShutdown.end(id, context, { force: force || core.roles.isWitness(id) })
       })
-      void powerDown(known, action, task.id)
+      void powerDown(known, action, task.id, wereRunning)
       return task
     },
 

@@ -66,7 +66,7 @@ export async function openOutage({ core, ports, powerOff }: OutageContext, hostI
       forMs: JOIN_MS,
       signal: task.signal,
     })
-    await ports.guestShutdown.end(hostId, task, async () => {
+    await ports.guestShutdown.endBeforePowerFails(hostId, task, async () => {
       await noteRunning()
       return (await others()).flatMap(({ state }) =>
         state.startPositions.map(position => ({ startPosition: position ?? undefined })),

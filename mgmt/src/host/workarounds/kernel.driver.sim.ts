@@ -47,6 +47,6 @@ export function createSimKernelDriver(hosts: HostPort & HostPowerPort & HostStat
       trials.delete(hostId)
     },
     discard: async hostId => void trials.delete(hostId),
-    reboot: async hostId => void (await hosts.act(hostId, 'reboot', hosts.hostName(hostId), { name: 'system' })),
+    reboot: async hostId => void (await hosts.act(hostId, 'reboot', hosts.hostName(hostId), { name: 'system' }, true)),
   }
 }

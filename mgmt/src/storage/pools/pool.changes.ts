@@ -160,7 +160,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       await refuseTaken(source)
       const others = (await pools.onDisks()).filter(({ isOwn }) => !isOwn)
       await type.check(source, { signal: AbortSignal.timeout(CHECK_MS), others, ...secretIn(input) })
-      if (input.allowMixedDisks === false && source.type === 'ceph')
+      if (!input.allowMixedDisks && source.type === 'ceph')
         await refuseMixing(peers, [{ hostId: core.hostId, disks: source.disks ?? [] }, ...(source.otherHosts ?? [])])
       const config = {
         type: 'directory' as const,

@@ -31,7 +31,7 @@ export const createPoolGrowth =
       // The new disks get the passphrase of the others.
       await type.keys?.(pool, source)?.verify(passphrase)
     }
-    if (allowMixedDisks === false && source.type === 'ceph' && source.disks !== undefined)
+    if (!allowMixedDisks && source.type === 'ceph' && source.disks !== undefined)
       await refuseMixing(peers, [{ hostId: core.hostId, disks }], (await type.cluster?.(pool, source))?.disks)
     const title = `Add disks to ${pool.name}`
     const spec = { kind: 'pool.add-disks', title, targets: [refOf('pools', pool)], requestor: requestor.name }

@@ -8,6 +8,7 @@ import type { PowerContext } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import type { VmAction } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
+import { shutdownMsOf } from './shutdown.rules.ts'
 import type { MemoryOverride, VmStartPreview } from './start.schema.ts'
 import { startVm } from './start.ts'
 import { checkStart, refuseElsewhere } from './start-check.ts'
@@ -15,8 +16,6 @@ import { notingReboot } from './vm.reboot.ts'
 
 /** How long a guest may take to shut down before the task reports that it does not. */
 export const SHUTDOWN_MS = 120_000
-/** A guest with more memory gets more time in proportion: a database first has to write out its caches. */
-const SHUTDOWN_MIB = 32 * 1024
 
 const TITLES: Record<VmAction, string> = {
   start: 'Start',
@@ -132,8 +131,7 @@ export async function powerCycle(context: PowerContext, id: string, task: TaskCo
 
 /** True when the guest shut down, false when the VM was stopped in the meantime. A large VM gets more than `baseMs`. */
 export function shutDown(context: PowerContext, id: string, task: TaskContext, baseMs: number): Promise<boolean> {
-  const memoryMiB = context.records.find(id)?.config.memoryMiB ?? 0
-  return shutDownWithin(context, id, task, baseMs * Math.max(1, memoryMiB / SHUTDOWN_MIB))
+  return shutDownWithin(context, id, task, shutdownMsOf(baseMs, context.records.find(id)?.config.memoryMiB))
 }
 
 /** The same with a time that a user has chosen. */

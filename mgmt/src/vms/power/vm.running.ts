@@ -12,9 +12,9 @@ export async function runningOn(
   const on = [...observer.all()].filter(
     ({ id, power }) => (records.find(id)?.hostId ?? core.hostId) === hostId && power !== 'off' && power !== 'crashed',
   )
-  return on.map(({ id, name, power }) => {
+  return on.map(({ id, name, power, live }) => {
     const startPosition = records.find(id)?.config.startOrder?.position
-    return { id, name, isPaused: power === 'paused', startPosition }
+    return { id, name, isPaused: power === 'paused', startPosition, memoryMiB: live?.memoryMiB }
   })
 }
 

@@ -11,6 +11,7 @@ import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { Button } from '../../ui/Button.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { plural } from '../../util/units.ts'
+import { ForceCheckbox } from '../hosts/ForceCheckbox.tsx'
 import { shutdownsOf } from '../hosts/maintenance-plan.ts'
 import { SendFile } from '../hosts/updates/SendFile.tsx'
 import { rollingPlan } from './rolling-plan.ts'
@@ -48,6 +49,7 @@ function useVms(cluster: Cluster, check: RollingCheck | undefined) {
 export function RollingDialog({ cluster, update, fromFeed, onClose }: Props) {
   const denied = useDenied('settings:write')
   const [vms, setVms] = useState<'move' | 'shut-down'>('move')
+  const [force, setForce] = useState(false)
   const own = useQuery({ ...queries.update(cluster.hostId), enabled: update }).data
   const hasFile = !update || (own !== undefined && own.staged !== null)
   const check = useQuery({ ...rollingCheck(update), enabled: hasFile })
@@ -55,13 +57,14 @@ export function RollingDialog({ cluster, update, fromFeed, onClose }: Props) {
   const verb = update || fromFeed ? 'Update' : 'Restart'
   const title = update || fromFeed ? 'Update all hosts' : 'Restart all hosts'
   const moveVms = vms === 'move'
+  const choices = { moveVms, ...(force && { force }) }
   const start = useAction<void, TaskAccepted>({
     title,
     quiet: true,
     run: () =>
       fromFeed
-        ? api('POST', '/cluster/update-feed/actions/install', { body: { version: fromFeed.version, moveVms } })
-        : api('POST', '/cluster/rolling-restart', { body: { update, moveVms } }),
+        ? api('POST', '/cluster/update-feed/actions/install', { body: { version: fromFeed.version, ...choices } })
+        : api('POST', '/cluster/rolling-restart', { body: { update, ...choices } }),
     refresh: [['members'], ['tasks']],
     onSuccess({ taskId }) {
       fromFeed?.onStarted(taskId)
@@ -124,6 +127,7 @@ export function RollingDialog({ cluster, update, fromFeed, onClose }: Props) {
           },
         ]}
       />
+      {shutdowns > 0 && <ForceCheckbox checked={force} onChange={setForce} />}
     </PlanDialog>
   )
 }

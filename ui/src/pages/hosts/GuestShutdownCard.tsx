@@ -34,7 +34,7 @@ function Form({ host, current }: { host: Host; current: Tagged<GuestShutdown> })
       <Field
         label="Shutdown timeout"
         error={isValid ? undefined : 'Use whole seconds, from 10 to 600'}
-        hint="Whenever the host powers off or reboots, its virtual machines have this long to shut down before they are stopped. Choose a time within the runtime of your UPS."
+        hint="For maintenance, a reboot or a power-off, each VM has this long for every 32 GiB of its memory. In a power outage, all VMs together have this long, and are then stopped: stay within the runtime of your UPS."
       >
         <Input inputMode="numeric" suffix="s" {...form.text('timeout')} />
       </Field>

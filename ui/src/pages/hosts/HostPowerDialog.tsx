@@ -10,6 +10,7 @@ import { useAction } from '../../components/useAction.ts'
 import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { type Plan, vmStep } from '../../plan/plan.ts'
 import { Button } from '../../ui/Button.tsx'
+import { ForceCheckbox } from './ForceCheckbox.tsx'
 import { HOST_QUESTIONS } from './host-state.ts'
 import { MaintenanceDialog } from './MaintenanceDialog.tsx'
 import { isUp, withShutdowns } from './maintenance-plan.ts'
@@ -25,6 +26,7 @@ type Props = { host: Host; action: HostAction; onClose: () => void }
 export function HostPowerDialog({ host, action, onClose }: Props) {
   const { title, after } = HOST_QUESTIONS[action]
   const [evacuates, setEvacuates] = useState(false)
+  const [force, setForce] = useState(false)
   const check = useCurrentVms()
   const members = useQuery(queries.cluster()).data?.members ?? []
   const running = check.data?.filter(vm => vm.state.hostId === host.id && isUp(vm)) ?? []
@@ -48,7 +50,7 @@ export function HostPowerDialog({ host, action, onClose }: Props) {
   const act = useAction({
     title: `${title} ${host.name}`,
     run: async () => {
-      const request = { params: { id: host.id }, body: { confirmName: host.name } }
+      const request = { params: { id: host.id }, body: { confirmName: host.name, ...(force && { force }) } }
       const { taskId } = await api('POST', `/hosts/{id}/actions/${action}`, request)
       return { taskId, steps: plan.steps }
     },
@@ -76,6 +78,8 @@ export function HostPowerDialog({ host, action, onClose }: Props) {
       }
       submit={act}
       started={started}
-    />
+    >
+      <ForceCheckbox checked={force} onChange={setForce} />
+    </PlanDialog>
   )
 }

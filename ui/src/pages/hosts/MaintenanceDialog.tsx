@@ -9,6 +9,7 @@ import { useAction } from '../../components/useAction.ts'
 import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { formatBytes, plural } from '../../util/units.ts'
+import { ForceCheckbox } from './ForceCheckbox.tsx'
 import { evacuationPlan, localBytesOf, shutDownAll, shutdownsOf, withShutdowns } from './maintenance-plan.ts'
 import { useClearing } from './useClearing.ts'
 
@@ -18,6 +19,7 @@ const UNTIL = 'the host exits maintenance mode'
 export function MaintenanceDialog({ host, onClose }: { host: Host; onClose: () => void }) {
   const [wantsMoves, setMoves] = useState(true)
   const [copies, setCopies] = useState(false)
+  const [force, setForce] = useState(false)
   const [isSent, setSent] = useState(false)
   const members = useQuery(queries.cluster()).data?.members
   const hasOthers = runsVms(host.state) && (members?.filter(runsVms).length ?? 0) > 1
@@ -31,9 +33,8 @@ export function MaintenanceDialog({ host, onClose }: { host: Host; onClose: () =
   const enter = useAction({
     title: `Enter maintenance mode on ${host.name}`,
     run: async () => {
-      // A host with an earlier version refuses options that it does not know.
-      const limit = check.data?.shutdowns !== undefined && { maxShutdowns: shutdowns }
-      const query = moves ? { moveVms: true, ...(copies && { copyDisks: true }), ...limit } : {}
+      // A host with an earlier version refuses `force`.
+      const query = { moveVms: moves, copyDisks: moves && copies, maxShutdowns: shutdowns, ...(force && { force }) }
       const { taskId } = await api('POST', '/hosts/{id}/actions/enter-maintenance', { params: { id: host.id }, query })
       return { taskId, steps: plan.steps }
     },
@@ -71,6 +72,7 @@ export function MaintenanceDialog({ host, onClose }: { host: Host; onClose: () =
           hint={`For ${plural(local.length, 'running VM')}, with ${formatBytes(localBytesOf(local))} in use. This takes longer; the disks are then deleted from this host.`}
         />
       )}
+      {shutdowns > 0 && <ForceCheckbox checked={force} onChange={setForce} />}
     </PlanDialog>
   )
 }

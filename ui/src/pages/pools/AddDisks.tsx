@@ -28,7 +28,7 @@ export function AddDisks({ pool, onClose }: { pool: Pool; onClose: () => void })
     chosen.length === 0 ? 'Choose a disk' : isUnpaired ? 'Choose disks in pairs: the pool is mirrored' : null
   const add = useAction({
     title: `Add disks to ${pool.name}`,
-    run: () => poolApi.addDisks(pool, hostId, chosen, passphrase),
+    run: () => poolApi.addDisks(pool, hostId, { disks: [...chosen], passphrase, ...mixing.body }),
     done: `Adding disks to ${pool.name}`,
     refresh: [['pools'], ['hosts'], ['tasks']],
     onSuccess: onClose,

@@ -56,6 +56,7 @@ export function CreatePool({ onClose }: { onClose: () => void }) {
           ...(hostId !== undefined && { hostId }),
           ...(secret !== undefined && { key: secret }),
           ...encryption.request,
+          ...mixing.body,
         },
         key.current,
       ),

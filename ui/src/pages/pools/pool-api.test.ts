@@ -6,9 +6,9 @@ it('disks are added through the host that contains them, whichever host serves t
   const fetched = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response('{}'))
   onTestFinished(() => fetched.mockRestore())
   const poolOf = (shared: boolean) => ({ id: 'p', config: { hostId: 'alpha', shared } }) as Pool
-  await poolApi.addDisks(poolOf(true), 'alpha', ['sdb'])
-  await poolApi.addDisks(poolOf(true), 'bravo', ['sdb'])
-  await poolApi.addDisks(poolOf(false), 'alpha', ['sdb'])
+  await poolApi.addDisks(poolOf(true), 'alpha', { disks: ['sdb'] })
+  await poolApi.addDisks(poolOf(true), 'bravo', { disks: ['sdb'] })
+  await poolApi.addDisks(poolOf(false), 'alpha', { disks: ['sdb'] })
   expect(fetched.mock.calls.map(([url, options]) => `${options?.method} ${url}`)).toEqual([
     'POST /api/v1/hosts/alpha/pools/p/actions/add-disks',
     'POST /api/v1/hosts/bravo/pools/p/actions/add-disks',

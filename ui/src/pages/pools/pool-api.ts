@@ -1,4 +1,11 @@
-import type { CephCluster, CephHostRemoval, Pool, PoolCreate, PoolUpdate } from '../../../../mgmt/api-types.ts'
+import type {
+  CephCluster,
+  CephHostRemoval,
+  Pool,
+  PoolCreate,
+  PoolDisks,
+  PoolUpdate,
+} from '../../../../mgmt/api-types.ts'
 import { api } from '../../api/client.ts'
 
 /** Changes to pools. All throw `ApiFailure`. */
@@ -10,8 +17,7 @@ export const poolApi = {
    * `hostId` is the host that has the disks: any host can serve a shared pool, and would otherwise look for them
    * locally.
    */
-  addDisks: ({ id, config }: Pool, hostId: string, disks: readonly string[], passphrase?: string) => {
-    const body = { disks: [...disks], passphrase }
+  addDisks: ({ id, config }: Pool, hostId: string, body: PoolDisks) => {
     return config.shared
       ? api('POST', '/hosts/{id}/pools/{poolId}/actions/add-disks', { params: { id: hostId, poolId: id }, body })
       : api('POST', '/pools/{id}/actions/add-disks', { params: { id }, body })

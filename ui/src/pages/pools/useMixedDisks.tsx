@@ -14,6 +14,7 @@ export function useMixedDisks(chosen: readonly DisksOfHost[], current: CephClust
   )
   const isAsked = added.length > 0 && areMixed([...current, ...added])
   return {
+    body: isAsked && isAccepted ? { allowMixedDisks: true } : {},
     field: isAsked && (
       <Checkbox label="Mix hard disks and SSDs" hint={MIXED} checked={isAccepted} onChange={setAccepted} />
     ),

@@ -115,7 +115,7 @@ it('an existing cluster is used with a key, which is neither shown nor part of a
   }
 })
 
-it('hard disks are mixed with SSDs unless the request forbids that, and are reported', async () => {
+it('hard disks are only mixed with SSDs on request, and are reported', async () => {
   const server = await testApp()
   try {
     const admin = await server.logIn()
@@ -130,12 +130,12 @@ it('hard disks are mixed with SSDs unless the request forbids that, and are repo
     const [hdd, ssd] = ['ata-Simulated_HDD_PHOTOS', 'ata-Simulated_SSD_DATA1']
     await done(`/hosts/${server.deps.core.hostId}/disks/${hdd}/actions/wipe`, { confirm: hdd })
     const refused = { code: 'invalid_request', message: expect.stringContaining('both hard disks and SSDs') }
-    const on = (...disks: string[]) => ({ name: 'safe', source: { type: 'ceph', disks }, allowMixedDisks: false })
+    const on = (...disks: string[]) => ({ name: 'safe', source: { type: 'ceph', disks } })
     expect(await post('/pools', on(ssd, hdd))).toMatchObject(refused)
 
     const pool = `/pools/${await done('/pools', on(ssd))}`
-    expect(await post(`${pool}/actions/add-disks`, { disks: [hdd], allowMixedDisks: false })).toMatchObject(refused)
-    await done(`${pool}/actions/add-disks`, { disks: [hdd] })
+    expect(await post(`${pool}/actions/add-disks`, { disks: [hdd] })).toMatchObject(refused)
+    await done(`${pool}/actions/add-disks`, { disks: [hdd], allowMixedDisks: true })
     expect(await get(`${pool}/cluster`)).toMatchObject({
       health: 'warning',
       problems: [{ code: 'MIXED_DISKS', advice: expect.stringMatching(/^This concerns disk 1 /) }],
