@@ -106,12 +106,15 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
   const local = await openLocalMember({ ...voterOf(config), hostId: self.id, store, hostStore, log })
   const owns = ({ hostId }: { hostId: string }) => hosts.some(host => host.id === hostId)
   const closing = new AbortController()
+  /** The name that was set is known once the features exist. */
+  let givenName = (): string => ''
+  const hostName = (): string => givenName() || self.name || hostname()
   const levels = await openLevels({
     store,
     hostStore,
     hostId: self.id,
     local,
-    hostName: () => hostName(),
+    hostName,
     onChange() {
       for (const kind of ['members', 'hosts']) events.resource(kind, self.id, 'updated')
     },
@@ -156,7 +159,6 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
     hostId: self.id,
     owns,
   }
-  const hostName = (): string => features.hosts.service.hostName(core.hostId) || self.name || hostname()
   const throttle = createThrottle()
   const codeFile = setupCodeFile(join(config.stateDir, 'setup-code'))
   let setupCode: string | undefined
@@ -192,6 +194,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
     health: async () => await health.report(),
   }
   const features = await createFeatures(context, hostDriver)
+  givenName = () => features.hosts.service.hostName(core.hostId)
   const all: Feature[] = Object.values(features)
 
   const { accounts, auth, users, sessions, tokens, directory, routes, systemSettings, security, samlStatus } =

@@ -16,7 +16,7 @@ async function addReplica(site: Site): Promise<void> {
 export async function populateLevel4(site: Site, isCluster: boolean): Promise<void> {
   const { api, prefix, index, hostId, put, create } = site
   await create('/schedules', 'evening', { action: 'shutdown', tags: ['unused'], schedule: { every: 'day' } })
-  await put('/settings/memory', { limitPercent: 400 + index })
+  await put('/settings/memory', { limitPercent: 400 - index })
   await create('/vms', 'elastic', { hostId, memoryMiB: 1024, minMemoryMiB: 512 })
   const url = `https://images.example/${prefix}.qcow2`
   const cloudImages = [{ name: prefix, title: 'Our own', url, checksumUrl: `${url}.sha256` }]

@@ -70,6 +70,7 @@ async function raise(options: FloorOptions, cluster: EarlyContact | undefined): 
   if (levels.current() === FIRST_LEVEL) await openSingleton(store, retentionRecord).put({ days: KEPT_DAYS }, 0)
   if (cluster) for (const hostId of unconfirmed) await ask(cluster.peers, hostId, 'POST', '/actions/confirm')
   await levels.confirmed.raise(FLOOR_LEVEL)
+  await levels.reconcile()
   if (levels.current() < FLOOR_LEVEL) throw new Error('The other hosts have not published their confirmation.')
 }
 

@@ -7,6 +7,8 @@ export interface FloorLevels {
   readonly confirmed: { get(): number; raise(level: number): Promise<void> }
   /** The hosts that keep the level below `level`, including this one. */
   obstacles(level: number): LevelObstacle[]
+  /** Raises the level as far as the confirmations allow. */
+  reconcile(): Promise<void>
   onChange(listener: () => void): void
 }
 
