@@ -4512,7 +4512,7 @@ export type OtherVolumeList = {
 
 export type OutdatedDiskUse = {
   /** everything that was written since the disk failed is lost */
-  acceptLoss: true
+  acceptLoss?: true | undefined
 }
 
 export type OverlayConfig = {

@@ -3,6 +3,8 @@ import { ApiError, notFound } from '../core/api/errors.ts'
 import { blocker, type Obstacle } from '../core/api/obstacle.schema.ts'
 import type { Core, Requestor, Service } from '../core/api/ports.ts'
 import { pollUntil } from '../core/lib/retry.ts'
+import { checkLoss } from '../core/loss/check-loss.ts'
+import type { Loss } from '../core/loss/loss.schema.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { NeededPort } from '../storage/storage.port.ts'
 import { cpuBaselinesOf } from '../vms/hardware/cluster-cpu.rules.ts'
@@ -59,11 +61,13 @@ export interface ClusterPorts {
   whyNeeded: NeededPort['whyNeeded']
   /** The time of the host's last boot. */
   sinceWhen(): string
+  /** The protections that end when this host leaves. */
+  lossesOfLeaving(): Loss[]
 }
 
 export function createClusterService(
   core: Core,
-  { local, levels, peers, gossip, limit, whyNeeded, sinceWhen }: ClusterPorts,
+  { local, levels, peers, gossip, limit, whyNeeded, sinceWhen, lossesOfLeaving }: ClusterPorts,
 ): ClusterService {
   const { contactOf } = peers
   const workers = core.workers.group()
@@ -253,6 +257,7 @@ export function createClusterService(
       const reasons = all().length > 1 ? await whyNeeded() : []
       if (reasons.length > 0)
         throw new ApiError('illegal_state', `${name} cannot leave the cluster. ${reasons.join(' ')}`)
+      if (all().length > 1) checkLoss({ losses: lossesOfLeaving() })
       return await start(
         'cluster.leave',
         `Remove ${name} from the cluster`,

@@ -118,6 +118,7 @@ export function clusterFeature(
     limit:
       config.mode === 'appliance' ? portLimit(filter, core.log, () => ports.hostNetworks.addresses()) : noPortLimit,
     whyNeeded: () => ports.storage.whyNeeded(),
+    lossesOfLeaving: () => ports.protections.lossesOfLeaving(core.hostId),
     sinceWhen: () => host().createdAt,
   })
 

@@ -1,4 +1,6 @@
+import type { ResourceRef } from '../core/api/common.schema.ts'
 import type { Change } from '../core/loss/judge.ts'
+import type { Loss } from '../core/loss/loss.schema.ts'
 import { volumeKind } from '../storage/storage.kind.ts'
 import { vmKind } from '../vms/vm.kind.ts'
 import type { VmConfig } from '../vms/vm.schema.ts'
@@ -24,4 +26,17 @@ export const copyOfVm = (sourceId: string, copy: { config: VmConfig; projectId?:
   id: `copy of ${sourceId}`,
   record: { config: copy.config, projectId: copy.projectId },
   copyOf: sourceId,
+})
+
+export const plainText = (resource: ResourceRef): Loss => ({
+  kind: 'encryption',
+  resource,
+  message: `Data of "${resource.name}" would be stored in a pool that is not encrypted.`,
+})
+
+/** `what` is the subject of a sentence, such as `The current state`. */
+export const dataOfVm = ({ id, name }: { id: string; name: string }, what: string): Loss => ({
+  kind: 'data',
+  resource: { kind: 'vms', id, name },
+  message: `${what} of "${name}" would be discarded.`,
 })

@@ -5,6 +5,7 @@ import { type Loss, Protection } from '../core/loss/loss.schema.ts'
 import { candidateOf, groupsOf } from '../network/security/membership.rules.ts'
 import { volumesOf } from '../vms/migration/migration.rules.ts'
 import { verdictOf } from '../vms/obstacles/verdict.rules.ts'
+import { plainText } from './intent.rules.ts'
 import { concernedBy, partOf, type RecordOf, vmWith, type World, worldAfter } from './world.rules.ts'
 
 /** What protects a VM, and what a change takes away. Pure. */
@@ -101,12 +102,6 @@ export const kindsOf = (protections: Protections): Protection[] => Protection.op
 
 const refOf = (kind: string, { id, name }: { id: string; name: string }): ResourceRef => ({ kind, id, name })
 
-const plainText = (resource: ResourceRef): Loss => ({
-  kind: 'encryption',
-  resource,
-  message: `Data of "${resource.name}" would be stored in a pool that is not encrypted.`,
-})
-
 /** A tag that is renamed in the VM first would pass through a loss. */
 const tagAdvice = (before: Vm, { config: { tags } }: Vm, user: string) =>
   before.config.tags.some(tag => !tags.includes(tag)) ? ` To rename a tag, first add the new one to the ${user}.` : ''
@@ -168,4 +163,26 @@ export function lossesOf(before: World, changes: readonly Change[]): Loss[] {
     ...changes.flatMap(change => lossesOfOther(before, after, change)),
   ]
   return [...new Map(all.map(loss => [`${loss.kind} ${loss.resource.id}`, loss])).values()]
+}
+
+/** A leaving host takes its VMs and standby VMs along, with copies of all jobs and groups. */
+export function lossesOfLeaving(world: World, hostId: string): Loss[] {
+  const replicated = [...world.standbys.values()].filter(
+    each => each.hostId === hostId && each.config.replication?.siteId === null,
+  )
+  const sourceIds = new Set(replicated.map(({ config }) => config.sourceVmId))
+  const vms = [...world.vms.values()].filter(
+    vm => vm.phase === 'ready' && (vm.hostId === hostId || sourceIds.has(vm.id)),
+  )
+  const all = protectionsOf(world, vms)
+  return vms.flatMap(vm => {
+    const had = all.get(vm.id)
+    if (had === undefined) return []
+    const [isLeaving, hasReplicaHere] = [vm.hostId === hostId, sourceIds.has(vm.id)]
+    return lossesOfVm(vm, vm, had, {
+      ...had,
+      failover: had.failover && !isLeaving,
+      replica: had.replica && isLeaving && hasReplicaHere,
+    })
+  })
 }

@@ -9,7 +9,7 @@ import type { Change, Judge } from '../core/loss/judge.ts'
 import type { Protection } from '../core/loss/loss.schema.ts'
 import type { Worker } from '../core/workers/workers.ts'
 import type { ProtectionsPort } from './protection.port.ts'
-import { kindsOf, lossesOf, protectionsOf } from './protection.rules.ts'
+import { kindsOf, lossesOf, lossesOfLeaving, protectionsOf } from './protection.rules.ts'
 import { apply, concernedBy, emptyWorld, vmWith, WORLD_KINDS } from './world.rules.ts'
 
 const PUBLISH_EVERY_MS = 250
@@ -68,6 +68,7 @@ export function createProtectionService(core: Core, { isStrict }: { isStrict: bo
 
   return {
     of,
+    lossesOfLeaving: hostId => lossesOfLeaving(world, hostId),
     lossesOf: changes => lossesOf(world, changes),
     committed: changes => changes.forEach(note),
 

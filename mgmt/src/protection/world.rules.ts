@@ -2,6 +2,7 @@ import { jobKind } from '../backups/backup.kind.ts'
 import type { Kind, ResourceOf } from '../core/kinds/declarations.ts'
 import type { Change } from '../core/loss/judge.ts'
 import { replicationKind } from '../disaster-recovery/replication/replication.kind.ts'
+import { standbyKind } from '../disaster-recovery/standby/standby.kind.ts'
 import { networkKind } from '../network/network.kind.ts'
 import { securityGroupKind } from '../network/security/security-group.kind.ts'
 import { imageKind, poolKind, volumeKind } from '../storage/storage.kind.ts'
@@ -21,6 +22,7 @@ export const WORLD_KINDS = {
   jobs: jobKind,
   groups: securityGroupKind,
   replications: replicationKind,
+  standbys: standbyKind,
 }
 export type Part = keyof typeof WORLD_KINDS
 export const PARTS = Object.keys(WORLD_KINDS) as Part[]
@@ -68,6 +70,7 @@ export function concernedBy(world: World, change: Change): string[] {
     [world[part].get(id)?.config, record?.config] as (RecordOf<P>['config'] | undefined)[]
   switch (partOf(change)) {
     case undefined:
+    case 'standbys':
       return []
     case 'vms': {
       const [before = [], after = []] = configs('vms').map(config => config?.disks.map(({ volumeId }) => volumeId))

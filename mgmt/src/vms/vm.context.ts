@@ -59,7 +59,7 @@ export interface VmPorts {
   placement: PlacementPort
   peers: StreamPort
   protection: ProtectionPort
-  protections: ProtectionsPort
+  protections: Pick<ProtectionsPort, 'of'>
 }
 
 /** All that the parts of VMs share. Each takes only the members that it needs. */

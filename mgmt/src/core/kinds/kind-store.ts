@@ -46,7 +46,7 @@ export interface RecordKeeper extends Ownership {
 /** `ofAnyHost` allows a change of another host's resource, which is refused otherwise. */
 export interface ChangeOptions {
   ofAnyHost?: boolean
-  /** For rollbacks and recovery, which no quota may refuse. */
+  /** For rollbacks and recovery, which no quota and no loss may refuse. */
   ignoresLimits?: boolean
   /** Further records that `create` and `update` write in the same commit. */
   together?: Step
@@ -162,6 +162,8 @@ export function openKind<C, S extends Scope>(
   }
   const asRead = ({ id, revision }: Resource<C>) => ({ key: keyOf(kind, id), revision })
 
+  const changed = (id: string, record?: Fields): Write => ({ changes: [{ kind, id, record }] })
+
   const writing = async (next: Fields, before?: Fields, stored?: unknown, options?: ChangeOptions): Promise<Write> => {
     level?.require(kind.since ?? 0, withArticle(kind.noun).replace('a', 'A'))
     const value = withUnknownFields(kind.schema, stored, codec.encode(next))
@@ -175,7 +177,9 @@ export function openKind<C, S extends Scope>(
       await addReferences(store, kind, next.config, before?.config, options?.createdId),
       isNewInProject ? await referTo(store, 'projects', projectId, 'projectId') : {},
       next.phase === 'deleting' && before?.phase === 'ready' ? await requireUnused(store, kind, next) : {},
-      options?.ignoresLimits ? {} : { allocations: await allocatedBy(store, kind, next, before) },
+      options?.ignoresLimits
+        ? {}
+        : { allocations: await allocatedBy(store, kind, next, before), ...changed(next.id, next) },
       options?.ignoresLimits ? {} : ((await writeLimitOf(kind)?.(store, next, before)) ?? {}),
     )
   }
@@ -291,6 +295,7 @@ export function openKind<C, S extends Scope>(
     deleting: current => async () =>
       joinWrites(
         { operations: [{ op: 'delete', key: keyOf(kind, current.id) }], conditions: [asRead(current)] },
+        changed(current.id),
         releaseName(kind, current),
         await requireUnused(store, kind, current),
       ),
@@ -304,6 +309,7 @@ export function openKind<C, S extends Scope>(
         requireChangeable(current, ifRevision, options)
         return joinWrites(
           { operations: [{ op: 'delete', key: keyOf(kind, id) }], reads: [asRead(current)] },
+          options?.ignoresLimits ? {} : changed(id),
           releaseName(kind, current),
           // One that is being created or deleted cannot be kept.
           (current.phase ?? 'ready') === 'ready' ? await requireUnused(store, kind, current) : {},

@@ -1,5 +1,7 @@
 import { ApiError } from '../api/errors.ts'
 import { inTurns } from '../lib/in-turn.ts'
+import { checkCommit, noteCommit } from '../loss/check-loss.ts'
+import type { Change } from '../loss/judge.ts'
 import type { Allocation } from '../quotas/allocations.ts'
 import { withinQuotas } from '../quotas/within-quota.ts'
 import type { Condition, Operation, Store } from '../store/store.ts'
@@ -15,6 +17,8 @@ export interface Write {
   readonly isContended?: boolean
   /** What it adds to projects. The commit throws `quota_exceeded` when the sum does not fit. */
   readonly allocations?: readonly Allocation[]
+  /** The resources that it writes. The commit throws `would_lose` when they end a protection unasked. */
+  readonly changes?: readonly Change[]
 }
 
 /** Prepares a part of a commit from the current records. It is called again for each attempt. */
@@ -44,12 +48,17 @@ async function commitSteps(store: Store, steps: readonly Step[], hasTurn: boolea
         writes.flatMap(write => write.allocations ?? []),
       )),
     )
+    const changes = writes.flatMap(write => write.changes ?? [])
+    checkCommit(changes)
     const conditions = writes.flatMap(write => write.conditions ?? [])
     const reads = writes.flatMap(write => write.reads ?? [])
     // etcd refuses a transaction that writes a key twice.
     const operations = new Map(writes.flatMap(write => write.operations ?? []).map(each => [each.key, each]))
     const result = await store.commit([...operations.values()], [...conditions, ...reads])
-    if (result.ok) return result.revision
+    if (result.ok) {
+      noteCommit(changes)
+      return result.revision
+    }
     if (conditions.some(({ key }) => result.conflicts.includes(key))) return undefined
     if (!hasTurn && writes.some(write => write.isContended))
       return await queueOf(store)(() => commitSteps(store, steps, true))
@@ -65,6 +74,7 @@ export const joinWrites = (...writes: readonly Write[]): Write => ({
   conditions: writes.flatMap(write => write.conditions ?? []),
   reads: writes.flatMap(write => write.reads ?? []),
   allocations: writes.flatMap(write => write.allocations ?? []),
+  changes: writes.flatMap(write => write.changes ?? []),
   isContended: writes.some(write => write.isContended),
 })
 

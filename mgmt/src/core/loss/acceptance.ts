@@ -26,8 +26,10 @@ export function describeLosses({ losses, total, ticket }: LossDetails): string {
 
 /** What one request, and the tasks that it starts, may lose. */
 export interface Acceptance {
-  /** For the audit log: the kinds in `acceptLoss`, and those of the losses that its tickets stood for. */
-  readonly stated: ReadonlySet<LossKind>
+  /** Those that are accepted for any resource. */
+  readonly kinds: readonly LossKind[]
+  /** For the audit log: the kinds in `acceptLoss`, and those of the losses that a ticket or a field has accepted. */
+  readonly stated: Set<LossKind>
   /** Those of `losses` that it does not cover. `named` are kinds that the request accepts by what it asks for. */
   refused(losses: readonly Loss[], named: readonly LossKind[]): Loss[]
   refusal(refused: readonly Loss[]): ApiError
@@ -50,6 +52,7 @@ export function parseAcceptance(text: string): Acceptance {
   const byTicket = new Set<string>()
 
   return {
+    kinds,
     stated,
     refused(losses, named) {
       const open = losses.filter(loss => !named.includes(loss.kind) && !byTicket.has(keyOf(loss)))

@@ -30,13 +30,29 @@ export const inScope = <T>(scope: Scope | undefined, run: () => T): T => scopes.
 /** A task inherits what its request has accepted. */
 export async function asTask<T>(title: string, run: () => Promise<T>): Promise<T> {
   const outer = currentScope()
-  const scope = outer && { ...outer, task: title }
+  const scope = outer && {
+    judge: outer.judge,
+    acceptance: outer.acceptance,
+    named: outer.named,
+    task: title,
+    isOver: false,
+  }
   try {
     return await inScope(scope, run)
   } finally {
     if (scope !== undefined) scope.isOver = true
   }
 }
+
+/** For the steps of an operation that has been judged as a whole, or whose purpose is these losses. */
+export function accepting<T>(kinds: readonly LossKind[], run: () => Promise<T>): Promise<T> {
+  const outer = currentScope()
+  // The prototype tells when it is over.
+  return inScope(outer && Object.create(outer, { named: { value: [...outer.named, ...kinds] } }), run)
+}
+
+/** Whether `acceptLoss` names the kind. For a loss that only shows in the middle of a task, where a field can accept it too. */
+export const isAccepted = (kind: LossKind): boolean => currentScope()?.acceptance.kinds.includes(kind) ?? false
 
 /** What an operation is about to do. */
 export interface Intent {
@@ -66,6 +82,7 @@ export function checkLoss({ changes = [], losses = [], accepts = [] }: Intent): 
   }
   const refused = acceptance.refused([...losses, ...judge.lossesOf(changes)], [...named, ...accepts])
   if (refused.length > 0) throw acceptance.refusal(refused)
+  for (const { kind } of losses) if (accepts.includes(kind)) acceptance.stated.add(kind)
 }
 
 /** Before each commit. A task is not refused: it may have changed the machine, which the commit only records. */

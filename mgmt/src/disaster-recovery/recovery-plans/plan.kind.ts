@@ -17,6 +17,7 @@ export const planKind = defineKind({
   restore: { never: 'Its standby VMs are lost with its site.' },
   config: RecoveryPlanConfig,
   permissions: { read: 'backups:read', write: 'backups:write' },
+  protects: 'replica',
   references: {
     // A failover deletes the standby.
     standbyVmIds: { to: 'standby-vms', weak: true, ids: config => config.groups.flatMap(each => each.standbyVmIds) },

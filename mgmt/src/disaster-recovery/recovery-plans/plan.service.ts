@@ -1,7 +1,10 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { checkLoss, type Intent } from '../../core/loss/check-loss.ts'
+import { dataOfVm } from '../../protection/intent.rules.ts'
 import { checkMappings } from '../standby/mappings.rules.ts'
+import { lostSnapshots } from '../standby/replace.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import type { Holders } from './holder/holders.ts'
 import { findStandby, mappedNetworks, membersOf } from './members.ts'
@@ -15,6 +18,7 @@ import type {
   RecoveryPlanReverse,
   RecoveryPlanTest,
   RecoveryPlanUndo,
+  RecoveryPlanVm,
   RecoveryRun,
 } from './plan.schema.ts'
 import { createReadiness } from './readiness.ts'
@@ -74,7 +78,23 @@ export function createPlanService(
   })
   const { store } = resources
 
-  const start = async (plan: StoredPlan, spec: Omit<RunSpec, 'vms'> & Pick<RecoveryPlanTest, 'vms'>, by: Starter) => {
+  type Spec = Omit<RunSpec, 'vms'> & Pick<RecoveryPlanTest, 'vms'> & { discardChanges?: boolean }
+  const intentOf = async ({ type, discardChanges }: Spec, vms: readonly RecoveryPlanVm[]): Promise<Intent> => {
+    if (type === 'undo' && discardChanges) {
+      const losses = vms.flatMap(({ vmId, name }) => (vmId ? dataOfVm({ id: vmId, name }, 'The recent changes') : []))
+      return { losses, accepts: ['data'] }
+    }
+    if (type !== 'planned' && type !== 'unplanned') return {}
+    const standbys = await Promise.all(vms.map(({ id }) => findStandby(context, id)))
+    return {
+      losses: await lostSnapshots(
+        context,
+        standbys.filter(each => each !== undefined),
+      ),
+    }
+  }
+
+  const start = async (plan: StoredPlan, spec: Spec, by: Starter) => {
     if (spec.at !== undefined) {
       context.core.level.require(4, 'Choosing a recovery point')
       const message = 'A planned failover takes the last changes. For an earlier point, choose an unplanned one.'
@@ -85,6 +105,7 @@ export function createPlanService(
     // A reversal also updates the plans at the sites of the VMs that are not selected.
     if (by.homeSiteId && members.some(({ siteId }) => siteId !== null && siteId !== by.homeSiteId))
       throw new ApiError('forbidden', 'This plan has VMs of a third site. Log in at the site of the plan to run it.')
+    checkLoss(await intentOf(spec, vms))
     const takeovers = takeoverStore(context.core)
     // The VM of that failover has been deleted.
     for (const { id, status } of vms)

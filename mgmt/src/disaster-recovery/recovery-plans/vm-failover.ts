@@ -1,6 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { newId } from '../../core/lib/id.ts'
+import { accepting, checkLoss } from '../../core/loss/check-loss.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { dataOfVm } from '../../protection/intent.rules.ts'
 import { lockOf, partnerOf } from './holder/holder.rules.ts'
 import type { Holders } from './holder/holders.ts'
 import type { PlanContext } from './plan.context.ts'
@@ -45,7 +47,7 @@ export function createVmFailovers(context: PlanContext, holders: Holders) {
       // The steps take the lock themselves.
       task.unlock()
       const execution = createExecution(context, run, config, task, () => {})
-      await work(execution)
+      await accepting(['replica'], () => work(execution))
       execution.requireSuccess()
     }
     return await vms.control.task(kind, `${title} ${name}`, vms.require(vmId), by, carryOut, { verbs: ['background'] })
@@ -69,6 +71,8 @@ export function createVmFailovers(context: PlanContext, holders: Holders) {
 
     undo(vmId: string, wanted: VmUndoFailover, by: Starter) {
       core.level.require(4, 'Undoing a failover')
+      if (wanted.discardChanges)
+        checkLoss({ losses: [dataOfVm(vms.require(vmId), 'The recent changes')], accepts: ['data'] })
       const spec = { type: 'undo', kind: 'vm.undo-failover', title: 'Undo the failover of' } as const
       return start(vmId, spec, by, execution => undo(context, execution, wanted))
     },

@@ -50,7 +50,12 @@ test('a VM fails over to its replica only when it is off, and its former volume 
   expect(await bravo.run('POST', '/vms/web/snapshots', { name: 'before' })).toMatchObject(SUCCESS)
   expect(await bravo.run('POST', '/vms/web/actions/stop')).toMatchObject(SUCCESS)
   await expect.poll(() => get('/vms'), SOON).toMatchObject({ items: [{ state: { power: 'off', taskId: null } }] })
-  expect(await alpha.run('POST', path, {})).toMatchObject(SUCCESS)
+  const snapshot = { kind: 'data', message: 'The snapshot "before" of "web" would be deleted.' }
+  expect((await alpha.api('POST', path, {})).body).toMatchObject({
+    code: 'would_lose',
+    details: { losses: [snapshot] },
+  })
+  expect(await alpha.run('POST', `${path}?acceptLoss=data`, {})).toMatchObject(SUCCESS)
   expect(await get('/vms/web')).toMatchObject(afterFailover)
   for (const list of ['/replications', '/vms/web/snapshots']) expect(await get(list)).toMatchObject({ items: [] })
   await becomes(`/volumes/${vm.config.disks[0]?.volumeId}`, { attachedTo: null, problem: null })

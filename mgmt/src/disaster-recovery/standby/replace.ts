@@ -1,10 +1,14 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openKind } from '../../core/kinds/kind-store.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
+import { accepting } from '../../core/loss/check-loss.ts'
+import { type Loss, Protection } from '../../core/loss/loss.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { parseContents } from '../../vms/backup/contents.rules.ts'
 import { VmRestore } from '../../vms/backup/restore.schema.ts'
 import type { StoredVm } from '../../vms/recoverable/recoverable.port.ts'
+import { snapshotKind } from '../../vms/snapshots/snapshot.kind.ts'
 import { replicationKind } from '../replication/replication.kind.ts'
 import { mappingsFor, type WantedMappings } from './arrival.ts'
 import type { StandbyContext } from './standby.context.ts'
@@ -22,6 +26,23 @@ const refusal = (message: string) => new ApiError('illegal_state', message)
 
 export const replacedVmOf = ({ vms }: StandbyContext, { config }: StoredStandby): StoredVm | undefined =>
   config.replication?.siteId === null ? vms.find(config.sourceVmId) : undefined
+
+/**
+ * The snapshots of the former disks are deleted. They are named instead of their VM, whose setting `protected` could not be
+ * changed while its host is down.
+ */
+export async function lostSnapshots(context: StandbyContext, standbys: readonly StoredStandby[]): Promise<Loss[]> {
+  const names = new Map(standbys.flatMap(standby => replacedVmOf(context, standby) ?? []).map(vm => [vm.id, vm.name]))
+  if (names.size === 0) return []
+  const all = await readKind(context.core.store, snapshotKind).list()
+  return all
+    .filter(({ config }) => names.has(config.vmId))
+    .map(({ id, config: { vmId, title } }) => ({
+      kind: 'data',
+      resource: { kind: 'snapshots', id, name: title },
+      message: `The snapshot "${title}" of "${names.get(vmId)}" would be deleted.`,
+    }))
+}
 
 async function requireStopped(
   { core, ports: { placement } }: StandbyContext,
@@ -74,8 +95,10 @@ export async function replaceDisks(
   task.signal.throwIfAborted()
   task.log(`Giving ${vm.name} the state of ${held.backupTime}. Its former disks stay as detached volumes`)
 
-  await carryOut(task, async () => {
+  const onHandedOver = async () => {
     await release()
     await openKind(core, replicationKind).delete(standby.id)
-  })
+  }
+  // In an emergency, the VM runs with whatever protections its replica has.
+  await accepting(Protection.options, () => carryOut(task, onHandedOver))
 }

@@ -16,6 +16,7 @@ export const standbyKind = defineKind({
   since: 2,
   restore: { never: 'Its disks are lost with its site, and its source may have changed since.' },
   config: StandbyVmConfig,
+  protects: 'replica',
   permissions: { read: 'backups:read', write: 'backups:write' },
   references: {
     backupTargetId: { to: 'backup-targets', ids: config => (config.replication ? [] : [config.backupTargetId]) },

@@ -4,13 +4,14 @@ import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { TaskContext, TaskControl } from '../../core/tasks/task-engine.ts'
 import { withResult } from '../../core/tasks/with-result.ts'
 import type { Ports } from '../../feature.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
 import { endOfPoints, expiryOf } from './abandonment.rules.ts'
 import { checkMappings } from './mappings.rules.ts'
-import { planReplacement, replacedVmOf } from './replace.ts'
+import { lostSnapshots, planReplacement, replacedVmOf } from './replace.ts'
 import { BY_THE_SERVICE, type StandbyContext } from './standby.context.ts'
 import { type StandbyState, type StoredStandby, standbyKind } from './standby.kind.ts'
 import {
@@ -281,6 +282,7 @@ export function createStandbyService(
       const replaced = replacedVmOf(context, standby)
       if (replaced) await planReplacement(context, standby, replaced, wanted)
       else await planFailover(context, standby, wanted, { isMember: false })
+      checkLoss({ losses: await lostSnapshots(context, [standby]) })
       await interrupt(id)
       const spec = { kind: 'standby-vm.fail-over', title: `Fail over to standby VM ${standby.name}`, cancellable: true }
       return await startTask(standby, spec, by, async task => {

@@ -46,7 +46,7 @@ export const poolMirrorRoutes =
       async (request, reply) => {
         const { id } = request.params
         const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await mirrors.useOutdatedDisk(id, requestor), id)
+        return accepted(reply, await mirrors.useOutdatedDisk(id, request.body.acceptLoss === true, requestor), id)
       },
     )
   }

@@ -24,7 +24,10 @@ export const PoolDiskReplacement = z.strictObject({
 })
 
 export const OutdatedDiskUse = z.strictObject({
-  acceptLoss: z.literal(true).meta({ description: 'everything that was written since the disk failed is lost' }),
+  acceptLoss: z
+    .literal(true)
+    .optional()
+    .meta({ description: 'everything that was written since the disk failed is lost' }),
 })
 
 /** What the superblock of a disk says about its pool. */

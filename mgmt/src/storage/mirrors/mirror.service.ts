@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { PoolTypes } from '../types/pool.types.ts'
@@ -60,9 +61,14 @@ export function createPoolMirrorService(context: StorageContext, types: PoolType
       })
     },
 
-    async useOutdatedDisk(id: string, { name: requestor }: Requestor): Promise<Task> {
+    async useOutdatedDisk(id: string, acceptsLoss: boolean, { name: requestor }: Requestor): Promise<Task> {
       const { name, state, mirrors, targets } = await find(id)
       if (!state.outdated) throw new ApiError('illegal_state', `"${name}" is not waiting for a current disk.`)
+      const message = `Everything that was written to "${name}" since the disk failed would be lost.`
+      checkLoss({
+        losses: [{ kind: 'data', resource: { kind: 'pools', id, name }, message }],
+        accepts: acceptsLoss ? ['data'] : [],
+      })
       const spec = { kind: 'pool.use-outdated-disk', title: `Use the outdated disk of ${name}`, targets, requestor }
       return await core.tasks.start(spec, async () => {
         await mirrors.useOutdated()

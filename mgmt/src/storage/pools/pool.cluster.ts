@@ -3,6 +3,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { blocker } from '../../core/api/obstacle.schema.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
+import { checkLoss, isAccepted } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { CopiesPort, NeededPort } from '../storage.port.ts'
@@ -52,6 +53,14 @@ interface OpenCluster {
   record: StoredPool
   source: PoolSource
   type: ClusterType
+}
+
+/** Only the task finds out whether data is lost, so the request tells it whether that is accepted, in either way. */
+function withAcceptance<R extends CephRepair>({ record }: OpenCluster, request: R): R {
+  if (!request.acceptLoss) return { ...request, acceptLoss: isAccepted('data') }
+  const message = `Data of "${record.name}" that has no current copy would be lost.`
+  checkLoss({ losses: [{ kind: 'data', resource: refOf('pools', record), message }], accepts: ['data'] })
+  return request
 }
 
 /** Manages Ceph pools. */
@@ -182,15 +191,17 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
       return await change(pool, `Move ${name} to ${network ?? 'the management network'}`, requestor, move, how)
     },
 
-    async repair(id, request, requestor) {
+    async repair(id, wanted, requestor) {
       const pool = await open(id)
+      const request = withAcceptance(pool, wanted)
       const repair = ({ type, record, source }: OpenCluster, task: PoolTask) =>
         type.repair?.(record, request, task).then(() => source)
       return await change(pool, `Repair ${pool.name}`, requestor, repair, { kind: 'pool.repair', cancellable: true })
     },
 
-    async removeDisk(id, request, requestor) {
+    async removeDisk(id, wanted, requestor) {
       const pool = await open(id)
+      const request = withAcceptance(pool, wanted)
       return await change(pool, `Remove a disk from ${pool.name}`, requestor, ({ type, record, source }, task) =>
         type.removeDisk?.(record, source, request, task),
       )
@@ -203,8 +214,9 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
       )
     },
 
-    async removeLostHost(id, request, requestor) {
+    async removeLostHost(id, wanted, requestor) {
       const pool = await open(id)
+      const request = withAcceptance(pool, wanted)
       await pool.type.checkLostHost?.(request)
       return await change(pool, `Remove a lost host from ${pool.name}`, requestor, ({ type, record, source }, task) =>
         type.removeLostHost?.(record, source, request, task),

@@ -1,7 +1,9 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { copyOfVolume } from '../../protection/intent.rules.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import { type DiskFile, hasFiles } from '../storage.driver.ts'
 import { checkCloneSize, checkNewVolume, notReady } from '../storage.rules.ts'
@@ -34,6 +36,7 @@ export function createVolumeClones(context: StorageContext): VolumeClones {
       if (wanted.provisioning === 'thick') pools.refuseThinOnly(poolId)
       const provisioning = wanted.provisioning ?? (hasFiles(to) ? config.provisioning : undefined)
       checkNewVolume(sizeBytes, undefined, await to.space(), provisioning)
+      checkLoss({ changes: [copyOfVolume(id, poolId)] })
 
       const made = { poolId, sizeBytes, description, ...(provisioning === 'thick' && { provisioning }) }
       const record = await volumes.create({ name, projectId, config: made, phase: 'creating', hostId: core.hostId })

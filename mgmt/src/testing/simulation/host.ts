@@ -141,6 +141,7 @@ export async function startService(machine: Machine, level: number): Promise<Sim
     peers: { start: async () => {}, stop: async () => {}, contactOf, certificateOf: () => undefined },
     gossip: { update() {}, located: members => members, unknownEndpoints, close: async () => {} },
     limit: noPortLimit,
+    lossesOfLeaving: () => [],
     whyNeeded: async () => [],
     sinceWhen: () => '',
   })

@@ -2,7 +2,9 @@ import type { PlacementPort } from '../../cluster/placement/placement.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { accepting, checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { copyOfVolume } from '../../protection/intent.rules.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
 import type { MigrationService } from '../migration/index.ts'
 import { startForUser } from '../power/vm.power.ts'
@@ -47,6 +49,7 @@ export async function cloneTo(
   const targets: CloneTarget[] = chosen
     ? Array(wanted.count).fill(chosen)
     : await spreadClones(placement, clone, wanted)
+  if (poolId !== undefined) checkLoss({ changes: config.disks.map(({ volumeId }) => copyOfVolume(volumeId, poolId)) })
   // This host cannot write to a local pool of the other one: the migration copies the disks there.
   const here = { ...wanted, start: false, poolId: chosen?.isItsPool ? undefined : poolId }
   return await cloneVm(context, snapshots, original, here, by, async (clones, task) => {
@@ -59,7 +62,7 @@ export async function cloneTo(
       const failed = `"${name}" was cloned, but could not be ${target ? `migrated to ${target.name}` : 'started'}`
       try {
         const next = target
-          ? await migration.migrate(id, { hostId: target.id, poolId, start }, by)
+          ? await accepting(['encryption'], () => migration.migrate(id, { hostId: target.id, poolId, start }, by))
           : await startForUser(context, context.require(id), by, migration.startElsewhere)
         const { error } = await context.core.tasks.wait(next.id)
         if (error !== null) problems.push(`${failed}: ${error.message}`)

@@ -2,10 +2,12 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import { together } from '../../core/lib/together.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import { times } from '../../core/quotas/quota.rules.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { copyOfVolume } from '../../protection/intent.rules.ts'
 import type { DiskFile } from '../../storage/storage.port.ts'
 import { withAccess } from '../cloud-init/cloud-init.ts'
 import { type AdapterNetwork, networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
@@ -126,6 +128,8 @@ export async function cloneVm(
     ...times(amountsOfVm({ ...source, template: false }, sizes), count),
     snapshots: Number(keepsSnapshot),
   })
+  const { poolId } = wanted
+  if (poolId !== undefined) checkLoss({ changes: source.disks.map(({ volumeId }) => copyOfVolume(volumeId, poolId)) })
 
   const networksIn = ({ cloudInit }: VmConfig) => (cloudInit === undefined ? [] : networksOf(cloudInit))
   const taken = fixedAddresses([...records.all()].flatMap(({ config }) => networksIn(config)))

@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
+import { dataOfVm, inPool, withConfig } from '../../protection/intent.rules.ts'
 import { networksOf, withNetworks } from '../cloud-init/networks.rules.ts'
 import { startLockOf } from '../context/vm.locks.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
@@ -60,6 +62,10 @@ export async function addDisk(context: Context, record: StoredVm, request: NewDi
   await checkQuota(context.core.store, record, { storageGiB: newStorageGiB(wanted) })
   const settings = setsCeilings(context.core, by) ? withDiskCeiling(wanted) : wanted
   const disk = planDisk(settings, volumeName(record.name, disks.length + 1), newId())
+  const { volumeId = newId(), poolId = context.tools.storage.localPoolId() } = wanted
+  const added = { ...record.config, disks: [...disks, { id: disk.diskId, volumeId, bus: 'virtio' as const }] }
+  const created = disk.kind === 'createVolume' ? [inPool(volumeId, poolId, disk.name)] : []
+  checkLoss({ changes: [withConfig(record.id, added), ...created] })
   const run = async (task: TaskContext) => {
     await runSteps(context.tools, record.id, planAddDisk(disk, on), task)
     await context.observer.refresh(record.id)
@@ -88,6 +94,7 @@ export async function removeDisk(
   if (deleteVolume) {
     context.tools.refuseInSnapshot(disk.volumeId)
     await refuseOriginal(context, record, [disk])
+    checkLoss({ losses: [dataOfVm(record, 'A disk')], accepts: ['data'] })
   }
   const run = async (task: TaskContext) => {
     await runSteps(context.tools, record.id, planRemoveDisk(disk, on, deleteVolume), task)

@@ -2,7 +2,9 @@ import { isDeepStrictEqual } from 'node:util'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { RecordChange } from '../../core/kinds/kind-store.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import { candidateOf } from '../../network/security/membership.rules.ts'
+import { withConfig } from '../../protection/intent.rules.ts'
 import { storedCloudInit } from '../cloud-init/cloud-init.ts'
 import { usesIgnition } from '../cloud-init/raw-user-data.rules.ts'
 import { DRIVES, type Drive, isImageHere, mediaHere } from '../context/vm.media.ts'
@@ -141,6 +143,7 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
   if (changed.has('tags'))
     for (const { networkId } of config.nics) await context.checks.network(networkId, candidateOf({ ...record, config }))
   await checkChangedDevices(context, record, config)
+  checkLoss({ changes: [withConfig(record.id, config)] })
   return changes
 }
 

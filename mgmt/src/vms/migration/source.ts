@@ -3,8 +3,10 @@ import type { IncomingVm, MovingVm, PlacementPort } from '../../cluster/placemen
 import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskControl } from '../../core/tasks/task-engine.ts'
+import { inPool } from '../../protection/intent.rules.ts'
 import type { VmVerbs } from '../context/vm.locks.ts'
 import { actOnVm, isOff, SHUTDOWN_MS } from '../power/vm.power.ts'
 import { rebootNote } from '../power/vm.reboot.ts'
@@ -141,6 +143,8 @@ export function createSource(
   const reserve = (vm: StoredVm, wanted: Partial<VmMigrate>, isRunning: boolean) =>
     inTurn(async () => {
       const selected = await select(vm, wanted, isRunning)
+      const { poolId } = wanted
+      if (poolId !== undefined) checkLoss({ changes: selected.target.copied.map(id => inPool(id, poolId)) })
       const { cpus, memoryMiB } = largerOf(vm.config, selected.mode === 'live' ? observer.get(vm.id)?.live : null)
       const isOn = selected.mode !== 'offline' || wanted.start === true
       const ticket = queue.enter({

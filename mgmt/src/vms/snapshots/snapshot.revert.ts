@@ -1,6 +1,8 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { ChangeOptions } from '../../core/kinds/kind-store.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
+import { withConfig } from '../../protection/intent.rules.ts'
 import { switchFiles } from '../context/vm.locks.ts'
 import { newGeneration } from '../devices/identity.ts'
 import { replacing } from '../hardware/hardware.rules.ts'
@@ -67,6 +69,7 @@ export async function checkRevert(
   // The current files are about to be replaced, and may be the reason for the revert.
   if (memory || isOn(vms.observer.get(vm.id)))
     await checkStart(vms, { ...vm, config }, { reason: 'revert' }, { files: true })
+  checkLoss({ changes: [withConfig(vm.id, config)] })
 }
 
 /** Reverts to a snapshot. The current state of the disks is lost; disks that were added since are kept as volumes. */

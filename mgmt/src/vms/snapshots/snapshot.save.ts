@@ -1,4 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
+import { dataOfVm } from '../../protection/intent.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { checkSpaceForOneMore, checkTake, whyNoMemoryOf } from './snapshot.checks.ts'
 import type { SnapshotContext, Work } from './snapshot.context.ts'
@@ -26,6 +28,7 @@ export async function planSaving(
     throw new ApiError('invalid_request', 'Specify either saveAs or discardCurrentState, not both.', {
       details: { field: 'saveAs' },
     })
+  if (discardCurrentState) checkLoss({ losses: [dataOfVm(vm, 'The current state')], accepts: ['data'] })
   if (discardCurrentState || (vm.config.disks.length === 0 && saveAs === undefined)) return undefined
   try {
     checkTake(context, vm)

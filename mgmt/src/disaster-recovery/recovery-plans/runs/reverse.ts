@@ -1,5 +1,6 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { formatSize } from '../../../core/lib/size.ts'
+import { isAccepted } from '../../../core/loss/check-loss.ts'
 import { requireConfirmed } from '../confirmation.ts'
 import { lockOf, partnerOf } from '../holder/holder.rules.ts'
 import type { Holders } from '../holder/holders.ts'
@@ -50,7 +51,11 @@ export async function reverse(
     }
     await requireConfirmed(context, vmId, confirmed)
     const seed = await sites
-      .call(siteId, SOURCE.describeSuperseded, { vmId: seedVmId, attemptId, discardChanges })
+      .call(siteId, SOURCE.describeSuperseded, {
+        vmId: seedVmId,
+        attemptId,
+        discardChanges: discardChanges || isAccepted('data'),
+      })
       .catch(error => {
         // Without the superseded VM, everything is copied.
         if (error instanceof ApiError && error.code === 'not_found') return undefined

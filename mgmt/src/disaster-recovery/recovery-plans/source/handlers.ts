@@ -134,12 +134,16 @@ export function serveSource(context: PlanContext, holders: Holders) {
       const { name, config } = vms.require(vmId)
       await holders.review(vmId)
       const { handover, settings } = await requireSuperseded(vmId, siteId)
+      if (config.protected)
+        throw new ApiError(
+          'illegal_state',
+          'The superseded VM is protected, and this would discard its data. Disable its protection first.',
+        )
       // An unplanned failover may have followed the attempt that locked the VM.
       const wasPlanned = attemptId !== null && attemptId === handover?.attemptId
       const [objection] = [
         !wasPlanned && 'may have writes that were never replicated',
         vms.hasSnapshots(vmId) && 'has snapshots',
-        config.protected && 'is protected against deletion',
       ].filter(Boolean)
       if (objection && !discardChanges)
         throw new ApiError('illegal_state', `The superseded VM ${objection}. Confirm that it may be discarded.`)

@@ -5,8 +5,10 @@ import type { Requestor } from '../../../core/api/ports.ts'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Step } from '../../../core/kinds/transaction.ts'
+import { checkLoss } from '../../../core/loss/check-loss.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { withConfig } from '../../../protection/intent.rules.ts'
 import { unpackFirmware } from '../../context/firmware.ts'
 import { switchFiles, type VmVerbs } from '../../context/vm.locks.ts'
 import { busOf } from '../../devices/devices.rules.ts'
@@ -22,7 +24,7 @@ import { type Contents, PackedFirmware } from '../contents.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { configAfter, withExcludedDisks } from './in-place.rules.ts'
 import { refuseTemplateStart, settingsFor } from './settings.ts'
-import { planDisks, restoreVolumes } from './volumes.ts'
+import { intentOfDisks, planDisks, restoreVolumes } from './volumes.ts'
 
 /** A restore in place fills new volumes, and one commit switches the VM to them. Until then it is untouched. */
 const replacementRecord = defineRecord({
@@ -109,6 +111,8 @@ export async function restoreInPlace(
   if (config.disks.length > LIMITS.disks.max) throw invalid(`A VM has at most ${LIMITS.disks.max} disks.`, 'diskIds')
   context.checks.disks(config, config.disks.map(busOf))
   const replaced = vm.config.disks.filter(disk => restored.some(({ id }) => id === disk.id))
+  const { changes, losses } = await intentOfDisks(context, contents, plans)
+  checkLoss({ changes: [...changes, withConfig(vm.id, config)], losses })
 
   const run = async (task: TaskContext) => {
     await context.finishArrival(vm.id)

@@ -17,7 +17,7 @@ import type { BackupRef } from '../backup.port.ts'
 import type { Contents } from '../contents.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { problemsOfExport, startExport, stopExport } from './exports.ts'
-import { createInTask, defineNewVm, planNewVm } from './new-vm.ts'
+import { checkCopy, createInTask, defineNewVm, planNewVm } from './new-vm.ts'
 import { passes } from './settings.ts'
 import { createVolumes } from './volumes.ts'
 
@@ -99,6 +99,7 @@ export async function restoreInstantly(
     throw new ApiError('invalid_request', message, { details: { field: 'salvage' } })
   }
   const plan = await planNewVm(context, contents, wanted, by)
+  await checkCopy(context, contents, plan)
   if (!(await passes(() => context.checks.pool(wanted.poolId, 'thick')))) {
     const message = 'Instant start needs a pool that stores files. Choose another, and move the disks afterwards.'
     throw new ApiError('invalid_request', message, { details: { field: 'poolId' } })

@@ -3,9 +3,11 @@ import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import { isSameProject } from '../../../core/api/project-id.ts'
 import { newId } from '../../../core/lib/id.ts'
+import { checkLoss } from '../../../core/loss/check-loss.ts'
 import { checkQuota } from '../../../core/quotas/within-quota.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { copyOfVm } from '../../../protection/intent.rules.ts'
 import { unpackFirmware } from '../../context/firmware.ts'
 import { withOwnIdentity } from '../../devices/identity.ts'
 import { alias } from '../../domain-xml/spec.ts'
@@ -21,7 +23,7 @@ import type { BackupRef } from '../backup.port.ts'
 import { type Contents, exclusionNotes } from '../contents.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { projectFor, refuseTemplateStart, settingsFor } from './settings.ts'
-import { type PlannedDisk, planDisks, restoreVolumes } from './volumes.ts'
+import { intentOfDisks, type PlannedDisk, planDisks, restoreVolumes } from './volumes.ts'
 
 export interface NewVm {
   record: Pick<StoredVm, 'id' | 'name' | 'projectId' | 'hostId' | 'config'>
@@ -88,6 +90,12 @@ export async function planNewVm(
   return { ...common, layout: own.layout, record: { id: newId(), name, projectId, hostId, config: own.config } }
 }
 
+/** Throws `would_lose` if the new VM would be less encrypted or filtered than its source. */
+export async function checkCopy(context: BackupContext, contents: Contents, plan: NewVm): Promise<void> {
+  const { changes, losses } = await intentOfDisks(context, contents, plan.disks)
+  checkLoss({ changes: [...changes, copyOfVm(contents.id, plan.record)], losses })
+}
+
 /** Creates the record, and starts the task that completes the VM. Unless that makes it `ready`, it is deleted again. */
 export async function createInTask(
   context: BackupContext,
@@ -120,6 +128,7 @@ export async function restoreAsNew(
   by: Requestor,
 ): Promise<{ task: Task; vmId: string }> {
   const plan = await planNewVm(context, contents, wanted, by)
+  await checkCopy(context, contents, plan)
   const spec = { kind: 'vm.restore', title: `Restore ${plan.record.name} from a backup`, by }
   return await createInTask(context, plan, spec, async (vm, task) => {
     await restoreVolumes(context, vm, plan.disks, { backup: { ...backup, salvage: wanted.salvage }, contents }, task)

@@ -1,9 +1,13 @@
+import { readKind } from '../../../core/kinds/kind-reader.ts'
 import type { ByteRange } from '../../../core/lib/block-map.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { formatSize } from '../../../core/lib/size.ts'
+import type { Intent } from '../../../core/loss/check-loss.ts'
 import { withFreeName } from '../../../core/store/own.ts'
 import { forEachDisk } from '../../../core/tasks/for-each-disk.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { copyOfVolume, inPool, plainText } from '../../../protection/intent.rules.ts'
+import { poolKind } from '../../../storage/storage.kind.ts'
 import type { Provisioning } from '../../../storage/volumes/provisioning.schema.ts'
 import { onVolume } from '../../devices/attached.rules.ts'
 import type { VmDisk } from '../../devices/device-config.schema.ts'
@@ -57,6 +61,25 @@ export async function planDisks(
     }
   })
   return await Promise.all(plans)
+}
+
+/** A restored disk is a copy of the one that its VM has today. Without that, it is compared with the pool in the backup. */
+export async function intentOfDisks(
+  { core, records, tools }: BackupContext,
+  manifest: Manifest,
+  plans: readonly PlannedDisk[],
+): Promise<Required<Pick<Intent, 'changes' | 'losses'>>> {
+  const isEncrypted = async (poolId: string) =>
+    (await readKind(core.store, poolKind).get(poolId))?.config.source?.encrypted === true
+  const changes = []
+  let isExposed = false
+  for (const { disk, number, poolId = tools.storage.localPoolId() } of plans) {
+    const today = records.find(manifest.id)?.config.disks.find(({ id }) => id === disk.id)
+    changes.push(inPool(disk.volumeId, poolId, volumeName(manifest.name, number)))
+    if (today) changes.push(copyOfVolume(today.volumeId, poolId))
+    else isExposed ||= (await isEncrypted(volumeIn(manifest, disk.id).poolId)) && !(await isEncrypted(poolId))
+  }
+  return { changes, losses: isExposed ? [plainText({ kind: 'vms', id: manifest.id, name: manifest.name })] : [] }
 }
 
 /** Creates the volumes with the content of the exports at `socket`; empty ones without it. */

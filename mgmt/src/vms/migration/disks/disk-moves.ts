@@ -2,8 +2,10 @@ import type { ResourceRef } from '../../../core/api/common.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Core, Requestor } from '../../../core/api/ports.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { checkLoss } from '../../../core/loss/check-loss.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { inPool } from '../../../protection/intent.rules.ts'
 import type { MoveStatus, SentVolume, VolumeCopy, VolumeMovePort } from '../../../storage/migration/move.port.ts'
 import { volumeKind } from '../../../storage/storage.kind.ts'
 import type { VolumeMove } from '../../../storage/storage.schema.ts'
@@ -227,6 +229,7 @@ export function createDiskMoves(
       const { volume } = await moves.status(id)
       core.tasks.assertFree(volume)
       await check(id, to)
+      checkLoss({ changes: [inPool(id, to.poolId)] })
       return await startMove(volume, by.name, task => moveWithin(id, to, task), ['moveDisk'])
     },
 

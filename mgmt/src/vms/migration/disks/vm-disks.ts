@@ -1,7 +1,9 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
+import { checkLoss } from '../../../core/loss/check-loss.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
+import { inPool } from '../../../protection/intent.rules.ts'
 import type { VmContext } from '../../vm.context.ts'
 import type { VmMoveDisks } from '../../vm.schema.ts'
 import type { StoredVm } from '../../vm.store.ts'
@@ -30,6 +32,7 @@ export async function moveDisks(
   const volumeIds = await moves.toMove(chosen ? all.filter(id => chosen.includes(id)) : all, poolId)
   if (volumeIds.length === 0)
     throw new ApiError('illegal_state', `These disks of "${vm.name}" are already in this pool. Choose another pool.`)
+  checkLoss({ changes: volumeIds.map(id => inPool(id, poolId)) })
   const move = async (task: TaskContext) => {
     for (const [index, volumeId] of volumeIds.entries()) {
       task.signal.throwIfAborted()
