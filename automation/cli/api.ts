@@ -4,7 +4,7 @@ import { matchRequest } from '../commands/derive.ts'
 import { UsageError } from '../commands/values.ts'
 import { allSpecs } from './built-in.ts'
 import { download } from './files.ts'
-import { BODY_OPTION, collect, readBody } from './options.ts'
+import { BODY_OPTION, collect, LOSS_OPTION, readBody } from './options.ts'
 import { Session } from './session.ts'
 import { print } from './terminal.ts'
 
@@ -30,6 +30,7 @@ export function apiCommand(command: Command): void {
     .option('-X, --method <method>', 'GET by default, POST with a body')
     .option(...BODY_OPTION)
     .option('-H, --header <line>', 'such as "If-Match: ETAG" (repeatable)', collect)
+    .option(...LOSS_OPTION)
     .option('--paginate', 'print the items of all pages')
     .option('-o, --output <file>', 'write to a file instead of standard output')
     .action(async (path: string, options: Options) => {

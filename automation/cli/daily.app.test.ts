@@ -57,7 +57,14 @@ it.each([
   ['vm console node --listen 0', 5, /is off|not running/],
   ['vm console shop --viewer false', 1, /ended before it connected/],
   ['vm create --help-all', 0, /--huge-pages/],
-  ['effective-acces list', 0, /admin/],
+  ['vm create x --image debian-13-cloud', 2, /no user could log in/],
+  ['vm create x --image debian-13-cloud --cloud-init-user ada', 2, /no user could log in/],
+  ['vm create x --cloud-image debian-13 --disk 9G --dry-run', 2, /no user could log in/],
+  ['vm create x --image debian-13-cloud --ssh-key /dev/null', 2, /contains no key/],
+  ['vm create x --image debian-13-cloud --user-data /dev/null', 2, /no user could log in/],
+  ['vm create x --image debian-13-cloud --no-login --dry-run', 0, /name: x/],
+  ['vm create x --image debian-13-cloud --template --dry-run', 0, /name: x/],
+  ['effective-access list', 0, /admin/],
   ['check vms shop', 0, /^OK - 1 of 1 VMs running \| running=1/],
   ['check vms shop node', 2, /^CRITICAL - node: off/],
   ['check alerts --checkmk', 0, /^[012] "LimiQuantix alerts" critical=/],
@@ -65,6 +72,37 @@ it.each([
 ])('lqx %s exits with %i', async (args, expected, text) => {
   const { code, stdout, stderr } = await user.attempt(`lqx ${args}`)
   expect([code, stdout + stderr]).toEqual([expected, expect.stringMatching(text)])
+})
+
+it('lists what a command would lose, and only goes on if that is accepted', async () => {
+  await user.run(`lqx vm create guarded --network uplink --tags safe; lqx security-group create safe --tags safe`)
+  const protections = () => user.run('lqx vm list --name guarded | cut -f8')
+  const commands = [
+    "vm edit guarded --tags '' --yes",
+    'vm tag remove guarded safe',
+    `api -X PATCH /vms/guarded --body '{"tags": []}'`,
+  ]
+  for (const command of commands) {
+    expect(await protections()).toBe('filter')
+    const refusal = {
+      code: 5,
+      stderr: expect.stringMatching(/\n {2}.*guarded.*\nTo accept this, add --accept-loss filter\n$/),
+    }
+    for (const more of ['', '--accept-loss backup'])
+      expect(await user.attempt(`lqx ${command} ${more}`)).toMatchObject(refusal)
+    await user.run(`lqx ${command} --accept-loss filter`)
+    expect(await protections()).toBe('')
+    await user.run('lqx vm tag add guarded safe')
+  }
+  for (const [answer, code, left] of [
+    ['n', 1, 'filter'],
+    ['y', 0, ''],
+  ] as const) {
+    const terminal = user.onTerminal(`lqx ${commands[0]}`)
+    await terminal.shows('Accept the loss? [y/N]')
+    terminal.type(`${answer}\r`)
+    expect([(await terminal.ended).code, await protections()]).toEqual([code, left])
+  }
 })
 
 it('stops a VM in order to delete it, unless it is protected', async () => {

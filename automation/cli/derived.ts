@@ -42,6 +42,9 @@ export interface Hooks {
   perform?(session: Session, call: Call): Promise<void>
 }
 
+/** It has another name where the body has a field `acceptLoss` too. */
+const lossFlagOf = ({ query }: CommandSpec) => query.find(({ path }) => path[0] === 'acceptLoss')?.flag
+
 const POWER_AFTER: Record<string, string> = { startVm: 'running', stopVm: 'off', shutdownVm: 'off' }
 
 async function read(session: Session, { spec, path, query }: Call): Promise<unknown> {
@@ -81,10 +84,6 @@ async function hasLeft({ client }: Session, { spec }: Call, hostId: unknown): Pr
 async function change(session: Session, call: Call, subject: string): Promise<void> {
   const { spec, path, query, body } = call
   const { client, options } = session
-  // Earlier releases ignore the parameter, and would make the change.
-  if (query.dryRun && !(await client.get<{ features: string[] }>('/')).features.includes('dry-run')) {
-    throw new UsageError('This host does not support --dry-run. Update it first.')
-  }
   const etag = (await merge(session, call)) ?? '*'
   if (body) await requireFields(spec.fields, body)
   const content = spec.sends === 'file' ? await (await import('./files.ts')).fileBody(String(options.file)) : { body }
@@ -150,13 +149,16 @@ export async function runDerived(command: Command, spec: CommandSpec, hooks: Hoo
   const given: (string | string[])[] = command.processedArgs.slice(0, spec.parameters.length)
   const name: string | undefined = nameFieldOf(spec) && command.processedArgs[spec.parameters.length]
   const query = await readFields(spec.query, options)
+  // The client of the session adds it, also to the other requests of a command that is extended by hand.
+  delete query.acceptLoss
   await requireFields(spec.query, query)
   const body = spec.sends === 'json' ? await bodyOf(spec, options, name) : undefined
   if (body && spec.method === 'POST') await requireFields(spec.fields, body)
   if (body) await hooks.refine?.(session, body)
   await hooks.preview?.(session)
   if (spec.destroys && !options.yes) {
-    const also = spec.id === 'deleteVm' && query.deleteVolumes !== false ? ' and its disks' : ''
+    const also =
+      spec.id === 'deleteVm' && query.deleteVolumes !== false ? ' and the volumes that were created for it' : ''
     await confirm(`${spec.summary}${also}: ${given.flat().join(', ') || 'continue'}?`, 'Add --yes to confirm.')
   }
   const names = [given.at(-1) ?? ''].flat()
@@ -170,7 +172,7 @@ export async function runDerived(command: Command, spec: CommandSpec, hooks: Hoo
       await hooks.prepare?.(session, path)
       await (hooks.perform ?? perform)(session, call, subject)
     } catch (error) {
-      report(error, targets.length > 1 ? target : undefined)
+      report(error, targets.length > 1 ? target : undefined, lossFlagOf(spec))
     }
   }
 }

@@ -1,4 +1,5 @@
 import { ApiFailure } from '../client/errors.ts'
+import { lossesOf } from '../client/losses.ts'
 import { isValues, UsageError } from '../commands/values.ts'
 import { say } from './terminal.ts'
 
@@ -8,7 +9,7 @@ const CODES: [number, string[]][] = [
   [EXIT.usage, ['invalid_request', 'invalid_settings']],
   [EXIT.notFound, ['not_found']],
   [EXIT.denied, ['unauthenticated', 'second_factor_required', 'forbidden', 'setup_required', 'untrusted']],
-  [EXIT.conflict, ['name_taken', 'illegal_state', 'in_use', 'etag_mismatch', 'locked']],
+  [EXIT.conflict, ['name_taken', 'illegal_state', 'in_use', 'etag_mismatch', 'locked', 'would_lose']],
   [EXIT.unavailable, ['unavailable', 'unreachable', 'connection_lost', 'rate_limited']],
 ]
 
@@ -29,8 +30,14 @@ function hintsFor({ code, message, details, requestId, afterLostResponse }: ApiF
 }
 
 /** Prints an error, and sets the exit code unless an earlier error has. */
-export function report(error: unknown, subject = 'lqx'): void {
-  say(`${subject}: ${error instanceof Error ? error.message : error}`)
+export function report(error: unknown, subject = 'lqx', lossFlag = 'accept-loss'): void {
+  const refused = lossesOf(error)
+  if (refused) {
+    say(`${subject}: Nothing was changed, because this would lose data or protection:`)
+    for (const line of refused.lines) say(`  ${line}`)
+    const accepted = refused.isComplete ? refused.kinds.join() : refused.ticket
+    say(`To accept this, add --${lossFlag} ${accepted}`)
+  } else say(`${subject}: ${error instanceof Error ? error.message : error}`)
   if (error instanceof ApiFailure) {
     for (const hint of hintsFor(error)) say(`  ${hint}`)
     process.exitCode ||= CODES.find(([, codes]) => codes.includes(error.code))?.[0]

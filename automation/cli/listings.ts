@@ -1,6 +1,6 @@
 /** The default columns of a list, by operation. Those of other lists are guessed. */
 export const COLUMNS: Record<string, string> = {
-  listVms: 'name,power,cpus,memoryMiB,hostName,addresses,tags',
+  listVms: 'name,power,cpus,memoryMiB,hostName,addresses,tags,protections',
   listVmwareVms: 'name,ref,status,power,cpus,memoryMiB,usedBytes,folder',
   listProxmoxBackups: 'vmid,name,time,networks,isImported,problem',
   listHosts: 'name,status,version,cpu.threads,memoryBytes,vms.running,addresses',

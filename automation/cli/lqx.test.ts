@@ -129,7 +129,7 @@ describe('commands', () => {
     const content = diskImage()
     await using catalog = await localCatalog(api, content)
     for (const name of ['first', 'second'])
-      await user.run(`lqx vm create ${name} --image debian-13 --disk 20G`, variables)
+      await user.run(`lqx vm create ${name} --image debian-13 --disk 20G --no-login`, variables)
     expect(catalog.downloads()).toBe(1)
     const [disk] = (await vm('second')).config.disks
     expect(await api.get(`/api/v1/images/${disk?.sourceImageId}`)).toMatchObject({

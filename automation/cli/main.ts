@@ -1,7 +1,7 @@
 import { CommanderError } from 'commander'
 import { complete } from './completion.ts'
 import { EXIT, report } from './exit.ts'
-import { programFor, withCurrentNames } from './program.ts'
+import { programFor } from './program.ts'
 
 async function main(args: string[]): Promise<void> {
   const program = await programFor(args)
@@ -17,7 +17,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit()
 })
 
-main(withCurrentNames(process.argv.slice(2))).catch(error => {
+main(process.argv.slice(2)).catch(error => {
   if (error instanceof CommanderError) process.exitCode ||= error.exitCode === 0 ? 0 : EXIT.usage
   else report(error)
 })

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type Field, kebab } from '../commands/fields.ts'
 import { isValues, parseJson, parseValue, setAt, UsageError, type Values, valueAt } from '../commands/values.ts'
-import { helpFor } from './help/wording.ts'
+import { helpFor, LOSS_HELP } from './help/wording.ts'
 import { isInteractive, readSecret, readText } from './terminal.ts'
 
 export const collect = (text: string, earlier: string[] = []) => [...earlier, text]
@@ -78,6 +78,7 @@ export async function requireFields(fields: Field[], values: Values): Promise<vo
 }
 
 export const COLUMNS_OPTION = ['-c, --columns <fields>', 'the fields to print, such as name,id'] as const
+export const LOSS_OPTION = ['--accept-loss <text>', LOSS_HELP, collect] as const
 export const BODY_OPTION = ['--body <json>', 'the request as JSON: the text, a file, or - for standard input'] as const
 
 export async function readBody(source: string): Promise<Values> {

@@ -16,8 +16,6 @@ const ALIASES: Record<string, string[]> = {
   'back-up': ['backup'],
 }
 
-const FORMER_NAMES = new Map([['effective-acces', 'effective-access']])
-
 const withCommonOptions = (command: Command) =>
   command
     .option('--json', 'print JSON')
@@ -59,14 +57,6 @@ async function addGroups(root: Command, args: string[]): Promise<void> {
   }
   const skipped = new Set(root.commands.map(each => each.name()).filter(group => !args.includes(group)))
   await addCommands(root, name => !skipped.has(name.split(' ')[0] ?? ''))
-}
-
-/** Replaces the former name of a group with its current one. */
-export function withCurrentNames(args: string[]): string[] {
-  const group = args.findIndex(
-    (word, at) => !word.startsWith('-') && !['--context', '--site'].includes(args[at - 1] ?? ''),
-  )
-  return args.map((word, at) => (at === group && FORMER_NAMES.get(word)) || word)
 }
 
 /** The tree of commands. To start quickly, it has only one if `args` begins with its name. */

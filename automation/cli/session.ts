@@ -1,12 +1,13 @@
 import type { Command } from 'commander'
 import type { Task } from '../../mgmt/api-types.ts'
 import { Client } from '../client/client.ts'
+import type { Losses } from '../client/losses.ts'
 import { type Settings, settingsOf } from '../client/settings.ts'
 import { isValues, UsageError, type Values } from '../commands/values.ts'
 import { contextOf, readConfig } from './config.ts'
 import { EXIT } from './exit.ts'
 import { checkColumns, details, formatBytes, guessColumns, pick, table } from './format.ts'
-import { bar, print, say, status } from './terminal.ts'
+import { bar, confirm, isInteractive, print, say, status } from './terminal.ts'
 
 export interface Options extends Values {
   context?: string
@@ -34,6 +35,17 @@ function showProgress({ title, progress, log }: Task): void {
   status([title, progress && bar(progress.done, progress.total), bytes, log.at(-1)?.message].filter(Boolean).join(' '))
 }
 
+/** Of a command that is written by hand, a derived one, and one whose body has a switch of that name. */
+const LOSS_KEYS = ['acceptLoss', 'accept-loss', 'via-accept-loss']
+
+/** Also asks with `--yes`, which was typed without knowing the losses. */
+async function askToAccept({ lines }: Losses): Promise<boolean> {
+  say('This would lose data or protection:')
+  for (const line of lines) say(`  ${line}`)
+  await confirm('Accept the loss?', '')
+  return true
+}
+
 /** What one run of a command works with. */
 export class Session {
   readonly options: Options
@@ -46,6 +58,10 @@ export class Session {
   get client(): Client {
     this.connected ??= new Client(settingsFor(this.options.context, this.options.site), {
       onRetry: error => status(`Waiting: ${error.message}`),
+      acceptLoss: LOSS_KEYS.map(key => this.options[key])
+        .find(Array.isArray)
+        ?.join(),
+      onLoss: isInteractive() && !this.options['dry-run'] ? askToAccept : undefined,
     })
     return this.connected
   }

@@ -113,6 +113,18 @@ describe('retries', () => {
   })
 })
 
+it('sends no dry run to a host that would carry it out', async () => {
+  const [old, current] = [await host([200, { features: [] }]), await host([200, { features: ['dry-run'] }])]
+  const requests = [['/vms?dryRun=true'], ['/vms', { query: { dryRun: true } }]] as const
+  const client = clientOf(current.url)
+  for (const [path, options] of requests) {
+    await expect(clientOf(old.url).request('POST', path, options)).rejects.toThrow('does not support dry runs')
+    await client.request('POST', path, options)
+  }
+  expect(old.seen.map(({ url }) => url)).toEqual(['/api/v1/', '/api/v1/'])
+  expect(current.seen.map(({ url }) => url)).toEqual(['/api/v1/', '/api/v1/vms?dryRun=true', '/api/v1/vms?dryRun=true'])
+})
+
 it('follows pages', async () => {
   const { url, seen } = await host([200, { items: [1], nextPage: 'a&b' }], [200, { items: [2] }])
   expect(await clientOf(url).list('/api/v1/vms', { query: { tag: 'web' } })).toEqual([1, 2])

@@ -2,9 +2,10 @@ import { randomUUID } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Task } from '../../mgmt/api-types.ts'
-import { ApiFailure, hasCode } from './errors.ts'
+import type { ApiInfo, Task } from '../../mgmt/api-types.ts'
+import { ApiFailure, failure, hasCode } from './errors.ts'
 import { type Reply, read, send } from './http.ts'
+import { type Losses, lossesOf } from './losses.ts'
 import { nextAttempt, pauseMs } from './retry.ts'
 import type { Settings } from './settings.ts'
 import { VerifyingAgent } from './tls.ts'
@@ -20,6 +21,8 @@ export interface RequestOptions {
   /** Never repeats a request that may have arrived. Required for a POST that does not accept `Idempotency-Key`. */
   once?: boolean
   silenceMs?: number
+  /** The kinds of loss, separated by commas, or the ticket of a refusal. */
+  acceptLoss?: string | undefined
 }
 
 export interface WaitOptions {
@@ -32,6 +35,10 @@ export interface ClientOptions {
   retryMs?: number
   onRetry?: (error: ApiFailure) => void
   onResponse?: (response: IncomingMessage) => void
+  /** What every request accepts, unless it has its own `acceptLoss`. */
+  acceptLoss?: string | undefined
+  /** Decides whether a request is repeated, and accepts the losses for which it was refused. */
+  onLoss?: ((refused: Losses) => Promise<boolean>) | undefined
 }
 
 const MAX_LOCK_WAITS = 100
@@ -52,6 +59,7 @@ export class Client {
   private readonly options: ClientOptions
   private current = 0
   private hasConnected = false
+  private hasDryRuns = false
 
   constructor(settings: Settings, options: ClientOptions = {}) {
     this.settings = settings
@@ -74,6 +82,12 @@ export class Client {
     return this.settings.token ? { authorization: `Bearer ${this.settings.token}` } : {}
   }
 
+  /** A host without dry runs ignores the parameter, and would make the change. */
+  private async requireDryRuns(): Promise<void> {
+    this.hasDryRuns ||= (await this.get<Partial<ApiInfo>>('/')).features?.includes('dry-run') === true
+    if (!this.hasDryRuns) throw failure('invalid_settings', 'This host does not support dry runs. Update it first.')
+  }
+
   private async persist<T>(
     method: string,
     path: string,
@@ -82,7 +96,9 @@ export class Client {
   ): Promise<T> {
     const { body, signal, etag, once = false, silenceMs = 90_000 } = options
     const { origins } = this.settings
-    const target = targetOf(this.base, path, options.query)
+    const acceptLoss = method === 'GET' ? undefined : options.acceptLoss || this.options.acceptLoss || undefined
+    const target = targetOf(this.base, path, { ...options.query, acceptLoss })
+    if (/[?&]dryRun=true\b/.test(target)) await this.requireDryRuns()
     const headers = {
       ...this.credentials,
       ...(method === 'POST' && !once && { 'idempotency-key': randomUUID() }),
@@ -108,6 +124,14 @@ export class Client {
       } catch (error) {
         signal?.throwIfAborted()
         if (!(error instanceof ApiFailure)) throw error
+        const refused = body instanceof Readable ? undefined : lossesOf(error)
+        if (refused && (await this.options.onLoss?.(refused)))
+          return await this.persist(
+            method,
+            path,
+            { ...options, acceptLoss: [acceptLoss, refused.ticket].filter(Boolean).join() },
+            take,
+          )
         this.hasConnected ||= error.code !== 'unreachable'
         lost ||= error.code === 'connection_lost'
         error.afterLostResponse = lost && method !== 'GET'

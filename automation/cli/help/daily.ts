@@ -27,7 +27,7 @@ export const DAILY: Record<string, ShortHelp> = {
       columns: true,
       json: true,
     },
-    examples: ['--power running --host alpha', '--tag shop --columns name,addresses'],
+    examples: ['--power running --host alpha', '--tag shop --columns name,protections'],
   },
   'vm show': {
     summary: 'Show the settings and status of a VM',
@@ -51,7 +51,7 @@ export const DAILY: Record<string, ShortHelp> = {
     },
     examples: [
       'web --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --start',
-      'db --image debian-13 --memory 16G --disk 20G --disk 200G,name=data',
+      'db --image debian-13 --ssh-key db.pub --disk 20G --disk 200G,name=data',
       'node-1 --image flatcar --user-data node.ign --network lan --start',
     ],
   },

@@ -17,7 +17,10 @@ function reworded({ help = '', flag, type }: Field, siblings: Field[]): string {
     .replace(/`(\w+)`/g, asOption)
 }
 
+export const LOSS_HELP = 'accept the losses that a refusal has listed'
+
 export function helpFor(field: Field, siblings: Field[], showsDefault: boolean): string {
+  if (field.path[0] === 'acceptLoss' && field.type === 'text') return LOSS_HELP
   const notes = [
     field.required && showsDefault && 'required',
     field.secret && 'read from a file, or - for standard input',

@@ -1,28 +1,20 @@
 import type { Command } from 'commander'
 import type { CloudImage, Image } from '../../../mgmt/api-types.ts'
+import { isCloudImage } from '../../../mgmt/src/vms/cloud-init/cloud-init.rules.ts'
 import { hasCode } from '../../client/errors.ts'
 import type { CommandSpec } from '../../commands/derive.ts'
 import { UNITS } from '../../commands/fields.ts'
-import { parseObject, setAt, UsageError, type Values } from '../../commands/values.ts'
+import { isValues, parseObject, setAt, UsageError, type Values } from '../../commands/values.ts'
 import { derive } from '../derived.ts'
 import { collect } from '../options.ts'
 import { type Session, segment } from '../session.ts'
-import { readText, say } from '../terminal.ts'
+import { readText } from '../terminal.ts'
 
 const DEFAULT_DISK_GIB = 20
 
-/** For hosts that cannot download an image as a part of creating a VM. */
-async function download(session: Session, { name, title, url, checksumUrl }: CloudImage): Promise<void> {
-  say(`The host downloads ${title} first.`)
-  const body = { name, url, checksumUrl }
-  await session.follow(
-    (await session.client.request<{ taskId: string }>('POST', '/images/actions/import', { body })).body.taskId,
-  )
-}
-
 /** Undefined for a cloud image of the catalogue that the host will download. */
 async function imageNamed(session: Session, name: string): Promise<Image | undefined> {
-  const { client, options } = session
+  const { client } = session
   const path = `/images/${segment(name)}`
   try {
     return await client.get(path)
@@ -30,17 +22,26 @@ async function imageNamed(session: Session, name: string): Promise<Image | undef
     if (!hasCode(error, 'not_found')) throw error
     const offered = (await client.list<CloudImage>('/cloud-images')).find(each => each.name === name)
     if (!offered) throw error
-    if ((await client.get<{ features: string[] }>('/')).features.includes('vm-cloud-image')) return undefined
-    if (options['dry-run']) throw error
-    await download(session, offered)
-    return client.get(path)
+    return undefined
   }
 }
 
-async function publicKeys(files: string[]): Promise<string[]> {
-  const text = (await Promise.all(files.map(readText))).join('\n')
+async function publicKeys(file: string): Promise<string[]> {
+  const text = await readText(file)
   if (text.includes('PRIVATE KEY')) throw new UsageError('--ssh-key needs the public key: the file that ends in .pub.')
-  return text.split(/\r?\n/).filter(line => /^\s*[^#\s]/.test(line))
+  const keys = text.split(/\r?\n/).filter(line => /^\s*[^#\s]/.test(line))
+  if (keys.length === 0) throw new UsageError(`--ssh-key: ${file} contains no key.`)
+  return keys
+}
+
+/** A cloud image has no default login. The clones of a template get theirs later. */
+function requireLogin(imageName: string, { cloudInit, template }: Values): void {
+  const { sshKeys = [], password, userData } = isValues(cloudInit) ? cloudInit : {}
+  const hasLogin = [sshKeys, password, userData].flat().some(each => typeof each === 'string' && each.trim() !== '')
+  if (hasLogin || template) return
+  throw new UsageError(
+    `${imageName} is a cloud image, so no user could log in. Specify --ssh-key, --cloud-init-password-file or --user-data, or --no-login if that is intended.`,
+  )
 }
 
 async function useImage(session: Session, image: Image | undefined, body: Values): Promise<void> {
@@ -68,6 +69,7 @@ export function createVmCommand(command: Command, spec: CommandSpec): void {
     .option('--network <name>', 'such as lan or lan,model=e1000e, with the keys of --nics (repeatable)', collect)
     .option('--ssh-key <file>', 'public key that cloud-init installs (repeatable)', collect)
     .option('--user-data <file>', 'cloud-config, script, Talos configuration or Ignition config')
+    .option('--no-login', 'create it from a cloud image without a key, a password or user data')
   derive(command, spec, {
     async refine(session, body) {
       const given = command.opts<{
@@ -76,6 +78,7 @@ export function createVmCommand(command: Command, spec: CommandSpec): void {
         network?: string[]
         sshKey?: string[]
         userData?: string
+        login: boolean
       }>()
       for (const [flag, list, main] of [
         ['disk', 'disks', 'size'],
@@ -85,10 +88,12 @@ export function createVmCommand(command: Command, spec: CommandSpec): void {
         const devices = field && given[flag]?.map(text => parseObject({ ...field, flag }, text, main))
         if (devices) body[list] = [...devices, ...((body[list] ?? []) as Values[])]
       }
-      if (given.sshKey) setAt(body, ['cloudInit', 'sshKeys'], await publicKeys(given.sshKey))
+      if (given.sshKey) setAt(body, ['cloudInit', 'sshKeys'], (await Promise.all(given.sshKey.map(publicKeys))).flat())
       if (given.userData !== undefined) setAt(body, ['cloudInit', 'userData'], await readText(given.userData))
       const image = given.image === undefined ? undefined : await imageNamed(session, given.image)
       if (given.image !== undefined && image === undefined) body.cloudImage = given.image
+      const cloudImage = image?.state.kind === 'disk' && isCloudImage(image.name) ? image.name : body.cloudImage
+      if (typeof cloudImage === 'string' && given.login) requireLogin(cloudImage, body)
       if (given.image !== undefined) await useImage(session, image, body)
     },
   })

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import type { Vm } from '../../../mgmt/api-types.ts'
 import { hasCode } from '../../client/errors.ts'
+import { LOSS_OPTION } from '../options.ts'
 import { Session, segment } from '../session.ts'
 import { say } from '../terminal.ts'
 
@@ -28,6 +29,7 @@ const tagCommand = (description: string, change: Change) => (command: Command) =
     .description(description)
     .argument('<vm>')
     .argument('<tag...>')
+    .option(...LOSS_OPTION)
     .action(async (name: string, words: string[]) => {
       const session = new Session(command)
       const given = [...new Set(words.flatMap(word => word.split(/,\s*/)).filter(Boolean))]

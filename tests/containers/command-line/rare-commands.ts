@@ -13,7 +13,7 @@ export function rareCommands(context: StageContext, user: Workstation): void {
   it('has the host download an image of the catalog', async () => {
     await context.api.change('PATCH', '/api/v1/images/debian-13', { name: 'uploaded' })
     await using catalog = await localCatalog(context.api, readFileSync(GUESTS.disk), '10.0.2.2')
-    await user.run('lqx vm create first --image debian-13 --disk 20G')
+    await user.run('lqx vm create first --image debian-13 --disk 20G --no-login')
     expect(catalog.downloads()).toBe(1)
     expect(await context.virsh('domblkinfo first vda')).toContain(`${20 * 2 ** 30}`)
     await user.run('lqx image download debian-13 -o fetched; qemu-img compare fetched debian-13.qcow2')

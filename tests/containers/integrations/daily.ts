@@ -39,7 +39,7 @@ export function dailyStage(hosts: ThreeHosts, user: Workstation): void {
     const guest = (command: string) => inGuest(hosts, 'db', command)
 
     beforeAll(async () => {
-      await user.run('lqx vm create db --image talos --disk 1G,name=root --cpus 1 --memory 256M --start')
+      await user.run('lqx vm create db --image talos --disk 1G,name=root --cpus 1 --memory 256M --no-login --start')
       await guest('true')
     })
 
