@@ -1,7 +1,7 @@
 import { hash, X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { Vm } from '../../mgmt/api-types.ts'
+import type { Task, Vm } from '../../mgmt/api-types.ts'
 import { isoWith } from '../../mgmt/src/testing/files.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
 import { Ansible } from '../../tests/lib/automation/ansible.ts'
@@ -207,15 +207,34 @@ it('creates a VM without devices if the task describes or declares it', async ()
   expect(await run('vm', { name: 'only-named', _ansible_check_mode: true })).toBe(true)
 })
 
-it('deletes a volume that was attached only with keep_volumes: false', async () => {
+it('shuts down for a volume that was attached, and deletes that only with keep_volumes: false', async () => {
   await run('volume', { name: 'precious', size_bytes: 2 ** 30 })
-  const task = { name: 'holder', power: 'off', disks: [{ size_gib: 1 }, { volume_id: 'precious' }] }
+  const task = { name: 'holder', disks: [{ size_gib: 1 }, { volume_id: 'precious' }] }
+  const powerTasks = async () =>
+    (await api.get<{ items: Task[] }>('/api/v1/tasks?limit=200')).items.flatMap(({ kind, targets }) =>
+      /^vm\.(stop|shutdown)$/.test(kind) && targets.some(({ name }) => name === 'holder') ? kind : [],
+    )
   await run('vm', task)
   expect(await warningsOf('vm', { name: 'holder', state: 'absent' })).toContain('have been kept')
   expect(await exists('volumes/holder-disk-1')).toBe(false)
+  expect(await powerTasks()).toEqual(['vm.shutdown'])
   expect(await run('vm', task)).toBe(true)
   await run('vm', { name: 'holder', state: 'absent', keep_volumes: false })
   expect(await exists('volumes/precious')).toBe(false)
+  expect(await powerTasks()).toEqual(['vm.stop', 'vm.shutdown'])
+})
+
+it('names the accept_loss that a change needs, also in check mode', async () => {
+  await run('security_group', { name: 'safe', tags: ['safe'] })
+  await run('vm', { name: 'guarded', power: 'off', tags: ['safe'], nics: [{ network_id: 'uplink' }] })
+  const task = { name: 'guarded', tags: [] }
+  for (const more of [{}, { _ansible_check_mode: true }, { accept_loss: ['backup'] }])
+    expect(await run('vm', { ...task, ...more })).toMatch(/guarded.* To accept this, set accept_loss: \[filter\]\.$/)
+  const request = { method: 'PATCH', path: '/vms/guarded', body: { tags: [] } }
+  expect(await run('api', request)).toContain('accept_loss: [filter]')
+  for (const isChanged of [true, false]) expect(await run('vm', { ...task, accept_loss: ['filter'] })).toBe(isChanged)
+  await run('vm', { name: 'guarded', tags: ['safe'] })
+  expect(await run('api', { ...request, accept_loss: ['filter'] })).toBe(true)
 })
 
 it('applies other user data, and reports another image or file', async () => {

@@ -69,5 +69,4 @@
         name: nightly
         backup_target_id: backups
         all_vms: true
-        include_settings: true
         schedule: {every: day, time: "02:00"}

@@ -63,6 +63,9 @@ class Api:
     ) -> Response:
         """Without `repeat`, a request that may have arrived is not sent again."""
         key = {"Idempotency-Key": str(uuid.uuid4())} if method == "POST" else {}
+        accepted = self.option("accept_loss") if method != "GET" and path != "/session" else None
+        if accepted:
+            path += ("&" if "?" in path else "?") + urlencode({"acceptLoss": ",".join(accepted)})
         delays = iter(RETRY_SECONDS if self.has_responded else RETRY_SECONDS[:2])
         passing = {"unreachable", "unavailable", *(["no_response"] if repeat else [])}
         while True:

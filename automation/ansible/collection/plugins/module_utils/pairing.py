@@ -9,7 +9,6 @@ from .model import Failure, Field, Values
 from .values import satisfies
 
 IDENTIFYING = ("volumeId", "mac", "name")
-UUID_VERSION = 14
 Rule = Callable[[int, int], bool]
 
 
@@ -24,11 +23,6 @@ class Origin(NamedTuple):
     def includes(self, device: Values) -> bool:
         """Whether the VM was created with this device. An id of UUID version 7 begins with its time."""
         return int(device["id"].replace("-", "")[:12], 16) <= self.created_ms
-
-
-def was_attached(disk: Values) -> bool:
-    """Ids are ordered by time (UUID version 7), and a disk gets its id before a volume is created for it."""
-    return bool(disk["id"][UUID_VERSION] == disk["volumeId"][UUID_VERSION] == "7" and disk["volumeId"] < disk["id"])
 
 
 def label_of(device: Values, at: int) -> str:
@@ -138,7 +132,7 @@ class Pairing:
         if not are_copies and left != [at for at in free if "name" not in self.devices[at]]:
             return False
         if self.is_disk:
-            return not any(map(was_attached, devices))
+            return not any(device.get("attached") for device in devices)
         # Something else may have added a later adapter, and the entry would then be meant as another one.
         return len(self.devices) == 1 or all(map(self.origin.includes, devices))
 

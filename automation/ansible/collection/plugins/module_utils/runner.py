@@ -35,12 +35,22 @@ CONNECTION_OPTIONS = {
 }
 
 
+def _message(error: Failure) -> str:
+    if error.code != "would_lose":
+        return str(error)
+    losses = error.details["losses"]
+    unlisted = error.details["total"] - len(losses)
+    accepted = [error.details["ticket"]] if unlisted else dict.fromkeys(each["kind"] for each in losses)
+    lines = [each["message"] for each in losses] + ([f"Losses that are not listed: {unlisted}."] if unlisted else [])
+    return " ".join([*lines, f"To accept this, set accept_loss: [{', '.join(accepted)}]."])
+
+
 def run_module(options: Values, act: Callable[[AnsibleModule, Api], Values]) -> None:
     module = AnsibleModule({**CONNECTION_OPTIONS, **options}, supports_check_mode=True)
     try:
         module.exit_json(**act(module, Api(module.params.get)))
     except Failure as error:
-        module.fail_json(msg=str(error), code=error.code, details=error.details)
+        module.fail_json(msg=_message(error), code=error.code, details=error.details)
     except OSError as error:
         module.fail_json(msg=str(error))
 

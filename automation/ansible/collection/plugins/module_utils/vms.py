@@ -8,7 +8,7 @@ from datetime import datetime
 from .api import UUID, segment
 from .manager import Manager
 from .model import Failure, Field, Values
-from .pairing import Origin, was_attached
+from .pairing import Origin
 from .vm_plan import DEVICES, VmPlan, copy_of
 
 OFF = ("off", "crashed")
@@ -148,7 +148,10 @@ class Vms(Manager):
         left_out = [each["key"] for each in self.settings if "reference" in each or each["key"] in DEVICES]
         try:
             if item:
-                own = [each for each in changes if each.get("create") and each["key"] not in (*left_out, "cloudInit")]
+                apart = (*(left_out if self.unknown else DEVICES), "cloudInit")
+                own = [
+                    each for each in changes if each.get("create") and each.get("update") and each["key"] not in apart
+                ]
                 body = self.body(own, item["config"])
                 if body:
                     self.api.change("PATCH", self.path_of(item), body, "?dryRun=true")
@@ -159,7 +162,7 @@ class Vms(Manager):
                 self.api.request("POST", "/vms?dryRun=true", body)
         except Failure as error:
             # Other refusals depend on the moment, or on a token that may only read.
-            if error.code == "invalid_request":
+            if error.code in ("invalid_request", "would_lose"):
                 raise
 
     def create(self) -> str:
@@ -186,7 +189,15 @@ class Vms(Manager):
         if power == "running" and current != "running":
             self.api.run("POST", f"{path}/actions/{'resume' if current == 'paused' else 'start'}")
         elif power == "off" and current not in OFF:
-            self.api.run("POST", f"{path}/actions/{'stop' if force or self.wanted.get('forceStop') else 'shutdown'}")
+            if force or self.wanted.get("forceStop"):
+                self.api.run("POST", f"{path}/actions/stop")
+            elif current == "shutting-down":
+                self.api.pause("the guest is shutting down", 1)
+                self.set_power(path, power)
+            else:
+                if current == "paused":
+                    self.api.run("POST", f"{path}/actions/resume")
+                self.api.run("POST", f"{path}/actions/shutdown")
 
     def update(self, item: Values, changes: list[Field]) -> None:
         path, power = self.path_of(item), self.wanted.get("power")
@@ -233,10 +244,13 @@ class Vms(Manager):
     def delete(self, item: Values) -> None:
         path, keeps = self.path_of(item), self.wanted.get("keepVolumes")
         disks = [disk for disk in item["config"]["disks"] if "removal" not in disk]
-        kept = [disk["volumeId"] for disk in disks if keeps or (keeps is None and was_attached(disk))]
-        self.set_power(path, "off", force=not keeps)
+        # A host that has not been updated yet reports neither `protections` nor `attached`.
+        is_unknown = "protections" not in item["state"]
+        kept = [disk["volumeId"] for disk in disks if keeps or (keeps is None and disk.get("attached", is_unknown))]
+        survives = kept or any(disk.get("removal") == "keep-volume" for disk in item["config"]["disks"])
+        self.set_power(path, "off", force=not survives)
         self.api.change("DELETE", path, query="?deleteVolumes=false" if kept else "")
-        for disk in disks if kept else []:
+        for disk in disks:
             if disk["volumeId"] not in kept:
                 self.api.change("DELETE", f"/volumes/{disk['volumeId']}")
         if kept and not keeps:

@@ -20,6 +20,7 @@ options:
   method: {description: The method., type: str, default: GET, choices: [GET, POST, PUT, PATCH, DELETE]}
   path: {description: "The path below C(/api/v1), with its query.", type: str, required: true}
   body: {description: "The body, with the field names of the API.", type: dict}
+  accept_loss: {description: The kinds of loss that the request may cause., type: list, elements: str}
 """
 
 EXAMPLES = """
@@ -37,6 +38,7 @@ OPTIONS = {
     "method": {"default": "GET", "choices": ["GET", "POST", "PUT", "PATCH", "DELETE"]},
     "path": {"required": True},
     "body": {"type": "dict"},
+    "accept_loss": {"type": "list", "elements": "str"},
 }
 
 

@@ -12,14 +12,16 @@ DOCUMENTATION = """
 module: vm_snapshot_revert
 short_description: Revert a VM to a snapshot
 description:
-  - Discards the current state of the VM, unless C(save_as) is set. This is always a change.
+  - First saves the current state of the VM as a snapshot. This is always a change.
 extends_documentation_fragment: [limiquantix.core.connection]
 options:
   vm_id: {description: The name or id of the VM., type: str, required: true}
   project_id: {description: The name or id of its project., type: str}
   name: {description: The name or id of the snapshot., type: str, required: true}
-  save_as: {description: First save the current state as a snapshot with this name., type: str}
+  save_as: {description: The name of the snapshot that saves the current state., type: str}
+  discard_current_state: {description: Do not save the current state., type: bool, default: false}
   without_memory: {description: Restore only the disks and settings., type: bool, default: false}
+  accept_loss: {description: The kinds of loss that the request may cause., type: list, elements: str}
 """
 
 EXAMPLES = """
@@ -35,13 +37,19 @@ OPTIONS = {
     "project_id": {},
     "name": {"required": True},
     "save_as": {},
+    "discard_current_state": {"type": "bool", "default": False},
     "without_memory": {"type": "bool", "default": False},
+    "accept_loss": {"type": "list", "elements": "str"},
 }
 
 
 def revert(module: AnsibleModule, api: Api) -> Values:
     name = module.params["name"]
-    options = {"saveAs": module.params["save_as"], "withoutMemory": module.params["without_memory"]}
+    options = {
+        "saveAs": module.params["save_as"],
+        "discardCurrentState": module.params["discard_current_state"],
+        "withoutMemory": module.params["without_memory"],
+    }
     with api.authenticated():
         vm = find_vm(api, module.params["vm_id"], module.params["project_id"])
         path = f"/vms/{vm['id']}/snapshots"
