@@ -8,6 +8,13 @@ const named = <T extends Field>(fields: readonly T[] | undefined, key: string) =
 const takes = (operation: Operation | undefined, name: string) =>
   operation?.parameters?.some(each => each.in === 'query' && each.name === name) === true
 
+const ACCEPT_LOSS = setting(
+  'acceptLoss',
+  'string',
+  'the kinds of loss, such as `data` or `backup`, that a change may cause; others are refused',
+  { list: true, option: true },
+)
+
 function unwrapped(fields: Field[]): Setting[] {
   return fields.flatMap(field =>
     field.key === 'config' && field.fields ? field.fields.map(each => ({ ...each, wrapped: true })) : [field],
@@ -79,10 +86,11 @@ function resourceAt(document: ApiDocument, path: string, exception: Exception): 
     ...(update && { updateMethod: patch ? 'PATCH' : 'PUT' }),
     deletable: remove !== undefined,
     ...(exception.emptiedFirst && { emptiedFirst: exception.emptiedFirst }),
+    ...(exception.holds && { holds: exception.holds }),
     gettable: get !== undefined,
     ...(list && { list: { path: template(listPath), key: listKey, paged: takes(list, 'exactName') } }),
     idKey: exception.idKey ?? 'id',
-    settings: [...settings, ...(exception.more ?? [])],
+    settings: [...settings, ...(exception.more ?? []), ACCEPT_LOSS],
     state: named(shown, 'state')?.fields ?? [],
   }
   return exception.adapt?.(resource, each => requestFields(document, at(each).post)) ?? resource

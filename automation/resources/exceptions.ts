@@ -3,7 +3,9 @@ import { VM } from './vm.ts'
 
 /** What the OpenAPI document does not say about a resource. A plain kind needs none. */
 export interface Exception
-  extends Partial<Pick<Resource, 'name' | 'description' | 'createPath' | 'idKey' | 'identity' | 'emptiedFirst'>> {
+  extends Partial<
+    Pick<Resource, 'name' | 'description' | 'createPath' | 'idKey' | 'identity' | 'emptiedFirst' | 'holds'>
+  > {
   list?: [path: string, key: string]
   without?: string[]
   settings?: Record<string, Partial<Setting>>
@@ -35,6 +37,7 @@ const ISCSI: Exception = {
 }
 
 export const EXCEPTIONS: Record<string, Exception> = {
+  '/backup-jobs/{id}': { settings: { includeSettings: { defaultHasChanged: true } } },
   '/backup-targets/{id}': { settings: { existing: { option: true } } },
   '/certificate': {
     name: 'certificate',
@@ -80,7 +83,11 @@ export const EXCEPTIONS: Record<string, Exception> = {
     more: [setting('file', 'string', 'a local file to upload, instead of `url`')],
   },
   '/networks/{id}': { settings: { type: { update: false } } },
-  '/pools/{id}': { settings: { unlockAutomatically: { option: true }, allowMixedDisks: { option: true } } },
+  '/pools/{id}': {
+    holds: 'the pool with what it contains',
+    settings: { unlockAutomatically: { option: true }, allowMixedDisks: { option: true } },
+  },
+  '/replications/{id}': { holds: 'the replica and its recovery points' },
   '/security-groups/{id}': { emptiedFirst: ['vmIds', 'tags'] },
   '/settings/proxy': { without: ['hasPassword'] },
   '/sites/{id}': {
@@ -101,9 +108,14 @@ export const EXCEPTIONS: Record<string, Exception> = {
     },
   },
   '/vms/{id}': VM,
-  '/vms/{id}/snapshots/{snapshotId}': { name: 'vm_snapshot', settings: { quiesce: { option: true } } },
+  '/vms/{id}/snapshots/{snapshotId}': {
+    name: 'vm_snapshot',
+    holds: 'the state that it has saved',
+    settings: { quiesce: { option: true } },
+  },
   '/vms/{id}/snapshot-schedule': { name: 'vm_snapshot_schedule' },
   '/volumes/{id}': {
+    holds: 'its data',
     settings: {
       imageId: { from: ['config', 'sourceImageId'], default: undefined },
       provisioning: { default: undefined, whenAbsent: 'thin' },

@@ -12,6 +12,8 @@ export interface Field {
   description?: string
   required?: boolean
   default?: unknown
+  /** An earlier release had another default, so a resource that exists keeps its value. */
+  defaultHasChanged?: boolean
   /** What it means when a response omits it. */
   whenAbsent?: string
   /** A change can send `null` to reset it. */
@@ -76,6 +78,8 @@ export interface Resource {
   createPath?: string
   updateMethod?: 'PATCH' | 'PUT'
   deletable: boolean
+  /** The data that is deleted with it, as text that follows "would delete". */
+  holds?: string
   /** Lists that must be empty before the host deletes it. */
   emptiedFirst?: string[]
   /** Whether `path` has a GET. If not, the resource is read from its list. */

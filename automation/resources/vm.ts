@@ -47,7 +47,7 @@ function adapted(field: Setting, all: Setting[]): Setting {
   return field.key === 'cloudInit' ? { ...field, fields: [...(field.fields ?? []), PLAIN_USER_DATA] } : field
 }
 
-const DELETED_WITH_VM = setting('deletedWithVm', 'object', 'the disks that destroying or replacing it deletes', {
+const DELETED_WITH_VM = setting('deletedWithVm', 'object', 'the disks that destroying it deletes', {
   list: true,
   computed: true,
   fields: [

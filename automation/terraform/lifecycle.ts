@@ -10,6 +10,7 @@ import { attributeName, attributesOf } from './attributes.ts'
 import { withAddressLists } from './plan/addresses.ts'
 import { carriesSecret, leafAt, mapLeaves, same } from './plan/compare.ts'
 import { INFERRED } from './plan/inferred.ts'
+import { refusalOf } from './plan/loss.ts'
 import {
   completed,
   configuredPaths,
@@ -171,7 +172,7 @@ export async function apply(api: Api, instance: Instance, planned: Values | null
   } catch (error) {
     return {
       ...(await remains(job, instance, planned)),
-      problems: [...warnings(), { summary: (error as Error).message }],
+      problems: [...warnings(), refusalOf(error, planned === null) ?? { summary: (error as Error).message }],
     }
   }
 }

@@ -5,7 +5,8 @@ import { attributesOf, PROVIDER_ATTRIBUTES, TYPE_PREFIX } from './attributes.ts'
 import { dataSourcesOf } from './data-sources.ts'
 import { apply, type Instance, importResource, type Outcome, plan, refresh } from './lifecycle.ts'
 import { carriesSecret, hasUnknown } from './plan/compare.ts'
-import { memoryOf } from './plan/memory.ts'
+import { acceptedBy } from './plan/loss.ts'
+import { memoryOf, textOf } from './plan/memory.ts'
 import { type Path, type Problem, validate } from './plan/validate.ts'
 import type { Call } from './plugin/messages.ts'
 import { schemaOf } from './plugin/schema.ts'
@@ -27,7 +28,7 @@ const diagnosticsOf = (problems: Problem[]) =>
 
 const resultOf = (resource: Resource, { state, memory, problems = [] }: Outcome) => ({
   state: pack(attributesOf(resource), state),
-  memory: JSON.stringify(memory),
+  memory: textOf(memory),
   diagnostics: diagnosticsOf(problems),
 })
 
@@ -55,11 +56,11 @@ export function providerHandlers(resources: Resource[]): Handlers {
   const ephemerals = resources.filter(({ name }) => name === 'token')
   const stop = new AbortController()
   let queue: Promise<object> = Promise.resolve({})
-  let open: (() => Api) | undefined
-  const api = () => {
+  let open: ((accepted?: string[]) => Api) | undefined
+  const api = (accepted?: string[]) => {
     if (open === undefined)
       throw new Error('The settings of the provider depend on resources that are not applied yet.')
-    return open()
+    return open(accepted)
   }
   function received(call: Call): Instance & { config: Values; planned: Values | null } {
     const resource = ofType(resources, call)
@@ -110,14 +111,17 @@ export function providerHandlers(resources: Resource[]): Handlers {
     },
     async PlanResourceChange(call) {
       const { config, ...instance } = received(call)
-      const { replace, ...planned } = await plan(open?.(), instance, config)
+      const inherited = memoryOf(call.memory)
+      instance.memory.predecessor = inherited.predecessor
+      const { replace, ...planned } = await plan(open?.(acceptedBy(config)), instance, config)
       // The deletion in a replacement gets the memory of this plan, so that has to remain the predecessor's.
-      const memory = { ...memoryOf(call.memory), ...planned.memory }
+      const memory = { ...inherited, ...planned.memory, accepted: acceptedBy(config) }
       return { ...resultOf(instance.resource, { ...planned, memory }), replace: replace.map(stepsOf) }
     },
     async ApplyResourceChange(call) {
       const { config, planned, ...instance } = received(call)
-      const run = async () => resultOf(instance.resource, await apply(api(), instance, planned, config))
+      const accepted = planned ? acceptedBy(config) : (instance.memory.accepted ?? acceptedBy(instance.prior ?? {}))
+      const run = async () => resultOf(instance.resource, await apply(api(accepted), instance, planned, config))
       if (!isExclusive(instance.resource)) return await run()
       queue = queue.then(run, run)
       return await queue

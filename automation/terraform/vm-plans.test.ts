@@ -2,8 +2,8 @@ import { hash } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Vm } from '../../mgmt/api-types.ts'
-import { isoWith } from '../../mgmt/src/testing/files.ts'
+import type { Task, Vm } from '../../mgmt/api-types.ts'
+import { isoWith, partitioned } from '../../mgmt/src/testing/files.ts'
 import type { ApiClient } from '../../tests/lib/api.ts'
 import {
   currentProvider,
@@ -55,15 +55,136 @@ describe('a replacement', () => {
   const root = { name: 'root', size_gib: 9, source_image_id: 'debian-13-cloud' }
   const data = { name: 'data', size_gib: 2 }
 
+  const ACCEPTED = { accept_loss: ['data'] }
+  const volumesOf = async (name: string) => (await configOf(name)).disks.map(({ volumeId }) => volumeId)
+  const powerTasksOf = async (name: string) =>
+    (await api.get<{ items: Task[] }>('/api/v1/tasks?limit=200')).items.flatMap(({ kind, targets }) =>
+      /^vm\.(stop|shutdown)$/.test(kind) && targets.some(each => each.name === name) ? kind : [],
+    )
+  beforeAll(async () => {
+    const file = join(service.stateDir, 'next.qcow2')
+    writeFileSync(file, partitioned(2 ** 20))
+    await (await resource('image', { name: 'next', file })).apply({})
+  })
+
   it('names the disks that it deletes, and an image that does not exist', async () => {
-    const web = await vm('rebuilt')
+    const web = await vm('mistyped')
     await web.apply({ disks: [root, data] })
     const { action, warnings } = await web.plan({ disks: [{ ...root, source_image_id: 'typo' }, data] })
     expect(action).toBe('replace')
     expect(warnings).toEqual([
-      expect.stringContaining('deletes these disks with their data: root (9 GiB), data (2 GiB)'),
+      'Replacing mistyped deletes these disks with their data: root (9 GiB): The new VM gets data (2 GiB).',
       expect.stringContaining('There is no image "typo"'),
     ])
+  })
+
+  it('shuts the VM down, and carries over, grows and moves the disk whose source is unchanged', async () => {
+    const web = await vm('rebuilt', { power: 'running' })
+    await web.apply({ disks: [root, data] })
+    const [first, second] = await volumesOf('rebuilt')
+    const { id: poolId } = await api.get<{ id: string }>('/api/v1/pools/shared')
+    await web.apply({
+      disks: [
+        { ...root, source_image_id: 'next' },
+        { ...data, size_gib: 3, pool_id: 'shared' },
+      ],
+    })
+    expect((await configOf('rebuilt')).disks).toMatchObject([
+      { name: 'root' },
+      { volumeId: second, sizeGiB: 3, poolId },
+    ])
+    expect(await exists(`volumes/${first}`)).toBe(false)
+    expect(await api.get(`/api/v1/volumes/${second}`)).toMatchObject({ config: { description: '' } })
+    expect(await powerTasksOf('rebuilt')).toEqual(['vm.shutdown'])
+    await web.client.destroy()
+    expect(await exists(`volumes/${second}`)).toBe(false)
+    expect(await powerTasksOf('rebuilt')).toEqual(['vm.stop', 'vm.shutdown'])
+  })
+
+  it('leaves the disk to the next run if the new VM cannot be created', async () => {
+    const web = await vm('resumed')
+    await web.apply({ disks: [root, data] })
+    const [, second] = await volumesOf('resumed')
+    await expect(web.apply({ disks: [{ ...root, source_image_id: 'typo' }, data] })).rejects.toThrow('typo')
+    await web.apply({ disks: [root, data] })
+    expect((await volumesOf('resumed'))[1]).toBe(second)
+  })
+
+  it.each([
+    [
+      'root (9 GiB), because this run creates or replaces its image',
+      [{ ...root, source_image_id: KNOWN_AFTER_APPLY }, data],
+    ],
+    ['data (2 GiB), because it is not in disks', [root]],
+    ['data (2 GiB), because it cannot shrink', [root, { ...data, size_gib: 1 }]],
+    ['data (2 GiB), because it gets another image', [root, { ...data, source_image_id: 'next' }]],
+    ['data (2 GiB), because it gets another provisioning', [root, { ...data, provisioning: 'thick' }]],
+    ['root (9 GiB), because it is not in disks', KNOWN_AFTER_APPLY],
+  ])('is refused if it would delete %s', async (message, disks) => {
+    const web = await vm('guarded')
+    await web.apply({ disks: [root, data] })
+    expect(await web.refusal({ disks, serial_number: 'B' })).toContain(message)
+    expect((await web.plan({ disks, serial_number: 'B', ...ACCEPTED })).action).toBe('replace')
+    await web.client.destroy()
+  })
+
+  it('is refused if it would delete snapshots', async () => {
+    const web = await vm('saved')
+    await web.apply({ disks: [data] })
+    await run('vms/saved/snapshots', { name: 'monday' })
+    expect(await web.refusal({ disks: [data], serial_number: 'B' })).toContain('would delete the snapshots monday')
+  })
+
+  it('keeps the disks of a tainted VM that it cannot carry over', async () => {
+    const web = await vm('tainted')
+    await web.apply({ disks: [root, data] })
+    const [first, second] = await volumesOf('tainted')
+    expect(await web.apply({ disks: [{ ...root, source_image_id: 'next' }, data] }, 'taint')).toContain(
+      `kept: ${first}`,
+    )
+    expect((await volumesOf('tainted'))[1]).toBe(second)
+  })
+
+  it('gives a clone of another source the disk that was added to it', async () => {
+    for (const name of ['gold', 'silver']) await run('vms', { name, disks: [{ sizeGiB: 1, poolId: 'shared' }] })
+    const copy = await vm('recloned', { disks: [{}, data] })
+    await copy.apply({ clone: { vm_id: 'gold' } })
+    const [first, second] = await volumesOf('recloned')
+    expect(await copy.refusal({ clone: { vm_id: KNOWN_AFTER_APPLY } })).toContain('a clone gets a new copy')
+    await copy.apply({ clone: { vm_id: 'silver' } })
+    expect((await volumesOf('recloned'))[1]).toBe(second)
+    expect(await exists(`volumes/${first}`)).toBe(false)
+  })
+
+  it('of a volume needs the loss to be accepted', async () => {
+    const volume = await resource('volume', { name: 'archive', size_bytes: 2 ** 30 })
+    await volume.apply({})
+    expect(await volume.refusal({ image_id: 'next' })).toContain('That would delete its data')
+    expect((await volume.plan({ image_id: 'next', ...ACCEPTED })).action).toBe('replace')
+  })
+
+  it('is not needed to rename a disk, and removing one needs the loss to be accepted', async () => {
+    const web = await vm('renaming')
+    await web.apply({ disks: [root, data] })
+    const volumes = await volumesOf('renaming')
+    await web.apply({ disks: [root, { ...data, name: 'store' }] })
+    expect((await configOf('renaming')).disks[1]).toMatchObject({ name: 'store', volumeId: volumes[1] })
+    for (const disks of [[root], [root, { name: 'other', size_gib: 3 }]])
+      expect(await web.refusal({ disks })).toContain('store of renaming would be deleted with its data')
+    expect(await web.apply({ disks: [root], ...ACCEPTED })).toContain('will be deleted with its data')
+    expect(await exists(`volumes/${volumes[1]}`)).toBe(false)
+  })
+
+  it.each([
+    ['vm.shutdown', { keep_volumes: true }],
+    ['vm.stop', { keep_volumes: true, force_stop: true }],
+  ])('and destroying end a paused guest with %s for %j', async (task, config) => {
+    const name = task.replace('.', '-')
+    const web = await vm(name, { power: null })
+    await web.apply({ disks: [data], ...config })
+    await run(`vms/${name}/actions/pause`, {})
+    await web.client.destroy()
+    expect(await powerTasksOf(name)).toEqual([task])
   })
 
   it.each(['replace', 'taint'] as const)('hands over a disk with a volume_id, or keeps all (%s)', async how => {
@@ -71,11 +192,13 @@ describe('a replacement', () => {
     await web.apply({ disks: [root, data] })
     const [first, second] = (await configOf(`handed-${how}`)).disks
     const disks = [root, { ...data, volume_id: second?.volumeId }]
-    expect(await web.apply({ disks }, how)).toBe('')
+    expect(await web.apply({ disks, ...ACCEPTED }, how)).toBe('')
     const [third, attached] = (await configOf(`handed-${how}`)).disks
     expect(attached?.volumeId).toBe(second?.volumeId)
     expect(await exists(`volumes/${first?.volumeId}`)).toBe(false)
-    expect(await web.apply({ disks, keep_volumes: true }, how)).toContain(`have been kept: ${third?.volumeId}`)
+    expect(await web.apply({ disks, keep_volumes: true, ...ACCEPTED }, how)).toContain(
+      `have been kept: ${third?.volumeId}`,
+    )
     expect(web.client.state?.deleted_with_vm).toEqual([])
   })
 })

@@ -56,6 +56,7 @@ describe('the provider', { timeout: 300_000 }, () => {
         'vm',
         'devices',
         `disks = [{ name = "c", size_gib = 2 }, { name = "b", size_gib = 3, pool_id = "shared" }, ${attached}]`,
+        'accept_loss = ["data"]',
         'nics = [{ name = "back", network_id = "nat" }, { name = "front", network_id = "uplink" }]',
       ),
     )
@@ -76,20 +77,28 @@ describe('the provider', { timeout: 300_000 }, () => {
     await new EditRun(api, withTerraform(tofu.resource('vm'), 'random'), 'random').run(3, 6)
   })
 
-  it('deletes the disks of a VM that it replaces, and names them in the plan', async () => {
+  it('carries the disks of a VM over to the one that replaces it', async () => {
     const volumes = await ids('volumes')
-    configure(block('vm', 'rebuilt', 'power = "off"', 'disks = [{ name = "data", size_gib = 1 }]'))
+    const root = '{ name = "root", size_gib = 9, source_image_id = "debian-13-cloud" }'
+    const rebuilt = (...more: string[]) =>
+      configure(block('vm', 'rebuilt', `disks = [${root}, { size_gib = 1 }]`, ...more))
+    const volumesOf = async () => (await vm('rebuilt')).config.disks.map(({ volumeId }) => volumeId)
+    rebuilt()
     await tofu.apply()
+    const [first, data] = await volumesOf()
     for (const options of [['-replace=limiquantix_vm.rebuilt'], []]) {
-      const [old] = (await vm('rebuilt')).config.disks
       if (options.length === 0) await tofu.run(TOFU, ['taint', 'limiquantix_vm.rebuilt'])
-      const { output } = await tofu.run(TOFU, [...APPLY, ...options])
-      expect(output).toMatch(new RegExp(`deleted_with_vm += \\[[^\\]]*"data"[^\\]]*${old?.volumeId}`))
-      expect(await ids('volumes')).toEqual([...volumes, (await vm('rebuilt')).config.disks[0]?.volumeId].sort())
+      expect((await tofu.run(TOFU, [...APPLY, ...options])).output).toContain('1 added, 0 changed, 1 destroyed')
+      expect(await volumesOf()).toEqual([first, data])
     }
+    rebuilt('accept_loss = ["data"]')
+    await tofu.run(TOFU, [...APPLY, '-replace=limiquantix_vm.rebuilt'])
+    expect(await volumesOf()).toEqual([expect.not.stringMatching(String(first)), data])
+    await tofu.destroy()
+    expect(await ids('volumes')).toEqual(volumes)
   })
 
-  it('deletes only the disks that the plan names with create_before_destroy', async () => {
+  it('refuses to delete disks with create_before_destroy, which cannot carry them over', async () => {
     const generation = (name: string, serial: string, keepsVolumes: boolean) =>
       configure(`resource "limiquantix_vm" "rolled" {
         name = "${name}"
@@ -99,17 +108,16 @@ describe('the provider', { timeout: 300_000 }, () => {
         disks = [{ name = "data", size_gib = 1 }]
         lifecycle { create_before_destroy = true }
       }`)
-    const volumeOf = async (name: string) => (await vm(name)).config.disks[0]?.volumeId
     generation('blue', 'A', false)
     await tofu.apply()
-    const blue = await volumeOf('blue')
+    const blue = (await vm('blue')).config.disks[0]?.volumeId
     generation('green', 'B', true)
-    expect(await tofu.apply()).toContain('replacing blue still deletes these disks: data')
-    expect(await ids('volumes')).not.toContain(blue)
-    const green = await volumeOf('green')
-    generation('blue', 'C', true)
+    expect(await tofu.failure(APPLY)).toContain('would delete the disk data (1 GiB), because the VM gets another name')
+    generation('blue', 'A', true)
     await tofu.apply()
-    expect(await ids('volumes')).toContain(green)
+    generation('green', 'B', true)
+    await tofu.apply()
+    expect(await ids('volumes')).toContain(blue)
   })
 
   it('replaces nothing that depends on an address when a tag changes, and honours ignore_changes', async () => {

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ApiInfo, Change, Task, Upload } from '../../../mgmt/api-types.ts'
-import { Client } from '../../client/client.ts'
+import type { Change, Task, Upload } from '../../../mgmt/api-types.ts'
+import { Client, type RequestOptions } from '../../client/client.ts'
 import { ApiFailure, hasCode } from '../../client/errors.ts'
 import type { Reply } from '../../client/http.ts'
 import { type Access, type Settings, settingsOf } from '../../client/settings.ts'
@@ -18,6 +18,8 @@ interface Connection {
   settings: Settings
   stop: AbortSignal
   timeoutMs: number
+  /** The kinds of loss that the requests of the operation accept. */
+  accepted: string[]
 }
 
 export const mayHaveArrived = (error: unknown): boolean =>
@@ -43,6 +45,10 @@ export class Api {
     return Date.now() > this.deadline ? 'timeout_minutes has passed' : undefined
   }
 
+  private send(method: string, path: string, options: RequestOptions): Promise<Reply<unknown>> {
+    return this.client.request(method, path, { ...options, acceptLoss: this.connection.accepted.join() })
+  }
+
   async pause(waitingFor: string): Promise<void> {
     if (this.reasonToEnd) throw new Error(`${this.reasonToEnd} while waiting for ${waitingFor}.`)
     await delay(POLL_MS)
@@ -60,7 +66,7 @@ export class Api {
 
   /** Is not repeated if it may have arrived. */
   post(path: string, body: Values, idempotencyKey: string): Promise<Reply<unknown>> {
-    return this.client.request('POST', path, { body, once: true, headers: { 'idempotency-key': idempotencyKey } })
+    return this.send('POST', path, { body, once: true, headers: { 'idempotency-key': idempotencyKey } })
   }
 
   /** Waits for a task. One of our own is cancelled when the operation has to end. */
@@ -109,7 +115,7 @@ export class Api {
   }
 
   async run(method: string, path: string, body?: Values): Promise<void> {
-    await this.finish(await this.client.request(method, path, { body }))
+    await this.finish(await this.send(method, path, { body }))
   }
 
   /** Like `run`, with the current ETag. */
@@ -117,7 +123,7 @@ export class Api {
     for (let conflicts = 0; ; conflicts++) {
       try {
         const { etag } = await this.client.request('GET', path)
-        return await this.finish(await this.client.request(method, path + query, { body, etag }))
+        return await this.finish(await this.send(method, path + query, { body, etag }))
       } catch (error) {
         if (method === 'DELETE' && hasCode(error, 'not_found')) return
         if (!hasCode(error, 'etag_mismatch') || conflicts === MAX_CONFLICTS) throw error
@@ -140,14 +146,12 @@ export class Api {
 }
 
 /** Checks the settings of the provider, and returns a function that begins an operation. */
-export async function connect(config: Values, stop: AbortSignal): Promise<() => Api> {
+export async function connect(config: Values, stop: AbortSignal): Promise<(accepted?: string[]) => Api> {
   const settings = settingsOf(config as Access)
   if (!settings.token) throw new Error('Set LQX_TOKEN or the argument token. Create one under Account, API tokens.')
   const client = new Client(settings)
-  const { features = [] } = await client.get<Partial<ApiInfo>>('/')
-  // An earlier release would carry out the dry run of a plan.
-  if (!features.includes('dry-run'))
-    throw new Error('Update all hosts of the cluster, and confirm the update, to use this provider.')
+  // A wrong address or certificate is reported once, and not for each resource.
+  await client.get('/')
   const timeoutMs = Number(config.timeoutMinutes ?? 60) * 60_000
-  return () => new Api({ client, settings, stop, timeoutMs })
+  return (accepted = []) => new Api({ client, settings, stop, timeoutMs, accepted })
 }

@@ -72,7 +72,7 @@ export async function planImage(resource: Resource, input: PlanInput): Promise<P
     const detail = `The image was imported, or uploaded by an earlier provider. To upload it again, apply with -replace. To keep it, set checksum = "${sha256}".`
     return { ...plan, problems: [{ summary, detail, isWarning: true }] }
   }
-  const detail = `It is uploaded again, which replaces VMs whose disks refer to its id. To keep the image, set checksum = "${sha256}".`
+  const detail = `It is uploaded again, which replaces VMs whose disks refer to its id, if they accept the loss of those disks. To keep the image, set checksum = "${sha256}".`
   return {
     ...plan,
     state: { ...plan.state, checksum: UNKNOWN, state: UNKNOWN },

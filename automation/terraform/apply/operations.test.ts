@@ -20,7 +20,7 @@ it('reports the error of a creation whose response was lost, and whose task was 
     return { ...task, endedAt: 'now', status: 'failed', error: { message: 'The pool is full.' } }
   }
   const client = { request, get, list: async () => vms }
-  const api = new Api({ client, stop: new AbortController().signal, timeoutMs: 600_000 } as never)
+  const api = new Api({ client, stop: new AbortController().signal, timeoutMs: 600_000, accepted: [] } as never)
   const address = { resource: resourcesOf(document).find(({ name }) => name === 'vm'), id: '' }
 
   await expect(post({ api, address } as Job, '/vms', { name: 'web' })).rejects.toThrow('Create web: The pool is full.')

@@ -14,7 +14,7 @@ export interface Address {
   id: string
 }
 
-const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
+export const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/
 
 export function addressOf(resource: Resource, values: Values): Address {
   const parent = String(values[resource.parent ?? ''] ?? '')

@@ -12,12 +12,23 @@ const RESETS: Values = { name: null, limits: {}, addresses: [], fixedAddress: nu
 /** A PATCH of the device does not take these. */
 const ELSEWHERE = ['id', 'mac', 'volumeId', 'sizeGiB', 'poolId', 'provisioning', 'sourceImageId', 'ipConfig']
 
+const differs = (wanted: Values, name: string, ...others: Values[]) =>
+  isGiven(wanted[name]) && others.every(other => other[name] !== wanted[name])
+
+/** Grows and moves the volume of a disk. */
+export async function changeVolume({ api, address }: Job, wanted: Values, disk: Values, before: Values = {}) {
+  const { volumeId } = disk
+  if (differs(wanted, 'sizeGiB', disk, before))
+    await api.change('PATCH', `/volumes/${volumeId}`, { sizeBytes: Number(wanted.sizeGiB) * GIB })
+  if (differs(wanted, 'poolId', disk, before))
+    await api.run('POST', `${pathOf(address)}/actions/move-disks`, { poolId: wanted.poolId, volumeIds: [volumeId] })
+}
+
 /** `before` is the device in the plan: its volume may since have been changed by a resource of its own. */
 async function changeDevice(job: Job, { key, fields = [] }: Field, wanted: Values, device: Values, before: Values) {
   const { api, address } = job
   const path = pathOf(address)
-  const isNew = (name: string) =>
-    isGiven(wanted[name]) && wanted[name] !== device[name] && wanted[name] !== before[name]
+  const isNew = (name: string) => differs(wanted, name, device, before)
   if (isNew('provisioning') && wanted.provisioning !== (device.provisioning ?? 'thin'))
     throw new Error(`The pool of the disk ${device.name ?? device.id} did not make it ${wanted.provisioning}.`)
   // With another network, the host would reset a fixed address that the request omits.
@@ -28,10 +39,7 @@ async function changeDevice(job: Job, { key, fields = [] }: Field, wanted: Value
   const body = requestOf(differing, wanted)
   for (const each of differing) if (wanted[each.key] === UNKNOWN) body[each.key] = RESETS[each.key]
   if (differing.length > 0) await api.run('PATCH', `${path}/${key}/${device.id}`, body)
-  if (isNew('sizeGiB'))
-    await api.change('PATCH', `/volumes/${device.volumeId}`, { sizeBytes: Number(wanted.sizeGiB) * GIB })
-  if (isNew('poolId'))
-    await api.run('POST', `${path}/actions/move-disks`, { poolId: wanted.poolId, volumeIds: [device.volumeId] })
+  await changeVolume(job, wanted, device, before)
 }
 
 async function addDevice(job: Job, field: Field, wanted: Values): Promise<void> {

@@ -1,14 +1,22 @@
 import { hasCode } from '../../client/errors.ts'
-import { isAbsent, itemsOf, type Resource, type Values, valuesOf } from '../../resources/model.ts'
-import { hasUnknown, UNKNOWN } from '../plan/compare.ts'
+import { isAbsent, itemsOf, type Resource, type Setting, type Values, valuesOf } from '../../resources/model.ts'
+import { hasUnknown, same, UNKNOWN } from '../plan/compare.ts'
+import { refusalOf } from '../plan/loss.ts'
 import { DEVICES } from '../plan/ownership.ts'
 import type { Plan, PlanInput } from '../plan/plan.ts'
+import { fatesOf, replacementRefusal } from '../plan/replacement.ts'
 import { requestOf } from '../plan/requests.ts'
 import type { Problem } from '../plan/validate.ts'
-import { planVm } from '../plan/vm.ts'
+import { fieldOf, planVm } from '../plan/vm.ts'
 import type { Api } from './api.ts'
-import { resolveNames } from './read.ts'
+import { resolveNames, UUID } from './read.ts'
 import { readSource, readUserData } from './vm-read.ts'
+
+/** A name may only be ambiguous until this run has created the project's own resource. */
+const unlessAmbiguous =
+  <T>(fallback: T) =>
+  (error: unknown) =>
+    hasCode(error, 'invalid_request') ? fallback : Promise.reject(error)
 
 /** Asks the host whether the settings fit together. What refers to other resources is left out: they may not exist yet. */
 async function rehearse(api: Api, { settings }: Resource, config: Values, planned: Values): Promise<Problem[]> {
@@ -32,6 +40,41 @@ async function rehearse(api: Api, { settings }: Resource, config: Values, planne
   }
 }
 
+/** The network adapters that the VM has, with the networks that the plan gives them. */
+async function rewiredNics(api: Api, planned: Values, isKnown: (value: unknown) => boolean): Promise<Values[]> {
+  const { nics } = valuesOf((await api.find(`/vms/${planned.id}`))?.config)
+  return itemsOf(nics).map(({ id }) => {
+    const { networkId } = itemsOf(planned.nics).find(nic => nic.id === id) ?? {}
+    return { id, ...(isKnown(networkId) && { networkId }) }
+  })
+}
+
+/** Asks the host what a change would lose. Like the apply, it only sends what changes: a field may accept a loss. */
+async function rehearseLoss(
+  api: Api,
+  resource: Resource,
+  config: Values,
+  prior: Values,
+  plan: Values,
+): Promise<Problem[]> {
+  const planned = await resolveNames(api, resource, plan).catch(unlessAmbiguous(plan))
+  const changed = resource.settings.filter(each => !same(each, plan[each.key], prior[each.key]))
+  const isId = (value: unknown) => typeof value === 'string' && UUID.test(value)
+  const own = changed.filter(({ key, create, update }) => create && update && ![...DEVICES, 'cloudInit'].includes(key))
+  // What this run has yet to create could also prevent the loss. Terraform plans again before it applies.
+  const isOpen = ({ key, reference }: Setting) =>
+    hasUnknown(config[key]) || (reference && config[key] && !isId(planned[key]))
+  if (own.some(isOpen)) return []
+  const body = requestOf(own, planned)
+  for (const { key } of own) if (planned[key] === UNKNOWN) body[key] = null
+  if (changed.some(({ key }) => key === 'nics')) body.nics = await rewiredNics(api, planned, isId)
+  if (Object.keys(body).length === 0) return []
+  return await api.change('PATCH', `/vms/${planned.id}`, body, '?dryRun=true').then(
+    () => [],
+    error => [refusalOf(error) ?? []].flat(),
+  )
+}
+
 async function unsentUserData(api: Api, config: Values, prior: Values, planned: Values): Promise<Problem[]> {
   const { userData } = valuesOf(config.cloudInit)
   const isSent = planned.secretsVersion !== prior.secretsVersion || planned.cloudInit !== prior.cloudInit
@@ -52,23 +95,28 @@ async function missingImages(api: Api, { disks }: Values): Promise<Problem[]> {
   return problems
 }
 
+/** In the second plan of a replacement: what it would destroy although nothing has asked for that. */
+async function unaskedLoss(api: Api, { settings }: Resource, { memory }: PlanInput, plan: Plan): Promise<Problem[]> {
+  const [before, after] = [memory.predecessor, plan.memory?.successor]
+  if (!before || !after) return []
+  const snapshots = itemsOf((await api.find(`/vms/${before.id}/snapshots`))?.items).map(({ name }) => String(name))
+  return replacementRefusal(before, after, fatesOf(fieldOf(settings, 'disks'), before, after, true), snapshots)
+}
+
 /** The plan of a VM, with what only the host knows. */
 export async function planVmWithHost(api: Api, resource: Resource, input: PlanInput): Promise<Plan> {
   const { config, prior } = input
   const needsIds = !prior && (config.clone || itemsOf(config.disks).some(({ volumeId }) => !isAbsent(volumeId)))
-  // A name may only be ambiguous until this run has created the project's own resource.
-  const unlessAmbiguous =
-    <T>(fallback: T) =>
-    (error: unknown) =>
-      hasCode(error, 'invalid_request') ? fallback : Promise.reject(error)
   const resolved = needsIds ? await resolveNames(api, resource, config).catch(unlessAmbiguous(config)) : input.resolved
   const source = prior
     ? undefined
     : await readSource(api, resource, valuesOf(resolved.clone)).catch(unlessAmbiguous(undefined))
   const plan = planVm(resource, { ...input, resolved }, source)
+  plan.problems.push(...(await unaskedLoss(api, resource, input, plan)))
   if (plan.problems.some(each => !each.isWarning)) return plan
   if (plan.replace.length > 0) return { ...plan, problems: [...plan.problems, ...(await missingImages(api, resolved))] }
   if (plan.isChanged) plan.problems.push(...(await rehearse(api, resource, config, plan.state)))
+  if (prior && plan.isChanged) plan.problems.push(...(await rehearseLoss(api, resource, config, prior, plan.state)))
   if (prior) plan.problems.push(...(await unsentUserData(api, config, prior, plan.state)))
   return plan
 }

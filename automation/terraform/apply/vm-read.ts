@@ -72,7 +72,8 @@ export async function observeVm(api: Api, { actual, expected, memory: before }: 
   const managed = devicesOf(actual)
     .filter(device => ids.includes(String(device.id)) || known.some(each => isSameDevice(device, each)))
     .map(({ id }) => String(id))
-  const { successor: _, ...memory } = { ...before, managed, volumes: ownVolumes(expected, before) }
+  const { successor: _successor, predecessor: _predecessor, ...lasting } = before
+  const memory = { ...lasting, managed, volumes: ownVolumes(expected, before) }
   const own = DEVICES.reduce(withOwnDevices, { actual, expected, memory })
   const vm = own.actual
   if (isValues(actual.cloudInit)) {

@@ -4,20 +4,30 @@ import { carriesSecret, same } from '../plan/compare.ts'
 import type { Pairs } from '../plan/device-pairing.ts'
 import { completed } from '../plan/memory.ts'
 import { DEVICES, ownVolumes } from '../plan/ownership.ts'
+import { type Fate, fatesOf, predecessorOf } from '../plan/replacement.ts'
 import { type Change, requestOf } from '../plan/requests.ts'
+import { fieldOf } from '../plan/vm.ts'
 import { planCopies } from '../plan/vm-clone.ts'
+import { awaitListed, type Carried, clearNotes, findCarried, noteCarried } from './handover.ts'
 import { isGiven, type Job, type Operations, PLAIN, post } from './operations.ts'
 import { pathOf, readExisting, readResource } from './read.ts'
-import { applyCloudInit, applyDevices, withUserData } from './vm-devices.ts'
+import { applyCloudInit, applyDevices, changeVolume, withUserData } from './vm-devices.ts'
 import { observeVm, readSource } from './vm-read.ts'
 
 const volumesOf = (vm: Values | undefined) => itemsOf(vm?.disks).map(({ volumeId }) => String(volumeId))
 
-async function setPower({ api, address }: Job, wanted: 'running' | 'off', force: unknown = false): Promise<void> {
-  const { power } = await readExisting(api, address)
+async function setPower(job: Job, wanted: 'running' | 'off', force: unknown = false): Promise<void> {
+  const { api, address } = job
+  const { name, power } = await readExisting(api, address)
+  const act = (action: string) => api.run('POST', `${pathOf(address)}/actions/${action}`)
   if (power === wanted || (wanted === 'off' && power === 'crashed')) return
-  const actions = { running: power === 'paused' ? 'resume' : 'start', off: force ? 'stop' : 'shutdown' }
-  await api.run('POST', `${pathOf(address)}/actions/${actions[wanted]}`)
+  if (wanted === 'running') return await act(power === 'paused' ? 'resume' : 'start')
+  if (force) return await act('stop')
+  if (power === 'shutting-down') return await api.pause(`${name} to shut down`).then(() => setPower(job, wanted))
+  if (power === 'paused') await act('resume')
+  await act('shutdown').catch((error: Error) => {
+    throw new Error(`${error.message} To stop ${name} without a shutdown, apply force_stop = true.`)
+  })
 }
 
 function needsRestart(vm: Values): boolean {
@@ -98,12 +108,36 @@ async function customise(job: Job, wanted: Values, pairs: Record<string, Pairs>)
   await update({ ...job, prior: current }, { wanted, changed }, current)
 }
 
+/** An entry that attaches a volume. Its size and its pool follow when the VM exists. */
+const attaching = (
+  { sizeGiB: _s, poolId: _p, provisioning: _t, sourceImageId: _i, ...entry }: Values,
+  volumeId: string,
+) => ({
+  ...entry,
+  volumeId,
+})
+
+/** Gives the disks of the predecessor the sizes and pools of their `entries`. */
+async function takeOver(job: Job, entries: Values[], carried: Carried[]): Promise<void> {
+  await clearNotes(job.api, carried)
+  const disks = itemsOf((await readExisting(job.api, job.address)).disks)
+  for (const { index, volumeId } of carried)
+    await changeVolume(job, entries[index] ?? {}, disks.find(disk => disk.volumeId === volumeId) ?? {})
+}
+
 async function create(job: Job, wanted: Values): Promise<void> {
   const { api, address, memory } = job
-  const taken = address.resource.settings.filter(each => each.create)
+  const { settings } = address.resource
+  const taken = settings.filter(each => each.create)
   const pairs = wanted.clone ? await pairWithSource(job, wanted) : undefined
+  const entries = itemsOf(wanted.disks)
+  const carried = await findCarried(job, wanted, pairs?.disks)
+  for (const { index, volumeId } of carried)
+    wanted.disks = itemsOf(wanted.disks).with(index, attaching(entries[index] ?? {}, volumeId))
+  // Only its own host can attach a volume. For a VM that is no clone, the cluster knows which that is.
+  const placed = carried[0] ? { ...wanted, hostId: pairs && carried[0].hostId } : wanted
   const cloudInit = isValues(wanted.cloudInit) ? withUserData(wanted.cloudInit, null) : wanted.cloudInit
-  const [path, body] = pairs ? await cloneRequest(job, wanted) : ['/vms', requestOf(taken, { ...wanted, cloudInit })]
+  const [path, body] = pairs ? await cloneRequest(job, placed) : ['/vms', requestOf(taken, { ...placed, cloudInit })]
   try {
     await post(job, path, body)
   } finally {
@@ -114,27 +148,50 @@ async function create(job: Job, wanted: Values): Promise<void> {
       for (const [index, device] of itemsOf(wanted[key]).entries()) device.id = itemsOf(vm?.[key])[index]?.id
     }
     // A clone has only copies.
-    memory.volumes = volumesOf(vm).filter((_, index) => pairs || !isGiven(attached[index]))
+    const created = volumesOf(vm).filter((_, index) => pairs || !isGiven(attached[index]))
+    memory.volumes = [...created, ...carried.map(({ volumeId }) => volumeId)]
+    memory.copies = pairs ? created : []
     memory.managed = DEVICES.flatMap(key => itemsOf(vm?.[key]).map(({ id }) => String(id)))
   }
   if (pairs) await customise(job, wanted, pairs)
+  if (carried.length > 0) {
+    await takeOver(job, entries, carried)
+    const changed = [fieldOf(settings, 'hostId')]
+    await PLAIN.update(job, { wanted, changed }, await readExisting(api, address))
+  }
   await activate(job, wanted, wanted.power !== 'off' && wanted.template !== true)
+}
+
+/** What becomes of the volumes that the resource has created, if a new VM replaces it. */
+function fatesAfter({ address, prior, memory }: Job): Fate[] | undefined {
+  const { predecessor, successor } = memory
+  const field = fieldOf(address.resource.settings, 'disks')
+  return (
+    successor && fatesOf(field, predecessor ?? predecessorOf(field, prior, memory), successor, Boolean(predecessor))
+  )
 }
 
 async function remove(job: Job, current: Values): Promise<void> {
   const { api, address, prior, memory } = job
   if (current.protected) throw new Error(`${current.name} is protected. Apply protected = false first.`)
-  const { volumes: handedOver = [], keepsVolumes } = memory.successor ?? {}
-  const own = prior.keepVolumes || keepsVolumes ? [] : ownVolumes(prior, memory).filter(id => !handedOver.includes(id))
+  const fates = fatesAfter(job)
+  const own =
+    fates?.flatMap(each => (each.outcome === 'deleted' ? each.volumeId : [])) ??
+    (prior.keepVolumes ? [] : ownVolumes(prior, memory))
   // The host finishes the removal of a disk on its own.
   const disks = itemsOf(current.disks).filter(({ removal }) => !removal)
   const deleted = volumesOf({ disks: disks.filter(disk => disk.temporary || own.includes(String(disk.volumeId))) })
   const kept = volumesOf({ disks }).filter(id => !deleted.includes(id))
-  await setPower(job, 'off', true)
+  const carried = (fates ?? []).filter(each => each.outcome === 'carried' && kept.includes(each.volumeId))
+  const survives = kept.length > 0 || itemsOf(current.disks).some(({ removal }) => removal === 'keep-volume')
+  await setPower(job, 'off', !survives || prior.forceStop || memory.successor?.forceStop)
+  await noteCarried(api, current, carried)
   await api.change('DELETE', pathOf(address), undefined, `?deleteVolumes=${kept.length === 0}`)
-  if (kept.length === 0) return
+  // The host keeps a volume that was attached, as one that was carried over is.
   for (const id of deleted) await api.change('DELETE', `/volumes/${id}`)
-  const left = kept.filter(id => !handedOver.includes(id))
+  await awaitListed(api, carried)
+  const handedOver = [...carried, ...(memory.successor?.disks ?? []).filter(({ id }) => !id)]
+  const left = kept.filter(id => !handedOver.some(({ volumeId }) => volumeId === id))
   if (left.length > 0) job.warnings.push(`These volumes of ${current.name} have been kept: ${left.join(', ')}`)
 }
 

@@ -164,6 +164,14 @@ export class DevicePairing {
     return !this.openEntries.some(index => this.openDevices.some(at => this.canBe(index, at)))
   }
 
+  /** An entry that has the position and all values of a disk, but another name, renames it. */
+  pairRenamed(): void {
+    for (const index of this.field.key === 'disks' ? this.openEntries : []) {
+      const isAlike = hasValues(this.field.fields ?? [], this.entry(index), this.device(index))
+      if (isAlike && this.openDevices.includes(index)) this.pairs[index] = index
+    }
+  }
+
   /** Gives each open entry the first open device that it can be. */
   takeInOrder(): void {
     for (const index of this.openEntries) this.pairs[index] = this.openDevices.find(at => this.canBe(index, at))

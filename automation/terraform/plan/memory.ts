@@ -1,5 +1,6 @@
 import { type Field, isAbsent, isValues, type Setting, type Values, valuesOf } from '../../resources/model.ts'
 import { leafAt, mapLeaves, same, UNKNOWN } from './compare.ts'
+import type { Predecessor, Successor } from './replacement.ts'
 
 /** What the provider keeps beside the state of a resource. */
 export interface Memory {
@@ -18,13 +19,24 @@ export interface Memory {
   managed?: string[]
   /** By list, the devices that something else has added to a VM, which the state does not show. */
   hidden: Record<string, Values[]>
-  /** In the plan of a replacement: the volumes that the new VM needs or keeps. */
-  successor?: { volumes: string[]; keepsVolumes: boolean }
+  /** The volumes that a clone has got from its source. Earlier providers did not record them. */
+  copies?: string[]
+  /** From the first plan of a replacement, for the second: only the first has the state, and any plan may be the first. */
+  predecessor?: Predecessor | undefined
+  /** From the second plan of a replacement, for its deletion. */
+  successor?: Successor
+  /** The losses that the plan accepts. The deletion in a replacement has no other access to the configuration. */
+  accepted?: string[]
   /** The checksum of the local file of an image, which is valid while the file has this stamp. */
   file?: { stamp: string; sha256: string } | undefined
   /** Whether a change of that file replaces the image. Images that an earlier provider has uploaded stay. */
   followsFile?: boolean
 }
+
+const UNKNOWN_TEXT = '(known after apply)'
+
+export const textOf = (memory: Memory): string =>
+  JSON.stringify(memory, (_, value) => (value === UNKNOWN ? UNKNOWN_TEXT : value))
 
 export const memoryOf = (json?: string): Memory => ({
   hostForms: {},
@@ -32,7 +44,7 @@ export const memoryOf = (json?: string): Memory => ({
   volumes: [],
   unreported: [],
   hidden: {},
-  ...JSON.parse(json || '{}'),
+  ...JSON.parse(json || '{}', (_, value) => (value === UNKNOWN_TEXT ? UNKNOWN : value)),
 })
 
 export function configuredPaths(value: unknown, prefix = ''): string[] {

@@ -1,4 +1,5 @@
-import { itemsOf, type Values } from '../../resources/model.ts'
+import { type Field, itemsOf, type Values } from '../../resources/model.ts'
+import type { Device } from './device-pairing.ts'
 import type { Memory } from './memory.ts'
 
 /** Which devices and volumes of a VM are the resource's own (ADR 104). */
@@ -27,6 +28,14 @@ export function managedIds(state: Values, { managed, configured }: Memory): stri
 
 export const isManaged = (device: Values, state: Values, memory: Memory): boolean =>
   managedIds(state, memory).includes(String(device.id)) || memory.volumes.includes(String(device.volumeId))
+
+/** The items of `disks` or `nics`, as their pairing needs them. */
+export const devicesOf = ({ key, fields = [] }: Field, items: Values[], state: Values, memory: Memory): Device[] =>
+  items.map((values, at) => ({
+    values,
+    configured: fields.map(each => each.key).filter(each => memory.configured.includes(`${key}.${at}.${each}`)),
+    isForeign: !isManaged(values, state, memory),
+  }))
 
 /** The value of `deleted_with_vm`. */
 export const deletedWithVm = (disks: unknown, volumes: string[], keepsVolumes: unknown): Values[] =>

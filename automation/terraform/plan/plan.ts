@@ -12,6 +12,7 @@ import {
 import { attributesOf } from '../attributes.ts'
 import { leafAt, same, UNKNOWN } from './compare.ts'
 import type { Pairs } from './device-pairing.ts'
+import { replacementLoss } from './loss.ts'
 import { inHostForm, type Memory } from './memory.ts'
 import { pairItems } from './pairing.ts'
 import { invalid, type Path, type Problem, validate } from './validate.ts'
@@ -68,7 +69,8 @@ function planner({ config: whole, prior, memory, lists = {} }: PlanInput, attrib
 
   function omitted(field: Setting, at: string | undefined): Planned {
     const wasSet = at !== undefined && memory.configured.includes(at)
-    if (field.default !== undefined && (!isClone || wasSet))
+    const keepsValue = isClone || (field.defaultHasChanged && at !== undefined)
+    if (field.default !== undefined && (!keepsValue || wasSet))
       return { value: field.default, isChanged: !same(field, field.default, before(at)) }
     if (at === undefined) return { value: UNKNOWN, isChanged: true }
     const canBeReset = field.nullable || field.list || field.wrapped || at.includes('.')
@@ -150,6 +152,7 @@ export function planResource(resource: Resource, input: PlanInput): Plan {
     if (field.growsOnly && typeof wanted === 'number' && wanted < Number(before))
       plan.problems.push(invalid([name], `cannot be reduced from ${before}`))
   }
+  plan.problems.push(...replacementLoss(resource, config, plan.replace))
   if (affectsState && 'state' in plan.state) plan.state.state = UNKNOWN
   return plan
 }

@@ -2,7 +2,8 @@ import { type Field, isAbsent, isValues, itemsOf, type Values, valuesOf } from '
 import { networksOf } from './addresses.ts'
 import { UNKNOWN } from './compare.ts'
 import { DevicePairing, hasValues } from './device-pairing.ts'
-import { isManaged, labelOf, nounOf, ownVolumes } from './ownership.ts'
+import { ACCEPT_DATA, acceptsDataLoss } from './loss.ts'
+import { devicesOf, isManaged, labelOf, nounOf, ownVolumes } from './ownership.ts'
 import type { PairedList, Plan, PlanInput } from './plan.ts'
 import { invalid, type Problem } from './validate.ts'
 
@@ -10,6 +11,7 @@ import { invalid, type Problem } from './validate.ts'
 export interface DeviceList extends PairedList {
   /** Those in the state, and then the hidden ones. */
   devices: Values[]
+  isAmbiguous: boolean
   problems: Problem[]
 }
 
@@ -28,7 +30,7 @@ function removalProblems(field: Field, { config, prior, memory }: PlanInput, rem
   const state = prior ?? {}
   const entries = [config[field.key]].flat()
   const isCertain = entries.every(entry => isValues(entry) && entry.name !== UNKNOWN && entry.volumeId !== UNKNOWN)
-  return removed.flatMap(device => {
+  return removed.flatMap((device): Problem | [] => {
     const at = itemsOf(state[field.key]).indexOf(device)
     const subject = `The ${nounOf(field.key)} ${device.name ?? labelOf(device, at)} of ${state.name}`
     if (!isManaged(device, state, memory)) {
@@ -36,14 +38,17 @@ function removalProblems(field: Field, { config, prior, memory }: PlanInput, rem
       return { summary: `${subject} stays attached`, detail, isWarning: true }
     }
     if (!ownVolumes(state, memory).includes(String(device.volumeId))) return []
-    const advice = isCertain
-      ? `To rename a disk, also set ${argumentOf(device)}.`
-      : 'The list of disks is not known until the apply, which deletes those that it lacks.'
-    return {
-      summary: `${subject} ${isCertain ? 'will' : 'may'} be deleted with its data`,
-      detail: `${at === 0 ? 'The VM boots from it. ' : ''}${advice}`,
-      isWarning: true,
+    const boots = at === 0 ? 'The VM boots from it. ' : ''
+    const renaming = `If an entry means this disk, set ${argumentOf(device)} there.`
+    // Terraform plans again when the list is known.
+    if (!isCertain) {
+      const detail = `${boots}The list of disks is not known until the apply. If it lacks this one, that needs ${ACCEPT_DATA}.`
+      return { summary: `${subject} may be deleted with its data`, detail, isWarning: true }
     }
+    if (acceptsDataLoss(config))
+      return { summary: `${subject} will be deleted with its data`, detail: boots + renaming, isWarning: true }
+    const detail = `${boots}${renaming} To delete it, set ${ACCEPT_DATA}.`
+    return { summary: `${subject} would be deleted with its data`, detail }
   })
 }
 
@@ -54,19 +59,16 @@ export function pairDeviceList(field: Field, input: PlanInput, stored: Values): 
   const listed = itemsOf(prior?.[key])
   const hidden = memory.hidden[key] ?? []
   const devices = [...listed, ...hidden]
-  if (isAbsent(config[key])) return { devices, hidden, pairs: [], isChanged: false, problems: [] }
+  if (isAbsent(config[key])) return { devices, hidden, pairs: [], isChanged: false, isAmbiguous: false, problems: [] }
   const networks = key === 'nics' ? networksOf(config.cloudInit) : []
   const entries = [resolved[key]]
     .flat()
     .map((entry, index): Values => (isValues(entry) ? { ...entry, ipConfig: networks[index] } : { name: UNKNOWN }))
-  const existing = [...itemsOf(stored[key]), ...hidden].map((values, at) => ({
-    values,
-    configured: fields.map(each => each.key).filter(each => memory.configured.includes(`${key}.${at}.${each}`)),
-    isForeign: !isManaged(values, stored, memory),
-  }))
+  const existing = devicesOf(field, [...itemsOf(stored[key]), ...hidden], stored, memory)
   const pairing = new DevicePairing(field, entries, existing)
   const { pairs } = pairing
   const problems = pairing.infer() ? [] : [ambiguity(field, listed)]
+  pairing.pairRenamed()
   for (const index of problems.length > 0 ? [] : pairing.openEntries) {
     const entry = valuesOf(entries[index])
     const at = existing.findIndex(
@@ -83,9 +85,10 @@ export function pairDeviceList(field: Field, input: PlanInput, stored: Values): 
     problems.push(invalid([field.name, index], `looks like a ${nounOf(key)} that something else has added. ${advice}`))
   }
   const removed = listed.filter((_, at) => !pairs.includes(at))
-  if (problems.length === 0) problems.push(...removalProblems(field, input, removed))
+  const isAmbiguous = problems.length > 0
+  if (!isAmbiguous) problems.push(...removalProblems(field, input, removed))
   const isChanged = removed.length > 0 || pairs.some(at => at === undefined || at >= listed.length)
-  return { devices, hidden, pairs, isChanged, problems }
+  return { devices, hidden, pairs, isChanged, isAmbiguous, problems }
 }
 
 /** What cannot be applied to an existing disk. Another image replaces the VM. */
@@ -107,7 +110,9 @@ function planDisk(plan: Plan, { config, resolved, memory }: PlanInput, index: nu
     return refuse('provisioning', `cannot be changed for an existing disk. Set it to "${provisioning}", or omit it`)
   if (!wanted.sourceImageId || before.sourceImageId) return []
   const summary = `source_image_id does not change the existing disk ${labelOf(before, at)}`
-  return [{ summary, detail: 'To create the VM again from that image, apply with -replace.', isWarning: true }]
+  return [
+    { summary, detail: `To create it again from that image, apply with -replace and ${ACCEPT_DATA}.`, isWarning: true },
+  ]
 }
 
 export const planDisks = (plan: Plan, input: PlanInput, list: DeviceList): Problem[] =>

@@ -3,8 +3,9 @@ import { attributesOf } from '../attributes.ts'
 import { awaitsAddress, subnetOf, withAddressLists } from './addresses.ts'
 import { same, UNKNOWN } from './compare.ts'
 import { inHostForm } from './memory.ts'
-import { DEVICES, labelOf, managedIds, ownVolumes } from './ownership.ts'
+import { DEVICES, managedIds } from './ownership.ts'
 import { type Plan, type PlanInput, planResource } from './plan.ts'
+import { fatesOf, predecessorOf, replacementWarning, successorOf } from './replacement.ts'
 import { invalid, type Problem } from './validate.ts'
 import { addressFormProblems, planAddresses } from './vm-addresses.ts'
 import { planCopies, type Source } from './vm-clone.ts'
@@ -37,13 +38,6 @@ const sizeProblems = ({ disks }: Values, isNew: (index: number) => boolean): Pro
       : [],
   )
 
-/** The volumes that a configuration attaches, and whether it keeps all others: the VM that it replaces leaves them. */
-const successorOf = ({ disks, keepVolumes }: Values) => ({
-  // An entry with an id comes from `ignore_changes`, which does not apply to the new VM.
-  volumes: itemsOf(disks).flatMap(({ id, volumeId }) => (typeof volumeId === 'string' && !id ? volumeId : [])),
-  keepsVolumes: Boolean(keepVolumes),
-})
-
 /** A clone gets its settings by a change, which does not take all. */
 const identityProblems = ({ settings }: Resource, config: Values): Problem[] =>
   settings
@@ -53,15 +47,18 @@ const identityProblems = ({ settings }: Resource, config: Values): Problem[] =>
 function planCreation(resource: Resource, input: PlanInput, source: Source | undefined): Plan {
   const { config, resolved } = input
   const plan = planResource(resource, input)
-  plan.memory = { successor: successorOf(resolved) }
+  let copies: number[] | undefined
   plan.problems.push(
     ...(isAbsent(config.clone) ? sizeProblems(config, () => true) : identityProblems(resource, config)),
   )
   for (const field of DEVICES.map(key => fieldOf(resource.settings, key))) {
     const entries = resolved[field.key]
-    if (source && Array.isArray(entries) && !entries.includes(UNKNOWN))
-      plan.problems.push(...planCopies(field, resolved, source).problems)
+    if (!source || !Array.isArray(entries) || entries.includes(UNKNOWN)) continue
+    const { pairs, problems } = planCopies(field, resolved, source)
+    plan.problems.push(...problems)
+    if (field.key === 'disks') copies = pairs.flatMap((at, index) => (at === undefined ? [] : index))
   }
+  plan.memory = { successor: successorOf(input, copies) }
   if (source && isAbsent(config.disks)) {
     // Only the names: the same run may still enlarge or move the disks of the source.
     const unknowns = (fieldOf(resource.settings, 'disks').fields ?? []).map(({ key }) => [key, UNKNOWN])
@@ -69,30 +66,6 @@ function planCreation(resource: Resource, input: PlanInput, source: Source | und
   }
   planAddresses(ipConfigOf(resource), plan, input, [])
   return plan
-}
-
-function replacementWarning({ resolved, memory }: PlanInput, prior: Values): Problem[] {
-  const { volumes, keepsVolumes } = successorOf(resolved)
-  const deleted = ownVolumes(prior, memory).filter(id => !volumes.includes(id))
-  const labels = itemsOf(prior.disks).flatMap((disk, at) =>
-    deleted.includes(`${disk.volumeId}`) ? labelOf(disk, at) : [],
-  )
-  if (labels.length === 0 || prior.keepVolumes) return []
-  if (keepsVolumes) {
-    // Terraform then deletes the former VM with its own private state, not with that of this plan.
-    const summary = `With create_before_destroy, replacing ${prior.name} still deletes these disks: ${labels.join(', ')}`
-    return [
-      { summary, detail: 'In that case, apply keep_volumes = true first, without the replacement.', isWarning: true },
-    ]
-  }
-  return [
-    {
-      summary: `Replacing ${prior.name} deletes these disks with their data: ${labels.join(', ')}`,
-      detail:
-        'To hand a disk over to the new VM, set its volume_id. To keep all volumes, apply keep_volumes = true first.',
-      isWarning: true,
-    },
-  ]
 }
 
 /** What the host observes stays known unless a change concerns it: other resources may be replaced with it. */
@@ -122,12 +95,17 @@ function observedAfter(resource: Resource, planned: Values, prior: Values, chang
 function planUpdate(resource: Resource, input: PlanInput, prior: Values): Plan {
   const { config, memory } = input
   const stored = inHostForm(attributesOf(resource), prior, memory)
-  const disks = pairDeviceList(fieldOf(resource.settings, 'disks'), input, stored)
+  const field = fieldOf(resource.settings, 'disks')
+  const disks = pairDeviceList(field, input, stored)
   const nics = pairDeviceList(fieldOf(resource.settings, 'nics'), input, stored)
   const plan = planResource(resource, { ...input, lists: { disks, nics } })
-  const isAmbiguous = disks.problems.some(each => !each.isWarning)
-  const diskProblems = isAmbiguous ? [] : planDisks(plan, input, disks)
-  if (plan.replace.length > 0) return { ...plan, problems: [...plan.problems, ...replacementWarning(input, prior)] }
+  const diskProblems = disks.isAmbiguous ? [] : planDisks(plan, input, disks)
+  const predecessor = predecessorOf(field, prior, memory)
+  if (plan.replace.length > 0) {
+    // Terraform drops the warnings of the second plan, which has the refusals.
+    const warning = replacementWarning(predecessor, fatesOf(field, predecessor, successorOf(input), true))
+    return { ...plan, memory: { predecessor }, problems: [...plan.problems, ...warning] }
+  }
   plan.problems.push(...disks.problems, ...nics.problems, ...diskProblems)
   if (plan.problems.some(each => !each.isWarning)) return plan
   plan.problems.push(...sizeProblems(config, index => disks.pairs[index] === undefined))
@@ -136,7 +114,8 @@ function planUpdate(resource: Resource, input: PlanInput, prior: Values): Plan {
   }
   planAddresses(ipConfigOf(resource), plan, input, nics.devices)
   const paired = [disks, nics].flatMap(({ pairs, devices }) => devices.filter((_, at) => pairs.includes(at)))
-  plan.memory = { managed: [...new Set([...managedIds(prior, memory), ...paired.map(({ id }) => String(id))])] }
+  const managed = [...new Set([...managedIds(prior, memory), ...paired.map(({ id }) => String(id))])]
+  plan.memory = { managed, predecessor }
 
   const settings = attributesOf(resource).filter(each => !each.computed)
   const changed = settings.filter(each => !same(each, plan.state[each.key], prior[each.key])).map(({ key }) => key)

@@ -41,6 +41,7 @@ export function devicesStage(context: StageContext): void {
           memory_mib = 256
           disks      = [{ size_gib = 1, source_image_id = limiquantix_image.guest.id }]
           nics       = [{ network_id = "nat" }]
+          force_stop = true
           wait_for_subnet = "0.0.0.0/0"
         }
         ${more.join('\n')}`,

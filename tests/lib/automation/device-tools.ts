@@ -17,6 +17,8 @@ export interface Preview {
 }
 
 export interface DeviceTool {
+  /** Whether a VM that replaces another one gets its disks. */
+  carriesDisks: boolean
   preview(edit: Edit, replacement?: Replacement): Promise<Preview>
   destroy(): Promise<unknown>
 }
@@ -28,18 +30,22 @@ export interface OneResource {
   destroy(): Promise<unknown>
 }
 
+const accepting = new WeakSet<Edit['design']>()
+
 export const withTerraform = (resource: OneResource, name: string): DeviceTool => ({
-  async preview({ design }, replacement) {
-    const plan = await resource.plan({ name, ...argumentsOf(design, null) }, replacement)
-    const listed = itemsOf(plan.action === 'replace' ? plan.before.deleted_with_vm : [])
+  carriesDisks: true,
+  async preview({ design, removed }, replacement) {
+    // The plan after a removal has to repeat the argument, or it would show a change.
+    const accepted = removed?.[0] === 'disks' || accepting.has(design)
+    if (accepted) accepting.add(design)
+    const config = { name, ...argumentsOf(design, null), ...(accepted && { accept_loss: ['data'] }) }
+    const plan = await resource.plan(config, replacement)
     return {
       refusal: plan.errors[0],
       isChanged: plan.action !== 'none',
       shown: plan.after,
       showsForeign: false,
-      announcesDeletion: id =>
-        listed.some(disk => disk.volume_id === id) ||
-        plan.warnings.some(text => /be deleted/.test(text) && text.includes(id)),
+      announcesDeletion: id => plan.warnings.some(text => /be deleted/.test(text) && text.includes(id)),
       apply: plan.apply,
     }
   },
@@ -50,6 +56,7 @@ export const withTerraform = (resource: OneResource, name: string): DeviceTool =
 export function withAnsible(ansible: Ansible, name: string): DeviceTool {
   const run = async (options: Values) => expect((await ansible.module('vm', { name, ...options })).msg).toBeUndefined()
   return {
+    carriesDisks: false,
     async preview({ design, removed }, replacement) {
       const task = argumentsOf(design, {})
       for (const list of LISTS) {

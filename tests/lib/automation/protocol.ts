@@ -51,7 +51,7 @@ export async function releasedProvider(release: Release): Promise<Handlers> {
   mkdirSync(inRepo('build/services'), { recursive: true })
   const directory = mkdtempSync(inRepo('build/services/provider-'))
   try {
-    extractRelease(release, ['automation', 'mgmt/openapi.json', 'mgmt/src/core/api'], directory)
+    extractRelease(release, ['automation', 'mgmt/openapi.json', 'mgmt/src/core/api', 'mgmt/src/storage'], directory)
     const contents = `import document from './mgmt/openapi.json'
       import { resourcesOf } from './automation/resources/derive.ts'
       import { providerHandlers } from './automation/terraform/provider.ts'

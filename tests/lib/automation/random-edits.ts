@@ -124,10 +124,12 @@ export class EditRun {
     for (const list of LISTS) {
       const existed = ({ identity }: Entry) => before?.[list].some(each => each.identity === identity)
       const onHost = texts(after[list].map(device => (existed(device) ? device : { ...device, identity: undefined })))
-      const meant = design[list].map(entry => (replacement ? { ...entry, identity: undefined } : entry))
+      const anonymous = (entries: Entry[]) => entries.map(entry => ({ ...entry, identity: undefined }))
+      const isCarried = replacement !== undefined && list === 'disks' && this.tool.carriesDisks
+      const meant = replacement && !isCarried ? anonymous(design[list]) : design[list]
       expect(onHost, `the ${list} that were meant`).toEqual(texts([...meant, ...this.foreign[list]]))
       const shown = [...this.shownEntries(list, preview.shown), ...(preview.showsForeign ? [] : this.foreign[list])]
-      expect(onHost, `the ${list} that were shown`).toEqual(texts(shown))
+      expect(isCarried ? texts(anonymous(after[list])) : onHost, `the ${list} that were shown`).toEqual(texts(shown))
       this.design[list] = this.identified(list, design[list], after[list], preview)
     }
     const left = await this.volumes()

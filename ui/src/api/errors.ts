@@ -1,10 +1,9 @@
 import type { ErrorBody } from '../../../mgmt/api-types.ts'
 
 /**
- * `network`: no response; `unexpected`: not a response of the API; `file_changed`: a selected local file has changed;
- * `declined`: the user has not accepted what the request would lose.
+ * `network`: no response; `unexpected`: not a response of the API; `file_changed`: a selected local file has changed.
  */
-export type FailureCode = ErrorBody['code'] | 'network' | 'unexpected' | 'file_changed' | 'declined'
+export type FailureCode = ErrorBody['code'] | 'network' | 'unexpected' | 'file_changed'
 
 /** A failed request with the API's error. */
 export class ApiFailure extends Error {
@@ -57,9 +56,6 @@ export const failureOf = async (response: Response): Promise<ApiFailure> =>
 /** True when a proxy limits the size of requests. The service's own limits have an error body. */
 export const isProxyLimit = (error: unknown): boolean =>
   error instanceof ApiFailure && error.status === 413 && error.code === 'unexpected'
-
-/** The user's own decision, which needs no message. */
-export const isDeclined = (error: unknown): boolean => error instanceof ApiFailure && error.code === 'declined'
 
 /** The error for a request without response. */
 export function networkFailure(): ApiFailure {

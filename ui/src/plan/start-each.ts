@@ -1,15 +1,9 @@
 import type { TaskAccepted } from '../../../mgmt/api-types.ts'
-import { isDeclined, toFailure } from '../api/errors.ts'
-import { settleAll } from '../api/losses.ts'
+import { toFailure } from '../api/errors.ts'
+import { isRecording } from '../api/recording.ts'
 import type { PlanItem, PlanStep } from './plan.ts'
 
 type Outcome = Pick<PlanItem, 'taskId' | 'status'>
-
-function outcomeFrom(result: PromiseSettledResult<TaskAccepted>): Outcome {
-  if (result.status === 'fulfilled') return { taskId: result.value.taskId }
-  if (isDeclined(result.reason)) return { status: { tone: 'neutral', label: 'Cancelled' } }
-  return { status: { tone: 'bad', label: 'Failed', message: toFailure(result.reason).message } }
-}
 
 /**
  * Starts a task for each item, in order, and returns the outcomes by id. A refusal does not stop the others, but when
@@ -19,14 +13,19 @@ export async function startEach<T extends { id: string }>(
   items: readonly T[],
   start: (item: T) => Promise<TaskAccepted>,
 ): Promise<ReadonlyMap<string, Outcome>> {
-  const results = await settleAll(items, start, 1)
+  // A recorded request never completes, so the loop would only reach the first.
+  if (isRecording()) await Promise.all(items.map(start))
   const outcomes = new Map<string, Outcome>()
   const errors: unknown[] = []
-  for (const [index, result] of results.entries()) {
-    if (result.status === 'rejected') errors.push(result.reason)
-    outcomes.set(items[index]?.id ?? '', outcomeFrom(result))
+  for (const item of items) {
+    try {
+      outcomes.set(item.id, { taskId: (await start(item)).taskId })
+    } catch (error) {
+      errors.push(error)
+      outcomes.set(item.id, { status: { tone: 'bad', label: 'Failed', message: toFailure(error).message } })
+    }
   }
-  if (errors.length === items.length) throw errors.find(error => !isDeclined(error)) ?? errors[0]
+  if (errors.length === items.length) throw errors[0]
   return outcomes
 }
 

@@ -1,5 +1,4 @@
-import { type Ref, useLayoutEffect } from 'react'
-import { noteTypedName } from '../stores/typed-name.ts'
+import type { Ref } from 'react'
 import { Field } from './Field.tsx'
 import { Input } from './Input.tsx'
 
@@ -7,7 +6,6 @@ type Props = { phrase: string; typed: string; onChange: (typed: string) => void;
 
 /** Asks for a name or a phrase before data is lost. */
 export function TypedPhrase({ phrase, typed, onChange, ref }: Props) {
-  useLayoutEffect(() => (typed === phrase ? noteTypedName() : undefined), [typed, phrase])
   return (
     <Field
       label={

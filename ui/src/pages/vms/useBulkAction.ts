@@ -8,12 +8,8 @@ export type BulkWork = { what: string; vms: readonly Vm[]; run: (vm: Vm) => Prom
 export function useBulkAction(onDone: () => void) {
   return useAction({
     title: 'Bulk action',
-    run: async ({ what, vms, run }: BulkWork) => {
-      const result = await inBulk(vms, run)
-      reportBulk(result, what)
-      return result
-    },
+    run: async ({ what, vms, run }: BulkWork) => reportBulk(await inBulk(vms, run), what),
     refresh: [['vms'], ['tasks']],
-    onSuccess: ({ isDeclined }) => isDeclined || onDone(),
+    onSuccess: onDone,
   })
 }
