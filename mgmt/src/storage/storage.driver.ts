@@ -187,6 +187,8 @@ export interface VolumeDriver {
 export interface PoolDriver extends VolumeDriver {
   readonly layers: LayerDriver & StateDriver
   rootPath(): string
+  /** The paths of files and folders that are no volumes, images or their parts, such as `backups`. */
+  listOtherFiles(): Promise<string[]>
   /** The names in the folder `dump`, where Proxmox VE keeps its backups. */
   listDumps(): Promise<string[]>
   findDump(name: string): Promise<{ sizeBytes: number; content(): AsyncIterable<Buffer> }>

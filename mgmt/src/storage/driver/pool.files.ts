@@ -29,6 +29,20 @@ const STATES = { name: 'snapshots', mode: 0o711 }
 /** All folders that a pool creates in its directory. */
 export const POOL_FOLDERS: readonly string[] = [...Object.keys(LAYOUT), STATES.name]
 
+const STARTS_WITH_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/
+
+async function otherFilesIn(root: string): Promise<string[]> {
+  const found: string[] = []
+  for (const name of (await files.listNames(root)).sort()) {
+    // A file, or a folder that cannot be read, counts as content.
+    const inside = await files.listNames(join(root, name)).catch(() => undefined)
+    if (inside !== undefined && POOL_FOLDERS.includes(name))
+      found.push(...inside.filter(each => !STARTS_WITH_ID.test(each)).map(each => join(name, each)))
+    else if (inside?.length !== 0 && !name.startsWith('.limiquantix')) found.push(name)
+  }
+  return found
+}
+
 /** An upload's connection is closed when its sender is silent for this long. */
 export const UPLOAD_IDLE_MS = 15_000
 
@@ -148,6 +162,7 @@ export function createFilePool(options: FilePoolOptions): FilePool {
     volumePath: id => path('volumes', id),
     currentFile,
     rootPath: () => options.root,
+    listOtherFiles: () => otherFilesIn(options.root),
     ...dumpsIn(options.root),
     imagePath: id => path('images', id),
     uploadPath: id => path('uploads', id),

@@ -15,7 +15,7 @@ const SYNCHRONOUS: ReadonlySet<PropertyKey> = new Set(['streamUpload'])
 /** Read-only calls: the caller gets the reason as soon as the pool is offline, although the call itself may hang. */
 const READS: ReadonlySet<PropertyKey> = new Set([
   ...['volumeInfo', 'listVolumeIds', 'listImageIds', 'listUploadIds', 'findVolumes', 'uploadOffset', 'sizeOfUpload'],
-  ...['diskImage', 'list', 'behind', 'stateBytes', 'hasState', 'listStates', 'listDumps', 'findDump'],
+  ...['diskImage', 'list', 'behind', 'stateBytes', 'hasState', 'listStates', 'listDumps', 'findDump', 'listOtherFiles'],
 ])
 
 /** The first attempt to connect a pool has not ended, so nothing has failed yet. */

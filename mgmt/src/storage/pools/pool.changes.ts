@@ -11,7 +11,6 @@ import { formerPoolOf, isEncrypted, isMirrored } from '../encryption/source.rule
 import { refuseWithFencing } from '../fencing/fences.ts'
 import { createPoolRecovery } from '../recovery/pool.recovery.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage.context.ts'
-import { hasFiles } from '../storage.driver.ts'
 import type { PoolCreate, PoolUpdate } from '../storage.schema.ts'
 import type { StoredPool } from '../storage.store.ts'
 import { refuseDuplicateName } from '../types/ceph/ceph.rules.ts'
@@ -20,6 +19,7 @@ import { isInPlaceOf } from '../types/lvm-thin/lvm-thin.rules.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { sourceOf } from '../types/source.rules.ts'
 import { PoolSource } from '../types/source.schema.ts'
+import { checkErasure } from './pool.erasure.ts'
 import { createPoolGrowth } from './pool.grow.ts'
 import { refuseMixing } from './pool.mixing.ts'
 import { chooseNetwork, withNetwork } from './pool.network.ts'
@@ -214,13 +214,6 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       .filter(({ config: { leftIn } }) => leftIn?.poolId === poolId && leftIn.file === undefined)
       .map(volume => refOf('volumes', volume))
 
-  /** Volumes and images without records that could not be recovered: these files may be the only data left. */
-  const hasOrphans = async (poolId: string): Promise<boolean> => {
-    const driver = pools.driverOf(poolId)
-    const ids = [await driver.listVolumeIds(), hasFiles(driver) ? await driver.listImageIds() : []]
-    return ids.flat().length > 0
-  }
-
   const refuseInUse = async ({ id, name }: StoredPool) => {
     const users = [...(await contentsOf(id)), ...(await incomingVolumes(id))]
     refuseUsed(name, users, 'Delete them first, or move the volumes to another pool.')
@@ -296,12 +289,14 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
       await (forget ? assertCanForget(existing, options) : refuseInUse(existing))
       await refuseWithFencing(core.store, existing)
       if (existing.revision !== revision) throw changedMeanwhile()
+      const isOnline = !forget && (await pools.get(id)).state.status !== 'offline'
+      const mayErase = isOnline ? await checkErasure(context, existing, source) : async () => false
       const title = `Remove pool ${existing.name}`
       const spec = { kind: 'pool.remove', title, targets: [refOf('pools', existing)], requestor: requestor.name }
       return await core.tasks.start(spec, async task => {
         // Stored, because the next start may have to finish this, and the pool may be online again by then.
         const isAway = forget || (await pools.get(id)).state.status === 'offline'
-        const keepsData = isAway || (await hasOrphans(id))
+        const keepsData = isAway || !(await mayErase())
         const begin = ({ config }: StoredPool) => ({ phase: 'deleting', config: { ...config, keepsData } }) as const
         const removing = await records.pools.update(id, begin, undefined, ofAnyHost)
         changed(id, 'updated')

@@ -193,6 +193,9 @@ export function lvmThinType(hostId: string): PoolType<LvmThinSource> & OnDevices
           `The volume group "${name}" was kept: it contains other volumes (${foreign.map(each => each.name).join(', ')}).`,
         )
       const isThere = group.volumes.some(volume => volume.name === thinPool)
+      // Its thin volumes would be removed with it.
+      if (foreign.some(({ pool: inside }) => inside === thinPool))
+        return task.log(`The thin pool "${thinPool}" was kept: it contains other volumes.`)
       if (ownsThinPool && isThere) await lvm.removeVolume(name, thinPool)
     },
 
