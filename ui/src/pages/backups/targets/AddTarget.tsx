@@ -1,9 +1,7 @@
-import { useQuery } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
-import { queries } from '../../../api/queries.ts'
 import { ownZone } from '../../../components/schedule.ts'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
@@ -17,6 +15,7 @@ import { LocationFields } from './LocationFields.tsx'
 import { NewPassphrase } from './NewPassphrase.tsx'
 import { newPassphrase, recoverySheet } from './recovery-sheet.ts'
 import { EMPTY_LOCATION, locationOf, missingIn } from './target-draft.ts'
+import { useSheetPool } from './useSheetPool.ts'
 
 const TYPES = [
   { value: 's3', label: 'S3', description: 'Can be immutable.' },
@@ -40,7 +39,7 @@ export function AddTarget({ onClose }: { onClose: () => void }) {
   const [generated] = useState(newPassphrase)
   const [typed, setTyped] = useState('')
   const [savedSheet, setSavedSheet] = useState<string>()
-  const poolName = useQuery(queries.pools()).data?.find(({ id }) => id === location.poolId)?.name
+  const pool = useSheetPool(location.poolId)
   const taskId = useRef<string>(undefined)
 
   const add = useAction({
@@ -71,7 +70,7 @@ export function AddTarget({ onClose }: { onClose: () => void }) {
   }
   const incomplete = name.trim() === '' ? 'Enter a name first' : missingIn(location)
   const isTyped = existing ? typed.trim() !== '' : typed.trim() === generated
-  const sheet = recoverySheet(name, location, generated, poolName)
+  const sheet = recoverySheet(name, location, generated, pool)
   const saveSheet = () => {
     saveFile(new Blob([sheet], { type: 'text/plain' }), `recovery-sheet-${name.trim()}.txt`)
     setSavedSheet(sheet)

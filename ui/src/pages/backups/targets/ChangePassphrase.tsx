@@ -1,9 +1,7 @@
-import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { BackupTarget } from '../../../../../mgmt/api-types.ts'
 import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
-import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
@@ -15,6 +13,7 @@ import { finished } from './finished.ts'
 import { NewPassphrase } from './NewPassphrase.tsx'
 import { newPassphrase, recoverySheet } from './recovery-sheet.ts'
 import { draftOf } from './target-draft.ts'
+import { useSheetPool } from './useSheetPool.ts'
 
 function whyNoNewOne({ config, state }: BackupTarget): string | undefined {
   if (config.readOnly) return 'The target is read-only.'
@@ -29,7 +28,7 @@ export function ChangePassphrase({ target, onClose }: { target: BackupTarget; on
   const [keepFormer, setKeepFormer] = useState(false)
   const [generated] = useState(newPassphrase)
   const [typed, setTyped] = useState('')
-  const poolName = useQuery(queries.pools()).data?.find(pool => pool.id === location.poolId)?.name
+  const pool = useSheetPool(location.poolId)
   const title = `Change the passphrase of ${name}`
   const change = useAction({
     title,
@@ -45,7 +44,7 @@ export function ChangePassphrase({ target, onClose }: { target: BackupTarget; on
   })
   const saveSheet = () =>
     saveFile(
-      new Blob([recoverySheet(name, location, generated, poolName)], { type: 'text/plain' }),
+      new Blob([recoverySheet(name, location, generated, pool)], { type: 'text/plain' }),
       `recovery-sheet-${name}.txt`,
     )
   const isTyped = existing ? typed.trim() !== '' : typed.trim() === generated
