@@ -515,6 +515,10 @@ export type Backup = {
   lineage?: 'own' | 'inherited' | 'other' | undefined
   /** present while it neither expires nor can be deleted */
   hold?: BackupHold | undefined
+  /** in a list: true if the next maintenance of its target deletes it */
+  expires?: boolean | undefined
+  /** of the raw images in its restic snapshot */
+  diskNames?: string[] | undefined
   /** how many disks of the VM its job left out */
   excludedDisks?: number | undefined
   time: string
@@ -597,6 +601,10 @@ export type BackupDetails = {
   lineage?: 'own' | 'inherited' | 'other' | undefined
   /** present while it neither expires nor can be deleted */
   hold?: BackupHold | undefined
+  /** in a list: true if the next maintenance of its target deletes it */
+  expires?: boolean | undefined
+  /** of the raw images in its restic snapshot */
+  diskNames?: string[] | undefined
   /** how many disks of the VM its job left out */
   excludedDisks?: number | undefined
   time: string

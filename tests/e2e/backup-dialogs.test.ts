@@ -35,11 +35,13 @@ it('a target is not added until its passphrase is typed back', async () => {
   expect(await button.getAttribute('aria-disabled')).toBe('true')
 })
 
-it('an edit of a job warns of the backups that its retention would delete', async () => {
+it('an edit of a job asks about the backups that its retention would delete', async () => {
   await open('/backups?tab=jobs')
   await choose('nightly', 'Edit…')
   await field('Last').fill('1')
-  await at.visitor.page.getByText('The next maintenance deletes 1 of this job’s 2 backups').waitFor()
+  await click('Save')
+  const question = at.visitor.page.getByRole('dialog').filter({ hasText: 'would delete 1 of the 2 backups' }).last()
+  await question.getByRole('button', { name: 'Cancel' }).click()
   await field('Last').fill('5')
   await click('Save')
   await expect

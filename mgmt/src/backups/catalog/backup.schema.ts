@@ -46,6 +46,11 @@ export const Backup = z.strictObject({
       'inherited: from before a takeover, and exempt from retention; other: of a VM elsewhere with the same id',
   }),
   hold: BackupHold.optional().meta({ description: 'present while it neither expires nor can be deleted' }),
+  expires: z
+    .boolean()
+    .optional()
+    .meta({ description: 'in a list: true if the next maintenance of its target deletes it' }),
+  diskNames: z.array(z.string()).optional().meta({ description: 'of the raw images in its restic snapshot' }),
   excludedDisks: z.number().int().optional().meta({ description: 'how many disks of the VM its job left out' }),
   time: Timestamp,
   consistency: z.enum(['offline', 'quiesced', 'crash']),

@@ -6,6 +6,7 @@ import type { VmRestore } from '../../vms/backup/restore.schema.ts'
 import type { BackupContext } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import { failure } from '../engine/failure.rules.ts'
+import { withExpiry } from '../jobs/retention.ts'
 import { requireWritable } from '../targets/target.rules.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import { within } from '../waiting.ts'
@@ -99,7 +100,8 @@ export function createBackupService(context: BackupContext, targets: TargetServi
         backupTargetId === undefined
           ? await catalog.all()
           : { backups: await catalog.of(await targets.require(backupTargetId)), problems: [] }
-      const ofVm = backups.filter(each => vmId === undefined || each.vmId === vmId).map(await addingBootTests())
+      const selected = backups.filter(each => vmId === undefined || each.vmId === vmId)
+      const ofVm = (await withExpiry(context, selected)).map(await addingBootTests())
       return { backups: ofVm.filter(each => backupJobId === undefined || each.backupJobId === backupJobId), problems }
     },
 

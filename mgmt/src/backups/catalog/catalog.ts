@@ -1,3 +1,4 @@
+import { ApiError } from '../../core/api/errors.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { newId } from '../../core/lib/id.ts'
 import { inTurnsByKey } from '../../core/lib/in-turn.ts'
@@ -17,6 +18,7 @@ const FAILURE_KEPT_MS = 30_000
 const LIST_MS = 600_000
 /** How long one target may delay a list of all. */
 const WAIT_MS = 10_000
+const STILL_LISTED = 'Its backups are still being listed.'
 
 interface Listing {
   revision: number
@@ -96,6 +98,8 @@ export function createCatalog(context: BackupContext) {
 
   return {
     of,
+    /** For a request that must not wait for a target that hangs. */
+    soon: (target: StoredTarget) => withDeadline(of(target), WAIT_MS, () => new ApiError('unavailable', STILL_LISTED)),
     forget: (targetId: string) => void listings.delete(targetId),
     reread(target: StoredTarget) {
       listings.delete(target.id)
@@ -115,7 +119,7 @@ export function createCatalog(context: BackupContext) {
         )
         return await withDeadline(reading, WAIT_MS, 'slow').catch(() => {
           void reading.then(() => core.events.resource('backups', target.id, 'updated'))
-          return without('Its backups are still being listed.')
+          return without(STILL_LISTED)
         })
       }
       const results = await Promise.all((await store.targets.list()).map(ofOne))

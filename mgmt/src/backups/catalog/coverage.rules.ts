@@ -24,6 +24,7 @@ export function backupsOf(backupTargetId: string, stored: readonly StoredBackup[
         installation: labels.installation && { id: labels.installation, name: labels.installationName ?? '' },
         vmCreatedAt: labels.vmCreatedAt,
         hold: holdOf({ vmId: subject, time }),
+        diskNames: disks.map(({ name }) => name),
         excludedDisks: labels.excludedDisks && Number(labels.excludedDisks),
         time: new Date(time).toJSON(),
         consistency: labels.consistency,

@@ -15,6 +15,7 @@ import { requireWritable } from '../targets/target.rules.ts'
 import { type InventoryVm, jobRef, jobView, membersOf } from './job.rules.ts'
 import { type RunParts, runJob } from './job.run.ts'
 import type { BackupJobConfig } from './job.schema.ts'
+import { checkRetention } from './retention.ts'
 import { selectsNothing } from './selection.rules.ts'
 
 const invalid = (message: string) => new ApiError('invalid_request', message)
@@ -44,13 +45,12 @@ export function createJobService(context: BackupContext, parts: RunParts) {
         )
   }
 
-  const resources = createResourceService(core, jobKind, {
+  const stored = createResourceService(core, jobKind, {
     limit: { max: 100, advice: 'Select VMs by tag or folder to combine jobs.' },
-    async check({ config }, before) {
+    async check({ config }) {
       if (config.retries !== undefined) core.level.require(3, 'Setting the retries of a backup job')
       if (config.excludedDisks !== undefined) core.level.require(3, 'Excluding a disk from a backup job')
       if (config.reportChannelIds !== undefined) core.level.require(3, 'A report of a backup job')
-      await checkExclusions(config, before?.config)
       await checkChannels(config)
       const { backupTargetId, copyBackupTargetId } = config
       if (selectsNothing(config)) throw invalid('Select VMs, tags or folders, or all VMs.')
@@ -64,6 +64,23 @@ export function createJobService(context: BackupContext, parts: RunParts) {
       return jobs.map(job => jobView(job, inventory, Date.now()))
     },
   })
+
+  /** Only requests are asked about exclusions: a restored job keeps those of VMs that are not back yet. */
+  const resources: typeof stored = {
+    ...stored,
+    async create(body) {
+      await checkExclusions(body, undefined)
+      return await stored.create(body)
+    },
+    async update(before, body) {
+      const { name = before.name, ...fields } = body
+      const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
+      const config = { ...before.config, ...given }
+      await checkExclusions(config, before.config)
+      await checkRetention(context, parts.catalog, before, { ...before, name, config })
+      return await stored.update(before, body)
+    },
+  }
 
   /** One task, which also follows the runs on the other hosts of these VMs. */
   const start = (job: StoredJob, vms: readonly InventoryVm[], by: Requestor) => {

@@ -10,7 +10,7 @@ const DAY = 24 * HOUR
 interface Timed {
   time: string
 }
-interface Job {
+export interface Job {
   id: string
   config: Pick<BackupJobConfig, 'enabled' | 'backupTargetId' | 'retention' | 'copyBackupTargetId' | 'copyRetention'> & {
     schedule: { timeZone: string }
@@ -60,6 +60,14 @@ export function retained<T extends Timed>(
 function retentionOn(targetId: string, { config }: Job): BackupRetention | undefined {
   if (config.backupTargetId === targetId) return config.retention
   return config.copyBackupTargetId === targetId ? (config.copyRetention ?? config.retention) : undefined
+}
+
+/** Whether a change of a job can make backups on a target expire that it has kept so far. */
+export function keepsLessOn(targetId: string, before: Job, after: Job): boolean {
+  const [former, next] = [before, after].map(job => (job.config.enabled ? retentionOn(targetId, job) : undefined))
+  if (former === undefined || next === undefined) return next !== undefined
+  const hasOtherDays = before.config.schedule.timeZone !== after.config.schedule.timeZone
+  return hasOtherDays || PERIODS.some(([name]) => next[name] < former[name])
 }
 
 const byVm = (backups: readonly Backup[], job: Job, vmIds: ReadonlySet<string>): Backup[][] => {

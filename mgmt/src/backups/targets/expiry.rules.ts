@@ -1,6 +1,7 @@
+import { diskName } from '../../vms/backup/disk-name.rules.ts'
 import type { Backup } from '../catalog/backup.schema.ts'
 import type { Replacement } from '../engine/engine.driver.ts'
-import { newestFirst } from '../jobs/retention.rules.ts'
+import { expiredOn, type Job, newestFirst } from '../jobs/retention.rules.ts'
 
 /** The oldest of `candidates` that the same job made of the same VM later. */
 const successorOf = ({ vmId, backupJobId, time }: Backup, candidates: readonly Backup[]): Backup | undefined =>
@@ -40,4 +41,38 @@ export function planExpiry(
     backupId === undefined ? [] : { backupId, replacedIds: replaced.map(({ id }) => id) },
   )
   return { expired: [...outdated, ...damaged], replacements }
+}
+
+/** What retention depends on, beside the backups. */
+export interface Retaining {
+  jobs: readonly Job[]
+  /** The disks of each VM of this installation. */
+  disks: ReadonlyMap<string, readonly { id: string }[]>
+  /** The backups that VMs still run from. */
+  neededIds: ReadonlySet<string>
+  now: number
+}
+
+/**
+ * What the maintenance of a target deletes, and so also what lists mark and what a change of a job is asked about.
+ * `spared` would expire, but each is the last backup of a disk that its VM still has.
+ */
+export function expiryOn(
+  targetId: string,
+  backups: readonly Backup[],
+  { jobs, disks, neededIds, now }: Retaining,
+  damagedIds: ReadonlySet<string> = new Set(backups.flatMap(each => (each.verification === 'damaged' ? each.id : []))),
+) {
+  const vmIds = new Set(disks.keys())
+  // Without an exclusion, a disk that has come back since the newest backup is in the next one.
+  const withExclusions = new Set(backups.flatMap(each => (each.excludedDisks === undefined ? [] : each.vmId)))
+  const attachedIn = ({ vmId, diskNames = [] }: Backup) =>
+    diskNames.filter(name => withExclusions.has(vmId) && disks.get(vmId)?.some(({ id }) => diskName(id) === name))
+  const spared = new Set<Backup>()
+  const plan = planExpiry(backups, damagedIds, some => {
+    const outdated = new Set(expiredOn(targetId, some, jobs, vmIds, now).filter(({ id }) => !neededIds.has(id)))
+    for (const backup of lastOfEachDisk(some, attachedIn)) if (outdated.delete(backup)) spared.add(backup)
+    return [...outdated]
+  })
+  return { ...plan, spared: [...spared] }
 }

@@ -2,19 +2,17 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { CANCELLED } from '../../core/tasks/task-engine.ts'
-import { diskName } from '../../vms/backup/disk-name.rules.ts'
 import { type BackupContext, BY_SCHEDULE, messageOf } from '../backup.context.ts'
 import type { StoredTarget } from '../backup.kind.ts'
-import type { Backup } from '../catalog/backup.schema.ts'
 import type { Catalog } from '../catalog/catalog.ts'
 import { MAX_DAMAGED_PACKS, type Replacement, type StoredBackup } from '../engine/engine.driver.ts'
 import { failure, failureOf, packsOf, UNREADABLE_SNAPSHOT } from '../engine/failure.rules.ts'
 import { refuseHeld } from '../holds/hold.rules.ts'
-import { expiredOn } from '../jobs/retention.rules.ts'
+import { retainingOf } from '../jobs/retention.ts'
 import { nameOf, namesOf } from '../ledger/ledger.rules.ts'
 import type { SettingsService } from '../settings/settings.service.ts'
 import { onRepository } from '../waiting.ts'
-import { lastOfEachDisk, planExpiry } from './expiry.rules.ts'
+import { expiryOn } from './expiry.rules.ts'
 import { isOfThePast, requireWritable, targetRef } from './target.rules.ts'
 import type { TargetService } from './target.service.ts'
 import type { Verdict, Verification } from './verification.ts'
@@ -48,9 +46,8 @@ export function createMaintenanceService(
     )
   }
 
-  const neededIds = async () => new Set((await context.ports.vmBackups.neededBackups()).map(each => each.backupId))
-
-  const forget = async (target: StoredTarget, task: TaskContext, ids: string[]) => {
+  const forget = async (target: StoredTarget, task: TaskContext, backupIds: string[], reportIds: string[] = []) => {
+    const ids = [...backupIds, ...reportIds]
     await store.noteStatus(target.id, { prunedAt: null })
     await onRepository(context, target, task, async repository => {
       // Another host or installation may have put one on hold while this task waited for the repository.
@@ -58,7 +55,8 @@ export function createMaintenanceService(
       await ledger.noteDeletion(target.id, ids)
       await engine.forget(repository, ids, task)
     }).finally(() => catalog.changed(target))
-    task.log(`Deleted ${ids.length} ${ids.length === 1 ? 'backup' : 'backups'}`)
+    for (const [noun, { length }] of Object.entries({ backup: backupIds, 'settings report': reportIds }))
+      if (length > 0) task.log(`Deleted ${length} ${noun}${length === 1 ? '' : 's'}`)
   }
 
   /** The daily part of the data rarely includes what replaces a backup, which may be the last intact one. */
@@ -73,34 +71,16 @@ export function createMaintenanceService(
     }
   }
 
-  /** Returns a function that names the disks of a backup which its VM still has. Only an exclusion makes them differ. */
-  const attachedDisksIn = async (target: StoredTarget, task: TaskContext, backups: readonly Backup[]) => {
-    if (backups.every(({ excludedDisks }) => excludedDisks === undefined)) return () => []
-    const stored = await onRepository(context, target, task, repository => engine.list(repository, task))
-    const disks = new Map(stored.map(({ id, disks }) => [id, disks.map(({ name }) => name)]))
-    const attached = new Map((await store.vms.list()).map(({ id, config }) => [id, config.disks]))
-    return ({ id, vmId }: Backup) =>
-      (attached.get(vmId) ?? []).map(disk => diskName(disk.id)).filter(name => disks.get(id)?.includes(name))
-  }
-
   /** Returns the ids of the backups that it has deleted. */
   const expire = async (target: StoredTarget, task: TaskContext, { backups, damagedBackups }: Verdict) => {
-    const jobs = await store.jobs.list()
-    const vmIds = new Set(await store.vms.ids())
-    const needed = await neededIds()
-    const disksOf = await attachedDisksIn(target, task, backups)
-    const spared = new Set<Backup>()
-    const { expired, replacements } = planExpiry(backups, new Set(damagedBackups.map(({ id }) => id)), some => {
-      const outdated = new Set(expiredOn(target.id, some, jobs, vmIds, Date.now()).filter(({ id }) => !needed.has(id)))
-      for (const backup of lastOfEachDisk(some, disksOf)) if (outdated.delete(backup)) spared.add(backup)
-      return [...outdated]
-    })
+    const damagedIds = new Set(damagedBackups.map(({ id }) => id))
+    const { expired, replacements, spared } = expiryOn(target.id, backups, await retainingOf(context), damagedIds)
     for (const backup of spared) task.log(`Keeping ${nameOf(backup)}, the last backup of a disk that its job excludes`)
     // With 1, all data has just been read. With 0, the administrator wants none to be downloaded.
     if (replacements.length > 0 && target.config.verifyDays > 1) await requireReadable(target, task, replacements)
-    const ids = [...expired.map(({ id }) => id), ...(await settings.expired(target, task))]
-    if (ids.length > 0) await forget(target, task, ids)
-    return new Set(ids)
+    const [ids, reportIds] = [expired.map(({ id }) => id), await settings.expired(target, task)]
+    if (ids.length + reportIds.length > 0) await forget(target, task, ids, reportIds)
+    return new Set([...ids, ...reportIds])
   }
 
   const maintain = async (target: StoredTarget, task: TaskContext, by: Requestor) => {
@@ -231,8 +211,8 @@ export function createMaintenanceService(
       const known = new Set((await catalog.of(target)).map(({ id }) => id))
       if (!ids.every(id => known.has(id))) throw failure('no_backup')
       refuseHeld(await catalog.of(target), ids)
-      const needed = await neededIds()
-      if (ids.some(id => needed.has(id)))
+      const { neededIds } = await retainingOf(context)
+      if (ids.some(id => neededIds.has(id)))
         throw new ApiError('in_use', 'A VM still runs from this backup. Wait until its restore has finished.')
       return await start(target, { verb: 'delete-backups', title: 'Delete backups from', by }, async task => {
         await forget(target, task, [...new Set(ids)])

@@ -5,7 +5,7 @@ import { originOf } from './backup-labels.ts'
 
 /** What sets a backup apart from the others of its VM. */
 export function BackupBadges({ backup }: { backup: Backup }) {
-  const { hold, installation, lineage, excludedDisks } = backup
+  const { hold, installation, lineage, excludedDisks, expires } = backup
   return (
     <span className="flex flex-wrap gap-1 pt-0.5 empty:hidden">
       {hold && (
@@ -13,6 +13,7 @@ export function BackupBadges({ backup }: { backup: Backup }) {
           <Badge tone="info">On hold</Badge>
         </span>
       )}
+      {expires && <Badge tone="warn">Expires at the next maintenance</Badge>}
       {lineage === 'inherited' && <Badge>Before the takeover</Badge>}
       {lineage === 'inherited' && installation && <Badge>From {installation.name}</Badge>}
       {lineage === 'other' && <Badge tone="warn">From {originOf(backup)}</Badge>}

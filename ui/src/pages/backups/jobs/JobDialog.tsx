@@ -1,12 +1,9 @@
-import { useQuery } from '@tanstack/react-query'
 import type { BackupJob, BackupTarget } from '../../../../../mgmt/api-types.ts'
-import { expiredOn } from '../../../../../mgmt/src/backups/jobs/retention.rules.ts'
 import { DEFAULT_RETRIES } from '../../../../../mgmt/src/backups/jobs/retry.rules.ts'
 import { selectsNothing } from '../../../../../mgmt/src/backups/jobs/selection.rules.ts'
-import { BACKUP_KEYS, backupQueries } from '../../../api/backup-queries.ts'
+import { BACKUP_KEYS } from '../../../api/backup-queries.ts'
 import { api } from '../../../api/client.ts'
 import { byId } from '../../../api/current.ts'
-import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { ScheduleField } from '../../../components/ScheduleField.tsx'
 import { ownZone } from '../../../components/schedule.ts'
@@ -14,7 +11,6 @@ import { useForm } from '../../../forms/useForm.ts'
 import { Checkbox } from '../../../ui/Checkbox.tsx'
 import { Field } from '../../../ui/Field.tsx'
 import { Input } from '../../../ui/Input.tsx'
-import { Notice } from '../../../ui/Notice.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { optionOf, retentionText } from '../backup-labels.ts'
 import { NumberField, Section } from '../FormDialog.tsx'
@@ -51,22 +47,6 @@ function missing(name: string, config: Config): string | null {
   if (schedule.time === '') return 'Enter a time first'
   if (schedule.weekdays.length === 0) return 'Choose a weekday first'
   return retentionText(retention) && retentionText(copyRetention ?? retention) ? null : 'Keep at least one backup'
-}
-
-/** What the changed rules mean for the backups that exist. */
-function Expiring({ id, config }: { id: string; config: Config }) {
-  const backups = useQuery(backupQueries.backups({ backupJobId: id })).data ?? []
-  const vmIds = new Set(useQuery(queries.vms()).data?.map(vm => vm.id))
-  const expired = [config.backupTargetId, config.copyBackupTargetId ?? ''].flatMap(targetId =>
-    expiredOn(targetId, backups, [{ id, config }], vmIds, Date.now()),
-  )
-  if (expired.length === 0) return null
-  return (
-    <Notice
-      tone="warn"
-      title={`The next maintenance deletes ${expired.length} of this job’s ${backups.length} backups`}
-    />
-  )
 }
 
 export function JobDialog({ job, targets, onClose, onSaved }: Props) {
@@ -127,7 +107,6 @@ export function JobDialog({ job, targets, onClose, onSaved }: Props) {
       </Section>
       <Section title="Backups to keep">
         <RetentionFields schedule={schedule} {...form.field('retention')} />
-        {job && <Expiring id={job.id} config={config} />}
       </Section>
       {others.length > 0 && (
         <Section title="Second copy">
