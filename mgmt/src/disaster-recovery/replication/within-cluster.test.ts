@@ -55,7 +55,7 @@ test('a VM fails over to its replica only when it is off, and its former volume 
     code: 'would_lose',
     details: { losses: [snapshot] },
   })
-  expect(await alpha.run('POST', `${path}?acceptLoss=data`, {})).toMatchObject(SUCCESS)
+  expect(await alpha.run('POST', `${path}?acceptLoss=data`, { keepPoints: false })).toMatchObject(SUCCESS)
   expect(await get('/vms/web')).toMatchObject(afterFailover)
   for (const list of ['/replications', '/vms/web/snapshots']) expect(await get(list)).toMatchObject({ items: [] })
   await becomes(`/volumes/${vm.config.disks[0]?.volumeId}`, { attachedTo: null, problem: null })
@@ -78,4 +78,13 @@ test('the VM of a lost host fails over, and that host discards its copy when it 
   expect(await get('/vms/db')).toMatchObject(afterFailover)
   bravo = await simulatedHost('bravo', { directory, port })
   await expect.poll(() => bravo.deps.features.vms.service.backups.context.driver.get(vm.id), SOON).toBeUndefined()
+})
+
+test('a failover leaves the standby its recovery points', async () => {
+  const { vm } = await replicated('shop')
+  expect(await bravo.run('POST', '/vms/shop/actions/stop')).toMatchObject(SUCCESS)
+  await becomes('/vms/shop', { power: 'off', taskId: null })
+  expect(await alpha.run('POST', '/standby-vms/shop/actions/fail-over', {})).toMatchObject(SUCCESS)
+  expect(await get('/vms/shop')).toMatchObject({ id: vm.id, state: { hostId: alpha.id, power: 'running' } })
+  await becomes('/standby-vms/shop', { status: 'paused', expiresAt: expect.any(String) })
 })
