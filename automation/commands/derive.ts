@@ -58,7 +58,7 @@ function specOf(document: ApiDocument, operation: Operation, collections: Set<st
     sends: requestBody && (body ? 'json' : 'file'),
     returns: returned === JSON_TYPE ? 'json' : returned === 'text/event-stream' ? 'events' : 'file',
     pageSize: isPaged ? (parameter('limit')?.schema.maximum ?? 100) : undefined,
-    needsEtag: parameter('If-Match') !== undefined,
+    needsEtag: parameter('If-Match')?.required === true,
     once: method === 'POST' && parameter('Idempotency-Key') === undefined,
     destroys: DESTROYS.test(id),
   }

@@ -9,6 +9,7 @@ export interface Traits {
   hasInput: boolean
   hasBody: boolean
   namesResource: boolean
+  takesIfMatch: boolean
   needsIfMatch: boolean
 }
 
@@ -19,7 +20,7 @@ const ERRORS: [status: number, name: string, applies: (traits: Traits) => boolea
   [403, 'Forbidden', ({ isPublic, changes }) => !isPublic || changes],
   [404, 'NotFound', ({ namesResource, hasBody }) => namesResource || hasBody],
   [409, 'Conflict', ({ changes }) => changes],
-  [412, 'PreconditionFailed', ({ needsIfMatch }) => needsIfMatch],
+  [412, 'PreconditionFailed', ({ takesIfMatch }) => takesIfMatch],
   [413, 'ContentTooLarge', ({ hasBody }) => hasBody],
   [415, 'UnsupportedMediaType', ({ hasBody }) => hasBody],
   [423, 'Locked', ({ isPublic, changes, namesResource }) => !isPublic && changes && namesResource],

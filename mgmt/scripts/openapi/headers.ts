@@ -38,6 +38,7 @@ export function headersOf({ options }: Route): { request: Parameter[]; response:
   return {
     request: [
       calls('requireIfMatch') && header('If-Match', true, 'ETag of the version that was read, or `*` for any version'),
+      calls('honourIfMatch') && header('If-Match', false, 'ETag of the version that was read; by default any version'),
       isIdempotent &&
         header('Idempotency-Key', false, 'Makes it safe to repeat the request within 24 hours; 1 to 128 characters'),
       /\bheaders\.range\b/.test(source) && header('Range', false, 'One range of bytes, for example `bytes=1024-`'),

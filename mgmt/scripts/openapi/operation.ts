@@ -107,7 +107,8 @@ export function operationOf(route: Route, components: Components): Operation {
     hasInput: parameters.length > 0 || requestBody !== undefined,
     hasBody: requestBody !== undefined,
     namesResource: route.url.includes(':') || takes('hostId'),
-    needsIfMatch: takes('If-Match'),
+    takesIfMatch: takes('If-Match'),
+    needsIfMatch: parameters.some(({ name, required }) => name === 'If-Match' && required),
   })
   return {
     operationId,

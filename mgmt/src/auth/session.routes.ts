@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { digestOf, etagOf, honourIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { PUBLIC_BODY } from '../core/api/public-body.ts'
 import {
@@ -111,8 +112,10 @@ export const sessionRoutes =
           response: { 200: AccountSshKeys },
         },
       },
-      async request => {
-        return { sshKeys: await auth.sshKeys(userOf(request)) }
+      async (request, reply) => {
+        const sshKeys = await auth.sshKeys(userOf(request))
+        reply.header('etag', etagOf(digestOf(sshKeys)))
+        return { sshKeys }
       },
     )
 
@@ -128,8 +131,10 @@ export const sessionRoutes =
           response: { 200: AccountSshKeys },
         },
       },
-      async request => {
-        await auth.rememberSshKeys(userOf(request), request.body.sshKeys)
+      async (request, reply) => {
+        const revision = async () => digestOf(await auth.sshKeys(userOf(request)))
+        await honourIfMatch(request, revision, () => auth.rememberSshKeys(userOf(request), request.body.sshKeys))
+        reply.header('etag', etagOf(await revision()))
         return request.body
       },
     )

@@ -1,11 +1,13 @@
 import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
 import { IdParams, TaskAccepted } from '../core/api/common.schema.ts'
+import { etagOf, honourIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { Obstacle } from '../core/api/obstacle.schema.ts'
 import { Cluster, ClusterUpdate, ConfirmName, FoundHost } from './cluster.schema.ts'
 import type { ClusterService } from './cluster.service.ts'
 import type { FoundService } from './discovery/found.service.ts'
+import { clusterRevision } from './roles/role.routes.ts'
 
 const tags = ['cluster']
 const by = ({ principal }: { principal?: { name: string } }) => ({ name: principal?.name ?? '' })
@@ -13,6 +15,7 @@ const by = ({ principal }: { principal?: { name: string } }) => ({ name: princip
 export const clusterRoutes =
   (service: ClusterService, found: Pick<FoundService, 'list'>, confirmUpdate: () => Promise<void>): Routes =>
   api => {
+    const revisionNow = async () => clusterRevision(await service.get())
     api.get(
       '/cluster/found',
       {
@@ -38,7 +41,11 @@ export const clusterRoutes =
           response: { 200: Cluster },
         },
       },
-      () => service.get(),
+      async (_, reply) => {
+        const cluster = await service.get()
+        reply.header('etag', etagOf(clusterRevision(cluster)))
+        return cluster
+      },
     )
 
     api.patch(
@@ -53,7 +60,11 @@ export const clusterRoutes =
           response: { 200: Cluster },
         },
       },
-      ({ body }) => service.rename(body.name),
+      async (request, reply) => {
+        const cluster = await honourIfMatch(request, revisionNow, () => service.rename(request.body.name))
+        reply.header('etag', etagOf(clusterRevision(cluster)))
+        return cluster
+      },
     )
 
     api.post(
@@ -100,7 +111,10 @@ export const clusterRoutes =
           response: { 202: TaskAccepted },
         },
       },
-      async (request, reply) => accepted(reply, await service.leave(request.params.id, by(request)), request.params.id),
+      async (request, reply) => {
+        const { id } = request.params
+        return accepted(reply, await honourIfMatch(request, revisionNow, () => service.leave(id, by(request))), id)
+      },
     )
 
     api.post(

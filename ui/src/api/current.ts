@@ -40,6 +40,13 @@ export function entryIn<Entry extends { id: string }>(list: readonly Entry[], ed
   throw deletedMeanwhile()
 }
 
+/** The same with the ETag of what has the list. */
+export const taggedEntry = <Entry extends { id: string }>(
+  { etag }: { etag: string },
+  list: readonly Entry[],
+  edited: { id: string },
+): Entry => ({ ...entryIn(list, edited), etag })
+
 export const deletedMeanwhile = (): ApiFailure =>
   new ApiFailure(404, { code: 'not_found', message: 'Someone else has deleted this entry in the meantime.' })
 

@@ -1,8 +1,10 @@
+import { digestOf, etagOf, honourIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { FailoverSettings, FailoverState } from './failover.schema.ts'
 import type { FailoverService } from './failover.service.ts'
 
 const tags = ['cluster']
+const revisionOf = ({ enabled, lostStorage }: FailoverSettings) => digestOf([enabled, lostStorage])
 
 /** `/cluster/high-availability`: whether VMs of failed hosts start on others. */
 export const failoverRoutes =
@@ -20,7 +22,11 @@ export const failoverRoutes =
           response: { 200: FailoverState },
         },
       },
-      async () => await service.get(),
+      async (_, reply) => {
+        const state = await service.get()
+        reply.header('etag', etagOf(revisionOf(state)))
+        return state
+      },
     )
     api.patch(
       path,
@@ -34,6 +40,11 @@ export const failoverRoutes =
           response: { 200: FailoverState },
         },
       },
-      async request => await service.set(request.body),
+      async (request, reply) => {
+        const revision = async () => revisionOf(await service.get())
+        const state = await honourIfMatch(request, revision, () => service.set(request.body))
+        reply.header('etag', etagOf(revisionOf(state)))
+        return state
+      },
     )
   }

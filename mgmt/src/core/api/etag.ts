@@ -1,10 +1,15 @@
+import { hash } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
+import { inTurnsByKey } from '../lib/in-turn.ts'
 import { ApiError } from './errors.ts'
 
 /** Entity tag from the store revision of the last change, or from a digest. */
 export function etagOf(revision: number | string): string {
   return `"${revision}"`
 }
+
+/** A revision for settings that have none in the store, or are read together with state. */
+export const digestOf = (settings: unknown): string => hash('sha256', JSON.stringify(settings)).slice(0, 16)
 
 /**
  * Removes what compressing proxies add to a tag: nginx and others mark it as weak, Apache appends the encoding. Our
@@ -32,5 +37,23 @@ export function requireIfMatch(request: Pick<FastifyRequest, 'headers'>, revisio
   if (tags.includes('*') || tags.includes(etagOf(revision))) return
   throw new ApiError('etag_mismatch', 'This resource was changed by someone else. Reload it and try again.', {
     details: { etag: etagOf(revision) },
+  })
+}
+
+const inTurn = inTurnsByKey()
+
+/**
+ * Makes a change for which `If-Match` is optional. With the header, it is refused like `requireIfMatch`, and waits for
+ * other such changes of its path, so that only one of those with the same tag succeeds.
+ */
+export function honourIfMatch<T>(
+  request: Pick<FastifyRequest, 'headers' | 'url'>,
+  revision: () => number | string | Promise<number | string>,
+  change: () => Promise<T>,
+): Promise<T> {
+  if (request.headers['if-match'] === undefined) return change()
+  return inTurn(request.url.replace(/\?.*/s, ''), async () => {
+    requireIfMatch(request, await revision())
+    return await change()
   })
 }

@@ -1,10 +1,16 @@
 import { IdParams } from '../../core/api/common.schema.ts'
+import { digestOf, etagOf, honourIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { ComponentHealth } from './component-health.schema.ts'
 import type { ReadComponentHealth } from './component-health.service.ts'
 import type { FunctionsService } from './functions.service.ts'
 import { Inventory, VirtualFunctions } from './inventory.schema.ts'
 import type { InventoryService } from './inventory.service.ts'
+
+const revisionOf = ({ pci }: Inventory) =>
+  digestOf(
+    pci.flatMap(({ address, virtualFunctions }) => (virtualFunctions ? [address, virtualFunctions.present] : [])),
+  )
 
 /** `/hosts/{id}/hardware`: hardware of a host. */
 export const inventoryRoutes =
@@ -22,7 +28,11 @@ export const inventoryRoutes =
           response: { 200: Inventory },
         },
       },
-      async request => await service.get(request.params.id),
+      async (request, reply) => {
+        const inventory = await service.get(request.params.id)
+        reply.header('etag', etagOf(revisionOf(inventory)))
+        return inventory
+      },
     )
 
     api.get(
@@ -53,9 +63,12 @@ export const inventoryRoutes =
           response: { 200: VirtualFunctions },
         },
       },
-      async request => {
-        const current = await functions.set(request.params.id, request.body)
-        service.forget(request.params.id)
+      async (request, reply) => {
+        const { id } = request.params
+        const revision = async () => revisionOf(await service.get(id))
+        const set = () => functions.set(id, request.body).finally(() => service.forget(id))
+        const current = await honourIfMatch(request, revision, set)
+        reply.header('etag', etagOf(await revision()))
         return current
       },
     )

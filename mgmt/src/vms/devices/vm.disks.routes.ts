@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
 import { requestorOf } from '../../core/api/access.ts'
 import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
-import { etagOf } from '../../core/api/etag.ts'
+import { etagOf, honourIfMatch } from '../../core/api/etag.ts'
 import { open } from '../../core/api/field-marks.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { Vm, VmMoveDisks } from '../vm.schema.ts'
@@ -15,7 +15,9 @@ const DiskDeleteQuery = z.strictObject({
 })
 
 /** `/vms/{id}/disks`: the disks of a VM. */
-export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | 'removeDisk' | 'moveDisks'>): Routes {
+export function diskRoutes(
+  service: Pick<VmService, 'get' | 'addDisk' | 'updateDisk' | 'removeDisk' | 'moveDisks'>,
+): Routes {
   return api => {
     api.post(
       '/vms/:id/disks',
@@ -51,7 +53,11 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       },
       async (request, reply) => {
         const { id, diskId } = request.params
-        const { vm, revision } = await service.updateDisk(id, diskId, request.body, requestorOf(request))
+        const { vm, revision } = await honourIfMatch(
+          request,
+          () => service.get(id).revision,
+          () => service.updateDisk(id, diskId, request.body, requestorOf(request)),
+        )
         reply.header('etag', etagOf(revision))
         return vm
       },
@@ -73,7 +79,8 @@ export function diskRoutes(service: Pick<VmService, 'addDisk' | 'updateDisk' | '
       async (request, reply) => {
         const { id, diskId } = request.params
         const deleteVolume = request.query.deleteVolume === 'true'
-        return accepted(reply, await service.removeDisk(id, diskId, deleteVolume, requestorOf(request)), id)
+        const remove = () => service.removeDisk(id, diskId, deleteVolume, requestorOf(request))
+        return accepted(reply, await honourIfMatch(request, () => service.get(id).revision, remove), id)
       },
     )
 

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { accepted } from '../../core/api/accepted.ts'
 import { listedFor, requestorOf } from '../../core/api/access.ts'
 import { Id, IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { digestOf, etagOf, honourIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
 import {
@@ -18,8 +19,12 @@ import type { SnapshotService } from './snapshot.service.ts'
 const SnapshotParams = z.strictObject({ id: Id, snapshotId: Id })
 const tags = ['vms']
 
+const revisionOf = (all: readonly Snapshot[]) =>
+  digestOf(all.map(({ id, name, config }) => [id, name, config.description]))
+
 /** `/snapshots` and `/vms/{id}/snapshots`. */
 export function snapshotRoutes(snapshots: SnapshotService): Routes {
+  const revisionNow = async (vmId: string) => revisionOf((await snapshots.list(vmId)).snapshots)
   return api => {
     api.get(
       '/snapshots',
@@ -52,8 +57,9 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
         },
         config: { permission: 'vms:read' },
       },
-      async ({ params, query }) => {
+      async ({ params, query }, reply) => {
         const { snapshots: all, currentId } = await snapshots.list(params.id)
+        reply.header('etag', etagOf(revisionOf(all)))
         return { ...paginate(all, query, snapshot => snapshot.id), currentId }
       },
     )
@@ -90,7 +96,13 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
         },
         config: { permission: 'vms:write', audit: 'vm.update-snapshot' },
       },
-      async ({ params, body }) => await snapshots.update(params.id, params.snapshotId, body),
+      async (request, reply) => {
+        const { id, snapshotId } = request.params
+        const update = () => snapshots.update(id, snapshotId, request.body)
+        const snapshot = await honourIfMatch(request, () => revisionNow(id), update)
+        reply.header('etag', etagOf(await revisionNow(id)))
+        return snapshot
+      },
     )
 
     api.post(
@@ -126,7 +138,8 @@ export function snapshotRoutes(snapshots: SnapshotService): Routes {
       },
       async (request, reply) => {
         const { id, snapshotId } = request.params
-        return accepted(reply, await snapshots.remove(id, snapshotId, requestorOf(request)), id)
+        const remove = () => snapshots.remove(id, snapshotId, requestorOf(request))
+        return accepted(reply, await honourIfMatch(request, () => revisionNow(id), remove), id)
       },
     )
   }

@@ -1,5 +1,6 @@
 import type { LostStorageResponse } from '../../../../mgmt/api-types.ts'
-import { api } from '../../api/client.ts'
+import { api, getTagged } from '../../api/client.ts'
+import { withCurrent } from '../../api/current.ts'
 import { useAction } from '../../components/useAction.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
@@ -22,7 +23,12 @@ const RESPONSES = [
 export function LostStorageField({ value, disabled }: { value: LostStorageResponse; disabled: boolean }) {
   const save = useAction<LostStorageResponse>({
     title: 'Change the response to lost storage',
-    run: lostStorage => api('PATCH', '/cluster/high-availability', { body: { enabled: true, lostStorage } }),
+    run: lostStorage =>
+      withCurrent(
+        () => getTagged('/cluster/high-availability'),
+        ({ enabled }, ifMatch) =>
+          api('PATCH', '/cluster/high-availability', { body: { enabled, lostStorage }, ifMatch }),
+      ),
     refresh: [['members']],
   })
   const shown = save.isPending ? save.variables : value

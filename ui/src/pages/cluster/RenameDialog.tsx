@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../../mgmt/api-types.ts'
-import { api } from '../../api/client.ts'
+import { api, getTagged } from '../../api/client.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
@@ -9,9 +9,9 @@ import { nameProblem } from '../names.ts'
 export function RenameDialog({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
   const form = useForm({
     resource: cluster,
-    read: () => api('GET', '/cluster'),
+    read: () => getTagged('/cluster'),
     toDraft: ({ name }) => ({ name }),
-    save: body => api('PATCH', '/cluster', { body }),
+    save: (body, { ifMatch }) => api('PATCH', '/cluster', { body, ifMatch }),
     refresh: [['members']],
     onSuccess: onClose,
   })

@@ -1,8 +1,8 @@
 import { useId } from 'react'
 import type { Cluster, ClusterMember } from '../../../../mgmt/api-types.ts'
 import { zonesOf } from '../../../../mgmt/src/cluster/zones/zone.rules.ts'
-import { api } from '../../api/client.ts'
-import { entryIn } from '../../api/current.ts'
+import { api, getTagged } from '../../api/client.ts'
+import { taggedEntry } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useForm } from '../../forms/useForm.ts'
 import { Field } from '../../ui/Field.tsx'
@@ -15,12 +15,13 @@ export function ZoneDialog({ cluster, member, onClose }: Props) {
   const listId = useId()
   const form = useForm({
     resource: member,
-    read: async () => entryIn((await api('GET', '/cluster')).members, member),
+    read: () => getTagged('/cluster').then(now => taggedEntry(now, now.members, member)),
     toDraft: ({ zone }) => ({ zone: zone ?? '' }),
-    save: ({ zone }) =>
+    save: ({ zone }, { ifMatch }) =>
       api('PATCH', '/cluster/members/{id}', {
         params: { id: member.id },
         body: { zone: zone.trim().replaceAll(/\s+/g, '-') || null },
+        ifMatch,
       }),
     refresh: [['members']],
     onSuccess: onClose,

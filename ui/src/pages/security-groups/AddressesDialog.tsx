@@ -1,5 +1,4 @@
 import type { NetworkConfig, Vm } from '../../../../mgmt/api-types.ts'
-import { entryIn } from '../../api/current.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useForm } from '../../forms/useForm.ts'
 import { Button } from '../../ui/Button.tsx'
@@ -15,10 +14,15 @@ export function AddressesDialog({ vm, nic, networkType, onClose }: Props) {
   const isOverlay = networkType === 'overlay'
   const form = useForm({
     resource: nic,
-    read: async () => entryIn((await vmApi.read(vm)).config.nics, nic),
+    read: () => vmApi.readNic(vm, nic),
     toDraft: nic => ({ addresses: nic.addresses?.join(', ') ?? '', fixedAddress: nic.fixedAddress ?? '' }),
-    save: ({ addresses, fixedAddress }) =>
-      vmApi.updateNic(vm.id, nic.id, { addresses: entriesOf(addresses), fixedAddress: fixedAddress.trim() || null }),
+    save: ({ addresses, fixedAddress }, { ifMatch }) =>
+      vmApi.updateNic(
+        vm.id,
+        nic.id,
+        { addresses: entriesOf(addresses), fixedAddress: fixedAddress.trim() || null },
+        ifMatch,
+      ),
     refresh: [['vms'], ['security-groups']],
     onSuccess: onClose,
   })

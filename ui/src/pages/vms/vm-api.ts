@@ -9,7 +9,7 @@ import type {
 } from '../../../../mgmt/api-types.ts'
 import type { VmAction } from '../../../../mgmt/src/vms/vm.schema.ts'
 import { api } from '../../api/client.ts'
-import { byId } from '../../api/current.ts'
+import { byId, taggedEntry } from '../../api/current.ts'
 import type { MemoryQuery } from './memory-question.ts'
 
 /** A disk to add: an existing volume, or a new one. */
@@ -26,6 +26,8 @@ export const changedText = (vm: Vm, wanted: VmUpdate, text: string): string =>
     ? 'The ISO is being copied to the VM’s host and will then be inserted. See Tasks for progress.'
     : text
 
+const read = byId('/vms/{id}')
+
 /** Changes to VMs. All throw `ApiFailure`. */
 export const vmApi = {
   // Only a dry run has another response.
@@ -41,7 +43,9 @@ export const vmApi = {
     }),
   act: (id: string, action: VmAction) => api('POST', `/vms/{id}/actions/${action}`, { params: { id } }),
   start: (id: string, query: MemoryQuery) => api('POST', '/vms/{id}/actions/start', { params: { id }, query }),
-  read: byId('/vms/{id}'),
+  read,
+  readDisk: (vm: Vm, disk: VmDisk) => read(vm).then(now => taggedEntry(now, now.config.disks, disk)),
+  readNic: (vm: Vm, nic: VmNic) => read(vm).then(now => taggedEntry(now, now.config.nics, nic)),
   update: (id: string, body: VmUpdate, ifMatch: string, query: MemoryQuery = {}) =>
     api('PATCH', '/vms/{id}', { params: { id }, query, body, ifMatch }),
   /** The user has confirmed the VM by name, so any ETag is accepted. */
@@ -50,15 +54,15 @@ export const vmApi = {
   addDisk: (id: string, body: DiskRequest) => api('POST', '/vms/{id}/disks', { params: { id }, body }),
   removeDisk: (id: string, diskId: string, deleteVolume: boolean) =>
     api('DELETE', '/vms/{id}/disks/{diskId}', { params: { id, diskId }, query: { deleteVolume } }),
-  updateDisk: (id: string, diskId: string, body: Partial<Pick<VmDisk, 'limits' | 'bus'>>) =>
-    api('PATCH', '/vms/{id}/disks/{diskId}', { params: { id, diskId }, body }),
+  updateDisk: (id: string, diskId: string, body: Partial<Pick<VmDisk, 'limits' | 'bus'>>, ifMatch = '*') =>
+    api('PATCH', '/vms/{id}/disks/{diskId}', { params: { id, diskId }, body, ifMatch }),
   prepareVirtio: (id: string, driversImageId: string | undefined) =>
     api('POST', '/vms/{id}/actions/prepare-virtio', { params: { id }, body: { driversImageId } }),
   switchToVirtio: (id: string) => api('POST', '/vms/{id}/actions/switch-to-virtio', { params: { id } }),
   undoVirtio: (id: string, snapshotId: string) =>
     api('POST', '/vms/{id}/actions/undo-virtio', { params: { id }, body: { snapshotId } }),
   addNic: (id: string, body: NicRequest) => api('POST', '/vms/{id}/nics', { params: { id }, body }),
-  updateNic: (id: string, nicId: string, body: VmNicUpdate) =>
-    api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId }, body }),
+  updateNic: (id: string, nicId: string, body: VmNicUpdate, ifMatch = '*') =>
+    api('PATCH', '/vms/{id}/nics/{nicId}', { params: { id, nicId }, body, ifMatch }),
   removeNic: (id: string, nicId: string) => api('DELETE', '/vms/{id}/nics/{nicId}', { params: { id, nicId } }),
 }

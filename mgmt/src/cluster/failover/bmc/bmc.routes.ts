@@ -1,23 +1,31 @@
 import { z } from 'zod'
 import { IdParams } from '../../../core/api/common.schema.ts'
+import { digestOf, etagOf, honourIfMatch } from '../../../core/api/etag.ts'
 import type { Routes } from '../../../core/api/http.ts'
 import { Bmc, BmcList, BmcSettings, BmcTest, BmcTestRequest, SystemIdentity } from './bmc.schema.ts'
 import type { BmcService } from './bmc.service.ts'
 
 const tags = ['cluster']
+const revisionOf = (all: readonly Bmc[]) =>
+  digestOf(all.map(({ problem: _, hostName: _name, ...settings }) => settings))
 
 /** `/cluster/members/{id}/bmc`: the management controllers through which failed hosts are powered off. */
 export const bmcRoutes =
   (service: BmcService): Routes =>
   api => {
     const path = '/cluster/members/:id/bmc'
+    const revisionNow = async () => revisionOf(await service.list())
     api.get(
       '/cluster/bmcs',
       {
         config: { permission: 'hosts:read' },
         schema: { operationId: 'listBmcs', tags, summary: 'List the BMCs of the hosts', response: { 200: BmcList } },
       },
-      async () => ({ items: await service.list() }),
+      async (_, reply) => {
+        const items = await service.list()
+        reply.header('etag', etagOf(revisionOf(items)))
+        return { items }
+      },
     )
     api.put(
       path,
@@ -32,7 +40,11 @@ export const bmcRoutes =
           response: { 200: Bmc },
         },
       },
-      async request => await service.set(request.params.id, request.body),
+      async (request, reply) => {
+        const bmc = await honourIfMatch(request, revisionNow, () => service.set(request.params.id, request.body))
+        reply.header('etag', etagOf(await revisionNow()))
+        return bmc
+      },
     )
     api.delete(
       path,
@@ -47,7 +59,7 @@ export const bmcRoutes =
         },
       },
       async (request, reply) => {
-        await service.remove(request.params.id)
+        await honourIfMatch(request, revisionNow, () => service.remove(request.params.id))
         return reply.code(204).send()
       },
     )

@@ -1,9 +1,11 @@
 import { IdParams } from '../../../core/api/common.schema.ts'
+import { digestOf, etagOf, honourIfMatch } from '../../../core/api/etag.ts'
 import type { Routes } from '../../../core/api/http.ts'
 import { PoolFencing, PoolFencingList, PoolFencingSettings } from './storage-fencing.schema.ts'
 import type { StorageFencingService } from './storage-fencing.service.ts'
 
 const tags = ['cluster']
+const revisionOf = ({ enabled }: PoolFencingSettings) => digestOf(enabled)
 
 /** The pools through which failed hosts are fenced. */
 export const storageFencingRoutes =
@@ -34,7 +36,11 @@ export const storageFencingRoutes =
           response: { 200: PoolFencing },
         },
       },
-      async request => await service.get(request.params.id),
+      async (request, reply) => {
+        const fencing = await service.get(request.params.id)
+        reply.header('etag', etagOf(revisionOf(fencing)))
+        return fencing
+      },
     )
     api.put(
       '/pools/:id/fencing',
@@ -49,6 +55,12 @@ export const storageFencingRoutes =
           response: { 200: PoolFencing },
         },
       },
-      async request => await service.set(request.params.id, request.body),
+      async (request, reply) => {
+        const { id } = request.params
+        const revision = async () => revisionOf(await service.get(id))
+        const fencing = await honourIfMatch(request, revision, () => service.set(id, request.body))
+        reply.header('etag', etagOf(revisionOf(fencing)))
+        return fencing
+      },
     )
   }

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Bmc, BmcTest, ClusterMember } from '../../../../../mgmt/api-types.ts'
-import { api } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
@@ -93,15 +93,19 @@ export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
     run: (draft: Form) => check(draft, false),
     refresh: [['members']],
   })
-  const put = (draft: Form) => api('PUT', '/cluster/members/{id}/bmc', { params, body: settingsOf(draft) })
+  const put = (draft: Form, ifMatch = '*') =>
+    api('PUT', '/cluster/members/{id}/bmc', { params, body: settingsOf(draft), ifMatch })
   const save = useForm({
     resource: { saved },
-    read: async () => ({ saved: (await api('GET', '/cluster/bmcs')).items.find(({ hostId }) => hostId === id) }),
+    async read() {
+      const { items, etag } = await getTagged('/cluster/bmcs')
+      return { saved: items.find(({ hostId }) => hostId === id), etag }
+    },
     toDraft: ({ saved }) => formOf(saved),
-    async save(draft) {
+    async save(draft, { ifMatch }) {
       test.reset()
       if (!(await check(draft, true))) throw NOT_PASSED
-      await put(draft)
+      await put(draft, ifMatch)
     },
     refresh: [['members']],
     onSuccess: onClose,

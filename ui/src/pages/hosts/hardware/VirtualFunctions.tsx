@@ -1,6 +1,6 @@
 import type { Host, Inventory } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
-import { api } from '../../../api/client.ts'
+import { api, getTagged } from '../../../api/client.ts'
 import { queries } from '../../../api/queries.ts'
 import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
@@ -19,11 +19,17 @@ function Row({ host, device }: { host: Host; device: Device }) {
   const params = { id: host.id }
   const form = useForm({
     resource: device,
-    read: async () =>
-      (await api('GET', '/hosts/{id}/hardware', { params })).pci.find(each => each.address === address) ?? device,
+    async read() {
+      const { pci, etag } = await getTagged('/hosts/{id}/hardware', { params })
+      return { ...(pci.find(each => each.address === address) ?? device), etag }
+    },
     toDraft: ({ virtualFunctions }) => ({ count: String(virtualFunctions?.present ?? 0) }),
-    save: ({ count }) =>
-      api('PUT', '/hosts/{id}/hardware/virtual-functions', { params, body: { address, count: Number(count) } }),
+    save: ({ count }, { ifMatch }) =>
+      api('PUT', '/hosts/{id}/hardware/virtual-functions', {
+        params,
+        body: { address, count: Number(count) },
+        ifMatch,
+      }),
     refresh: [queries.hardware(host.id).queryKey],
     done: 'Virtual functions changed',
   })

@@ -1,6 +1,5 @@
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { whyNotTheseBuses } from '../../../../../mgmt/src/vms/devices/devices.rules.ts'
-import { entryIn } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
@@ -14,9 +13,9 @@ type Props = { vm: Vm; disk: VmDisk; name: string; onClose: () => void }
 export function ChangeBus({ vm, disk, name, onClose }: Props) {
   const form = useForm({
     resource: disk,
-    read: async () => entryIn((await vmApi.read(vm)).config.disks, disk),
+    read: () => vmApi.readDisk(vm, disk),
     toDraft: ({ bus }) => ({ bus }),
-    save: draft => vmApi.updateDisk(vm.id, disk.id, draft),
+    save: (draft, { ifMatch }) => vmApi.updateDisk(vm.id, disk.id, draft, ifMatch),
     done: `Bus of ${name} changed`,
     refresh: [['vms']],
     onSuccess: onClose,

@@ -1,6 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
 import type { Vm } from '../../../../../mgmt/api-types.ts'
-import { entryIn } from '../../../api/current.ts'
 import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useForm } from '../../../forms/useForm.ts'
@@ -14,9 +13,9 @@ export function EditNic({ vm, nic, onClose }: { vm: Vm; nic: VmNic; onClose: () 
   const networks = useQuery(queries.networks()).data ?? []
   const form = useForm({
     resource: nic,
-    read: async () => entryIn((await vmApi.read(vm)).config.nics, nic),
+    read: () => vmApi.readNic(vm, nic),
     toDraft: ({ networkId, model }) => ({ networkId, model }),
-    save: (_, { changes }) => vmApi.updateNic(vm.id, nic.id, changes),
+    save: (_, { changes, ifMatch }) => vmApi.updateNic(vm.id, nic.id, changes, ifMatch),
     done: 'Network adapter changed',
     refresh: [['vms'], ['networks']],
     onSuccess: onClose,

@@ -1,6 +1,5 @@
 import type { Vm } from '../../../../../mgmt/api-types.ts'
 import { useMayEverywhere } from '../../../api/can.ts'
-import { entryIn } from '../../../api/current.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { type VmDisk, vmApi } from '../vm-api.ts'
@@ -17,9 +16,9 @@ export function LimitDisk({ vm, disk, name, onClose }: Props) {
   const isMember = !useMayEverywhere('vms:write')
   const form = useForm({
     resource: disk,
-    read: async () => entryIn((await vmApi.read(vm)).config.disks, disk),
+    read: () => vmApi.readDisk(vm, disk),
     toDraft: ({ limits }) => textsOf(limits),
-    save: texts => vmApi.updateDisk(vm.id, disk.id, { limits: limitsFrom(texts).limits }),
+    save: (texts, { ifMatch }) => vmApi.updateDisk(vm.id, disk.id, { limits: limitsFrom(texts).limits }, ifMatch),
     done: `Limits of ${name} saved`,
     refresh: [['vms']],
     onSuccess: onClose,

@@ -1,7 +1,4 @@
-import { useQueryClient } from '@tanstack/react-query'
 import type { Snapshot, Vm } from '../../../../../mgmt/api-types.ts'
-import { entryIn } from '../../../api/current.ts'
-import { queries } from '../../../api/queries.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useForm } from '../../../forms/useForm.ts'
 import { Field } from '../../../ui/Field.tsx'
@@ -10,12 +7,11 @@ import { snapshotApi } from './snapshot-api.ts'
 
 /** Changes the name and the notes of a snapshot. */
 export function EditSnapshot({ vm, snapshot, onClose }: { vm: Vm; snapshot: Snapshot; onClose: () => void }) {
-  const client = useQueryClient()
   const form = useForm({
     resource: snapshot,
-    read: async () => entryIn((await client.fetchQuery({ ...queries.snapshots(vm.id), staleTime: 0 })).items, snapshot),
+    read: () => snapshotApi.read(vm.id, snapshot),
     toDraft: ({ name, config }) => ({ name, description: config.description }),
-    save: (_, { changes }) => snapshotApi.update(vm.id, snapshot.id, changes),
+    save: (_, { changes, ifMatch }) => snapshotApi.update(vm.id, snapshot.id, changes, ifMatch),
     refresh: [['vms']],
     onSuccess: onClose,
   })
