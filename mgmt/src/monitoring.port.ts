@@ -121,6 +121,7 @@ export interface MonitoringPort {
   sites(): Site[]
   alerts(): Alert[]
   backupProblems(): Promise<Problem[]>
+  scheduleProblems(): Promise<Problem[]>
   unacceptedLosses(): Problem[]
   importProblems(): Promise<Problem[]>
   backupInventory(): Promise<Inventory>

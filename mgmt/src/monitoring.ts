@@ -91,6 +91,7 @@ export const monitoringPort = (
     ...(await features().replication.service.problems()),
   ],
   unacceptedLosses: () => features().protections.service.problems(),
+  scheduleProblems: () => features().schedules.service.problems(),
   importProblems: () => features().vmware.service.waves.watch.problems(),
   backupInventory: () => features().backups.service.inventory(),
   alertRules: async () => await readKind(store, alertRuleKind).list(),

@@ -287,6 +287,7 @@ export function sharedSources(port: MonitoringPort, cluster: Cluster, stopped: S
       every: MINUTE / 2,
       check: async () => (await port.storageFencing()).flatMap(storageFencingProblems),
     },
+    schedules: { kinds: ['vm'], every: MINUTE / 2, check: () => port.scheduleProblems() },
     backups: { kinds: ['backup'], every: MINUTE / 2, check: () => port.backupProblems() },
     'update feed': {
       kinds: ['update'],

@@ -1,18 +1,32 @@
 import type { Problem } from '../alerts/problems.rules.ts'
 import type { StoredJob, StoredTarget, TargetStatus } from './backup.kind.ts'
 import { type Inventory, jobRef, type Member, membersOf, overdueMembers } from './jobs/job.rules.ts'
+import { whyIncomplete } from './jobs/selection.rules.ts'
 import { shortList } from './names.rules.ts'
 import { findingsOf, targetRef } from './targets/target.rules.ts'
 
 const namesOf = (members: readonly Member[]) => shortList(members.map(({ vm }) => vm.name))
 
-/** At most two for a job, because its VMs usually fail together. */
+/** At most three for a job, because its VMs usually fail together. */
 export function jobProblems(job: StoredJob, inventory: Inventory, now: number): Problem[] {
   if (!job.config.enabled) return []
-  const failed = membersOf(job, inventory).filter(({ attempt }) => attempt?.error)
+  const members = membersOf(job, inventory)
+  const failed = members.filter(({ attempt }) => attempt?.error)
   const overdue = overdueMembers(job, inventory, now)
   const where = { kind: 'backup', resource: jobRef(job), page: '/backups' } as const
   const problems: Problem[] = []
+  const gap = whyIncomplete(job.config, members.length, inventory)
+  if (gap !== null) {
+    const title = `Backup job ${job.name} ${members.length === 0 ? 'backs up nothing' : 'has lost a part of its selection'}`
+    problems.push({
+      ...where,
+      subject: `${job.id} selection`,
+      severity: 'warning',
+      title,
+      message: gap,
+      raiseAfter: 60,
+    })
+  }
   if (failed.length > 0) {
     const title = `Backup job ${job.name} failed for ${namesOf(failed)}`
     problems.push({

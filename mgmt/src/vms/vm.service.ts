@@ -184,7 +184,9 @@ export function createVmService(
   const sampler = createSampler(driver, core, anyRuns, configOf, ports.storage)
   const metricsMoves = createMetricsMoves(core, records, sampler, () => options.peers?.())
   const { storage, networks, hosts, maintenance, placement, protection, peers } = ports
-  const folders = createFolderService(core)
+  const folders = createFolderService(core, options.peers ?? standalone, (id, change) =>
+    updateVm(context, context.require(id), change, context.require(id).revision, BY_THE_SERVICE),
+  )
   const importClaims = new Map<string, ImportClaim>()
   const holderOf = (volumeId: string) =>
     options.standbyOf?.(volumeId) ?? importClaims.values().find(claim => claim.volumeIds.includes(volumeId))?.holder

@@ -2,7 +2,7 @@ import { dueAround } from '../../core/lib/schedule.rules.ts'
 import type { FolderNode } from '../../vms/folders/folder.rules.ts'
 import type { Attempt, StoredJob } from '../backup.kind.ts'
 import type { BackupJob } from './job.schema.ts'
-import { type Selectable, selectVms } from './selection.rules.ts'
+import { type Selectable, selectVms, whyIncomplete } from './selection.rules.ts'
 
 /** How long after it was due a backup may take before its absence is reported. */
 const GRACE_MS = 12 * 3_600_000
@@ -71,6 +71,7 @@ export function jobView(job: StoredJob, inventory: Inventory, now: number): Back
   const { next } = dueAround(config.schedule, now)
   const state = {
     vms: members.length,
+    problem: config.enabled ? whyIncomplete(config, members.length, inventory) : null,
     nextAt: config.enabled && Number.isFinite(next) ? new Date(next).toISOString() : null,
     lastBackupAt:
       members

@@ -90,6 +90,7 @@ export const BackupJob = z.strictObject({
   config: BackupJobConfig,
   state: z.strictObject({
     vms: z.number().int().meta({ description: 'how many it selects now' }),
+    problem: z.string().nullable().meta({ description: 'it selects no VM, or a VM or folder that has been deleted' }),
     nextAt: Timestamp.nullable(),
     lastBackupAt: Timestamp.nullable(),
     failures: z.array(z.strictObject({ vmId: Id, vmName: z.string(), message: z.string() })).meta({

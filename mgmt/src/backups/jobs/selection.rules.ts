@@ -24,3 +24,20 @@ export function selectVms<V extends Selectable>(
     named.has(id) || folderIds.has(config.folderId ?? '') || config.tags.some(tag => tags.has(tag.toLowerCase()))
   return vms.filter(vm => !excluded.has(vm.id) && (selection.allVms || matches(vm)))
 }
+
+/** What enabled work has to report about its selection, which has `selected` VMs now; null when it is whole. */
+export function whyIncomplete(
+  { allVms, vmIds, folderIds }: Selection,
+  selected: number,
+  existing: Record<'vms' | 'folders', readonly { id: string }[]>,
+): string | null {
+  if (allVms) return null
+  const lacks = (ids: readonly string[], all: readonly { id: string }[]) =>
+    ids.length > 0 && !new Set(ids).isSubsetOf(new Set(all.map(({ id }) => id)))
+  if (lacks(folderIds, existing.folders))
+    return 'A folder that it selects has been deleted. Remove it from the selection, and select its former VMs.'
+  if (selected === 0) return 'It selects no VM. Check its tags and folders, or disable it.'
+  if (lacks(vmIds, existing.vms))
+    return 'A VM that it selects has been deleted. Remove it from the selection, and select any VM that replaces it.'
+  return null
+}

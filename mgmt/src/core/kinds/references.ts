@@ -57,11 +57,23 @@ export async function addReferences<C>(
 
 const MAX_NAMED = 5
 
-function inUse(name: string, users: readonly Referrer[]): ApiError {
+export function inUse(name: string, users: readonly Referrer[]): ApiError {
   const named = users.slice(0, MAX_NAMED).map(user => `the ${nounOf(user.kind)} "${user.name}"`)
   const all = users.length > MAX_NAMED ? [...named, `${users.length - MAX_NAMED} more`] : named
   const message = `"${name}" is used by ${new Intl.ListFormat('en-GB').format(all)}. Remove it there first.`
   return new ApiError('in_use', message, { details: { usedBy: users } })
+}
+
+/** The resources whose weak references name this one. They do not keep it from being deleted. */
+export async function weakReferrers(store: Store, kind: Kind, id: string): Promise<Referrer[]> {
+  const users: Referrer[] = []
+  for (const other of allKinds()) {
+    const fields = Object.values(other.references ?? {}).filter(({ to, weak }) => to === kind.name && weak)
+    for (const each of fields.length > 0 ? await readKind(store, other).list() : [])
+      if (fields.some(field => field.ids(each.config).includes(id)))
+        users.push({ kind: other.name, id: each.id, name: each.name })
+  }
+  return users
 }
 
 /** The part of a commit that deletes a resource, or begins to. Throws `in_use` while others refer to it. */

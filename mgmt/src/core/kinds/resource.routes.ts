@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { listedFor } from '../api/access.ts'
 import { HostChoice, IdParams, listOf, NamedListQuery, ProjectListQuery } from '../api/common.schema.ts'
@@ -23,7 +24,8 @@ export interface ResourceApi<C, Item, Input = C> {
   /** Throws `in_use` for a use that no reference records. */
   checkDeletion?(resource: Resource<C>): Promise<void>
   /** Replaces the deletion of the record, for a resource that has more to delete. */
-  remove?(id: string): Promise<void>
+  remove?(id: string, request: FastifyRequest): Promise<void>
+  deleteQuery?: z.ZodType
   summaries?: Partial<Record<Operation, string>>
 }
 
@@ -121,14 +123,19 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
     api.delete(
       `${path}/:id`,
       {
-        schema: { ...describe('delete', `Delete ${one}`), params: IdParams, response: { 204: z.null() } },
+        schema: {
+          ...describe('delete', `Delete ${one}`),
+          params: IdParams,
+          ...(spec.deleteQuery && { querystring: spec.deleteQuery }),
+          response: { 204: z.null() },
+        },
         config: { permission: write, audit: `${singular}.delete`, servedBy },
       },
       async (request, reply) => {
         const resource = await store.require(request.params.id)
         requireIfMatch(request, resource.revision)
         await spec.checkDeletion?.(resource)
-        await (spec.remove ? spec.remove(resource.id) : store.delete(resource.id, resource.revision))
+        await (spec.remove ? spec.remove(resource.id, request) : store.delete(resource.id, resource.revision))
         return reply.code(204).send(null)
       },
     )

@@ -1,6 +1,7 @@
+import { requestorOf } from '../../core/api/access.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
-import { Folder, FolderCreate, FolderUpdate } from './folder.schema.ts'
+import { Folder, FolderCreate, FolderDeleteQuery, FolderUpdate } from './folder.schema.ts'
 import type { FolderService } from './folder.service.ts'
 
 /** `/folders`: a tree that organises VMs. A VM names its folder in its config. */
@@ -10,10 +11,13 @@ export const folderRoutes = (folders: FolderService): Routes =>
     item: Folder,
     create: FolderCreate,
     update: FolderUpdate,
+    deleteQuery: FolderDeleteQuery,
+    remove: (id, request) =>
+      folders.remove(id, FolderDeleteQuery.parse(request.query).moveContents === 'true', requestorOf(request)),
     summaries: {
       list: 'List VM folders',
       create: 'Create a VM folder',
       update: 'Rename a folder, or move it with its contents',
-      delete: 'Delete an empty folder',
+      delete: 'Delete a folder that no backup job, schedule or grant selects',
     },
   })

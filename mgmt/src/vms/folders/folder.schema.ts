@@ -33,3 +33,9 @@ export type FolderCreate = z.infer<typeof FolderCreate>
 
 export const FolderUpdate = z.strictObject({ name: open(FolderName).optional(), parentId: ParentId.optional() })
 export type FolderUpdate = z.infer<typeof FolderUpdate>
+
+export const FolderDeleteQuery = z.strictObject({
+  moveContents: open(z.enum(['true', 'false']).default('false')).meta({
+    description: 'moves its VMs and folders up one level; otherwise it has to be empty',
+  }),
+})

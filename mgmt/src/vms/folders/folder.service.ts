@@ -1,12 +1,22 @@
 import { ApiError } from '../../core/api/errors.ts'
+import type { MemberPort } from '../../core/api/peers.ts'
+import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { inUse, weakReferrers } from '../../core/kinds/references.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
+import { askPeer } from '../../core/tasks/run-on-peer.ts'
+import { vmKind } from '../vm.kind.ts'
+import type { StoredVm } from '../vm.store.ts'
 import { folderKind } from './folder.kind.ts'
 import { withDescendants, withParents } from './folder.rules.ts'
 
 export type FolderService = ReturnType<typeof createFolderService>
 
-export function createFolderService(core: ResourceCore) {
+export function createFolderService(
+  core: ResourceCore,
+  members: () => MemberPort,
+  updateOwnVm: (id: string, change: { folderId: string | null }) => Promise<unknown>,
+) {
   const all = readKind(core.store, folderKind)
   const tree = async () => (await all.list()).map(folder => ({ ...folder, ...folder.config }))
   const service = createResourceService(core, folderKind, {
@@ -20,9 +30,52 @@ export function createFolderService(core: ResourceCore) {
       return parents
     },
   })
+
+  const moveVm = ({ id, hostId }: StoredVm, folderId: string | null) => {
+    if (core.owns({ hostId })) return updateOwnVm(id, { folderId })
+    const request = { method: 'PATCH', path: `/api/v1/vms/${id}`, headers: { 'if-match': '*' }, body: { folderId } }
+    return askPeer(members(), hostId, request)
+  }
+
+  /** Unless something selects the folder itself, moving its contents up changes no selection, also if it ends halfway. */
+  const remove = async (id: string, movesContents: boolean, { isMember }: Requestor) => {
+    const { name, config } = await service.store.require(id)
+    const selectors = await weakReferrers(core.store, folderKind, id)
+    if (selectors.length > 0 && isMember) {
+      const advice = 'Ask an administrator to remove it there first.'
+      throw new ApiError('in_use', `"${name}" is used by a backup job, a schedule or a grant. ${advice}`)
+    }
+    if (selectors.length > 0) throw inUse(name, selectors)
+    if (movesContents) {
+      const { parentId } = config
+      const folders = await tree()
+      const inner = folders.filter(each => each.parentId === id)
+      const isTaken = ({ name, projectId }: (typeof inner)[number]) =>
+        folders.some(
+          each =>
+            each.parentId === parentId &&
+            each.projectId === projectId &&
+            each.name.toLowerCase() === name.toLowerCase(),
+        )
+      const namesake = inner.find(isTaken)
+      if (namesake)
+        throw new ApiError(
+          'name_taken',
+          `There is already a folder "${namesake.name}" one level up. Rename one of them.`,
+        )
+      for (const vm of await readKind(core.store, vmKind).list())
+        if (vm.config.folderId === id) await moveVm(vm, parentId)
+      for (const each of inner) await service.store.update(each.id, { config: { parentId } })
+      // After a commit, this host's copy of the store has the moves of other hosts too.
+      await service.store.update(id, {})
+    }
+    await service.store.delete(id)
+  }
+
   return {
     ...service,
     tree,
+    remove,
     /** Throws `not_found`. */
     get: service.store.require,
     /** The ids of a folder and of all folders in it. */

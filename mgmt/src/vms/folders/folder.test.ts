@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import type { StoredJob } from '../../backups/backup.kind.ts'
+import { jobProblems } from '../../backups/problems.rules.ts'
 import { newId } from '../../core/lib/id.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
 import { folderPath, withDescendants, withParents } from './folder.rules.ts'
@@ -61,4 +63,21 @@ test('a folder that contains a VM cannot be deleted before the VM is moved', asy
   await t.service.update(id, { folderId: null }, revision)
   await folders.store.delete(folder.id)
   expect(t.service.get(id).vm).toMatchObject({ config: { folderId: null }, state: { power: 'running' } })
+})
+
+test.each([
+  [{ folderIds: ['a'] }, []],
+  [{ allVms: true, folderIds: ['gone'] }, []],
+  [{ folderIds: ['gone'], enabled: false }, []],
+  [{ tags: ['prodution'] }, ['Backup job nightly backs up nothing']],
+  [{ folderIds: ['a', 'gone'] }, ['Backup job nightly has lost a part of its selection']],
+  [{ vmIds: ['web', 'gone'] }, ['Backup job nightly has lost a part of its selection']],
+])('a backup job with %j raises %j', (selection, titles) => {
+  const createdAt = new Date().toISOString()
+  const empty = { allVms: false, vmIds: [], tags: [], folderIds: [], excludedVmIds: [] }
+  const config = { ...empty, enabled: true, schedule: { every: 'day', time: '02:00', timeZone: 'UTC' }, ...selection }
+  const job = { id: 'job', name: 'nightly', createdAt, config } as unknown as StoredJob
+  const vms = [{ id: 'web', name: 'web', hostId: 'here', createdAt, config: { tags: [], folderId: 'a' } }]
+  const problems = jobProblems(job, { vms, folders: [node('a')], attempts: new Map() }, Date.now())
+  expect(problems.map(({ title }) => title)).toEqual(titles)
 })

@@ -41,7 +41,7 @@ export const VmSchedule = z.strictObject({
   state: z.strictObject({
     nextAt: Timestamp.nullable(),
     author: z.string().meta({ description: 'the user or token that saved it last, whose permission each run needs' }),
-    problem: z.string().nullable().meta({ description: 'why it cannot run, and what to do' }),
+    problem: z.string().nullable().meta({ description: 'why it cannot run, or lacks VMs, and what to do' }),
   }),
   createdAt: Timestamp,
   updatedAt: Timestamp,

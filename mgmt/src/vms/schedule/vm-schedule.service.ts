@@ -1,9 +1,11 @@
+import type { Problem } from '../../alerts/problems.rules.ts'
 import type { AccountsPort } from '../../auth/accounts.port.ts'
-import { selectsNothing } from '../../backups/jobs/selection.rules.ts'
+import { selectsNothing, whyIncomplete } from '../../backups/jobs/selection.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Principal } from '../../core/api/http.ts'
 import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Resource } from '../../core/kinds/declarations.ts'
+import { readKind } from '../../core/kinds/kind-reader.ts'
 import {
   asStored,
   createResourceService,
@@ -11,6 +13,9 @@ import {
   type ResourceService,
 } from '../../core/kinds/resource.service.ts'
 import { dueAround } from '../../core/lib/schedule.rules.ts'
+import { folderKind } from '../folders/folder.kind.ts'
+import { vmKind } from '../vm.kind.ts'
+import { scheduledVms } from './schedule.rules.ts'
 import { type AuthoredSchedule, vmScheduleKind } from './vm-schedule.kind.ts'
 import type { VmSchedule, VmScheduleConfig } from './vm-schedule.schema.ts'
 
@@ -18,6 +23,8 @@ export interface VmScheduleService
   extends ResourceService<AuthoredSchedule, Resource<AuthoredSchedule>, VmSchedule, VmScheduleConfig> {
   /** Why a schedule cannot run; null when it can. */
   problemOf(config: AuthoredSchedule): string | null
+  /** Of the schedules that are due again, and do not do what they were set up for. */
+  problems(): Promise<Problem[]>
 }
 
 const permissionFor = (action: VmScheduleConfig['action']) => (action === 'snapshot' ? 'vms:write' : 'vms:power')
@@ -36,12 +43,17 @@ export function createVmScheduleService(core: ResourceCore, isAllowed: AccountsP
 
   const resources = createResourceService(core, vmScheduleKind, {
     limit: { max: 100, advice: 'Select VMs by tag or folder, so that one schedule serves many.' },
-    view: all =>
-      asStored(all).map(stored => {
+    async view(all) {
+      const vms = await readKind(core.store, vmKind).list()
+      const folders = (await readKind(core.store, folderKind).list()).map(each => ({ ...each, ...each.config }))
+      return asStored(all).map(stored => {
         const { author, ...config } = stored.config
-        const state = { nextAt: nextRun(config), author: author.name, problem: problemOf(stored.config) }
-        return { ...stored, config, state }
-      }),
+        const nextAt = nextRun(config)
+        const selected = scheduledVms(config, vms, folders).length
+        const gap = nextAt && whyIncomplete({ ...config, allVms: false }, selected, { vms, folders })
+        return { ...stored, config, state: { nextAt, author: author.name, problem: problemOf(stored.config) ?? gap } }
+      })
+    },
   })
 
   /** Validates what a caller saves, and returns that caller as its author. */
@@ -61,6 +73,21 @@ export function createVmScheduleService(core: ResourceCore, isAllowed: AccountsP
   return {
     ...resources,
     problemOf,
+    problems: async () =>
+      (await resources.view(await resources.list())).flatMap(({ id, name, state: { nextAt, problem } }) =>
+        nextAt === null || problem === null
+          ? []
+          : {
+              kind: 'vm',
+              subject: `${id} schedule`,
+              severity: 'warning',
+              title: `Schedule ${name} needs attention`,
+              message: problem,
+              resource: { kind: vmScheduleKind.name, id, name },
+              page: '/schedules',
+              raiseAfter: 60,
+            },
+      ),
     create: async (body, hostId, by) => await resources.create({ ...body, author: authorOf(body, by) }, hostId),
     update: async (before, body, by) =>
       await resources.update(before, { ...body, author: authorOf(Object.assign({}, before.config, body), by) }),

@@ -70,7 +70,7 @@ function ScheduleTable({ schedules }: { schedules: readonly VmSchedule[] }) {
       {schedules
         .filter(({ state }) => state.problem && state.nextAt)
         .map(({ id, name, state }) => (
-          <Notice key={id} tone="warn" title={`${name} cannot run`}>
+          <Notice key={id} tone="warn" title={`${name} needs attention`}>
             {state.problem}
           </Notice>
         ))}

@@ -27,6 +27,13 @@ function Status({ job: { config, state } }: { job: BackupJob }) {
   const [first] = state.failures
   if (!config.enabled) return <StateBadge tone="neutral" label="Disabled" />
   if (state.vms === 0) return <StateBadge tone="warn" label="No VMs" />
+  if (first === undefined && state.problem)
+    return (
+      <span className="flex max-w-64 flex-col gap-1 py-2 whitespace-normal">
+        <StateBadge tone="warn" label="Incomplete" />
+        <span className="text-xs break-words text-ink-2">{state.problem}</span>
+      </span>
+    )
   if (first === undefined)
     return state.lastBackupAt ? (
       <StateBadge tone="ok" label="Succeeded" />

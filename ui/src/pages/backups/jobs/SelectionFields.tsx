@@ -34,6 +34,7 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
     .slice(0, MAX_NAMED)
     .map(({ name }) => name)
     .join(', ')
+  const folderIds = [...new Set([...folders.map(({ id }) => id), ...value.folderIds])]
   const toggle = (id: string, isOn: boolean) =>
     onChange({ folderIds: isOn ? [...value.folderIds, id] : value.folderIds.filter(each => each !== id) })
   return (
@@ -52,13 +53,13 @@ export function SelectionFields({ value, onlyHostIds, onlySome, onChange }: Prop
           <Field label="Tags" hint="VMs with any of these tags, including those tagged later.">
             <TagInput value={value.tags} onChange={tags => onChange({ tags: [...tags] })} />
           </Field>
-          {folders.length > 0 && (
+          {folderIds.length > 0 && (
             <fieldset className="flex max-h-40 flex-wrap gap-x-4 gap-y-1.5 overflow-y-auto sm:col-span-2">
               <legend className="mb-1.5 text-sm font-medium">Folders</legend>
-              {folders.map(({ id }) => (
+              {folderIds.map(id => (
                 <Checkbox
                   key={id}
-                  label={folderPath(folders, id)}
+                  label={folderPath(folders, id) || 'A deleted folder'}
                   checked={value.folderIds.includes(id)}
                   onChange={isOn => toggle(id, isOn)}
                 />

@@ -58,12 +58,8 @@ export function useFolderActions() {
     refresh: REFRESH,
   })
   const remove = useAction({
-    title: ({ folder }: { folder: Folder; vms: readonly Vm[] }) => `Delete ${folder.name}`,
-    run: async ({ folder: { id, parentId }, vms }) => {
-      for (const inner of folders.filter(each => each.parentId === id)) await change(inner.id, { parentId })
-      await file(vms, parentId)
-      await api('DELETE', '/folders/{id}', { params: { id }, ifMatch: '*' })
-    },
+    title: (folder: Folder) => `Delete ${folder.name}`,
+    run: ({ id }) => api('DELETE', '/folders/{id}', { params: { id }, query: { moveContents: true }, ifMatch: '*' }),
     refresh: REFRESH,
   })
   /** VMs and folders in it move up: deleting a folder never deletes anything else. */
@@ -74,9 +70,9 @@ export function useFolderActions() {
     const message =
       what.length === 0
         ? 'It is empty.'
-        : `${what.join(' and ')} in it will be moved ${parent ? `to ${parent.name}` : 'out of it'}. Nothing else changes.`
+        : `${what.join(' and ')} in it will be moved ${parent ? `to ${parent.name}` : 'out of it'}.`
     const question = { title: `Delete the folder ${folder.name}?`, message, action: 'Delete', danger: false }
-    if (await confirm(question)) remove.mutate({ folder, vms })
+    if (await confirm(question)) remove.mutate(folder)
   }
   const askToRemove = useAction({
     title: (folder: Folder) => `Delete ${folder.name}`,
