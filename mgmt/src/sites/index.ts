@@ -85,7 +85,15 @@ export function sitesFeature(context: FeatureContext, ports: Ports): SitesFeatur
   const watch: Watch = watchSites({ core, peers, store, connections, calls, workers, retryMs })
   const former = formerSites(core, store)
   const pairing = createPairing({ core, setup, store, former, identity: own.identity, signal })
-  const sites = createSiteService({ core, store, link: calls.port, own, former, pairing, watch })
+  const sites = createSiteService({
+    core,
+    store,
+    link: { ...calls.port, probe: calls.probe },
+    own,
+    former,
+    pairing,
+    watch,
+  })
   peers.serveStreams(calls.serveMember, RELAY_PATH)
 
   const onChange = (id: string) => {

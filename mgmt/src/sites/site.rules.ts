@@ -1,4 +1,5 @@
 import { ApiError } from '../core/api/errors.ts'
+import { SUPPORTED_LEVEL } from '../core/level/level.rules.ts'
 import { type Endpoint, parseEndpoint } from '../core/lib/endpoint.ts'
 import type { Contact, SiteRecord } from './site.kind.ts'
 import type { Site, SiteReport } from './site.schema.ts'
@@ -65,6 +66,15 @@ export const isNews = (next: Contact, known: Contact | undefined): boolean =>
 
 export const notResponding = (name: string, reason: string | null): ApiError =>
   new ApiError('unavailable', `The site ${name} is not responding. ${reason ?? ''}`.trim())
+
+/** The level that a site supports counts, not its current one: its version decides what it understands. */
+export function whyTooOld(report: Pick<SiteReport, 'level' | 'version'> | null | undefined): string | undefined {
+  if (!report || report.level >= SUPPORTED_LEVEL - 1) return undefined
+  return `It runs version ${report.version}, which is too old for this site. Update it to one that supports feature level ${SUPPORTED_LEVEL - 1}.`
+}
+
+export const unusable = (name: string, reason: string): ApiError =>
+  new ApiError('illegal_state', `The site ${name} cannot be used. ${reason}`)
 
 export const removedBy = (name: string): string =>
   `The site ${name} has removed this site. Remove ${name} here too, and pair them again if you need the link.`

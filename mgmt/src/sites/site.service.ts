@@ -6,11 +6,12 @@ import { pollUntil } from '../core/lib/retry.ts'
 import { succeeds } from '../core/lib/succeeds.ts'
 import type { FormerSites } from './former-sites.ts'
 import { withFailback } from './grant.rules.ts'
+import type { Calls } from './link/calls.ts'
 import { CHANGED, FIND_VMS, REMOVED, REPORT } from './operations.ts'
 import type { OwnSite } from './own-site.ts'
 import type { Pairing } from './pairing.ts'
 import type { SiteRecord } from './site.kind.ts'
-import { grantsNoAccess, removedBy, withPort } from './site.rules.ts'
+import { grantsNoAccess, removedBy, unusable, whyTooOld, withPort } from './site.rules.ts'
 import type { SiteCodeRequest, SiteCreate, SiteGrant, SiteUpdate } from './site.schema.ts'
 import type { SiteStore } from './site.store.ts'
 import type { SiteCaller, SitesPort } from './sites.port.ts'
@@ -34,7 +35,7 @@ export type SiteService = ReturnType<typeof createSiteService>
 export function createSiteService(parts: {
   core: Pick<Core, 'store' | 'hostId' | 'level'>
   store: SiteStore
-  link: Pick<SitesPort, 'call' | 'handle'>
+  link: Pick<SitesPort, 'call' | 'handle'> & Pick<Calls, 'probe'>
   own: OwnSite
   former: FormerSites
   pairing: Pairing
@@ -48,10 +49,17 @@ export function createSiteService(parts: {
     if (grant.replicas?.failback) core.level.require(4, 'A failback without the role administrator')
     return grant
   }
+  const tooOld = ({ id }: SiteRecord) => whyTooOld(store.contactOf(id)?.report)
   const whenConnected = async (site: SiteRecord) => {
     watch.wake(site.id)
-    await pollUntil(() => store.contactOf(site.id)?.status === 'connected', { everyMs: 20, forMs: FIRST_CONTACT_MS })
+    const isKnown = () => store.contactOf(site.id)?.status === 'connected' || tooOld(site)
+    await pollUntil(isKnown, { everyMs: 20, forMs: FIRST_CONTACT_MS })
     return site
+  }
+  const notifyOfRemoval = async (site: SiteRecord) => {
+    if (tooOld(site)) await succeeds(link.probe(site.id, REMOVED, REMOVAL_NOTICE.timeoutMs))
+    else if (store.contactOf(site.id)?.status === 'connected')
+      await succeeds(link.call(site.id, REMOVED, null, REMOVAL_NOTICE))
   }
 
   link.handle(REPORT, (_, caller) => own.report(siteOf(caller).config.accepts))
@@ -98,9 +106,15 @@ export function createSiteService(parts: {
     },
 
     async create(request: SiteCreate): Promise<SiteRecord> {
-      return await whenConnected(
+      const site = await whenConnected(
         await pairing.pair(endpointOf(request.address), { ...request, accepts: completed(request.accepts) }),
       )
+      // A site only tells its version over the link.
+      const reason = tooOld(site)
+      if (reason === undefined) return site
+      await notifyOfRemoval(site)
+      await store.records.delete(site.id)
+      throw unusable(site.name, `${reason} Then remove this site there, and pair them again.`)
     },
 
     continueAs: async (site: SiteRecord, formerSite: string) =>
@@ -121,8 +135,7 @@ export function createSiteService(parts: {
       // The notice needs the link, so it comes first. Preparing the deletion throws `in_use` before that.
       await store.records.deleting(site)()
       await former.remember(site)
-      if (store.contactOf(site.id)?.status === 'connected')
-        await succeeds(link.call(site.id, REMOVED, null, REMOVAL_NOTICE))
+      await notifyOfRemoval(site)
       await store.records.delete(site.id)
     },
   }

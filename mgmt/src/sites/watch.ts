@@ -7,6 +7,7 @@ import type { Calls } from './link/calls.ts'
 import type { Connections } from './link/connections.ts'
 import { REPORT } from './operations.ts'
 import type { Contact, SiteRecord } from './site.kind.ts'
+import { whyTooOld } from './site.rules.ts'
 import type { SiteStore } from './site.store.ts'
 
 const CHECK_EVERY_MS = 10_000
@@ -48,11 +49,12 @@ export function watchSites(options: {
       // A connection that is being replaced is no outage.
       const attempts = status === 'unreachable' ? 1 : 3
       const fresh = await retry(fetchReport, { attempts, everyMs: 100, forMs: 1_000, signal: workers.signal })
-      if (status === 'unreachable') core.log.info({ site: site.name }, 'a site responds again')
+      const problem = whyTooOld(fresh) ?? null
+      if (status === 'unreachable' && problem === null) core.log.info({ site: site.name }, 'a site responds again')
       return {
         holderId: hostId,
-        status: 'connected',
-        problem: null,
+        status: problem === null ? 'connected' : 'unreachable',
+        problem,
         lastSeenAt: new Date().toISOString(),
         report: fresh,
       }

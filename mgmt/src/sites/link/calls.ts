@@ -7,7 +7,8 @@ import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { joinStreams } from '../../core/lib/join-streams.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
-import { noLongerPaired, notResponding, removedBy } from '../site.rules.ts'
+import { REMOVED, REPORT } from '../operations.ts'
+import { noLongerPaired, notResponding, removedBy, unusable, whyTooOld } from '../site.rules.ts'
 import type { SiteStore } from '../site.store.ts'
 import type {
   AcceptedStream,
@@ -111,6 +112,8 @@ export function createCalls(options: {
     if (error !== undefined)
       throw new ApiError('invalid_request', `The request ${head.name} is not valid: ${z.prettifyError(error)}`)
     const caller = callerOn(channel, siteId)
+    const tooOld = siteId === null ? undefined : whyTooOld(store.contactOf(siteId)?.report)
+    if (tooOld && head.name !== REPORT.name && head.name !== REMOVED.name) throw unusable(caller.name, tooOld)
     const hostId = from === 'member' ? undefined : ((await handler.hostOf?.(request, caller)) ?? head.hostId)
     if (hostId !== undefined && !core.owns({ hostId })) {
       const onward = await toMember(hostId, `from/${siteId ?? ''}`, from === 'bulk' ? 'migration' : undefined)
@@ -165,6 +168,8 @@ export function createCalls(options: {
     if (site === undefined) throw noLongerPaired()
     const { name, state } = store.view(site)
     if (state.status === 'removed') throw new ApiError('unavailable', removedBy(name))
+    const tooOld = whyTooOld(store.contactOf(siteId)?.report)
+    if (tooOld) throw unusable(name, tooOld)
     if (state.status === 'unreachable') throw notResponding(name, state.problem)
     return await toSite(siteId, lane, true).catch(error => Promise.reject(failureOf(siteId, error)))
   }

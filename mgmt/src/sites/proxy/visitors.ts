@@ -11,7 +11,7 @@ import { readKind } from '../../core/kinds/kind-reader.ts'
 import { replicationKind } from '../../disaster-recovery/replication/replication.kind.ts'
 import { standbyKind } from '../../disaster-recovery/standby/standby.kind.ts'
 import type { Session } from '../link/session.ts'
-import { grantsNoAccess } from '../site.rules.ts'
+import { grantsNoAccess, whyTooOld } from '../site.rules.ts'
 import { SiteRole } from '../site.schema.ts'
 import type { SiteStore } from '../site.store.ts'
 import { homeOf, lowerRole, visitorOf } from './access.rules.ts'
@@ -61,6 +61,7 @@ export function createVisitors(core: Pick<Core, 'store'>, store: SiteStore, ownN
     serve(siteId: string, channel: Duplex, claim: unknown, session: Session): void {
       const { user, role: atHome } = Visitor.parse(claim)
       const currentRole = () => {
+        if (whyTooOld(store.contactOf(siteId)?.report)) return 'none'
         const granted = store.linked(siteId)?.config.accepts.role
         return granted ? lowerRole(granted, atHome) : 'none'
       }
