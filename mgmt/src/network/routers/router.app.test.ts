@@ -108,6 +108,25 @@ describe('the API of routers', () => {
     await createVm('db', 'back', '10.90.2.4')
   })
 
+  it('takes its load balancers along to another external address, and names the VPN peers that it would lose', async () => {
+    const at = (host: number) => ({ uplink: { ...uplink, address: `203.0.113.${host}/24` } })
+    const loadBalancers = [20, 21].map(host => ({ ...balancer, name: `on-${host}`, address: `203.0.113.${host}` }))
+    const addresses = async (path: string, body: object) =>
+      (await send('PATCH', path, body)).config.loadBalancers.map(({ address }: { address: string }) => address)
+    await send('PATCH', 'routers/other', { loadBalancers })
+    expect(await addresses('routers/other', at(22))).toEqual(['203.0.113.22', '203.0.113.21'])
+
+    const peers = [{ name: 'laptop', publicKey: Buffer.alloc(32, 7).toString('base64') }]
+    expect(await send('POST', 'vpns', { name: 'office', routerId: 'other', peers })).toMatchObject({ name: 'office' })
+    expect(await send('PATCH', 'routers/other', at(20))).toMatchObject({
+      code: 'would_lose',
+      message: expect.stringContaining('from 203.0.113.22 to 203.0.113.20: "laptop"'),
+    })
+    expect(await addresses('routers/other?acceptLoss=uptime', at(20))).toEqual(['203.0.113.20', '203.0.113.21'])
+    await send('DELETE', 'vpns/office')
+    await send('PATCH', 'routers/other', { loadBalancers: [] })
+  })
+
   it('lets a network use a DNS server in another one of its router', async () => {
     const use = (server: string) =>
       send('PATCH', 'networks/front', { config: { type: 'overlay', subnet: '10.90.1.0/24', dnsServers: [server] } })

@@ -3,6 +3,8 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { createResourceService } from '../../core/kinds/resource.service.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
+import type { Loss } from '../../core/loss/loss.schema.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { NetworkService } from '../network.service.ts'
 import { networkRecords } from '../network.store.ts'
@@ -11,10 +13,11 @@ import { overlayStore } from '../overlay/overlay.store.ts'
 import { TIMES } from './gateway/election.rules.ts'
 import { routerKind } from './router.kind.ts'
 import type { Router, RouterConfig } from './router.schema.ts'
+import { externalAddressOf } from './routing.plan.ts'
 import type { RoutingService } from './routing.service.ts'
 import { stateOf } from './state.rules.ts'
 import { checkRouter } from './validation.rules.ts'
-import { vpnKind } from './vpn/vpn.kind.ts'
+import { type StoredVpn, vpnKind } from './vpn/vpn.kind.ts'
 import { checkVpnOnRouter } from './vpn/vpn.rules.ts'
 
 /** Each one with an uplink is a bridge on every host, and a process every two seconds on one of them. */
@@ -27,6 +30,18 @@ function requireLevelFor({ uplink, floatingIps, portForwards, loadBalancers }: R
   if (loadBalancers.some(({ sessionAffinity }) => sessionAffinity !== undefined)) level.require(3, 'Session affinity')
 }
 
+/** The VPN follows the external address, but the peers that connect to it have the former one in their configuration. */
+function lostPeers({ id, name, config }: StoredVpn, before: RouterConfig, next: RouterConfig): Loss[] {
+  const [from, to] = [before, next].map(({ uplink }) => uplink && externalAddressOf(uplink))
+  const callers = config.peers.filter(({ endpoint }) => endpoint === null).map(peer => `"${peer.name}"`)
+  if (from === to || callers.length === 0) return []
+  const names = callers.length > 3 ? [...callers.slice(0, 3), `${callers.length - 3} more`] : callers
+  const isDirect = (config.publicAddress?.replace(/:.*/, '') ?? from) === from
+  const until = isDirect ? `their endpoint is changed from ${from} to ${to}` : `${config.publicAddress} leads to ${to}`
+  const message = `Peers of the VPN "${name}" could not connect until ${until}: ${names.join(', ')}.`
+  return [{ kind: 'uptime', resource: { kind: vpnKind.name, id, name }, message }]
+}
+
 /** The records of routers. Each host applies them when it sees them change. */
 export function createRouterService(
   core: Core,
@@ -35,17 +50,17 @@ export function createRouterService(
   ports: { readonly cluster: Pick<ClusterPort, 'get'> },
 ) {
   const [records, overlay] = [networkRecords(core), overlayStore(core.store)]
-  return createResourceService(core, routerKind, {
+  const routers = createResourceService(core, routerKind, {
     limit: LIMIT,
 
     async check(next, before) {
       requireLevelFor(next.config, core)
-      const routers = (await readKind(core.store, routerKind).list()).filter(({ id }) => id !== next.id)
+      const others = (await readKind(core.store, routerKind).list()).filter(({ id }) => id !== next.id)
       const overlays = await overlay.networks()
-      if (before === undefined && [...routers, ...overlays].some(({ id }) => tunnelKeyOf(id) === tunnelKeyOf(next.id)))
+      if (before === undefined && [...others, ...overlays].some(({ id }) => tunnelKeyOf(id) === tunnelKeyOf(next.id)))
         throw new ApiError('unavailable', 'The router could not be created. Try again.')
       checkRouter(next.config, before?.config, {
-        routers,
+        routers: others,
         overlays,
         networks: (await records.list()).map(({ id, name, config }) => ({ id, name, config: config.network })),
         adapters: (await overlay.adapters()).adapters,
@@ -53,14 +68,15 @@ export function createRouterService(
       })
       const vpn = (await readKind(core.store, vpnKind).list()).find(({ config }) => config.routerId === next.id)
       if (vpn) checkVpnOnRouter(vpn, next.config, await overlay.overlays())
-      return routers
+      if (vpn && before) checkLoss({ losses: lostPeers(vpn, before.config, next.config) })
+      return others
     },
 
-    async view(routers): Promise<Router[]> {
+    async view(all): Promise<Router[]> {
       const plan = await routing.planner()
       const unwell = (await networks.list()).map(networks.view).filter(({ state }) => state.problem !== null)
       const vmIds = new Set(await readKind(core.store, vmKind).ids())
-      return routers.map(({ revision: _, ...router }) => {
+      return all.map(({ revision: _, ...router }) => {
         const { networkIds, uplink, floatingIps, portForwards } = router.config
         const named = new Set([...floatingIps, ...portForwards].flatMap(({ vmId }) => vmId ?? []))
         const network = unwell.find(({ id }) => networkIds.includes(id) || id === uplink?.networkId)
@@ -73,4 +89,15 @@ export function createRouterService(
       })
     },
   })
+  return {
+    ...routers,
+    /** Load balancers on the external address follow it, as port forwards do, unless the request lists them. */
+    update(before, body, by) {
+      const [from, to] = [before.config.uplink, body.uplink].map(uplink => uplink && externalAddressOf(uplink))
+      const followed = before.config.loadBalancers.map(each =>
+        to && each.address === from ? { ...each, address: to } : each,
+      )
+      return routers.update(before, { ...body, loadBalancers: body.loadBalancers ?? followed }, by)
+    },
+  } satisfies typeof routers
 }
