@@ -39,6 +39,22 @@ export function denyRulesStage(hosts: ContainerHosts, site: TrafficSite): void {
     await passes('app-1', tcp(APP))
   })
 
+  it('keeps the allowing rules of a group that only logs in force beside an enforced one', LONG, async () => {
+    const [http, ssh] = [80, 22].map(number => ({ ...FROM_WEB, ...port(number) }))
+    await hosts.api.post(GROUPS, { name: 'trial', vmIds: ['app-2'], rules: [http] })
+    await change({ rules: [] })
+    await isBlocked('web', tcp(APP, 22))
+    await passes('web', tcp(APP))
+    await hosts.api.change('PATCH', `${GROUPS}/trial`, { mode: 'log', rules: [http, ssh] })
+    await passes('web', tcp(APP, 22))
+    await passes('web', tcp(APP))
+    await hosts.api.change('PATCH', `${GROUPS}/trial`, { rules: [http, { ...ssh, action: 'deny' }] })
+    await isBlocked('web', tcp(APP, 22))
+    await passes('web', tcp(APP))
+    await isBlocked('app-1', tcp(APP))
+    await hosts.api.change('DELETE', `${GROUPS}/trial`)
+  })
+
   it(
     'lets a VM send to a UDP peer whose own connection, between the same ports, a change has ended',
     LONG,

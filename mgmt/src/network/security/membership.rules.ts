@@ -39,7 +39,7 @@ export const isInGroup = (group: Group, vm: Candidate): boolean =>
 export const groupsOf = <G extends Group>(groups: readonly G[], vm: Candidate): G[] =>
   groups.filter(group => isInGroup(group, vm))
 
-/** The groups of a VM whose rules count, the mandatory ones last. One that only logs must not open a port that the others keep closed. */
+/** The groups of a VM whose rules count, the mandatory ones last. What one that only logs lets pass must not open the others. */
 export function decidingOf<G extends Group>(own: readonly G[]): readonly G[] {
   const {
     mandatory = [],
@@ -48,6 +48,10 @@ export function decidingOf<G extends Group>(own: readonly G[]): readonly G[] {
   } = Object.groupBy(own, ({ config }) => (config.mandatory ? 'mandatory' : config.mode))
   return [...(enforce ?? log), ...mandatory]
 }
+
+/** The other groups of a VM: they only log, beside an enforced one. Their rules that allow stay in force. */
+export const onlyAllowingOf = <G extends Group>(own: readonly G[]): G[] =>
+  own.filter(group => !decidingOf(own).includes(group))
 
 /** OVN does not look into frames that a guest has tagged. */
 export const canFilter = (network: NetworkConfig): boolean => network.type !== 'bridged' || network.trunk === undefined

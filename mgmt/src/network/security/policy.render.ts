@@ -39,7 +39,8 @@ const METER: Row[] = [
   { table: 'Meter_Band', key: 'band', columns: { action: 'drop', rate: 5, burst_size: 20 } },
 ]
 
-const portGroupOf = (groupId: string) => `sg_${groupId.replaceAll('-', '')}`
+const portGroupOf = (groupId: string, isOnlyAllowing = false) =>
+  `sg_${groupId.replaceAll('-', '')}${isOnlyAllowing ? '_allow' : ''}`
 /** Not the set that OVN derives from a port group, which lacks the members on other hosts. */
 const addressSetOf = (groupId: string, version: IpVersion) => `${portGroupOf(groupId)}_v${version}`
 const anyOf = (matches: readonly string[]) => `(${matches.map(match => `(${match})`).join(' || ')})`
@@ -69,10 +70,10 @@ function serviceMatch({ protocol, ports }: SecurityRule): string[] {
  * The key of an ACL is what it matches, not the id of its rule. ovn-northd keeps a flow whose ACL is replaced by an equal
  * one, together with its reference to the former ACL, by which `hits` finds it.
  */
-function aclRows({ id, mode, rules, mandatory }: PolicyGroup, side: TrafficDirection): Row[] {
+function aclRows({ id, mode, rules, mandatory }: PolicyGroup, side: TrafficDirection, isOnlyAllowing: boolean): Row[] {
   const { direction, port } = SIDES[side]
   const acl = (priority: number, matches: readonly string[], action: string, name?: string, log = false): Row => {
-    const match = [`${port} == @${portGroupOf(id)}`, ...matches].join(' && ')
+    const match = [`${port} == @${portGroupOf(id, isOnlyAllowing)}`, ...matches].join(' && ')
     const logging = { log, meter: log ? ['log'] : [], severity: log ? ['info'] : [] }
     // So that outbound rules see the backend of a load balancer, whose groups they can name.
     const options = { map: side === 'outbound' ? { 'apply-after-lb': 'true' } : {} }
@@ -81,17 +82,16 @@ function aclRows({ id, mode, rules, mandatory }: PolicyGroup, side: TrafficDirec
   }
   const otherwise = mode === 'enforce' ? 'drop' : 'allow-related'
   const ofRules = rules
-    .filter(rule => rule.direction === side)
+    .filter(rule => rule.direction === side && !(isOnlyAllowing && denies(rule)))
     .map(rule => {
       const log = rule.log || (denies(rule) && mode === 'log')
       const priority = PRIORITY.lowestRule + 2 * rankOf(rule, { mandatory }) + Number(log)
       const action = denies(rule) ? otherwise : 'allow-related'
       return acl(priority, [peerMatch(rule, id), ...serviceMatch(rule)], action, aclName(id, rule), log)
     })
-  const explicit = [
-    acl(PRIORITY.essential, [anyOf([ARP_AND_RARP, DHCP[side]])], 'allow-stateless'),
-    ...ofRules.filter(row => row === ofRules.find(({ key }) => key === row.key)),
-  ]
+  const distinct = ofRules.filter(row => row === ofRules.find(({ key }) => key === row.key))
+  if (isOnlyAllowing) return distinct
+  const explicit = [acl(PRIORITY.essential, [anyOf([ARP_AND_RARP, DHCP[side]])], 'allow-stateless'), ...distinct]
   // For VMs in no other group. Unless their connections are tracked, a rule that denies would drop replies too.
   if (mandatory) return [...explicit, acl(PRIORITY.undecided, ['ip'], 'allow-related')]
   const fromMember = side === 'outbound' ? 'ip' : peerMatch({ peer: { type: 'self' }, direction: side }, id)
@@ -106,14 +106,15 @@ function aclRows({ id, mode, rules, mandatory }: PolicyGroup, side: TrafficDirec
   ]
 }
 
-function groupRows(group: PolicyGroup, ports: readonly string[]): Row[] {
-  const acls = [...aclRows(group, 'inbound'), ...aclRows(group, 'outbound')]
+function groupRows(group: PolicyGroup, ports: readonly string[], isOnlyAllowing: boolean): Row[] {
+  if (ports.length === 0) return []
+  const acls = [...aclRows(group, 'inbound', isOnlyAllowing), ...aclRows(group, 'outbound', isOnlyAllowing)]
   const columns = {
-    name: portGroupOf(group.id),
+    name: portGroupOf(group.id, isOnlyAllowing),
     ports: ports.map(ref => ({ ref })),
     acls: acls.map(({ key }) => ({ ref: key })),
   }
-  return [{ table: 'Port_Group', key: `group ${group.id}`, columns }, ...acls]
+  return [{ table: 'Port_Group', key: `group ${group.id}${isOnlyAllowing ? ' allow' : ''}`, columns }, ...acls]
 }
 
 const addressSetRows = ({ id, addresses }: PolicyGroup): Row[] =>
@@ -164,9 +165,10 @@ function segmentRows({ id, bridge, vlan, ports }: Segment): Row[] {
 export function renderPolicy({ groups, segments }: Policy, overlays: readonly Row[]): Row[] {
   const switches = segments.flatMap(segmentRows)
   const keys = new Set([...overlays, ...switches].map(({ key }) => key))
-  const rules = groups.flatMap(group => {
-    const ports = group.portIds.map(id => `port ${id}`).filter(key => keys.has(key))
-    return ports.length === 0 ? [] : groupRows(group, ports)
-  })
+  const portsOf = (ids: readonly string[] = []) => ids.map(id => `port ${id}`).filter(key => keys.has(key))
+  const rules = groups.flatMap(group => [
+    ...groupRows(group, portsOf(group.portIds), false),
+    ...groupRows(group, portsOf(group.allowedPortIds), true),
+  ])
   return [...switches, ...METER, ...groups.flatMap(addressSetRows), ...rules]
 }

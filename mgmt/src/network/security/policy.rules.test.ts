@@ -47,10 +47,11 @@ describe('the policy of a host', () => {
     })
   })
 
-  it('does not let a group that only logs open a VM of an enforced one', () => {
+  it('applies only the allowing rules of a group that logs to a VM of an enforced one', () => {
     const adapters = [adapter('both', ['web', 'trial']), adapter('tried', ['trial'])]
     const { groups } = planPolicy([group('web'), group('trial', 'log')], adapters, surroundings()) ?? {}
     expect(groups?.map(({ portIds }) => portIds)).toEqual([['both'], ['tried']])
+    expect(groups?.map(({ allowedPortIds }) => allowedPortIds)).toEqual([[], ['both']])
   })
 
   it('gives an adapter on a trunk no port', () => {

@@ -2,7 +2,7 @@ import type { NetworkConfig } from '../network.schema.ts'
 import { isBoundHere } from '../overlay/migration/binding.rules.ts'
 import type { Adapter } from '../overlay/overlay.rules.ts'
 import { isTunnelled } from '../type.rules.ts'
-import { type Candidate, canFilter, decidingOf, type Group, groupsOf } from './membership.rules.ts'
+import { type Candidate, canFilter, decidingOf, type Group, groupsOf, onlyAllowingOf } from './membership.rules.ts'
 import type { SecurityGroupConfig } from './security-group.schema.ts'
 
 /** What the security groups of the cluster require of one host. Pure. */
@@ -23,6 +23,8 @@ export interface PolicyGroup extends Pick<SecurityGroupConfig, 'mode' | 'rules' 
   readonly id: string
   /** The adapters on this host for which its rules count. */
   readonly portIds: readonly string[]
+  /** Those for which only its rules that allow count. */
+  readonly allowedPortIds?: readonly string[]
   /** Of its members on all hosts. */
   readonly addresses: readonly string[]
 }
@@ -54,7 +56,12 @@ export function planPolicy(
   adapters: readonly VmAdapter[],
   { networks, plugged, isHere, leasedTo }: Surroundings,
 ): Policy | undefined {
-  const planned = new Map(groups.map(({ id }) => [id, { portIds: [] as string[], addresses: new Set<string>() }]))
+  const planned = new Map(
+    groups.map(({ id }) => [
+      id,
+      { portIds: [] as string[], allowedPortIds: [] as string[], addresses: new Set<string>() },
+    ]),
+  )
   const filtered: Adapter[] = []
   // The NAT networks of other hosts are not among them: their addresses mean other VMs here.
   const known = new Set(networks.map(({ id }) => id))
@@ -63,6 +70,7 @@ export function planPolicy(
     for (const { id } of own) for (const each of addressesOf(adapter, leasedTo)) planned.get(id)?.addresses.add(each)
     if (!isBoundHere(adapter, isHere)) continue
     for (const { id } of decidingOf(own)) planned.get(id)?.portIds.push(adapter.id)
+    for (const { id } of onlyAllowingOf(own)) planned.get(id)?.allowedPortIds.push(adapter.id)
     if (own.length > 0 || plugged.has(adapter.id)) filtered.push(adapter)
   }
   const segments = networks.flatMap(({ id, bridge, config }): Segment[] => {
@@ -74,8 +82,8 @@ export function planPolicy(
   return {
     segments,
     groups: groups.map(({ id, config: { mode, rules, mandatory } }) => {
-      const { portIds = [], addresses = [] } = planned.get(id) ?? {}
-      return { id, mode, rules, mandatory, portIds, addresses: [...addresses] }
+      const { portIds = [], allowedPortIds = [], addresses = [] } = planned.get(id) ?? {}
+      return { id, mode, rules, mandatory, portIds, allowedPortIds, addresses: [...addresses] }
     }),
   }
 }

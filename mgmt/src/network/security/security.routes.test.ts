@@ -154,7 +154,14 @@ describe('the API of security groups', () => {
       { direction: 'inbound', protocol: 'tcp', ports: 5432, peer: { type: 'group', securityGroupId: front.id } },
     ]
     const back = await createGroup('back', { tags: ['back'], rules })
-    await createGroup('trial', { tags: ['back'], mode: 'log', rules: [{ direction: 'inbound' }] })
+    await createGroup('trial', {
+      tags: ['back'],
+      mode: 'log',
+      rules: [
+        { direction: 'inbound', action: 'deny', priority: 1 },
+        { direction: 'inbound', protocol: 'tcp', ports: 8080 },
+      ],
+    })
     const web = await createVm('web', 'uplink', { tags: ['front'] })
     const db = await createVm('db', 'uplink', { tags: ['back'], addresses: ['192.0.2.20/24'] })
     const toDb = { fromAdapter: web.id, toAddress: '192.0.2.20', port: '5432' }
@@ -167,6 +174,7 @@ describe('the API of security groups', () => {
       verdict: 'passes',
       steps: expect.arrayContaining([expect.objectContaining({ ruleId: back.config.rules[0].id })]),
     })
+    expect(await blocking({ ...toDb, port: '8080' })).toBeUndefined()
     expect(await blocking({ ...toDb, port: '22' })).toBe('No rule of back allows TCP 22 from 192.0.2.10.')
     expect(await blocking({ ...toDb, fromAddress: '192.0.2.99' })).toContain('can only use 192.0.2.10')
     const hidden = await createVm('hidden', 'nat')

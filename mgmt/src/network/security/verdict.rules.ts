@@ -62,9 +62,11 @@ export function filterStep(
   const known = BY_STATUS[adapter.status]
   if (known !== undefined) return step(...known)
 
-  const deciding = decidingOf(groups.filter(({ id }) => adapter.securityGroupIds.includes(id)))
-  const candidates = deciding.flatMap(group =>
+  const own = groups.filter(({ id }) => adapter.securityGroupIds.includes(id))
+  const deciding = decidingOf(own)
+  const candidates = own.flatMap(group =>
     group.config.rules
+      .filter(rule => deciding.includes(group) || !denies(rule))
       .filter(rule => rule.direction === direction && matchesService(rule, packet))
       .map(rule => ({ group, rule, matches: matchesPeer(rule, group.id, peer) })),
   )
