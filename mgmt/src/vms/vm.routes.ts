@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
 import { holderOf, listedFor, requestorOf } from '../core/api/access.ts'
 import { DryRunQuery, Id, IdParams, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../core/api/etag.ts'
+import { etagOf, honourIfMatch, requireIfMatch } from '../core/api/etag.ts'
 import type { Api, Routes } from '../core/api/http.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
@@ -292,7 +292,8 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
       },
       async (request, reply) => {
         const { id, nicId } = request.params
-        const { vm, revision } = await service.updateNic(id, nicId, request.body)
+        const update = () => service.updateNic(id, nicId, request.body)
+        const { vm, revision } = await honourIfMatch(request, () => service.get(id).revision, update)
         reply.header('etag', etagOf(revision))
         return vm
       },
@@ -311,7 +312,9 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
         config: { permission: 'vms:write', audit: 'vm.remove-nic' },
       },
       async (request, reply) => {
-        const { vm, revision } = await service.removeNic(request.params.id, request.params.nicId)
+        const { id, nicId } = request.params
+        const remove = () => service.removeNic(id, nicId)
+        const { vm, revision } = await honourIfMatch(request, () => service.get(id).revision, remove)
         reply.header('etag', etagOf(revision))
         return vm
       },
