@@ -32,8 +32,10 @@ export function whyIncomplete(
   existing: Record<'vms' | 'folders', readonly { id: string }[]>,
 ): string | null {
   if (allVms) return null
-  const lacks = (ids: readonly string[], all: readonly { id: string }[]) =>
-    ids.length > 0 && !new Set(ids).isSubsetOf(new Set(all.map(({ id }) => id)))
+  const lacks = (ids: readonly string[], all: readonly { id: string }[]) => {
+    const known = new Set(ids.length > 0 ? all.map(({ id }) => id) : [])
+    return ids.some(id => !known.has(id))
+  }
   if (lacks(folderIds, existing.folders))
     return 'A folder that it selects has been deleted. Remove it from the selection, and select its former VMs.'
   if (selected === 0) return 'It selects no VM. Check its tags and folders, or disable it.'

@@ -13,7 +13,7 @@ export function replicationRoutes(replications: ReplicationService): Routes {
     item: Replication,
     create: ReplicationCreate,
     update: ReplicationUpdate,
-    remove: replications.remove,
+    remove: id => replications.remove(id),
     summaries: {
       create: 'Replicate a VM to another host or site',
       delete: 'Delete a replication; another site keeps the standby VM for a time of its choice',
