@@ -686,6 +686,8 @@ export type BackupJob = {
   state: {
     /** how many it selects now */
     vms: number
+    /** it selects no VM, or a VM or folder that has been deleted */
+    problem: string | null
     nextAt: string | null
     lastBackupAt: string | null
     /** VMs whose last backup failed */
@@ -8518,7 +8520,7 @@ export type VmSchedule = {
     nextAt: string | null
     /** the user or token that saved it last, whose permission each run needs */
     author: string
-    /** why it cannot run, and what to do */
+    /** why it cannot run, or lacks VMs, and what to do */
     problem: string | null
   }
   createdAt: string
@@ -9467,6 +9469,7 @@ export interface Operations {
     '/account/ssh-keys': {
       request: unknown
       response: AccountSshKeys
+      etag: true
     }
     '/account/tokens': {
       request: {
@@ -9672,6 +9675,7 @@ export interface Operations {
     '/cluster': {
       request: unknown
       response: Cluster
+      etag: true
     }
     '/cluster/balancing': {
       request: unknown
@@ -9681,6 +9685,7 @@ export interface Operations {
     '/cluster/bmcs': {
       request: unknown
       response: BmcList
+      etag: true
     }
     '/cluster/code': {
       request: unknown
@@ -9702,6 +9707,7 @@ export interface Operations {
     '/cluster/high-availability': {
       request: unknown
       response: FailoverState
+      etag: true
     }
     '/cluster/host-networks': {
       request: unknown
@@ -10067,6 +10073,7 @@ export interface Operations {
         }
       }
       response: Inventory
+      etag: true
     }
     '/hosts/{id}/hardware/health': {
       request: {
@@ -10662,6 +10669,7 @@ export interface Operations {
         }
       }
       response: PoolFencing
+      etag: true
     }
     '/pools/{id}/metrics': {
       request: {
@@ -11430,6 +11438,7 @@ export interface Operations {
         }
       }
       response: SnapshotList
+      etag: true
     }
     '/vms/{id}/windows-setup': {
       request: {
@@ -14100,8 +14109,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: AccountSshKeysUpdate
+        ifMatch?: string
       }
       response: AccountSshKeys
+      etag: true
     }
     '/certificate': {
       request: {
@@ -14144,8 +14155,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: BmcSettings
+        ifMatch?: string
       }
       response: Bmc
+      etag: true
     }
     '/hosts/{id}/firewall': {
       request: {
@@ -14182,8 +14195,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: VirtualFunctions
+        ifMatch?: string
       }
       response: VirtualFunctions
+      etag: true
     }
     '/hosts/{id}/interface-tuning': {
       request: {
@@ -14298,8 +14313,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: PoolFencingSettings
+        ifMatch?: string
       }
       response: PoolFencing
+      etag: true
     }
     '/pools/{id}/volumes/{volumeId}': {
       request: {
@@ -14560,8 +14577,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: ClusterUpdate
+        ifMatch?: string
       }
       response: Cluster
+      etag: true
     }
     '/cluster/balancing': {
       request: {
@@ -14591,8 +14610,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: FailoverSettings
+        ifMatch?: string
       }
       response: FailoverState
+      etag: true
     }
     '/cluster/members/{id}': {
       request: {
@@ -14603,8 +14624,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: ClusterMemberUpdate
+        ifMatch?: string
       }
       response: ClusterMember
+      etag: true
     }
     '/cluster/migration': {
       request: {
@@ -14975,6 +14998,7 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: VmDiskUpdate
+        ifMatch?: string
       }
       response: Vm
       etag: true
@@ -14989,6 +15013,7 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: VmNicUpdate
+        ifMatch?: string
       }
       response: Vm
       etag: true
@@ -15003,8 +15028,10 @@ export interface Operations {
           acceptLoss?: string | undefined
         }
         body: SnapshotUpdate
+        ifMatch?: string
       }
       response: Snapshot
+      etag: true
     }
     '/vmware-sources/{id}': {
       request: {
@@ -15128,6 +15155,7 @@ export interface Operations {
         query?: {
           acceptLoss?: string | undefined
         }
+        ifMatch?: string
       }
       response: TaskAccepted
     }
@@ -15139,6 +15167,7 @@ export interface Operations {
         query?: {
           acceptLoss?: string | undefined
         }
+        ifMatch?: string
       }
       response: undefined
     }
@@ -15190,6 +15219,7 @@ export interface Operations {
           id: string
         }
         query?: {
+          moveContents?: boolean | undefined
           acceptLoss?: string | undefined
         }
         ifMatch: string
@@ -15550,6 +15580,7 @@ export interface Operations {
           deleteVolume?: boolean | undefined
           acceptLoss?: string | undefined
         }
+        ifMatch?: string
       }
       response: TaskAccepted
     }
@@ -15562,6 +15593,7 @@ export interface Operations {
         query?: {
           acceptLoss?: string | undefined
         }
+        ifMatch?: string
       }
       response: Vm
       etag: true
@@ -15587,6 +15619,7 @@ export interface Operations {
         query?: {
           acceptLoss?: string | undefined
         }
+        ifMatch?: string
       }
       response: TaskAccepted
     }

@@ -52,6 +52,7 @@ export function denyRulesStage(hosts: ContainerHosts, site: TrafficSite): void {
     await isBlocked('web', tcp(APP, 22))
     await passes('web', tcp(APP))
     await isBlocked('app-1', tcp(APP))
+    await hosts.api.change('PATCH', `${GROUPS}/trial`, { vmIds: [] })
     await hosts.api.change('DELETE', `${GROUPS}/trial`)
   })
 

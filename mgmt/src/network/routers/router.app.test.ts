@@ -117,7 +117,9 @@ describe('the API of routers', () => {
     expect(await addresses('routers/other', at(22))).toEqual(['203.0.113.22', '203.0.113.21'])
 
     const peers = [{ name: 'laptop', publicKey: Buffer.alloc(32, 7).toString('base64') }]
-    expect(await send('POST', 'vpns', { name: 'office', routerId: 'other', peers })).toMatchObject({ name: 'office' })
+    expect(
+      await send('POST', 'vpns', { name: 'office', routerId: 'other', subnet: '10.250.0.0/24', peers }),
+    ).toMatchObject({ name: 'office' })
     expect(await send('PATCH', 'routers/other', at(20))).toMatchObject({
       code: 'would_lose',
       message: expect.stringContaining('from 203.0.113.22 to 203.0.113.20: "laptop"'),

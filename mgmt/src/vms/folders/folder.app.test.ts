@@ -23,7 +23,7 @@ const places = () => Promise.all(['/vms/here', '/vms/there'].map(async path => (
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'lqx-folders-'))
-  alpha = await simulatedHost('alpha', { directory })
+  alpha = await simulatedHost('alpha')
   bravo = await simulatedHost('bravo', { directory })
   expect(await alpha.run('POST', '/cluster/members', accessTo(bravo))).toMatchObject(SUCCESS)
   await bravo.caughtUp()
