@@ -3,6 +3,7 @@ import { defineParser } from '../../core/parsers/parser.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
 import { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
 import { parseManifest } from '../ovf/manifest.rules.ts'
+import { OvaSettings } from '../ovf/settings.schema.ts'
 import { BootDevice, Firmware, GuestType } from '../vm.schema.ts'
 import { planImport } from './import.plan.ts'
 import { DeploymentOption, type ImportChoices } from './import.schema.ts'
@@ -17,7 +18,7 @@ const Stated = z
   .nullable()
   .transform(value => value ?? 0)
 
-const Serial = z.hex().length(32)
+const Serial = z.hex().min(20).max(32)
 const PciSlot = z.int().min(1).max(8191)
 
 const File = z.strictObject({
@@ -74,6 +75,7 @@ const Vm = z.strictObject({
 
 const Source = Vm.extend({
   isOwnExport: z.boolean(),
+  settings: OvaSettings.exactOptional(),
   tpm: z.boolean(),
   bootOrder: z.array(BootDevice),
   disks: z.array(Disk),

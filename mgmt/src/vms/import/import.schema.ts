@@ -46,7 +46,7 @@ export const VmImport = ImportChoices.extend({
   }),
   poolId: refersTo('pools', Id)
     .optional()
-    .meta({ description: 'pool for the disks; by default, the local pool of the host' }),
+    .meta({ description: 'pool for the disks; by default, the one that a new VM gets' }),
   verifyManifest: open(z.boolean().optional()).meta({ description: 'false ignores the checksums in the OVA' }),
   start: open(z.boolean().default(false)).meta({ description: 'start the VM after the import' }),
 })

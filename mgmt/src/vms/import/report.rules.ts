@@ -1,6 +1,7 @@
 import { formatSize } from '../../core/lib/size.ts'
 import { NIC_MODELS, whyNotTheseBuses } from '../devices/devices.rules.ts'
 import { serialOnBus } from '../devices/serial.rules.ts'
+import { describeSettings } from '../ovf/settings.rules.ts'
 import { busLabel } from './devices.rules.ts'
 import type { ImportReport } from './import.schema.ts'
 import { nameFrom } from './name.rules.ts'
@@ -257,6 +258,7 @@ export function reportOf(plan: ImportPlan, owners: Owners, way: keyof typeof GUE
   storage(plan, report)
   network(plan, owners, report)
   identity(plan, owners, report)
+  report.kept.push(...describeSettings(plan))
   const omitted = [
     ...new Set(notes.omitted),
     ...(plan.files.surplus.length > 0 ? [`other files (${listed(plan.files.surplus)})`] : []),

@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
+import type { OvaSettings } from '../ovf/settings.schema.ts'
 import type { GuestType, VmConfig } from '../vm.schema.ts'
 import type { DeploymentOption } from './import.schema.ts'
 
@@ -96,6 +97,7 @@ export interface SourceVm {
   guest: Guest
   /** An export of this product: its guest ran on exactly this hardware. */
   isOwnExport: boolean
+  settings?: OvaSettings
   cpus: number
   sockets: number
   threads: number

@@ -15,6 +15,7 @@ import { poolForNewVm } from '../lifecycle/vm.default-pool.ts'
 import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import type { Step } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
+import { settingsToImport } from '../ovf/settings.rules.ts'
 import { withoutPrivileges } from '../restrictions/restrictions.rules.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import { volumeName } from '../vm.rules.ts'
@@ -44,7 +45,11 @@ export async function configFor(context: Context, plan: ImportPlan): Promise<VmC
   const { core, checks } = context
   const { source, description, cpus, sockets, threads, memoryMiB, firmware, tags } = plan
   const guestType = plan.guest.type
-  const platform = presetPlatform({ firmware }, { guestType, virtualisation: context.virtualisation(core.hostId) })
+  const own = settingsToImport(plan)
+  const platform = presetPlatform(
+    { firmware, hardwareVirtualisation: own?.hardwareVirtualisation },
+    { guestType, virtualisation: context.virtualisation(core.hostId) },
+  )
   const presets = (await context.presets())({ guestType, cpus, ...platform })
   const devices = { disks: plan.disks, nics: plan.nics.filter(nic => nic.networkId) }
   requireLevelFor(core.level, { ...plan.identity, ...devices, cpuModel: presets.cpuModel })
@@ -56,8 +61,9 @@ export async function configFor(context: Context, plan: ImportPlan): Promise<VmC
     plan.disks.map(({ bus }) => bus),
   )
   const nics: VmConfig['nics'] = []
-  for (const { networkId, mac = newMac(), model, pciSlot, source: nic } of plan.nics) {
+  for (const [index, { networkId, mac = newMac(), model, pciSlot, source: nic }] of plan.nics.entries()) {
     if (networkId === undefined) continue
+    const name = source.settings?.nics[index]?.name
     await checks.network(networkId)
     checks.mac(
       mac,
@@ -65,6 +71,7 @@ export async function configFor(context: Context, plan: ImportPlan): Promise<VmC
     )
     nics.push({
       id: newId(),
+      ...(name && { name }),
       networkId,
       mac,
       ...storedModel(model),
@@ -72,7 +79,7 @@ export async function configFor(context: Context, plan: ImportPlan): Promise<VmC
       ...(!nic.connected && { connected: false }),
     })
   }
-  return {
+  const config: VmConfig = {
     description,
     guestType,
     cpus,
@@ -91,7 +98,10 @@ export async function configFor(context: Context, plan: ImportPlan): Promise<VmC
     disks: [],
     nics,
     tags,
+    ...Object.fromEntries(Object.entries(own ?? {}).filter(([, value]) => value !== undefined)),
   }
+  if (own !== undefined) checks.cpuLayout(config, core.hostId)
+  return config
 }
 
 /** The boot entries of a guest stay behind with its former firmware. Call this before its first start. */
@@ -120,11 +130,16 @@ function contentOf(file: SourceFile, chain: Chain | undefined, files: readonly A
   return { ...existing(current), layers }
 }
 
-function volumeSteps({ name, disks }: ImportPlan, files: readonly ArchivedFile[], poolId: string | undefined): Step[] {
+function volumeSteps(
+  { name, disks, source }: ImportPlan,
+  files: readonly ArchivedFile[],
+  poolId: string | undefined,
+): Step[] {
   return disks.map(({ source: { file, sizeBytes, unitBytes }, bus, chain, serial }, index) => {
     const content = file ? { ...contentOf(file, chain, files), capacity: { bytes: sizeBytes, unitBytes } } : undefined
     const volume = { name: volumeName(name, index + 1), sizeBytes, imageId: null, poolId, content }
-    return { kind: 'createVolume', diskId: newId(), bus, serial, ...volume }
+    const { name: diskName, limits } = source.settings?.disks[index] ?? {}
+    return { kind: 'createVolume', diskId: newId(), diskName, bus, limits, serial, ...volume }
   })
 }
 
@@ -192,6 +207,7 @@ export async function importOpened(
   checkFiles(plan)
   await checks.pool(poolId)
   const config = withoutPrivileges(await configFor(context, plan))
+  if (wanted.start) delete config.template
   const imageIds: string[] = []
 
   const copy = async (

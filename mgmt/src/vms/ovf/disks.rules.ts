@@ -190,7 +190,8 @@ export function storageOf(
     const controller = controllerOf(item)
     const traits = traitsOf(item, disk, controller)
     const bus = busOf(item, disk, controller)
-    const serial = vmwareSerial(item.attributes.serial, 'scsi') ?? vmwareSerial(item.settings.get('backing.uuid'), bus)
+    const own = /^([0-9a-f]{20}|[0-9a-f]{32})$/.exec(item.attributes.serial ?? '')?.[0]
+    const serial = own ?? vmwareSerial(item.settings.get('backing.uuid'), bus)
     const source = { file: fileOf(item), ...size, bus, traits, serial }
     if (source.file !== null || source.sizeBytes > 0) return { source, item, disk }
     notes.omitted.push('a disk without a file or a size')

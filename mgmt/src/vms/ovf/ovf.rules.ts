@@ -8,6 +8,7 @@ import { identityOf } from './identity.rules.ts'
 import { appliesTo, deploymentOptionsOf, type Item, itemsOf, propertiesOf, TYPES, unitBytes } from './items.rules.ts'
 import { nicsOf } from './network.rules.ts'
 import { isTpm, noteOmitted } from './omitted.rules.ts'
+import { readOvaSettings } from './settings.rules.ts'
 
 /** Reads OVF 0.9, 1 and 2 (DMTF DSP0243), as VMware, VirtualBox, oVirt, XenCenter and others write it. */
 
@@ -127,19 +128,24 @@ export function parseOvf(xml: string, deploymentOption?: string): SourceVm {
     return all.find(item => item.attributes.configuration) ?? all[0]
   }
   const guest = guestOf(system, notes)
+  const isOwnExport = attribute(system, 'exportedBy') === 'LimiQuantix'
+  const nics = nicsOf(system, items, settings.get)
+  const devices = { disks: storage.disks.length, nics: nics.length }
+  const own = isOwnExport ? readOvaSettings(attribute(system, 'settings'), devices, notes) : undefined
   const vm: SourceVm = {
     name: textAt(system, 'Name') ?? attribute(system, 'id') ?? '',
     description: textAt(system, 'AnnotationSection', 'Annotation') ?? textAt(system, 'Description') ?? '',
     guest,
-    isOwnExport: attribute(system, 'exportedBy') === 'LimiQuantix',
+    isOwnExport,
+    ...(own && { settings: own }),
     ...processorsOf(system, first(TYPES.cpu), settings.get),
     memoryMiB: memoryOf(first(TYPES.memory)),
     ...firmwareOf(system, items, settings.get, notes),
-    bootOrder: bootOrderOf(system),
+    bootOrder: own?.config.bootOrder ?? bootOrderOf(system),
     ...storage,
-    nics: nicsOf(system, items, settings.get),
+    nics,
     identity: identityOf(system, settings.get, guest),
-    tags: [],
+    tags: own?.tags ?? [],
     deploymentOptions: options,
     deploymentOption: selected,
     notes,

@@ -1,12 +1,14 @@
 import { busOf, modelOf } from '../devices/devices.rules.ts'
 import type { DiskBus, NicModel } from '../devices/devices.schema.ts'
+import { defaultSerial } from '../devices/serial.rules.ts'
 import { type El, el, writeXml } from '../domain-xml/el.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import { TYPES } from './items.rules.ts'
+import { ovaSettingsOf } from './settings.rules.ts'
 
 /**
- * Writes OVF 1.1 with the nearest devices that VMware and VirtualBox have. The exact ones, the MAC addresses and the
- * BIOS UUID are attributes in a namespace of ours, which other products ignore.
+ * Writes OVF 1.1 with the nearest devices that VMware and VirtualBox have. The exact ones, the identity and the
+ * other settings are attributes in a namespace of ours, which other products ignore.
  */
 
 export interface OvfDisk {
@@ -69,7 +71,7 @@ function storage({ disks, guestType }: VmConfig): El[] {
       Parent: controller.id,
       ResourceType: TYPES.disk,
     }
-    return item(values, { 'lqx:bus': bus, ...(disk.serial && { 'lqx:serial': disk.serial }) })
+    return item(values, { 'lqx:bus': bus, 'lqx:serial': disk.serial ?? defaultSerial(disk.id) })
   })
   const kindOf = ({ type, subtype }: (typeof controllers)[number]) => (type === TYPES.scsi ? 'SCSI' : subtype)
   const items = controllers.map((controller, index) =>
@@ -176,6 +178,7 @@ export function writeOvf(
         'lqx:exportedBy': 'LimiQuantix',
         'lqx:biosUuid': config.biosUuid ?? vmId,
         'lqx:serialNumber': config.serialNumber ?? null,
+        'lqx:settings': JSON.stringify(ovaSettingsOf(config)),
       },
       el('Info', {}, 'A virtual machine'),
       el('Name', {}, name),

@@ -7,6 +7,7 @@ import type { ExportPart, PackedDisk } from '../../storage/export/export.port.ts
 import type { VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { writeOvf } from './ovf.write.rules.ts'
+import { ovaSettingsOf } from './settings.rules.ts'
 
 const sizeOf = (part: ExportPart) => (part instanceof Uint8Array ? part.length : part.sizeBytes)
 
@@ -34,6 +35,8 @@ export async function exportVm(
   const volumeIds = config.disks.map(disk => disk.volumeId)
   const run = async (task: Parameters<Parameters<VmContext['task']>[4]>[0]) => {
     const disks: { name: string; content: PackedDisk; digest: string | undefined }[] = []
+    const { omitted } = ovaSettingsOf(config)
+    if (omitted.length > 0) task.log(`Not exported: ${omitted.join(', ')}`)
     try {
       for (const [index, volumeId] of volumeIds.entries()) {
         const content = await exports.pack(volumeId, 'vmdk', task, poolId)

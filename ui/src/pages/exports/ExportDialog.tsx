@@ -2,6 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Download, Trash2 } from 'lucide-react'
 import { useCallback, useState } from 'react'
 import type { Export, TaskAccepted, Vm, Volume } from '../../../../mgmt/api-types.ts'
+import { omittedFromOva } from '../../../../mgmt/src/vms/ovf/omitted-settings.rules.ts'
 import { api, apiUrl } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
 import { Ago } from '../../components/Ago.tsx'
@@ -54,8 +55,10 @@ function Row({ made }: { made: Export }) {
 
 type Props = { of: Vm | Volume; kind: 'vms' | 'volumes'; onClose: () => void }
 
+const ALWAYS_OMITTED = ['UEFI variables', 'TPM state', 'snapshots', 'memberships other than by tags']
+
 const TEXTS = {
-  vms: 'An OVA with the VM’s hardware and disks, for import here or into other products. UEFI variables are not included.',
+  vms: 'An OVA with the VM’s settings and disks, for import here or into other products.',
   volumes: 'A qcow2 file with the full contents of the volume.',
 }
 
@@ -104,6 +107,11 @@ export function ExportDialog({ of, kind, onClose }: Props) {
         <p className="text-xs text-pretty text-ink-3">
           The host first creates the file, which takes up space in a pool. The download starts when it is ready.
         </p>
+        {'disks' in of.config && (
+          <p className="text-xs text-pretty text-ink-3">
+            Not included: {[...ALWAYS_OMITTED, ...omittedFromOva(of.config)].join(', ')}.
+          </p>
+        )}
         <PoolField
           content="images"
           hostId={hostId}
