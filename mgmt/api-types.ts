@@ -8112,7 +8112,7 @@ export type VmImportRequest = {
   projectId?: string | undefined
   /** a fully transferred upload that contains an OVA, a packed VMware folder or a Proxmox backup */
   uploadId?: string | undefined
-  /** pool for the disks; by default, the local pool of the host */
+  /** pool for the disks; by default, the one that a new VM gets */
   poolId?: string | undefined
   /** false ignores the checksums in the OVA */
   verifyManifest?: boolean | undefined

@@ -102,6 +102,14 @@ export class StageContext {
     await taskDone(this.api, accepted, this.taskMs)
   }
 
+  /** Also deletes the volumes that were only attached to it. */
+  async deleteVmAndVolumes(vmId: string): Promise<void> {
+    const { disks } = (await this.api.get<Vm>(`/api/v1/vms/${vmId}`)).config
+    await this.deleteVm(vmId)
+    for (const { volumeId } of disks.filter(disk => disk.attached))
+      await taskDone(this.api, await this.api.change('DELETE', `/api/v1/volumes/${volumeId}`), this.taskMs)
+  }
+
   /** Waits until both the API and libvirt report this power state for the VM. */
   async expectPower(
     vm: Pick<Vm, 'id' | 'name'>,

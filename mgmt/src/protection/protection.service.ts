@@ -8,6 +8,7 @@ import { kindsNamed } from '../core/kinds/registry.ts'
 import type { Change, Judge } from '../core/loss/judge.ts'
 import type { Protection } from '../core/loss/loss.schema.ts'
 import type { Worker } from '../core/workers/workers.ts'
+import { mixedDiskProblems } from './mixed-disks.rules.ts'
 import type { ProtectionsPort } from './protection.port.ts'
 import { kindsOf, lossesOf, lossesOfLeaving, protectionsOf } from './protection.rules.ts'
 import { apply, concernedBy, emptyWorld, vmWith, WORLD_KINDS } from './world.rules.ts'
@@ -15,7 +16,7 @@ import { apply, concernedBy, emptyWorld, vmWith, WORLD_KINDS } from './world.rul
 const PUBLISH_EVERY_MS = 250
 
 export interface ProtectionService extends Judge, ProtectionsPort, Service {
-  /** The losses that tasks have caused unasked, until the protection is back or the service restarts. */
+  /** The losses that tasks have caused unasked, until the protection is back or the service restarts; and mixed disks. */
   problems(): Problem[]
 }
 
@@ -27,6 +28,7 @@ export function createProtectionService(core: Core, { isStrict }: { isStrict: bo
   const stale = new Set<string>()
   const unpublished = new Set<string>()
   const overlooked = new Map<string, Problem & { lost: string }>()
+  let wereMixed = new Set<string>()
   /** Undefined until all records were read. */
   let publishing: Worker | undefined
 
@@ -108,7 +110,13 @@ export function createProtectionService(core: Core, { isStrict }: { isStrict: bo
         const exists = world.vms.has(resource.id) || world.volumes.has(resource.id)
         if (!exists || of(resource.id).some(kind => kind === lost)) overlooked.delete(subject)
       }
-      return Array.from(overlooked.values(), ({ lost: _, ...problem }) => problem)
+      const own = [...world.vms.values()].filter(vm => vm.phase === 'ready' && core.owns(vm))
+      // The disks of a VM move one after the other.
+      const mixed = own.flatMap(vm =>
+        core.tasks.isLocked(vm.id) && !wereMixed.has(vm.id) ? [] : mixedDiskProblems(world, vm),
+      )
+      wereMixed = new Set(mixed.map(({ resource }) => resource.id))
+      return [...Array.from(overlooked.values(), ({ lost: _, ...problem }) => problem), ...mixed]
     },
 
     async start() {

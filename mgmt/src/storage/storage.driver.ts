@@ -246,14 +246,14 @@ export interface PoolDriver extends VolumeDriver {
   ): Promise<void>
   /**
    * Copies an unused disk into the new upload `fileId`, as one file. Throws `no_space` when it would need more than the
-   * limits allow. A VMDK file comes with its checksum.
+   * limits allow. A VMDK file comes with its checksum, and is encrypted with `key`.
    */
   packDisk(
     source: DiskFile,
     fileId: string,
     format: 'qcow2' | 'vmdk',
     options: ConvertOptions,
-  ): Promise<{ virtualSizeBytes: number; sha256?: string | undefined }>
+  ): Promise<{ virtualSizeBytes: number; sha256?: string | undefined; key?: Buffer }>
   /**
    * Copies a layer that no VM writes to into the new upload `fileId`, which refers to no other file. With its backing
    * file as `base`, only its own data is copied; otherwise all that it reads.
@@ -267,7 +267,7 @@ export interface PoolDriver extends VolumeDriver {
   /** Creates an empty layer of a volume. Only one without a `base` can be thick. */
   createLayer(layer: Layer, sizeBytes: number, signal: AbortSignal, provisioning?: Provisioning): Promise<void>
   /** The bytes from `first` to `last`. */
-  streamUpload(file: UploadedFile, first: number, last: number): Readable
+  streamUpload(file: UploadedFile, first: number, last: number, key?: Buffer): Readable
   /** A few bytes, to detect the type of the file; fewer at its end. */
   readUpload(file: UploadedFile, position: number, length: number): Promise<Buffer>
   /** Firmware types that can boot the disk in it; undefined when that is not known. */

@@ -33,6 +33,8 @@ export interface VolumePort {
   refuseDisputed(volumeId: string): Promise<void>
   /** From memory, for lists. Undefined when the volume does not exist. */
   describeVolume(volumeId: string): Volume['config'] | undefined
+  /** Whether one of these volumes is in an encrypted pool. */
+  isAnyEncrypted(disks: readonly { volumeId: string }[]): Promise<boolean>
   /** Stores the limits of a disk with its volume, so that the next disk with this volume gets them. */
   keepLimits(volumeId: string, limits: DiskLimits | undefined): Promise<void>
   /**

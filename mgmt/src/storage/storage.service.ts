@@ -147,6 +147,7 @@ export function createStorageService(
     volumeForVm: volumes.volumeForVm,
     refuseDisputed: volumes.refuseDisputed,
     describeVolume: volumes.describeVolume,
+    isAnyEncrypted: volumes.isAnyEncrypted,
     keepLimits: volumes.keepLimits,
     refuseIncomplete: (volumeId, named) => refuseIncomplete(context, volumeId, named),
     noteCurrentFile: (volumeId, file) => noteCurrentFile(context, volumeId, file),

@@ -246,7 +246,7 @@ export function cephStage(context: StageContext): void {
 
     it('is removed, and its disks are blank again', async () => {
       await context.act(vm.id, 'stop')
-      await context.deleteVm(vm.id)
+      await context.deleteVmAndVolumes(vm.id)
       // Five daemons end, and three disks are erased.
       await done(context.api.change<{ taskId: string }>('DELETE', `/api/v1/pools/${pool.id}`), LONG_MS)
       expect(await context.run('vgs --noheadings')).toBe('')

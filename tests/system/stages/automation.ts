@@ -69,6 +69,8 @@ export function automationStage(context: StageContext): void {
       expect(again.body).toMatchObject({ code: 'illegal_state', details: { power: 'running' } })
       await completed(await context.api.post(`${path}/actions/stop`))
       await completed(await context.api.change('DELETE', path))
+      // It was only attached.
+      await completed(await context.api.change('DELETE', '/api/v1/volumes/declared-data'))
     })
   })
 }

@@ -69,6 +69,10 @@ export function exchangeStage(context: StageContext): void {
       await done(accepted)
       const made = `/api/v1/exports/${accepted.resourceId}`
       const { bytes } = await context.api.call('GET', `${made}/content`, { timeoutMs: TASK_MS })
+      // The descriptor of the VMDK file is a marker that is not compressed.
+      expect(bytes.includes('createType="streamOptimized"')).toBe(true)
+      expect(await context.run('ls /srv/local/uploads')).not.toBe('')
+      expect(await context.run('grep -rl streamOptimized /srv/local/uploads || true')).toBe('')
       await context.api.call('DELETE', made)
 
       const upload = { name: 'leaving.ova', sizeBytes: bytes.length }

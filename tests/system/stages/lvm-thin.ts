@@ -131,7 +131,7 @@ export function lvmThinStage(context: StageContext): void {
 
     it('is removed, and its disk is blank again', async () => {
       await context.act(vm.id, 'stop')
-      await context.deleteVm(vm.id)
+      await context.deleteVmAndVolumes(vm.id)
       await done(context.api.change<{ taskId: string }>('DELETE', `/api/v1/pools/${pool.id}`))
       expect(await context.run('vgs --noheadings')).toBe('')
     }, 300_000)

@@ -193,7 +193,7 @@ export function networkStorageStage(context: StageContext): void {
     it('gives it back to the host, and is removed', async () => {
       await moveTo('local')
       await context.act(vm.id, 'stop')
-      await context.deleteVm(vm.id)
+      await context.deleteVmAndVolumes(vm.id)
       for (const name of ['nas', 'san']) await remove(name)
       expect(existsSync(join(exported, 'volumes'))).toBe(false)
       const { items: hosts } = await context.api.get<{ items: { id: string }[] }>('/api/v1/hosts')

@@ -138,7 +138,10 @@ export function recoveryStage(hosts: ThreeHosts, tolerate: (fault: RegExp) => vo
 
     // Early, because its alert is raised only after a while.
     it('a local disk ends the protection of a VM', { timeout: TEST_MS }, async () => {
-      await taskDone(hosts.api, await hosts.api.post(`${pathOf('exposed')}/disks`, { sizeGiB: 1 }), BUSY_MS)
+      const { hostId } = (await hosts.api.get<Vm>(pathOf('exposed'))).state
+      const local = (await hosts.list<Pool>('pools')).find(({ config }) => !config.shared && config.hostId === hostId)
+      const disk = { sizeGiB: 1, poolId: local?.id }
+      await taskDone(hosts.api, await hosts.api.post(`${pathOf('exposed')}/disks?acceptLoss=failover`, disk), BUSY_MS)
       const reason = expect.stringContaining('shared pool')
       await untilState('exposed', { highAvailability: { protected: false, reason } })
     })

@@ -196,7 +196,7 @@ export function storageCrashStage(context: StageContext): void {
       using again = await guestConsole(context, vm)
       expect(await sum(again)).toBe(written)
       await context.act(vm.id, 'stop')
-      await context.deleteVm(vm.id)
+      await context.deleteVmAndVolumes(vm.id)
       await done(removePool())
       await expectNoPool()
     }, 900_000)

@@ -255,12 +255,12 @@ export function createDirPool(options: DirPoolOptions): PoolDriver {
       const path = pool.uploadPath(fileId)
       const { virtualSizeBytes } = await measured(source, options)
       const percent = (done: number) => options.progress(Math.round((virtualSizeBytes * done) / 100), virtualSizeBytes)
-      let sha256: string | undefined
+      let vmdk: { sha256: string; key: Buffer } | undefined
       await fill(path, options.signal, async signal => {
-        if (format === 'vmdk') sha256 = await packVmdk(source, path, percent, signal).catch(explainTooLarge)
+        if (format === 'vmdk') vmdk = await packVmdk(source, path, percent, signal).catch(explainTooLarge)
         else await qemuImg.convertToQcow2({ ...source, virtualSizeBytes }, path, percent, signal)
       })
-      return { virtualSizeBytes, sha256 }
+      return { virtualSizeBytes, ...vmdk }
     },
 
     async packLayer({ file, base }, fileId, options) {

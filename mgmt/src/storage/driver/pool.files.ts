@@ -4,6 +4,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import { digestOf } from '../../system/files/digest.ts'
 import { appendStream } from '../../system/files/files.append.ts'
 import * as files from '../../system/files/files.ts'
+import { decrypted } from '../../system/files/temporary-cipher.ts'
 import { type FileContent, inspectFile } from '../content/content.rules.ts'
 import { runInspection } from '../content/inspection.ts'
 import { inspections } from '../content/inspections.parser.ts'
@@ -244,7 +245,10 @@ export function createFilePool(options: FilePoolOptions): FilePool {
       const paths = ids.map(id => path('uploads', id))
       await writeFiles(paths, pieces, freeSpace, signal)
     },
-    streamUpload: ({ folder, id }, first, last) => files.stream(path(folder, id), first, last),
+    streamUpload({ folder, id }, first, last, key) {
+      const content = files.stream(path(folder, id), first, last)
+      return key === undefined ? content : decrypted(content, key, first)
+    },
     readUpload: async ({ folder, id, part }, position, length) => readPart(path(folder, id), part, position, length),
 
     async bootFirmwareIn({ folder, id }, readQcow2) {

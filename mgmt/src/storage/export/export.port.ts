@@ -9,6 +9,8 @@ export interface PackedDisk {
   virtualSizeBytes: number
   /** Of a VMDK file. */
   sha256?: string | undefined
+  /** Decrypts the file, and exists only in memory. */
+  key?: Buffer
 }
 
 /** The parts of a download, in this order. */

@@ -4,7 +4,9 @@ import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { newId } from '../../core/lib/id.ts'
 import { succeeds } from '../../core/lib/succeeds.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { copyOfVolume } from '../../protection/intent.rules.ts'
 import { refOf, refuseLocked, type StorageContext } from '../storage.context.ts'
 import type { FreeSpace } from '../storage.driver.ts'
 import { notReady } from '../storage.rules.ts'
@@ -90,7 +92,8 @@ export function createExportService(context: StorageContext): ExportService {
     await from.connect?.(source)
     const { allocatedBytes = 0, virtualSizeBytes = 0 } = (await from.volumeInfo(record)) ?? {}
     const dataBytes = Math.min(allocatedBytes, virtualSizeBytes)
-    const poolId = chosenId ?? (await scratchPoolFor(context, record.config.poolId, dataBytes))
+    const isPlain = format === 'qcow2'
+    const poolId = chosenId ?? (await scratchPoolFor(context, record.config.poolId, dataBytes, { isPlain }))
     await pools.usable(poolId)
     task.log(`Copying "${record.name}" to the pool "${(await records.pools.require(poolId)).name}"`)
     const [files, fileId] = [pools.filesOf(poolId), await scratch.create(poolId)]
@@ -123,7 +126,7 @@ export function createExportService(context: StorageContext): ExportService {
         begin += sizeOf(part)
         if (from > to) continue
         if (part instanceof Uint8Array) yield part.subarray(from, to + 1)
-        else yield* pools.filesOf(part.poolId).streamUpload({ folder: 'uploads', id: part.fileId }, from, to)
+        else yield* pools.filesOf(part.poolId).streamUpload({ folder: 'uploads', id: part.fileId }, from, to, part.key)
         entry.expiresAt = context.now() + KEEP_MS
       }
       if (last === entry.view.sizeBytes - 1) entry.expiresAt = context.now() + KEEP_SENT_MS
@@ -150,6 +153,9 @@ export function createExportService(context: StorageContext): ExportService {
       if (context.usage().volumeIsOpen(volumeId)) {
         throw new ApiError('illegal_state', `A running VM uses "${record.name}". Shut the VM down to export it.`)
       }
+      // A qcow2 file has no key of its own. Encrypted data only goes to an unencrypted pool if there is no other.
+      const ownId = record.config.poolId
+      checkLoss({ changes: [copyOfVolume(volumeId, poolId ?? (await scratchPoolFor(context, ownId, 0)))] })
       const exportId = newId()
       // A VM that is started in the meantime would write to the volume that is being copied.
       const targets: ResourceRef[] = [ref, ...context.usage().usersOfVolume(volumeId)]

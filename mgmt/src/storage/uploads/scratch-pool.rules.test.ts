@@ -15,6 +15,7 @@ it.each([
   ['small', 30, 'nas'],
   ['lvm', 5, 'local'],
   ['small', 500, 'nas'],
+  ['vault', 15, 'vault-2'],
   ['vault', 30, 'vault-2'],
   ['vault', 80, 'vault-2'],
 ])('a copy from "%s" of %i bytes goes to "%s"', (id, neededBytes, chosen) =>

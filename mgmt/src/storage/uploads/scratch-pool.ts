@@ -4,8 +4,13 @@ import { hasFiles } from '../storage.driver.ts'
 import { usableBytesIn } from '../storage.rules.ts'
 import { chooseScratchPool } from './scratch-pool.rules.ts'
 
-/** The pool for a temporary copy of `neededBytes` from the pool `ownId`. */
-export async function scratchPoolFor({ pools }: Pick<StorageContext, 'pools'>, ownId: string, neededBytes: number) {
+/** The pool for a temporary copy of `neededBytes` from the pool `ownId`. One that `isPlain` has no key of its own. */
+export async function scratchPoolFor(
+  { pools }: Pick<StorageContext, 'pools'>,
+  ownId: string,
+  neededBytes: number,
+  { isPlain = true } = {},
+) {
   const all = await pools.list()
   const candidates = all
     .filter(({ id, config, state }) => state.status === 'online' && !config.maintenance && hasFiles(pools.driverOf(id)))
@@ -15,7 +20,7 @@ export async function scratchPoolFor({ pools }: Pick<StorageContext, 'pools'>, o
       isBuiltIn: state.default,
       isEncrypted: state.encrypted === true,
     }))
-  const isEncrypted = all.some(({ id, state }) => id === ownId && state.encrypted)
+  const isEncrypted = isPlain && all.some(({ id, state }) => id === ownId && state.encrypted)
   return chooseScratchPool(candidates, { id: ownId, isEncrypted }, neededBytes) ?? pools.localId()
 }
 

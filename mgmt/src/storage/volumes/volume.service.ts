@@ -28,6 +28,7 @@ export interface VolumeService
     | 'refuseDisputed'
     | 'volumeForVm'
     | 'describeVolume'
+    | 'isAnyEncrypted'
     | 'keepLimits'
     | 'deleteVolume'
     | 'volumesOwnedBy'
@@ -350,6 +351,14 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     describeVolume(id) {
       const record = volumes.find(id)
       return record && shownConfig(record)
+    },
+
+    async isAnyEncrypted(disks) {
+      for (const { volumeId } of disks) {
+        const pool = await context.records.pools.require((await volumes.require(volumeId)).config.poolId)
+        if (pool.config.source?.encrypted === true) return true
+      }
+      return false
     },
 
     async keepLimits(id, limits) {

@@ -1,5 +1,6 @@
-import { access, stat } from 'node:fs/promises'
+import { access, rm, stat, writeFile } from 'node:fs/promises'
 import { z } from 'zod'
+import { retry } from '../../core/lib/retry.ts'
 import { ExecError, type ExecOptions, exec, type Run, STALL_MS } from '../exec.ts'
 import { canAllocate } from '../files/fallocate.ts'
 import { runInSandbox } from '../systemd/sandbox.ts'
@@ -88,6 +89,20 @@ export async function createQcow2(
   const create = ['create', '-q', '-f', 'qcow2', '-o', options, path, String(sizeBytes)]
   // Where a file system cannot allocate space in advance, the file is written completely.
   await exec('qemu-img', create, { signal, ...(isThick && { stallMs: STALL_MS }) })
+}
+
+/** For a random passphrase, which needs no slow derivation. `path` has to be in a private directory in memory. */
+export async function createEncryptedQcow2(path: string, sizeBytes: number, passphrase: string, signal: AbortSignal) {
+  // QEMU opens a secret by its name, which the socket of a child's standard input does not allow.
+  const keyFile = `${path}.key`
+  await writeFile(keyFile, passphrase, { mode: 0o600, flag: 'wx' })
+  const options = 'encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=1'
+  const secret = ['--object', `secret,id=key,file=${keyFile}`]
+  const create = () =>
+    exec('qemu-img', ['create', '-q', ...secret, '-f', 'qcow2', '-o', options, path, String(sizeBytes)], { signal })
+  // Its measurement of the CPU fails when that is faster than the kernel's clock.
+  const when = (error: unknown) => /accurate CPU usage/.test(String(error))
+  await retry(create, { everyMs: 10, forMs: 10_000, when }).finally(() => rm(keyFile))
 }
 
 /**

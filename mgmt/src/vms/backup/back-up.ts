@@ -72,7 +72,8 @@ export async function backUp(
   }
   try {
     task.signal.throwIfAborted()
-    const capture = await driver.capture(vm.id, disks, { checkpoint, since, prepare, around })
+    const isEncrypted = await context.tools.storage.isAnyEncrypted(disks)
+    const capture = await driver.capture(vm.id, disks, { checkpoint, since, isEncrypted, prepare, around })
     const { signal, verify } = capture
     const time = new Date().toISOString()
     // Before the pools compare their snapshots, so that the firmware state is that of the capture.

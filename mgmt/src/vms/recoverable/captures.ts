@@ -54,7 +54,8 @@ async function capture(context: BackupContext, vm: StoredVm, request: CaptureReq
     if (!quiesce || context.powerOf(vm) !== 'running') await capture()
     else await whileFrozen(context, vm.id, capture, { log })
   }
-  const captured = await driver.backups.capture(vm.id, disks, { checkpoint, since, around, isFrequent: true, prepare })
+  const how = { isFrequent: true, isEncrypted: await context.tools.storage.isAnyEncrypted(disks) }
+  const captured = await driver.backups.capture(vm.id, disks, { checkpoint, since, around, prepare, ...how })
   return { signal: captured.signal, verify: captured.verify, sources: await sourcesOf(captured), carried }
 }
 

@@ -1,11 +1,12 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { formatSize } from '../../core/lib/size.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import { checkQuota } from '../../core/quotas/within-quota.ts'
 import { whyNoMemory } from '../hardware/hardware.rules.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { emptyIfNotFound } from '../lifecycle/vm.original.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type SnapshotContext, sameFile } from './snapshot.context.ts'
+import { isOn, type SnapshotContext, sameFile } from './snapshot.context.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
 /**
@@ -85,4 +86,11 @@ export function checkTake(context: SnapshotContext, vm: StoredVm, { memory = fal
 export async function checkSpaceForOneMore({ storage, vms }: SnapshotContext, vm: StoredVm): Promise<void> {
   for (const { volumeId } of vm.config.disks) await storage.layers.checkDepth(volumeId)
   await checkQuota(vms.core.store, vm, { snapshots: 1 })
+}
+
+/** libvirt writes the memory of a guest, with its keys and its cached files, to the local storage of the host. */
+export async function checkMemoryLoss({ storage, vms }: SnapshotContext, vm: StoredVm): Promise<void> {
+  if (!isOn(vms.observer.get(vm.id)) || !(await storage.isAnyEncrypted(vm.config.disks))) return
+  const message = `The memory of "${vm.name}" would be stored on its host, outside its encrypted pool. A snapshot without memory stays in the pool.`
+  checkLoss({ losses: [{ kind: 'encryption', resource: { kind: 'vms', id: vm.id, name: vm.name }, message }] })
 }

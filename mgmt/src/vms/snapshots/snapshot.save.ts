@@ -39,7 +39,12 @@ export async function planSaving(
   return async task => {
     const taken = snapshots.ofVm(vm.id).map(({ config }) => config.title)
     const name = saveAs ?? nameBeforeRevert(revert.snapshot.config.title, taken)
-    const memory = revert.memory && vms.view(vm).state.power === 'running' && whyNoMemoryOf(context, vm) === undefined
+    const mayLeavePool = !(await context.storage.isAnyEncrypted(vm.config.disks))
+    const memory =
+      revert.memory &&
+      mayLeavePool &&
+      vms.view(vm).state.power === 'running' &&
+      whyNoMemoryOf(context, vm) === undefined
     task.log(`Taking the snapshot "${name}"`)
     await takeSnapshot(context, vms.require(vm.id), { name, description: '', memory, quiesce: false }, task).catch(
       explain,

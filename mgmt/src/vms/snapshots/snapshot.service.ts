@@ -7,7 +7,7 @@ import { expiredSnapshots } from '../schedule/schedule.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import type { UsableSettings } from './saved-settings.rules.ts'
 import { savedSettings, whyNoResume } from './saved-settings.ts'
-import { checkSpaceForOneMore, checkTake, requireSpaceForMerge } from './snapshot.checks.ts'
+import { checkMemoryLoss, checkSpaceForOneMore, checkTake, requireSpaceForMerge } from './snapshot.checks.ts'
 import {
   chainIn,
   createSnapshotContext,
@@ -238,6 +238,7 @@ export function createSnapshotService(
       const vm = vms.require(vmId)
       checkTake(context, vm, wanted)
       await checkSpaceForOneMore(context, vm)
+      if (wanted.memory) await checkMemoryLoss(context, vm)
       const run = async (task: Work) => void (await take(vm, wanted, task))
       return await vms.task('vm.snapshot', `Take a snapshot of ${vm.name}`, vm, by, run, { verbs: ['snapshot'] })
     },

@@ -3,9 +3,11 @@ import { createReadStream } from 'node:fs'
 import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { decodeVmdkStream } from '../../../vmware/vsphere/vmdk-stream.ts'
 import { exec } from '../../exec.ts'
+import { decrypted } from '../../files/temporary-cipher.ts'
 import { packVmdk } from './pack.ts'
 
 const [KIB, MIB] = [2 ** 10, 2 ** 20]
@@ -17,9 +19,15 @@ async function packed(directory: string, sizeBytes: number, writes: readonly str
   await exec('qemu-img', ['create', '-f', 'qcow2', '-o', 'extended_l2=on', path, String(sizeBytes)])
   const commands = writes.flatMap(each => ['-c', `write ${each.replace('RANDOM', `-s ${directory}/random`)}`])
   if (writes.length > 0) await exec('qemu-io', ['-f', 'qcow2', ...commands, path])
-  const digest = await packVmdk({ path, format: 'qcow2' }, target, () => {}, never, 3)
-  const bytes = await readFile(target)
-  expect(digest).toBe(createHash('sha256').update(bytes).digest('hex'))
+  const stored = join(directory, 'encrypted')
+  const { sha256, key } = await packVmdk({ path, format: 'qcow2' }, stored, () => {}, never, 3)
+  expect((await readFile(stored)).includes('createType')).toBe(false)
+  const readFrom = (start: number) => buffer(decrypted(createReadStream(stored, { start }), key, start))
+  const bytes = await readFrom(0)
+  expect(bytes.includes('createType')).toBe(true)
+  expect((await readFrom(517)).equals(bytes.subarray(517))).toBe(true)
+  await writeFile(target, bytes)
+  expect(sha256).toBe(createHash('sha256').update(bytes).digest('hex'))
   await exec('qemu-img', ['compare', '-f', 'qcow2', '-F', 'vmdk', path, target], { timeoutMs: 120_000 })
   return { target, length: bytes.length }
 }

@@ -1,12 +1,14 @@
 import { setPriority } from 'node:os'
 import { getAsset, isSea } from 'node:sea'
+import { buffer } from 'node:stream/consumers'
 import { parentPort, Worker, workerData } from 'node:worker_threads'
 import { openDisk, serveBatches } from './grains.ts'
 import { writeVmdk } from './writer.ts'
 
 /**
  * `limiquantixd vmdk-writer SOCKET FILE THREADS`: writes the disk that an NBD server offers as a VMDK file. It prints its
- * progress as qemu-img does, and at last the SHA-256 of the file. Its threads run this script too.
+ * progress as qemu-img does, and at last the SHA-256 of the file. The key of the file is its standard input. Its
+ * threads run this script too.
  */
 
 /** Guests come first. */
@@ -18,6 +20,7 @@ async function main([socket = '', path = '', threads]: string[]): Promise<void> 
     isSea()
       ? new Worker(`${getAsset('vmdkWriter', 'latin1')}(require)`, { eval: true, workerData: socket })
       : new Worker(process.argv[1] ?? '', { workerData: socket })
+  const key = await buffer(process.stdin)
   const disk = await openDisk(socket)
   let shown = ''
   const progress = (doneBytes: number) => {
@@ -25,7 +28,7 @@ async function main([socket = '', path = '', threads]: string[]): Promise<void> 
     if (percent !== shown) process.stdout.write(`(${percent}/100%)\n`)
     shown = percent
   }
-  const digest = await writeVmdk(disk, path, { maxThreads: Number(threads), startThread, progress })
+  const digest = await writeVmdk(disk, path, { key, maxThreads: Number(threads), startThread, progress })
   process.stdout.write(`(100/100%)\n${digest}\n`, () => process.exit(0))
 }
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { open } from 'node:fs/promises'
 import type { Worker } from 'node:worker_threads'
+import { cipherAt } from '../../files/temporary-cipher.ts'
 import type { NbdClient } from '../../nbd/client.ts'
 import { STATE } from '../../nbd/wire.ts'
 import { BATCH_BYTES, type Batch, type Grains } from './grains.ts'
@@ -42,17 +43,18 @@ function threadPool(maxThreads: number, startThread: () => Worker) {
   }
 }
 
-/** Writes a disk into a new file, and returns the SHA-256 of that. This thread only orders and hashes the grains. */
+/** Writes a disk into a new, encrypted file, and returns the SHA-256 of its content. Other threads compress the grains. */
 export async function writeVmdk(
   disk: NbdClient,
   path: string,
-  how: { maxThreads: number; startThread(): Worker; progress(doneBytes: number): void },
+  how: { key: Buffer; maxThreads: number; startThread(): Worker; progress(doneBytes: number): void },
 ): Promise<string> {
   await using file = await open(path, 'wx', 0o600)
   const [hash, tables] = [createHash('sha256'), new Tables(disk.sizeBytes)]
+  const cipher = cipherAt(how.key, 0)
   let position = 0
   const append = async (bytes: Uint8Array) => {
-    const written = file.writeFile(bytes)
+    const written = file.writeFile(cipher.update(bytes))
     hash.update(bytes)
     position += bytes.length
     await written

@@ -164,6 +164,7 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
       node: disk.top.name,
       sizeBytes: disk.top.sizeBytes,
       scratch: scratchOf(vmId, disk.name),
+      isEncrypted: request.isEncrypted === true,
       changes: since ? disk.changed.map(layer => ({ node: layer.name, name: since.name })) : [],
       newBitmap: storesBitmaps(disk) ? { name: checkpoint, persistent: true } : undefined,
     }))
@@ -204,7 +205,9 @@ export function libvirtBackups(virsh: Virsh): BackupDriver {
     for (const root of [SOCKETS, SCRATCH]) await removeTree(directoryOf(root, vmId))
   }
 
-  const capture: BackupDriver['capture'] = async (vmId, wanted, request) => {
+  const capture: BackupDriver['capture'] = async (vmId, wanted, asked) => {
+    // libvirt would derive the key of each scratch file for seconds, while the guest is frozen.
+    const request = asked.isEncrypted ? { ...asked, isFrequent: true } : asked
     await release(vmId)
     const disks = await inspect(vmId, wanted, request.since)
     const open = disks.filter(isOpen)

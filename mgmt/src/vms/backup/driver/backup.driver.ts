@@ -18,6 +18,8 @@ export interface CaptureRequest {
   since: { name: string; sizes: Readonly<Record<string, number>> } | undefined
   /** Much cheaper, but libvirt does not know of the capture: the caller has to keep other operations away. */
   isFrequent?: boolean
+  /** The blocks that the guest overwrites meanwhile are kept under a key that exists only in memory. */
+  isEncrypted?: boolean
   /** Called shortly before the disks are captured, while the guest still writes. */
   prepare(): Promise<void>
   /** Wraps the moment at which the disks of a VM that is on are captured. */

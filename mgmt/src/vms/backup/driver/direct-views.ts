@@ -1,10 +1,11 @@
+import { randomBytes } from 'node:crypto'
 import { mkdtempDisposable, open, readFile, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { z } from 'zod'
 import { retry } from '../../../core/lib/retry.ts'
-import { createQcow2 } from '../../../system/disks/qemu-img.ts'
+import { createEncryptedQcow2, createQcow2 } from '../../../system/disks/qemu-img.ts'
 import { CHANGES } from './backup-xml.ts'
 
 /**
@@ -21,6 +22,7 @@ export interface View {
   sizeBytes: number
   /** A new file, in a directory of QEMU's user. */
   scratch: string
+  isEncrypted?: boolean
   /** These are merged, and exported as `CHANGES`. */
   changes: { node: string; name: string }[]
   /** Begins at the moment of the view. */
@@ -35,26 +37,43 @@ const Nodes = z.array(z.object({ 'node-name': z.string() }))
 /** Of its block node, its job and its export. */
 export const viewName = (position: number): string => `${PREFIX}${position}`
 
-/** Empty qcow2 files by their sizes, compressed to about a hundred bytes. */
-const emptyFiles = new Map<number, Buffer>()
+const secretOf = (node: string) => `${node}-key`
 
-async function emptyQcow2(sizeBytes: number): Promise<Buffer> {
-  const known = emptyFiles.get(sizeBytes)
-  if (known !== undefined) return zstdDecompressSync(known)
-  await using directory = await mkdtempDisposable(join(tmpdir(), 'scratch-'))
-  const path = join(directory.path, 'empty.qcow2')
-  await createQcow2(path, sizeBytes, AbortSignal.timeout(END.forMs))
-  const content = await readFile(path)
-  emptyFiles.set(sizeBytes, zstdCompressSync(content))
-  return content
+interface EmptyFile {
+  /** About a hundred bytes, or 256 KiB with a LUKS header. */
+  compressed: Buffer
+  passphrase: string | undefined
 }
 
-async function createScratch({ scratch, sizeBytes }: View): Promise<void> {
-  const { uid, gid } = await stat(dirname(scratch))
+/** By size and encryption. The passphrases are stored nowhere else. */
+const emptyFiles = new Map<string, EmptyFile>()
+
+async function emptyQcow2({ sizeBytes, isEncrypted }: View): Promise<EmptyFile> {
+  const kind = `${sizeBytes} ${isEncrypted}`
+  const known = emptyFiles.get(kind)
+  if (known !== undefined) return known
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'scratch-'))
+  const [path, signal] = [join(directory.path, 'empty.qcow2'), AbortSignal.timeout(END.forMs)]
+  const passphrase = isEncrypted ? randomBytes(32).toString('hex') : undefined
+  await (passphrase ? createEncryptedQcow2(path, sizeBytes, passphrase, signal) : createQcow2(path, sizeBytes, signal))
+  const file = { compressed: zstdCompressSync(await readFile(path)), passphrase }
+  emptyFiles.set(kind, file)
+  return file
+}
+
+/** Creates the scratch file, and returns the options with which QEMU decrypts it. */
+async function createScratch(monitor: Monitor, view: View, node: string): Promise<object> {
+  const { compressed, passphrase } = await emptyQcow2(view)
+  const { uid, gid } = await stat(dirname(view.scratch))
   // QEMU can write to the directory, so no link there is followed.
-  await using file = await open(scratch, 'wx', 0o600)
-  await file.writeFile(await emptyQcow2(sizeBytes))
+  await using file = await open(view.scratch, 'wx', 0o600)
+  await file.writeFile(zstdDecompressSync(compressed))
   await file.chown(uid, gid)
+  if (passphrase === undefined) return {}
+  // A service that was killed may have left it.
+  await monitor('object-del', { id: secretOf(node) }).catch(() => {})
+  await monitor('object-add', { 'qom-type': 'secret', id: secretOf(node), data: passphrase })
+  return { encrypt: { format: 'luks', 'key-secret': secretOf(node) } }
 }
 
 function bitmapActions({ node, changes, newBitmap }: View, position: number) {
@@ -74,9 +93,11 @@ export async function beginViews(
   around: (capture: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   for (const [position, view] of views.entries()) {
-    await createScratch(view)
+    const node = viewName(position)
+    const keyed = await createScratch(monitor, view, node)
     const file = { driver: 'file', filename: view.scratch, cache: { 'no-flush': true } }
-    await monitor('blockdev-add', { driver: 'qcow2', 'node-name': viewName(position), backing: view.node, file })
+    await monitor('blockdev-add', { driver: 'qcow2', 'node-name': node, backing: view.node, file, ...keyed })
+    if (view.isEncrypted) await monitor('object-del', { id: secretOf(node) })
   }
   await monitor('nbd-server-start', { addr: { type: 'unix', data: { path: socket } } })
   const jobs = views.map(({ node }, position) => ({
