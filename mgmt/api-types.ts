@@ -9059,6 +9059,8 @@ export type Volume = {
     /** the backing chain: the VM writes to the first file, and each file is backed by the next */
     files: string[]
     attachedTo: ResourceRef | null
+    /** the VMs and volumes that are based on it; absent when there are none, and while it is attached */
+    linkedClones?: ResourceRef[] | undefined
     taskId: string | null
     problem: string | null
   }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Pool } from '../../mgmt/src/storage/storage.schema.ts'
-import { actOnRow } from '../lib/flows.ts'
+import { actOnRow, confirmInBrowser } from '../lib/flows.ts'
 import { taskDone } from '../lib/tasks.ts'
 import { until } from '../lib/wait.ts'
 import { fixture } from './fixture.ts'
@@ -53,18 +53,20 @@ describe('encrypted pools', () => {
     await row('vault').getByTitle('Encrypted').waitFor()
   })
 
-  it('mark their volumes, and warn before one leaves', async () => {
+  it('mark their volumes, and ask before one leaves', async () => {
     const volume = { name: 'secret', sizeBytes: 2 ** 30, poolId: (await pool('vault'))?.id }
     await taskDone(at.api, await at.api.post('/api/v1/volumes', volume))
     await at.visitor.page.goto('/volumes')
     await row('secret').getByTitle('Encrypted').waitFor()
-    for (const name of ['Move to another pool…', 'Clone…']) {
+    for (const [name, action] of Object.entries({ 'Move to another pool…': 'Move', 'Clone…': 'Clone' })) {
       await actOnRow(at.visitor.page, 'secret', name)
       await dialog()
         .getByLabel('Pool')
         .selectOption((await pool('local'))?.id ?? '')
-      await dialog().getByText('This pool is not encrypted').waitFor()
+      await submit(action)
+      await at.visitor.page.getByText('Data is stored without encryption').waitFor()
       await at.visitor.screenshot('e2e leave an encrypted pool')
+      await confirmInBrowser(at.visitor.page, 'Cancel')
       await submit('Cancel')
     }
   })

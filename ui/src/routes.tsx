@@ -15,6 +15,7 @@ import { UnsavedGuard } from './layouts/UnsavedGuard.tsx'
 import { SiteGate } from './layouts/VisitedSite.tsx'
 import { ErrorPage } from './pages/ErrorPage.tsx'
 import { NotFoundPage } from './pages/NotFoundPage.tsx'
+import { LossQuestions } from './plan/LossQuestions.tsx'
 import { leaveIfElsewhere, siteHistory } from './site-history.ts'
 import { ConfirmDialog } from './ui/ConfirmDialog.tsx'
 import { SkeletonPage } from './ui/Skeleton.tsx'
@@ -27,6 +28,7 @@ const root = createRootRoute({
       <Outlet />
       <UnsavedGuard />
       <ConfirmDialog />
+      <LossQuestions />
       <Toaster />
     </>
   ),

@@ -205,6 +205,9 @@ export const Volume = z.strictObject({
       description: 'the backing chain: the VM writes to the first file, and each file is backed by the next',
     }),
     attachedTo: ResourceRef.nullable(),
+    linkedClones: z.array(ResourceRef).optional().meta({
+      description: 'the VMs and volumes that are based on it; absent when there are none, and while it is attached',
+    }),
     taskId: Id.nullable(),
     problem: z.string().nullable(),
   }),

@@ -16,7 +16,7 @@ import { snapshotApi } from '../pages/vms/snapshots/snapshot-api.ts'
 import { requestOf } from '../pages/vms/snapshots/snapshot-draft.ts'
 import { TakeSnapshot } from '../pages/vms/snapshots/TakeSnapshot.tsx'
 import { TakeSnapshots } from '../pages/vms/snapshots/TakeSnapshots.tsx'
-import { changeTagsOf } from '../pages/vms/tags.ts'
+import { changeTagsOf, type TagChange } from '../pages/vms/tags.ts'
 import { useBulkAction } from '../pages/vms/useBulkAction.ts'
 import { vmApi } from '../pages/vms/vm-api.ts'
 import { paths } from '../util/paths.ts'
@@ -65,11 +65,15 @@ export function Snapshot(props: Props) {
   )
 }
 
-export function Tag(props: Props) {
-  const forEach = useForEach(props, 'Edit tags')
-  return (
-    <EditTags vms={props.items} onClose={props.onClose} onSave={change => forEach(vm => changeTagsOf(vm.id, change))} />
-  )
+/** It stays open until the tags are saved, because the user may decline what that would lose. */
+export function Tag({ items, onClose, onDone }: Props) {
+  const work = useBulkAction(() => {
+    onClose()
+    onDone()
+  })
+  const save = (change: TagChange) =>
+    work.mutate({ what: 'Edit tags', vms: items, run: vm => changeTagsOf(vm.id, change) })
+  return <EditTags vms={items} isPending={work.isPending} onClose={onClose} onSave={save} />
 }
 
 export function Delete(props: Props) {

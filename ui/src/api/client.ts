@@ -1,6 +1,8 @@
+import { isNameTyped } from '../stores/typed-name.ts'
 import { visitedSite } from '../util/visited-site.ts'
 import { withProject } from './chosen-project.ts'
-import { failureOf, networkFailure } from './errors.ts'
+import { failureOf, networkFailure, toFailure } from './errors.ts'
+import { acceptance, lossesIn } from './losses.ts'
 import type {
   ItemOf,
   Last,
@@ -71,7 +73,7 @@ export function urlOf(path: string, { params = {}, query = {}, atHome = AT_HOME.
 export const apiUrl = <P extends Path<'GET'>>(path: P, ...[parts]: Last<UrlParts<'GET', P>>): string =>
   urlOf(path, parts)
 
-async function send(method: Method, path: string, given: AnyOptions = {}): Promise<Response> {
+async function sendOnce(method: Method, path: string, given: AnyOptions): Promise<Response> {
   const options = withProject(method, path, given)
   const { body } = options
   const intercepted = intercept({ method, path: urlOf(path, { ...options, atHome: true }), body })
@@ -97,6 +99,22 @@ async function send(method: Method, path: string, given: AnyOptions = {}): Promi
   if (response.status === 401 && ['unauthenticated', 'second_factor_required'].includes(failure.code))
     onUnauthenticated()
   throw failure
+}
+
+/** A request that would lose something is repeated with the ticket of its refusal, once the user has accepted that. */
+async function send(method: Method, path: string, options: AnyOptions = {}): Promise<Response> {
+  let wasNameTyped = isNameTyped()
+  for (let query = options.query ?? {}; ; ) {
+    try {
+      return await sendOnce(method, path, { ...options, query })
+    } catch (error) {
+      const refusal = lossesIn(toFailure(error))
+      if (refusal === undefined || refusal.ticket === query.acceptLoss || query.dryRun) throw error
+      await acceptance(refusal, wasNameTyped)
+      wasNameTyped ||= refusal.losses.some(({ kind }) => kind === 'data')
+      query = { ...query, acceptLoss: refusal.ticket }
+    }
+  }
 }
 
 /** The body of a response; undefined if it has none. The service is tested against the types, so they are not checked. */

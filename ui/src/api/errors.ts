@@ -1,9 +1,10 @@
 import type { ErrorBody } from '../../../mgmt/api-types.ts'
 
 /**
- * `network`: no response; `unexpected`: not a response of the API; `file_changed`: a selected local file has changed.
+ * `network`: no response; `unexpected`: not a response of the API; `file_changed`: a selected local file has changed;
+ * `declined`: the user has not accepted what the request would lose.
  */
-export type FailureCode = ErrorBody['code'] | 'network' | 'unexpected' | 'file_changed'
+export type FailureCode = ErrorBody['code'] | 'network' | 'unexpected' | 'file_changed' | 'declined'
 
 /** A failed request with the API's error. */
 export class ApiFailure extends Error {
@@ -56,6 +57,9 @@ export const failureOf = async (response: Response): Promise<ApiFailure> =>
 /** True when a proxy limits the size of requests. The service's own limits have an error body. */
 export const isProxyLimit = (error: unknown): boolean =>
   error instanceof ApiFailure && error.status === 413 && error.code === 'unexpected'
+
+/** The user's own decision, which needs no message. */
+export const isDeclined = (error: unknown): boolean => error instanceof ApiFailure && error.code === 'declined'
 
 /** The error for a request without response. */
 export function networkFailure(): ApiFailure {

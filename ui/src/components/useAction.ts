@@ -1,6 +1,6 @@
 import { type QueryKey, useMutation, useQueryClient } from '@tanstack/react-query'
 import { useCallback, useRef } from 'react'
-import { toFailure } from '../api/errors.ts'
+import { isDeclined, toFailure } from '../api/errors.ts'
 import { isRecording, recordAction } from '../api/recording.ts'
 import { showToast } from '../stores/toast.ts'
 
@@ -19,6 +19,7 @@ type Options<In, Out> = {
 
 /** Shows that a change failed; `title` says which. */
 export function reportFailure(title: string, error: unknown): void {
+  if (isDeclined(error)) return
   const { message, requestId } = toFailure(error)
   showToast({ tone: 'bad', title: `${title}: failed`, message, requestId })
 }

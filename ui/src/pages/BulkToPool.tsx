@@ -4,7 +4,6 @@ import { FormDialog } from '../components/FormDialog.tsx'
 import { Field } from '../ui/Field.tsx'
 import { Select } from '../ui/Select.tsx'
 import { plural } from '../util/units.ts'
-import { UnencryptedNotice } from './pools/UnencryptedNotice.tsx'
 import { NameList, SkippedNotice } from './vms/NameList.tsx'
 import { poolOption } from './volumes/PoolField.tsx'
 
@@ -16,14 +15,12 @@ type Props = {
   /** Number of selected items that are skipped. */
   skipped: number
   pools: readonly Pool[]
-  /** The current pools of the selected volumes; absent for images. */
-  volumeIds?: readonly string[]
   onClose: () => void
   onChoose: (poolId: string) => void
 }
 
 /** Asks for the pool to which the selected volumes or images are moved or copied. */
-export function BulkToPool({ action, noun, description, names, skipped, pools, volumeIds, onClose, onChoose }: Props) {
+export function BulkToPool({ action, noun, description, names, skipped, pools, onClose, onChoose }: Props) {
   const [poolId, setPoolId] = useState('')
   const reason = pools.length === 0 ? 'Their hosts share no other pool' : poolId === '' ? 'Choose a pool' : null
   return (
@@ -45,7 +42,6 @@ export function BulkToPool({ action, noun, description, names, skipped, pools, v
       <Field label="Pool">
         <Select options={pools.map(poolOption)} value={poolId} onChange={setPoolId} placeholder="Choose a pool" />
       </Field>
-      {volumeIds && <UnencryptedNotice volumeIds={volumeIds} poolId={poolId} />}
     </FormDialog>
   )
 }

@@ -1,4 +1,4 @@
-import { ArrowRightLeft, Copy, LogOut, Pin, PowerOff, RotateCcw, ShieldCheck } from 'lucide-react'
+import { ArrowRightLeft, Copy, LogOut, Pin, PowerOff, RotateCcw, ShieldCheck, ShieldOff } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { Notice } from '../ui/Notice.tsx'
 import { byReason, type Plan, type PlanItem, type PlanStep } from './plan.ts'
@@ -12,6 +12,7 @@ const ICONS: Record<PlanStep['kind'], ReactNode> = {
   keep: <Pin className="text-ink-3" />,
   protect: <ShieldCheck className="text-ok" />,
   remove: <LogOut className="text-bad" />,
+  lose: <ShieldOff className="text-bad" />,
 }
 
 /** Further names are collapsed. */
@@ -25,6 +26,22 @@ export function Names({ items }: { items: readonly Pick<PlanItem, 'name' | 'deta
       <summary>{`${names.slice(0, SHOWN).join(', ')} and ${names.length - SHOWN} more`}</summary>
       {names.slice(SHOWN).join(', ')}
     </details>
+  )
+}
+
+/** Items that are whole sentences, one on each line. */
+function Sentences({ items }: { items: readonly PlanItem[] }) {
+  const lines = items.map(({ id, name }) => <p key={id}>{name}</p>)
+  return (
+    <div className="wrap-anywhere text-ink-2">
+      {lines.slice(0, SHOWN)}
+      {lines.length > SHOWN && (
+        <details>
+          <summary>{lines.length - SHOWN} more</summary>
+          {lines.slice(SHOWN)}
+        </details>
+      )}
+    </div>
   )
 }
 
@@ -60,7 +77,9 @@ export function PlanView({ plan: { steps, findings, warnings = [], empty }, rech
   return (
     <>
       {steps.every(({ items }) => items.length === 0) && empty && <p>{empty}</p>}
-      <Steps steps={steps}>{({ items }) => <Names items={items} />}</Steps>
+      <Steps steps={steps}>
+        {({ kind, items }) => (kind === 'lose' ? <Sentences items={items} /> : <Names items={items} />)}
+      </Steps>
       {findings.length > 0 && (
         <ul aria-label="Obstacles" className="flex flex-col gap-2">
           {byReason(findings).map(({ obstacles, affected }) => {

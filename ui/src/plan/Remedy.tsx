@@ -6,7 +6,6 @@ import { useDenied } from '../api/can.ts'
 import { queries } from '../api/queries.ts'
 import { FormError } from '../components/FormError.tsx'
 import { ButtonLink } from '../components/Link.tsx'
-import { losesEncryption } from '../pages/pools/encryption.ts'
 import { type ConfirmRequest, confirm } from '../stores/confirm.ts'
 import { Button } from '../ui/Button.tsx'
 import { Menu, MenuItem } from '../ui/Menu.tsx'
@@ -24,7 +23,7 @@ type Choice = {
   label: string
   hint?: string
   fix: Fix
-  /** Asked first, when the remedy loses something. */
+  /** Asked first, when the remedy interrupts or deletes something. */
   question?: ConfirmRequest | undefined
 }
 
@@ -107,24 +106,17 @@ function Links({ links }: { links: readonly { href: string | undefined; label: s
 
 function MoveDisks(props: Props) {
   const pools = useQuery(queries.pools()).data
-  const volumes = useQuery(queries.volumes()).data
-  if (pools === undefined || volumes === undefined) return null
+  if (pools === undefined) return null
   const ids = new Set(causesOf(props.obstacles).map(({ id }) => id))
-  const from = volumes.filter(({ id }) => ids.has(id)).map(({ config }) => config.poolId)
   const move = `Move ${ids.size === 1 ? 'disk' : 'disks'} to`
   const choices = pools
     .filter(({ config, state }) => config.shared && !config.maintenance && state.status === 'online')
     .sort(byName)
-    .map(({ id, name, state }) => {
-      const message = 'Data that is now encrypted will be readable by anyone with access to this pool’s disks.'
-      const question = { title: `${name} is not encrypted`, message, action: 'Move' }
-      return {
-        label: `${move} ${name}`,
-        hint: `${formatBytes(state.availableBytes)} free`,
-        fix: moveDisksTo(id),
-        question: losesEncryption(pools, from, id) ? question : undefined,
-      }
-    })
+    .map(({ id, name, state }) => ({
+      label: `${move} ${name}`,
+      hint: `${formatBytes(state.availableBytes)} free`,
+      fix: moveDisksTo(id),
+    }))
   if (choices.length === 0) return <Links links={[{ href: paths.pools(), label: 'Create a shared pool' }]} />
   return <Apply {...props} choices={choices} label={`${move} a shared pool`} />
 }

@@ -14,7 +14,7 @@ export type PlanItem = {
 }
 
 export type PlanStep = {
-  kind: 'migrate' | 'restart' | 'stop' | 'copy' | 'keep' | 'protect' | 'remove'
+  kind: 'migrate' | 'restart' | 'stop' | 'copy' | 'keep' | 'protect' | 'remove' | 'lose'
   title: string
   items: readonly PlanItem[]
 }

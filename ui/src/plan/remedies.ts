@@ -1,5 +1,6 @@
 import type { Obstacle, TaskAccepted } from '../../../mgmt/api-types.ts'
 import { api, getTagged } from '../api/client.ts'
+import { isDeclined } from '../api/errors.ts'
 import { isOpen } from '../api/task-state.ts'
 
 /** Waits for a task that a remedy has started. Throws unless it succeeds. */
@@ -62,7 +63,9 @@ export async function fixAll(obstacles: readonly Obstacle[], fix: Fix, onTask: (
       return fix(vmId, [...causes], follow)
     }),
   )
-  const errors = results.flatMap((result): Error[] => (result.status === 'rejected' ? [result.reason] : []))
+  const errors = results.flatMap((result): Error[] =>
+    result.status === 'rejected' && !isDeclined(result.reason) ? [result.reason] : [],
+  )
   if (errors.length > 1) throw new Error([...new Set(errors.map(({ message }) => message))].slice(0, 3).join(' '))
   if (errors[0] !== undefined) throw errors[0]
 }

@@ -1,9 +1,15 @@
 import type { TaskAccepted } from '../../../mgmt/api-types.ts'
-import { toFailure } from '../api/errors.ts'
-import { isRecording } from '../api/recording.ts'
+import { isDeclined, toFailure } from '../api/errors.ts'
+import { settleAll } from '../api/losses.ts'
 import type { PlanItem, PlanStep } from './plan.ts'
 
 type Outcome = Pick<PlanItem, 'taskId' | 'status'>
+
+function outcomeFrom(result: PromiseSettledResult<TaskAccepted>): Outcome {
+  if (result.status === 'fulfilled') return { taskId: result.value.taskId }
+  if (isDeclined(result.reason)) return { status: { tone: 'neutral', label: 'Cancelled' } }
+  return { status: { tone: 'bad', label: 'Failed', message: toFailure(result.reason).message } }
+}
 
 /**
  * Starts a task for each item, in order, and returns the outcomes by id. A refusal does not stop the others, but when
@@ -13,19 +19,14 @@ export async function startEach<T extends { id: string }>(
   items: readonly T[],
   start: (item: T) => Promise<TaskAccepted>,
 ): Promise<ReadonlyMap<string, Outcome>> {
-  // A recorded request never completes, so the loop would only reach the first.
-  if (isRecording()) await Promise.all(items.map(start))
+  const results = await settleAll(items, start, 1)
   const outcomes = new Map<string, Outcome>()
   const errors: unknown[] = []
-  for (const item of items) {
-    try {
-      outcomes.set(item.id, { taskId: (await start(item)).taskId })
-    } catch (error) {
-      errors.push(error)
-      outcomes.set(item.id, { status: { tone: 'bad', label: 'Failed', message: toFailure(error).message } })
-    }
+  for (const [index, result] of results.entries()) {
+    if (result.status === 'rejected') errors.push(result.reason)
+    outcomes.set(items[index]?.id ?? '', outcomeFrom(result))
   }
-  if (errors.length === items.length) throw errors[0]
+  if (errors.length === items.length) throw errors.find(error => !isDeclined(error)) ?? errors[0]
   return outcomes
 }
 

@@ -1,4 +1,5 @@
-import type { Ref } from 'react'
+import { type Ref, useLayoutEffect } from 'react'
+import { noteTypedName } from '../stores/typed-name.ts'
 import { Field } from './Field.tsx'
 import { Input } from './Input.tsx'
 
@@ -6,6 +7,7 @@ type Props = { phrase: string; typed: string; onChange: (typed: string) => void;
 
 /** Asks for a name or a phrase before data is lost. */
 export function TypedPhrase({ phrase, typed, onChange, ref }: Props) {
+  useLayoutEffect(() => (typed === phrase ? noteTypedName() : undefined), [typed, phrase])
   return (
     <Field
       label={

@@ -4,6 +4,7 @@ import { ApiError } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { inProjectOf } from '../../core/api/project-id.ts'
 import { changedMeanwhile } from '../../core/kinds/transaction.ts'
+import { cachedByKey } from '../../core/lib/cached.ts'
 import { newId } from '../../core/lib/id.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -16,9 +17,9 @@ import type { StoragePort } from '../storage.port.ts'
 import { checkGrow, checkNewVolume, missingFile, notReady } from '../storage.rules.ts'
 import type { Volume, VolumeCreate, VolumeUpdate } from '../storage.schema.ts'
 import type { StoredImage, StoredVolume } from '../storage.store.ts'
-import { builtOn } from './layer.rules.ts'
+import { basesOf, builtOn } from './layer.rules.ts'
 import type { Provisioning } from './provisioning.schema.ts'
-import { volumeCache } from './volume.cache.ts'
+import { type SeenVolume, volumeCache } from './volume.cache.ts'
 import { undoVolume } from './volume.undo.ts'
 
 export interface VolumeService
@@ -68,17 +69,27 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     (record.phase === 'creating' ? record.owner : undefined) ?? refOf('volumes', record)
 
   const seen = volumeCache()
+  /** The volumes of a list share one reading of their pool. */
+  const layersIn = cachedByKey(poolId => pools.driverOf(poolId).layers.list(), 0)
+  const withClones = async ({ id, config }: StoredVolume, info: VolumeInfo | undefined) =>
+    info === undefined || isAttached(id) ? info : { ...info, cloneIds: builtOn(await layersIn(config.poolId), id) }
+  const holderOf = (id: string): ResourceRef[] => {
+    const [vm, volume] = [context.usage().usersOfVolume(id)[0], volumes.find(id)]
+    return vm ? [vm] : volume ? [refOf('volumes', volume)] : []
+  }
 
   const view = async (record: StoredVolume): Promise<Volume> => {
     let format: DiskFile['format'] = record.config.file?.format ?? 'qcow2'
     let problem: string | null = null
-    let info: Pick<VolumeInfo, 'allocatedBytes' | 'files' | 'missing'> | undefined
+    let info: Pick<SeenVolume, 'allocatedBytes' | 'files' | 'missing' | 'cloneIds'> | undefined
     try {
       const driver = driverOf(record)
       const current = driver.currentFile(record)
       format = current.format
       if (record.phase === 'ready') {
-        const found = await seen.read(record.id, current.path, () => driver.volumeInfo(record))
+        const found = await seen.read(record.id, current.path, async () =>
+          withClones(record, await driver.volumeInfo(record)),
+        )
         // Until a slow pool responds, the current file is taken from the record.
         info = found === undefined ? { allocatedBytes: 0, files: [current.path], missing: undefined } : found.info
         problem = missingFile(info === undefined ? current.path : info.missing)
@@ -91,6 +102,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         problem = 'Its file cannot be read. Check the disks of the host.'
       }
     }
+    const linkedClones = info?.cloneIds?.flatMap(holderOf) ?? []
     return {
       id: record.id,
       name: record.name,
@@ -101,6 +113,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
         allocatedBytes: info?.allocatedBytes ?? 0,
         files: info?.files ?? [],
         attachedTo: context.usage().usersOfVolume(record.id)[0] ?? null,
+        ...(linkedClones.length > 0 && { linkedClones }),
         taskId: taskOn(context, lockedResource(record).id),
         problem,
       },
@@ -188,9 +201,11 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     if (record === undefined) return
     await pools.usable(record.config.poolId)
     // The caller has checked this, but it is checked again: other disks would be lost with these files.
-    if (builtOn(await driverOf(record).layers.list(), id).length > 0)
+    const layers = await driverOf(record).layers.list()
+    if (builtOn(layers, id).length > 0)
       throw new ApiError('in_use', `Linked clones depend on "${record.name}". Delete them first.`)
     await forget(await volumes.update(id, { phase: 'deleting' }))
+    for (const baseId of basesOf(layers, id)) changed(baseId, 'updated')
   }
 
   return {

@@ -23,14 +23,6 @@ export const canEncrypt = (source: PoolSource): boolean =>
 /** The host's own pool is encrypted with the host, and has no passphrase of its own. */
 export const hasPassphrase = ({ config }: Pool): boolean => needsPassphrase(config.source)
 
-/** Whether data from one of the pools `fromIds` would be stored without encryption in the pool `toId`. */
-export function losesEncryption(pools: readonly Pool[], fromIds: readonly string[], toId: string | null): boolean {
-  const to = pools.find(({ id }) => id === toId)
-  return (
-    to !== undefined && !to.state.encrypted && pools.some(({ id, state }) => state.encrypted && fromIds.includes(id))
-  )
-}
-
 export type FormerPool = { id: string; disks: HostDisk[]; source: PoolSource }
 type OnDisks = NonNullable<HostDisk['formerEncryptedPool']>['type']
 

@@ -12,7 +12,6 @@ import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { RadioCards } from '../../ui/RadioCards.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { UnencryptedNotice, volumeIdsOf } from '../pools/UnencryptedNotice.tsx'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { accessIssues, accessOf, CloneAccess } from './CloneAccess.tsx'
 import { addressProblem, addressRequest, CloneAddresses } from './CloneAddresses.tsx'
@@ -144,7 +143,6 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
           />
         </Field>
       )}
-      {kind === 'full' && <UnencryptedNotice volumeIds={volumeIdsOf([vm])} poolId={poolId} />}
       {byAgent && (
         <Checkbox
           label="New host name, machine ID and SSH host keys"

@@ -35,8 +35,10 @@ export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) 
   const related = check.data ?? []
   const [only] = vms
   const single = vms.length === 1 && only !== undefined
-  const disks = vms.reduce((sum, vm) => sum + vm.config.disks.length, 0)
-  const isBlocked = withDisks && remainingClones(related).length > 0
+  const all = vms.flatMap(vm => vm.config.disks)
+  const attached = all.filter(disk => disk.attached).length
+  const disks = all.length - attached
+  const isBlocked = withDisks && disks > 0 && remainingClones(related).length > 0
   const blocked = 'Delete the linked clones first, or keep the disks'
   return (
     <PlanDialog
@@ -62,6 +64,12 @@ export function DeleteVmsDialog({ vms, skipped = 0, onClose, onDelete }: Props) 
           label={`Also delete ${single ? 'its' : 'their'} ${disks === 1 ? 'disk' : plural(disks, 'disk')}`}
           hint={isBlocked ? <span className="text-bad">{blocked}.</span> : diskHint(disks, withDisks)}
         />
+      )}
+      {attached > 0 && (
+        <p className="text-ink-2">
+          {attached === 1 ? '1 volume that was only attached is' : `${attached} volumes that were only attached are`}{' '}
+          kept.
+        </p>
       )}
     </PlanDialog>
   )

@@ -9,10 +9,10 @@ import { TagInput } from './TagInput.tsx'
 import { changedTags, countTags, type TagChange } from './tags.ts'
 import { vmApi } from './vm-api.ts'
 
-type Props = { vms: readonly Vm[]; onClose: () => void; onSave: (change: TagChange) => void }
+type Props = { vms: readonly Vm[]; isPending: boolean; onClose: () => void; onSave: (change: TagChange) => void }
 
 /** Adds tags to several VMs, and removes those that they have. */
-export function EditTags({ vms, onClose, onSave }: Props) {
+export function EditTags({ vms, isPending, onClose, onSave }: Props) {
   const [add, setAdd] = useState<readonly string[]>([])
   const [remove, setRemove] = useState<readonly string[]>([])
   const current = useMemo(() => countTags(vms), [vms])
@@ -25,6 +25,7 @@ export function EditTags({ vms, onClose, onSave }: Props) {
       title={`Edit the tags of ${vms.length === 1 ? vms[0]?.name : plural(vms.length, 'VM')}`}
       action="Save"
       reason={reason}
+      submit={{ isPending, error: null, isChanged: reason === null }}
       onSubmit={() => onSave({ add, remove })}
     >
       <NameList names={vms.map(vm => vm.name)} />

@@ -8,12 +8,13 @@ import { startEach, withOutcomes } from '../../plan/start-each.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { plural } from '../../util/units.ts'
-import { UnencryptedNotice, volumeIdsOf } from '../pools/UnencryptedNotice.tsx'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { useDiskMove } from '../volumes/useDiskMove.ts'
 import { vmApi } from './vm-api.ts'
 import { poolsOfHosts } from './vm-pools.ts'
 import { isOn } from './vm-state.ts'
+
+const volumeIdsOf = (vms: readonly Vm[]) => vms.flatMap(({ config }) => config.disks.map(({ volumeId }) => volumeId))
 
 /** Whether there are several pools for the disks of VMs. */
 export const useHasOtherPools = (): boolean =>
@@ -69,7 +70,6 @@ export function MoveToPool({ onClose, onMoved, ...props }: Props) {
       <Field label="Pool">
         <Select options={others.map(poolOption)} value={poolId} onChange={setPoolId} placeholder="Choose a pool" />
       </Field>
-      <UnencryptedNotice volumeIds={[...used]} poolId={poolId} />
     </PlanDialog>
   )
 }

@@ -12,11 +12,19 @@ import { paths } from '../../util/paths.ts'
 import { folderChoices } from './folders/FolderDialogs.tsx'
 import { NO_FOLDER } from './folders/folder-tree.ts'
 import { useFolders } from './folders/useFolders.ts'
+import { PROTECTIONS } from './protections.tsx'
 import { TagFilter } from './TagFilter.tsx'
-import { filterChoices, TEMPLATE, type VmFilter } from './vm-filter.ts'
+import { filterChoices, isNarrowed, TEMPLATE, type VmFilter } from './vm-filter.ts'
 import { POWER_LABELS } from './vm-state.ts'
 
 const POWERS = Object.entries({ ...POWER_LABELS, [TEMPLATE]: 'Template' }).map(([value, label]) => ({ value, label }))
+
+const PROTECTED = ['With', 'Without'].flatMap(word =>
+  Object.entries(PROTECTIONS).map(([kind, { label }]) => ({
+    value: word === 'With' ? kind : `no-${kind}`,
+    label: `${word} ${label.toLowerCase()}`,
+  })),
+)
 
 /** The filter of the list, in the URL. */
 export function useVmFilter() {
@@ -24,13 +32,13 @@ export function useVmFilter() {
   const [host, setHost] = useSearchParam('host', '')
   const [pool, setPool] = useSearchParam('pool', '')
   const [network] = useSearchParam('network', '')
+  const [protection, setProtection] = useSearchParam('protection', '')
   const [tags, setTags] = useSearchList('tag')
   const [wanted, setFolder] = useSearchParam('folder', '')
   const folders = useQuery(queries.folders()).data
   const isGone = folders !== undefined && wanted !== NO_FOLDER && !folders.some(({ id }) => id === wanted)
-  const filter: VmFilter = { power, host, pool, network, tags, folder: isGone ? '' : wanted }
-  const isNarrowed = Boolean(power || host || pool || network || tags.length)
-  return { filter, isNarrowed, setPower, setHost, setPool, setTags, setFolder }
+  const filter: VmFilter = { power, host, pool, network, protection, tags, folder: isGone ? '' : wanted }
+  return { filter, isNarrowed: isNarrowed(filter), setPower, setHost, setPool, setProtection, setTags, setFolder }
 }
 
 /** Shows all VMs of the current folder again. */
@@ -92,6 +100,13 @@ export function VmFilters({ vms, with: { filter, ...set }, canClear, screens }: 
           options={[any('Any pool'), ...pools.map(({ id, name }) => ({ value: id, label: name }))]}
         />
       )}
+      <Select
+        aria-label="Protection"
+        className="w-34 max-sm:hidden"
+        value={filter.protection ?? ''}
+        onChange={set.setProtection}
+        options={[any('Any protection'), ...PROTECTED]}
+      />
       <TagFilter tags={choices.tags} chosen={filter.tags} onChange={set.setTags} />
       {canClear && <ClearFilters folder={filter.folder} />}
       <IconButton

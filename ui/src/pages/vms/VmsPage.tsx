@@ -43,17 +43,17 @@ export function VmsPage() {
   usePage('Virtual machines')
   const { query, vms } = useVms()
   const narrowing = useVmFilter()
-  const { power, host, pool, network = '', tags, folder } = narrowing.filter
+  const { power, host, pool, network = '', protection = '', tags, folder } = narrowing.filter
   const volumes = useQuery({ ...queries.volumes(), enabled: pool !== '' }).data
   const folders = useFolders()
   const [layout, setLayout] = useSearchParam('layout', 'list')
   const complete = query.data !== undefined
   const rows = useMemo(() => {
     if (pool !== '' && volumes === undefined) return undefined
-    const passing = vms && filterVms(vms, { power, host, pool, network, tags, folder }, folders, volumes)
+    const passing = vms && filterVms(vms, { power, host, pool, network, protection, tags, folder }, folders, volumes)
     // No match among the first rows does not mean that there is none.
     return passing?.length === 0 && !complete ? undefined : passing
-  }, [vms, complete, power, host, pool, network, volumes, tags, folder, folders])
+  }, [vms, complete, power, host, pool, network, protection, volumes, tags, folder, folders])
   if (query.isError && vms === undefined) return <QueryError query={query} what="the virtual machines" page />
 
   const showsScreens = layout === 'screens' && rows !== undefined && rows.length > 0

@@ -1,9 +1,14 @@
-import { toFailure } from '../../api/errors.ts'
-import { isRecording } from '../../api/recording.ts'
+import { isDeclined, toFailure } from '../../api/errors.ts'
+import { settleAll } from '../../api/losses.ts'
 import { showToast } from '../../stores/toast.ts'
 import { plural } from '../../util/units.ts'
 
-export type BulkResult = { done: number; failed: { name: string; message: string }[] }
+export type BulkResult = {
+  done: number
+  failed: { name: string; message: string }[]
+  /** The user has not accepted the losses of some items. */
+  isDeclined?: true
+}
 
 /** Low enough not to delay other requests, high enough to finish a hundred VMs quickly. */
 const MAX_CONCURRENT = 6
@@ -15,19 +20,13 @@ export async function inBulk<T extends { name: string }>(
   atOnce = MAX_CONCURRENT,
 ): Promise<BulkResult> {
   const result: BulkResult = { done: 0, failed: [] }
-  const queue = items.values()
-  const worker = async () => {
-    for (const item of queue) {
-      try {
-        await run(item)
-        result.done++
-      } catch (error) {
-        result.failed.push({ name: item.name, message: toFailure(error).message })
-      }
-    }
+  const outcomes = await settleAll(items, run, atOnce)
+  for (const [index, { name }] of items.entries()) {
+    const outcome = outcomes[index]
+    if (outcome?.status !== 'rejected') result.done++
+    else if (isDeclined(outcome.reason)) result.isDeclined = true
+    else result.failed.push({ name, message: toFailure(outcome.reason).message })
   }
-  // A recorded request never completes, so each needs a worker of its own.
-  await Promise.all(Array.from({ length: isRecording() ? items.length : Math.min(atOnce, items.length) }, worker))
   return result
 }
 

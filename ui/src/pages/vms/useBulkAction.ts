@@ -8,8 +8,12 @@ export type BulkWork = { what: string; vms: readonly Vm[]; run: (vm: Vm) => Prom
 export function useBulkAction(onDone: () => void) {
   return useAction({
     title: 'Bulk action',
-    run: async ({ what, vms, run }: BulkWork) => reportBulk(await inBulk(vms, run), what),
+    run: async ({ what, vms, run }: BulkWork) => {
+      const result = await inBulk(vms, run)
+      reportBulk(result, what)
+      return result
+    },
     refresh: [['vms'], ['tasks']],
-    onSuccess: onDone,
+    onSuccess: ({ isDeclined }) => isDeclined || onDone(),
   })
 }

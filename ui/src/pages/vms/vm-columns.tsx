@@ -17,6 +17,7 @@ import {
   formatPercent,
   formatRate,
 } from '../../util/units.ts'
+import { ProtectionIcons, protectionsText } from './protections.tsx'
 import { UsageBar } from './UsageBar.tsx'
 import { VmStatus } from './VmStatus.tsx'
 import { isOn, stateView, uptimeSeconds } from './vm-state.ts'
@@ -201,6 +202,15 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
     from: 'lg',
     value: vm => vm.state.addresses.join(' '),
     cell: vm => <Addresses vm={vm} />,
+  },
+  {
+    id: 'protections',
+    header: 'Protection',
+    width: '7rem',
+    from: 'lg',
+    search: false,
+    value: protectionsText,
+    cell: vm => <ProtectionIcons vm={vm} />,
   },
   {
     id: 'uptime',

@@ -11,6 +11,8 @@ export type VmFilter = {
   host: string
   pool: string
   network?: string
+  /** A protection that the VM has, or after `no-`, one that it lacks. */
+  protection?: string
   tags: readonly string[]
   folder: string
 }
@@ -22,6 +24,16 @@ function inFolder(vms: readonly Vm[], folder: string, folders: readonly Folder[]
   return vms.filter(vm => ids.has(vm.config.folderId ?? ''))
 }
 
+/** Whether it filters by more than the folder. */
+export const isNarrowed = ({ power, host, pool, network, protection, tags }: VmFilter): boolean =>
+  Boolean(power || host || pool || network || protection || tags.length)
+
+/** A VM whose protections are not reported counts as lacking them, so that a search for gaps does not miss it. */
+function hasProtection({ state }: Vm, wanted: string): boolean {
+  const has = state.protections?.some(kind => kind === wanted.replace(/^no-/, '')) ?? false
+  return has !== wanted.startsWith('no-')
+}
+
 /** The VMs that match the filter. Those of a folder are also in its parent folders. `volumes` tell what is in a pool. */
 export function filterVms(
   vms: readonly Vm[],
@@ -30,7 +42,7 @@ export function filterVms(
   volumes: readonly Pick<Volume, 'id' | 'config'>[] = [],
 ): readonly Vm[] {
   const filed = inFolder(vms, filter.folder, folders)
-  if (!filter.power && !filter.host && !filter.pool && !filter.network && filter.tags.length === 0) return filed
+  if (!isNarrowed(filter)) return filed
   const inPool = new Set(volumes.filter(({ config }) => config.poolId === filter.pool).map(({ id }) => id))
   return filed.filter(
     vm =>
@@ -38,6 +50,7 @@ export function filterVms(
       (!filter.network || vm.config.nics.some(nic => nic.networkId === filter.network)) &&
       (!filter.host || vm.state.hostId === filter.host) &&
       (!filter.pool || vm.config.disks.some(disk => inPool.has(disk.volumeId))) &&
+      (!filter.protection || hasProtection(vm, filter.protection)) &&
       filter.tags.every(tag => vm.config.tags.includes(tag)),
   )
 }

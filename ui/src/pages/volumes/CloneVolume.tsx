@@ -9,7 +9,6 @@ import { Field } from '../../ui/Field.tsx'
 import { Input } from '../../ui/Input.tsx'
 import { Select } from '../../ui/Select.tsx'
 import { freeName, nameProblem, takenNames } from '../names.ts'
-import { UnencryptedNotice } from '../pools/UnencryptedNotice.tsx'
 import { leastGiB, wholeNumber } from '../vms/create/draft.ts'
 import { poolOption } from './PoolField.tsx'
 import { type Provisioning, ProvisioningField } from './ProvisioningField.tsx'
@@ -110,7 +109,6 @@ export function CloneVolume({ volume, snapshot, children, onClose }: Props) {
         value={provisioning ?? volume.config.provisioning ?? 'thin'}
         onChange={setProvisioning}
       />
-      <UnencryptedNotice volumeIds={[volume.id]} poolId={poolId} />
     </FormDialog>
   )
 }

@@ -7,7 +7,6 @@ import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { withOutcomes } from '../../plan/start-each.ts'
 import { Field } from '../../ui/Field.tsx'
 import { Select } from '../../ui/Select.tsx'
-import { UnencryptedNotice } from '../pools/UnencryptedNotice.tsx'
 import { poolOption } from './PoolField.tsx'
 import { type Provisioning, ProvisioningField } from './ProvisioningField.tsx'
 import { useDiskMove } from './useDiskMove.ts'
@@ -62,7 +61,6 @@ export function MoveVolume({ volume, onClose }: { volume: Volume; onClose: () =>
           onChange={setProvisioning}
         />
       )}
-      <UnencryptedNotice volumeIds={[volume.id]} poolId={chosen} />
     </PlanDialog>
   )
 }

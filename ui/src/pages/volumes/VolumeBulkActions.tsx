@@ -66,7 +66,6 @@ export function VolumeBulkActions({ selected, clear }: { selected: Volume[]; cle
           description="They are copied to the other pool, then deleted from their current pool. Running VMs keep running, but cannot be changed or stopped in the meantime."
           names={movable.able.map(({ name }) => name)}
           skipped={movable.skipped}
-          volumeIds={movable.able.map(({ id }) => id)}
           pools={poolsForAll(movable.able, pools)}
           onClose={close}
           onChoose={poolId => move.mutate(poolId)}

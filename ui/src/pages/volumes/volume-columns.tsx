@@ -18,7 +18,7 @@ export function volumeView({ state }: Volume): { tone: Tone; label: string; busy
     return { tone: 'info', label: state.phase === 'creating' ? 'Creating' : 'Deleting', busy: true }
   }
   if (state.problem !== null) return { tone: 'warn', label: 'Problem', busy: state.taskId !== null }
-  return state.attachedTo
+  return state.attachedTo || state.linkedClones
     ? { tone: 'ok', label: 'In use', busy: state.taskId !== null }
     : { tone: 'neutral', label: 'Free', busy: state.taskId !== null }
 }
@@ -111,7 +111,12 @@ export function volumeColumns(pools: readonly Pool[], actions: (volume: Volume) 
       width: '11rem',
       from: 'md',
       value: volume => volume.state.attachedTo?.name,
-      cell: volume => <UsedBy refs={volume.state.attachedTo ? [volume.state.attachedTo] : []} />,
+      cell: ({ state: { attachedTo, linkedClones = [] } }) => (
+        <>
+          {linkedClones.length > 0 && <span className="text-ink-2">Base of </span>}
+          <UsedBy refs={attachedTo ? [attachedTo] : linkedClones} />
+        </>
+      ),
     },
     {
       id: 'created',

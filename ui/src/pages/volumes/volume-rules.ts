@@ -16,6 +16,7 @@ export function whyTaken(volume: Pick<Volume, 'state'>): string | null {
 
 /** Why a volume cannot be deleted; null when it can. An incomplete one without a task can be deleted. */
 export function whyNotDelete({ state }: Pick<Volume, 'state'>): string | null {
+  if (state.linkedClones) return 'Linked clones depend on it: delete them first'
   return whyTaken({ state: state.taskId === null ? { ...state, phase: 'ready' } : state })
 }
 

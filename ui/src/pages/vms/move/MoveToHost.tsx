@@ -13,7 +13,6 @@ import { RadioCards } from '../../../ui/RadioCards.tsx'
 import { Select } from '../../../ui/Select.tsx'
 import { byName } from '../../../util/sort.ts'
 import { formatBytes, plural } from '../../../util/units.ts'
-import { UnencryptedNotice, volumeIdsOf } from '../../pools/UnencryptedNotice.tsx'
 import { BANDWIDTH_ERROR, parseBandwidth } from './bandwidth.ts'
 import { migrateLabel, migrationPlan } from './migration-plan.ts'
 import { type Candidate, type Choice, hostsFor, type MovePlan, planMove } from './move-plan.ts'
@@ -171,7 +170,6 @@ export function MoveToHost({ hostId, destination, onClose, onMoved, ...props }: 
         {plan.copiedDisks > 0 && <Pool plan={plan} onChange={poolId => setChoice({ ...choice, poolId })} />}
         {hasTraffic && <Bandwidth text={bandwidthText} onChange={setBandwidth} />}
       </div>
-      <UnencryptedNotice volumeIds={volumeIdsOf(vms)} poolId={plan.poolId} />
       {canPostCopy && (
         <Checkbox
           label="Allow post-copy"

@@ -12,6 +12,7 @@ import { PropertiesTable } from '../../../ui/PropertiesTable.tsx'
 import { paths } from '../../../util/paths.ts'
 import { formatMiB, formatPercent, plural } from '../../../util/units.ts'
 import { useNextRuns } from '../../schedules/useNextRuns.tsx'
+import { ProtectionBadges } from '../protections.tsx'
 import { uptimeSeconds } from '../vm-state.ts'
 
 function Uptime({ vm }: { vm: Vm }) {
@@ -60,6 +61,7 @@ export function VmProperties({ vm }: { vm: Vm }) {
           { label: 'Virtualisation', value: config.hardwareVirtualisation ? 'Hardware' : 'Emulation (slow)' },
           { label: 'Starts with host', value: config.autostart ? 'Yes' : 'No' },
           nextRuns.length === 0 ? null : { label: 'Scheduled', value: nextRuns },
+          state.protections === undefined ? null : { label: 'Protection', value: <ProtectionBadges vm={vm} /> },
           state.highAvailability === undefined
             ? null
             : {
