@@ -37,6 +37,8 @@ async function uploadHaltingDisk(context: StageContext): Promise<string> {
 
 /** Creates and starts `count` VMs with a disk and an adapter each, and waits until all guests have halted. */
 export async function startIdleVms(context: StageContext, count: number): Promise<void> {
+  // The guests touch almost none of their memory.
+  await context.api.change('PUT', '/api/v1/settings/memory', { limitPercent: null })
   const sourceImageId = await uploadHaltingDisk(context)
   const nics = [{ networkId: 'uplink' }]
   const names = Array.from({ length: count }, (_, index) => `idle-${index + 1}`)

@@ -46,13 +46,15 @@ function budgetStage(context: StageContext): void {
     return page.getByRole('alertdialog').or(page.getByRole('dialog'))
   }
 
-  it('asks before a start above the budget, and then raises an alert', async () => {
+  it('refuses a start above the budget; without a limit, it asks and then raises an alert', async () => {
     await setUsed(context, 20)
     await restartService(context, 'tail -n +4 /proc/meminfo >>/run/meminfo && mount --bind /run/meminfo /proc/meminfo')
     for (const name of ['first', 'second']) await context.createVm({ name, memoryMiB: 2048, autostart: true })
     await context.act('first', 'start')
     await context.act('first', 'pause')
-    expect((await hostState(context)).memory).toMatchObject({ promisedMiB: 2128, budgetMiB: 3502, limitPercent: null })
+    expect((await hostState(context)).memory).toMatchObject({ promisedMiB: 2128, budgetMiB: 3502, limitPercent: 100 })
+    expect((await context.api.call('POST', '/api/v1/vms/second/actions/start')).status).toBe(409)
+    await setMemory(context, { limitPercent: null })
 
     const question = await startInUi('second')
     await question.getByText(`${HOST_NAME} would exceed its memory budget of 3.5 GiB by 754 MiB.`).waitFor()

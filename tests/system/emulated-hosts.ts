@@ -84,6 +84,8 @@ export class EmulatedHosts extends ThreeHosts<EmulatedMachine> {
     await plugAdapter(this.first, 'segment', '52:54:00:00:00:31')
     await this.connectSegment()
     await until('the first host responds', () => this.logIn().then(() => true), soon)
+    // Beside Ceph, or after a failover, hosts of this size have no budget for their guests.
+    if (image === undefined) await this.api.change('PUT', '/api/v1/settings/memory', { limitPercent: null })
   }
 
   private async startClock(since?: number): Promise<void> {

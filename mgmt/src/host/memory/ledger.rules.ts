@@ -22,7 +22,7 @@ export interface MemoryAccount extends Omit<Charge, 'memoryMiB'> {
   readonly givenMemoryMiB: number
   /** What the host keeps for itself and for Ceph. Hosts of earlier versions do not report it. */
   readonly reservedMiB?: number | undefined
-  /** Null until an administrator sets a limit. */
+  /** Null without a limit. */
   readonly limitPercent?: number | null | undefined
 }
 
@@ -43,7 +43,7 @@ const PER_CPU_MIB = 8
 const PAGE_TABLES = 1 / 256
 /** Snapshots come and go, so every disk counts with one overlay. */
 const FILES_PER_DISK = 2
-/** Without a limit, a host takes guests until only this much is left, so an update costs no cluster any capacity. */
+/** Without a limit, a host takes guests until only this much is left. */
 const LEAST_RESERVE_MIB = 1_024
 
 /** Huge pages and the memory of a VM with PCI devices are allocated at its start, and never given back. */

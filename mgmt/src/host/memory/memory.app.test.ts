@@ -28,8 +28,14 @@ const act = (name: string, action: string) => api.send('POST', `/vms/${name}/act
 const setLimit = async (limitPercent: number | null) =>
   expect((await api.send('PUT', '/settings/memory', { limitPercent })).json()).toMatchObject({ limitPercent })
 
-it('without a limit, a start above the budget succeeds, with a warning before and an alert after it', async () => {
+it('a start above the budget is refused by default', async () => {
   for (const name of ['a', 'b']) await api.completed(act(name, 'start'))
+  expect((await act('c', 'start')).json()).toMatchObject(REFUSED)
+  expect((await api.get('/settings/memory')).limitPercent).toBe(100)
+})
+
+it('without a limit, a start above the budget succeeds, with a warning before and an alert after it', async () => {
+  await setLimit(null)
   expect((await act('c', 'start?dryRun=true')).json().memoryWarning).toMatch(/^alpha would exceed its memory budget/)
   await api.completed(act('c', 'start'))
   expect(await ledger()).toMatchObject({ promisedMiB: 3 * (LARGE.memoryMiB + 282), limitPercent: null })

@@ -1,10 +1,12 @@
 import { z } from 'zod'
 import { Id, Timestamp } from '../../core/api/common.schema.ts'
 
+export const MAX_LIMIT_PERCENT = 400
+
 /** How far hosts may overcommit their memory, and how they get it back. */
 export const MemorySettings = z.strictObject({
-  limitPercent: z.number().int().min(100).max(400).nullable().meta({
-    description: 'of its memory for VMs that a host may promise; null only raises an alert above 100',
+  limitPercent: z.number().int().min(100).max(MAX_LIMIT_PERCENT).nullable().meta({
+    description: 'of its memory for VMs that a host may promise, 100 by default; null only raises an alert above 100',
   }),
   ksm: z.boolean().meta({ description: 'merge identical pages of VMs in the default project when memory is short' }),
   ballooning: z.boolean().meta({ description: 'take memory that guests can spare when memory is short' }),

@@ -1,5 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
+import { openSingleton } from '../../core/kinds/record-store.ts'
+import { MEMORY_DEFAULTS, memoryRecord } from '../../host/memory/memory.kind.ts'
 import { newId } from '../../core/lib/id.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import { networkKind } from '../../network/network.kind.ts'
@@ -18,6 +20,7 @@ const CPUS = [1, 2, 2, 4, 8]
 const GIB = 1024 ** 3
 /** Further VMs have no disks, because they only serve to make lists long. */
 const WITH_DISKS = 60
+const FITTING_PER_HOST = 30
 
 /** A reproducible choice for a text. */
 const pick = <T>(choices: readonly [T, ...T[]] | readonly T[], text: string): T | undefined =>
@@ -96,6 +99,9 @@ async function makeVms(
     const make = (name: string) => records.create({ name, config: configFor(name, networkIds), phase: 'ready', hostId })
     made.push(await withFreeName(name, hostId, make))
   }
+  // Long lists need more VMs than the hosts have memory for.
+  if (count > FITTING_PER_HOST * ports.hosts.hostIds().length)
+    await openSingleton(core.store, memoryRecord).put({ ...MEMORY_DEFAULTS, limitPercent: null }, 0)
   await giveDisks(core, ports, records, made.slice(0, WITH_DISKS))
 }
 
