@@ -16,6 +16,7 @@ import { isSameVlans } from '../../network/vlan.rules.ts'
 import { siteKind } from '../../sites/site.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { JoinInventory } from './join.schema.ts'
+import { planSelections, type Selections } from './selections.rules.ts'
 import { planTwins } from './twins.rules.ts'
 
 export interface JoiningHost {
@@ -24,6 +25,8 @@ export interface JoiningHost {
   /** The name that the administrator has chosen for it. */
   newName?: string | undefined
   records: readonly RawRecord[]
+  /** It is a member that has missed a forced quorum, so its tags mean the same. */
+  isReturning?: boolean
   isOff(vmId: string): boolean
 }
 
@@ -33,6 +36,7 @@ export interface RecordPlan {
   /** The name of the joining host in the cluster. */
   hostName: string
   isWitness?: boolean
+  exclusions?: Selections['exclusions'] | undefined
   changes: string[]
   obstacles: string[]
 }
@@ -164,8 +168,14 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
     changes.push(`The ${noun} "${before}" is renamed to "${name}", because its name is in use.`)
     return { ...value, name }
   }
+  const selections = host.isReturning
+    ? undefined
+    : planSelections(inventory, host.records, record => inventory.names.includes(knownKey(record)))
+  changes.push(...(selections?.changes ?? []))
+  obstacles.push(...(selections?.obstacles ?? []))
   const records = own
     .filter(({ id }) => !merged.has(id))
+    .map(record => selections?.pinned.get(record) ?? record)
     .map(record => ({ ...record, value: replaceIn(rename(record), replacements) }))
   for (const router of host.records.filter(({ kind }) => kind === routerKind.name))
     changes.push(
@@ -173,7 +183,7 @@ export function recordPlan(inventory: JoinInventory, host: JoiningHost): RecordP
     )
   if (host.records.some(({ kind, id }) => kind === 'settings' && id === 'administrator'))
     changes.push('The accounts and API tokens of this host are removed. You log in with the accounts of the cluster.')
-  return { records, hostName, changes, obstacles }
+  return { records, hostName, exclusions: selections?.exclusions, changes, obstacles }
 }
 
 /** Compatible versions of stored formats. */

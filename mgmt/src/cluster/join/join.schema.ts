@@ -58,6 +58,10 @@ export const JoinInventory = z.object({
     .optional(),
   /** Names of uplinks and subnets of host networks; absent if the cluster has never had any. */
   hostNetworks: z.object({ uplinks: z.array(z.string()), subnets: z.array(z.string()) }).optional(),
+  /** The schedules that select VMs by tag. Earlier versions do not send them. */
+  schedules: z
+    .array(z.object({ id: Id, name: z.string(), tags: z.array(z.string()), excludedVmIds: z.array(Id) }))
+    .optional(),
 })
 export type JoinInventory = z.infer<typeof JoinInventory>
 

@@ -2,8 +2,10 @@ import { ApiError } from '../../core/api/errors.ts'
 import { deletesOf, keyOfRecord, putsOf, readShared, recordsIn } from '../../core/kinds/raw-records.ts'
 import { headerOf, kindOf, type RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
+import { vmScheduleKind } from '../../vms/schedule/vm-schedule.kind.ts'
 import type { RecordPlan } from '../join/join.plan.ts'
 import type { JoinAdmission, JoinInventory } from '../join/join.schema.ts'
+import { withConfig } from '../join/selections.rules.ts'
 import { commitInBatches } from '../records/batches.ts'
 import { notePresent } from '../records/bring-records.ts'
 import { becomeMember, openCurrentCopy } from '../records/current-copy.ts'
@@ -75,7 +77,14 @@ export async function enterCluster(
     const replaced = recordsIn(entries).filter(each => keys.has(keyOfRecord(each)))
     refuseToReplace(replaced)
     const formerNames = deletesOf(replaced).filter(({ key }) => !keys.has(key))
-    return (await commitInBatches(cluster, [...puts, ...formerNames], entries)) ? planned : undefined
+    // They come first: a schedule may be due as soon as a VM has arrived.
+    const exclusions = recordsIn(entries).flatMap(each => {
+      const excludedVmIds = planned.exclusions?.get(each.id)
+      return excludedVmIds && each.kind === vmScheduleKind.name ? withConfig(each, { excludedVmIds }) : []
+    })
+    return (await commitInBatches(cluster, [...putsOf(exclusions), ...puts, ...formerNames], entries))
+      ? planned
+      : undefined
   }
 
   let done: RecordPlan | undefined

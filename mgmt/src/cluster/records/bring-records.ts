@@ -34,7 +34,8 @@ function recordsToWrite(plan: ReturnPlan, host: Host, atHome: readonly RawRecord
   const missing = withoutKnown(withFollowers(used, atHome), staying).filter(
     ({ id }) => !inventory.bridged.some(network => network.id === id),
   )
-  return recordPlan(inventory, { ...host, records: [...plan.records, ...missing], isOff: () => true }).records
+  const records = [...plan.records, ...missing]
+  return recordPlan(inventory, { ...host, records, isReturning: true, isOff: () => true }).records
 }
 
 const put = (key: string, value: unknown): Operation => ({ op: 'put', key, value })

@@ -16,6 +16,7 @@ import { hostNetworkInventory } from '../../network/host-networks/joining.rules.
 import { poolKind } from '../../storage/storage.kind.ts'
 import { bridgedOf, knownKey, macsOf } from '../join/join.plan.ts'
 import type { JoinInventory } from '../join/join.schema.ts'
+import { schedulesIn } from '../join/selections.rules.ts'
 import { resourcesOf } from '../join/twins.rules.ts'
 import { memberRecord } from '../membership/member.kind.ts'
 
@@ -102,5 +103,6 @@ export function inventoryOf(entries: readonly Entry[], joiningId: string): JoinI
     bridged: records.flatMap(record => bridgedOf(record) ?? []),
     resources: resourcesOf(records.filter(record => ownerOf(record) !== undefined && !isForAll(record))),
     ...hostNetworkInventory(records),
+    schedules: schedulesIn(records),
   }
 }
