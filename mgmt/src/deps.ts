@@ -217,7 +217,6 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
     directory,
     signal: closing.signal,
     held: heldResources(core, features),
-    hasStrictTransfers: () => security.current().strictTransfers,
   })
   holders = access.holderNamed
   const seed = await installerSeed(join(config.stateDir, 'seed.json'), log)

@@ -62,7 +62,7 @@ import type {
 } from './storage/storage.port.ts'
 import type { CephNetworkPort } from './storage/types/ceph/network.port.ts'
 import type { VmBackupPort } from './vms/backup/backup.port.ts'
-import type { FailoverPort, LostStoragePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
+import type { FailoverPort, LostStoragePort, RescuePort, TakeOverPreviewPort } from './vms/failover/failover.port.ts'
 import type { IncomingVmPort } from './vms/incoming/incoming.port.ts'
 import type { VmMovePort } from './vms/migration/migration.port.ts'
 import type { RecoverableVmPort } from './vms/recoverable/recoverable.port.ts'
@@ -131,7 +131,7 @@ export interface Ports {
   readonly replicas: ReplicaPort
   readonly recovery: RecoveryPort
   readonly vmMoves: VmMovePort
-  readonly failover: FailoverPort & LostStoragePort & TakeOverPreviewPort
+  readonly failover: FailoverPort & LostStoragePort & RescuePort & TakeOverPreviewPort
   readonly protection: ProtectionPort & RegistrationPort
   readonly protections: ProtectionsPort
   readonly guestShutdown: GuestShutdownPort

@@ -14,7 +14,7 @@ interface Request {
 
 /** One request for each place where a setting of feature level 5 can be given. They can change what `populate` has stored. */
 async function requestsOfLevel5(_api: ApiClient, _vmName: string): Promise<Request[]> {
-  return []
+  return [{ method: 'POST', path: '/cluster/rolling-restart', body: { force: true }, onlyRefused: true }]
 }
 
 const send = (api: ApiClient, { method, path, body }: Request) =>

@@ -71,8 +71,8 @@ onContainers('three hosts', { name: 'three-hosts' }, hosts => {
     const { api } = hosts
     await until('bravo does not respond', async () => (await hosts.statuses()).bravo === 'unreachable', soon)
     const bravo = (await hosts.cluster()).members.find(({ name }) => name === 'bravo')
-    const gone = `/api/v1/cluster/members/${bravo?.id}/actions/declare-gone`
-    await taskDone(api, await api.post(gone, { confirmName: 'bravo' }), BUSY_MS)
+    const gone = `/api/v1/cluster/members/${bravo?.id}/actions/declare-gone?acceptLoss=data`
+    await taskDone(api, await api.post(gone, { confirmName: 'bravo', recoverVms: false }), BUSY_MS)
     expect((await hosts.list<Vm>('vms')).filter(({ state }) => state.hostName === 'bravo')).toEqual([])
 
     await hosts.boot(CHARLIE)

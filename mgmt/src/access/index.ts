@@ -25,13 +25,12 @@ interface Context {
   core: Core
   directory: Directory
   held: HeldResources
-  hasStrictTransfers(): boolean
   /** Ends following the store. */
   signal: AbortSignal
 }
 
 /** Projects, grants, and the guard that enforces them. */
-export async function openAccess({ core, directory, held, hasStrictTransfers, signal }: Context) {
+export async function openAccess({ core, directory, held, signal }: Context) {
   const policy = await followPolicy(core, directory, signal)
   const inventory = createInventory(core, signal)
   const holders = createHolders(policy, inventory, directory)
@@ -39,7 +38,7 @@ export async function openAccess({ core, directory, held, hasStrictTransfers, si
   const grants = createGrantServices(core, policy, inventory, directory)
   const effective = createEffectiveService(policy, inventory, directory, grants.describe)
   const projects = createProjectService(core, inventory)
-  const transfer = createTransferService(core, inventory, held, hasStrictTransfers)
+  const transfer = createTransferService(core, inventory, held)
   return {
     guard: createGuard(context),
     withinProjects: (kind: string, lookup: NameLookup) => withinProjects(context, kind, lookup),

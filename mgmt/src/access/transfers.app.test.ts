@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Customer, type Provider, provider } from '../testing/customers.ts'
 import { created, uploadedIso } from '../testing/tenants.ts'
+import type { Grant } from './grants/grant.schema.ts'
 
 /** A VM changes from `acme` to `zenith`, and the two keep no ties. */
 
@@ -21,22 +22,31 @@ beforeAll(async () => {
   zenith = await t.customer('zenith')
 })
 afterAll(() => t.host.close())
-beforeEach(() => setStrict(true))
 
-async function setStrict(strictTransfers: boolean) {
-  expect((await admin.send('PUT', '/settings/security', { strictTransfers })).statusCode).toBe(200)
-}
-
-it('without the security setting, a transfer is only strict on request', async () => {
-  await setStrict(false)
+it('ties and grants are kept on request', async () => {
   await newVm('scripted', { cdromImageId: await uploadedIso(acme, 'installer') })
   await acme.run('/vms/scripted/actions/clone', { name: 'scripted-clone', linked: true })
   const holder = await t.granted('holder', { roleId: 'vm-administrator', vmId: 'scripted' })
-  expect(await transfer('/vms/scripted', { allowInsertedImages: false })).toMatch(/^409 .*inserted/)
-  expect(await transfer('/vms/scripted', { allowLinkedClones: false })).toMatch(/^409 .*is a linked clone of/)
+  expect(await transfer('/vms/scripted', { allowLinkedClones: true })).toMatch(/^409 .*inserted/)
+  expect(await transfer('/vms/scripted', { allowInsertedImages: true })).toMatch(/^409 .*is a linked clone of/)
+  const all = { keepGrants: true, allowLinkedClones: true, allowInsertedImages: true }
   for (const path of ['/vms/scripted', '/images/installer', '/vms/scripted-clone'])
-    expect(await transfer(path)).toBe('204')
+    expect(await transfer(path, all)).toBe('204')
   expect(await holder.outcome('GET', '/vms/scripted')).toBe('200')
+})
+
+it('a VM changes its security groups with its project, and is only left unfiltered on request', async () => {
+  const [{ id }, other] = [await newVm('filtered'), await newVm('opened')]
+  await created(acme, '/security-groups', { name: 'of-acme', vmIds: [id, other.id] })
+  await created(zenith, '/security-groups', { name: 'of-zenith' })
+  const members = async (name: string) => (await admin.get(`/security-groups/${name}`)).config.vmIds
+  expect(await transfer('/vms/filtered')).toMatch(/^409 .*acceptLoss=filter/)
+  expect(await transfer('/vms/filtered', { securityGroupIds: ['of-acme'] })).toMatch(/^400 .*only those of "zenith"/)
+  expect(await transfer('/vms/filtered', { securityGroupIds: ['of-zenith'] })).toBe('204')
+  expect([await members('of-acme'), await members('of-zenith')]).toEqual([[other.id], [id]])
+  expect(await admin.outcome('POST', '/vms/opened/actions/transfer?acceptLoss=filter', { projectId: 'zenith' })).toBe(
+    '204',
+  )
 })
 
 it('an inserted image keeps a VM and the image in their project', async () => {
@@ -74,6 +84,9 @@ it("a VM leaves its grants, and its former project's resource pool, behind", asy
   expect((await admin.get('/vms/sold')).config.resourcePoolId).toBeNull()
   expect(await transfer('/vms/lent', { keepGrants: true })).toBe('204')
   expect(await lender.outcome('GET', '/vms/lent')).toBe('200')
+  const { items } = await admin.get('/grants')
+  const onLent = items.filter(({ state }: Grant) => state.scope?.name === 'lent')
+  expect(onLent).toMatchObject([{ state: { isOutsider: true } }])
 })
 
 it('the earlier tasks of a VM name no user and no resource of its former project', async () => {

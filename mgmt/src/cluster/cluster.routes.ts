@@ -4,7 +4,7 @@ import { IdParams, TaskAccepted } from '../core/api/common.schema.ts'
 import { etagOf, honourIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
 import { Obstacle } from '../core/api/obstacle.schema.ts'
-import { Cluster, ClusterUpdate, ConfirmName, FoundHost } from './cluster.schema.ts'
+import { Cluster, ClusterUpdate, ConfirmName, FoundHost, LostHostRemoval } from './cluster.schema.ts'
 import type { ClusterService } from './cluster.service.ts'
 import type { FoundService } from './discovery/found.service.ts'
 import { clusterRevision } from './roles/role.routes.ts'
@@ -123,16 +123,17 @@ export const clusterRoutes =
         config: { permission: 'settings:write', audit: 'cluster.declare-gone' },
         schema: {
           operationId: 'removeLostClusterMember',
-          summary: 'Remove a permanently lost host, with its VMs',
+          summary: 'Remove a permanently lost host, and give its VMs on shared storage to other hosts',
           tags,
           params: IdParams,
-          body: ConfirmName,
+          body: LostHostRemoval,
           response: { 202: TaskAccepted },
         },
       },
       async (request, reply) => {
         const { id } = request.params
-        return accepted(reply, await service.declareGone(id, request.body.confirmName, by(request)), id)
+        const { confirmName, recoverVms } = request.body
+        return accepted(reply, await service.declareGone(id, confirmName, by(request), recoverVms), id)
       },
     )
 

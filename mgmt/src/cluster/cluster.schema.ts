@@ -114,3 +114,11 @@ export const JoinCode = z.strictObject({ code: z.string(), validUntil: Timestamp
 export type JoinCode = z.infer<typeof JoinCode>
 
 export const ConfirmName = z.strictObject({ confirmName: z.string().max(300) })
+
+export const LostHostRemoval = ConfirmName.extend({
+  recoverVms: z.boolean().default(true).meta({
+    description:
+      'give its VMs on shared storage to other hosts, where they are off; false for a host that still runs them as a standalone host. VMs that are deleted are the loss `data`',
+  }),
+})
+export type LostHostRemoval = z.infer<typeof LostHostRemoval>

@@ -7,6 +7,7 @@ import { checkLoss } from '../core/loss/check-loss.ts'
 import type { Loss } from '../core/loss/loss.schema.ts'
 import type { Task } from '../core/tasks/task.schema.ts'
 import type { NeededPort } from '../storage/storage.port.ts'
+import type { RescuePort } from '../vms/failover/failover.port.ts'
 import { cpuBaselinesOf } from '../vms/hardware/cluster-cpu.rules.ts'
 import type { ClusterPort, SuccessorPort } from './cluster.port.ts'
 import type { Cluster } from './cluster.schema.ts'
@@ -44,7 +45,7 @@ export interface ClusterService extends Service, ClusterPort, SuccessorPort, Pic
   /** Why `leave` would be refused. Throws `not_found`. */
   previewLeave(hostId: string): Promise<{ obstacles: Obstacle[] }>
   /** Removes a permanently lost host with its records. Throws `not_found`, `invalid_request`, `illegal_state`. */
-  declareGone(hostId: string, confirmName: string, requestor: Requestor): Promise<Task>
+  declareGone(hostId: string, confirmName: string, requestor: Requestor, recoverVms?: boolean): Promise<Task>
   /** Recovers from a permanent loss of quorum. Throws `invalid_request`, `illegal_state`. */
   continueAlone(confirmName: string, requestor: Requestor): Promise<Task>
   isMember(hostId: string): boolean
@@ -63,11 +64,12 @@ export interface ClusterPorts {
   sinceWhen(): string
   /** The protections that end when this host leaves. */
   lossesOfLeaving(): Loss[]
+  planRescue: RescuePort['planRescue']
 }
 
 export function createClusterService(
   core: Core,
-  { local, levels, peers, gossip, limit, whyNeeded, sinceWhen, lossesOfLeaving }: ClusterPorts,
+  { local, levels, peers, gossip, limit, whyNeeded, sinceWhen, lossesOfLeaving, planRescue }: ClusterPorts,
 ): ClusterService {
   const { contactOf } = peers
   const workers = core.workers.group()
@@ -282,7 +284,7 @@ export function createClusterService(
       })
     },
 
-    async declareGone(hostId, confirmName, requestor) {
+    async declareGone(hostId, confirmName, requestor, recoverVms = true) {
       const { name } = require(hostId)
       confirm(confirmName, name, 'host')
       if (hostId === core.hostId)
@@ -293,12 +295,16 @@ export function createClusterService(
           `${name} is online. Remove it from the cluster normally, so that it keeps its VMs.`,
         )
       refuseLastComputeHost(require(hostId))
+      // A host that was joining or leaving runs its VMs as a standalone host if it returns.
+      const rescue = await planRescue(hostId, recoverVms && require(hostId).state === 'active')
+      checkLoss({ losses: rescue.losses })
       return await start(
         'cluster.gone',
         `Remove lost host ${name}`,
         { id: hostId, name },
         requestor,
       )(async task => {
+        await rescue.run(task)
         const { lostVms, kept } = await local.removeHost(hostId)
         const keeper = members?.get(core.hostId)?.isWitness ? 'another host' : 'this host'
         if (kept.length > 0) task.log(`Kept in shared pools, and now assigned to ${keeper}: ${kept.join(', ')}`)

@@ -119,6 +119,7 @@ export function clusterFeature(
       config.mode === 'appliance' ? portLimit(filter, core.log, () => ports.hostNetworks.addresses()) : noPortLimit,
     whyNeeded: () => ports.storage.whyNeeded(),
     lossesOfLeaving: () => ports.protections.lossesOfLeaving(core.hostId),
+    planRescue: (hostId, recovers) => ports.failover.planRescue(hostId, recovers),
     sinceWhen: () => host().createdAt,
   })
 

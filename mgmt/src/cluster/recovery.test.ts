@@ -77,9 +77,14 @@ test('without the majority, one host continues with the shared records, and the 
   // A host that was removed returns after all: it is on its own, with its VMs.
   const alpha = async () => (await charlie.cluster()).members.find(({ name }) => name === 'alpha')
   await vi.waitFor(async () => expect(await alpha()).toMatchObject({ status: 'unreachable' }), SOON)
-  const gone = await charlie.run('POST', `/cluster/members/${(await alpha())?.id}/actions/declare-gone`, {
-    confirmName: 'alpha',
-  })
+  const gone = await charlie.run(
+    'POST',
+    `/cluster/members/${(await alpha())?.id}/actions/declare-gone?acceptLoss=data`,
+    {
+      confirmName: 'alpha',
+      recoverVms: false,
+    },
+  )
   expect(gone.log.at(-1)?.message).toBe('These VMs were on it: on-alpha')
   await vi.waitFor(async () => expect(await vmsOf('bravo')).not.toContain('on-alpha'), SOON)
   await start('alpha', ports.alpha)

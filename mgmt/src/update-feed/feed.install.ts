@@ -74,20 +74,24 @@ export function feedInstaller(
     throw refused(error?.message ?? 'The installation was cancelled.')
   }
 
-  const requireReady = async (version: string, isCluster: boolean): Promise<void> => {
+  const requireReady = async (
+    version: string,
+    isCluster: boolean,
+    choices: Omit<FeedInstallRequest, 'version'>,
+  ): Promise<void> => {
     const { running, next } = await ports.updates.get(hostId)
     if (compareVersions(version, running) <= 0) {
       const advice = isCluster ? ' Start the update on a host that runs an older version.' : ''
       throw refused(`This host runs version ${running} already.${advice}`)
     }
-    if (isCluster) return await ports.rolling.requireReady()
+    if (isCluster) return await ports.rolling.requireReady(version, choices)
     if (next === version) throw refused(`Version ${version} is installed. Restart the host to run it.`)
   }
 
   return async ({ version, ...choices }, requestor) => {
     const release = await feed.release(version)
     const isCluster = (await ports.cluster.get()).members.length > 1
-    await requireReady(version, isCluster)
+    await requireReady(version, isCluster, choices)
     const title = `${isCluster ? 'Download' : 'Download and install'} version ${version}`
     const spec = { kind: 'update-feed.install', title, targets: [], cancellable: true }
     return await tasks.start({ ...spec, requestor: requestor.name }, async context => {

@@ -101,7 +101,9 @@ export async function administratorAt(host: Container) {
       await run(`${path}/actions/recover-vms`, { confirmName: name, start: true, ...more })
     },
 
-    removeHost: async (name: string) => await run(`${await lost(name)}/actions/declare-gone`, { confirmName: name }),
+    /** With the VMs that were not recovered before. */
+    removeHost: async (name: string) =>
+      await run(`${await lost(name)}/actions/declare-gone?acceptLoss=data`, { confirmName: name, recoverVms: false }),
   }
 }
 export type Administrator = Awaited<ReturnType<typeof administratorAt>>

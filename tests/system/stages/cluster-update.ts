@@ -46,7 +46,7 @@ async function updateAllHosts(hosts: EmulatedHosts, version: string, bundle: str
   server.publish([server.add(version, await readFile(bundle))], { issuedAt: daysFromNow(-1) })
   await hosts.api.change('PUT', '/api/v1/settings/update-feed', { url: server.urlAt('10.0.2.2') })
   expect(await hosts.api.post(`${FEED}/actions/check`)).toMatchObject({ status: 'current', available: { version } })
-  const install = () => hosts.api.post<{ taskId: string }>(`${FEED}/actions/install`, { version })
+  const install = () => hosts.api.post<{ taskId: string }>(`${FEED}/actions/install?acceptLoss=uptime`, { version })
   await hosts.longTaskDone(await until('nothing blocks the update', install, soon), 2 * BUSY_MS)
   let shown = ''
   const ended = async () => {

@@ -62,7 +62,14 @@ export const GrantUpdate = z.strictObject({ name: Name, roleId: Id }).partial()
 const Scope = ResourceRef.nullable().meta({ description: 'null for the installation' })
 
 export const Grant = resourceWith(GrantConfig).extend({
-  state: z.strictObject({ subject: ResourceRef, role: z.string(), scope: Scope }),
+  state: z.strictObject({
+    subject: ResourceRef,
+    role: z.string(),
+    scope: Scope,
+    isOutsider: z.boolean().optional().meta({
+      description: 'for a grant on a VM: its holder has no grant on the project of that VM, or on a folder in it',
+    }),
+  }),
 })
 export type Grant = z.infer<typeof Grant>
 

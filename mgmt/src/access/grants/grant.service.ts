@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Directory } from '../../auth/directory.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
+import { projectIdOf } from '../../core/api/project-id.ts'
 import type { Resource } from '../../core/kinds/declarations.ts'
 import { asStored, createResourceService, type ResourceCore } from '../../core/kinds/resource.service.ts'
 import { newId } from '../../core/lib/id.ts'
@@ -26,6 +27,14 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
       throw invalid(field, `There is no user named "${unknown}". Users of a directory exist after their first login.`)
   }
 
+  /** Such a grant may be left from the VM's former project. */
+  const isOutsider = ({ user, userGroupId, tokenId, vmId = '' }: GrantConfig) => {
+    const projectOf = (id: string) => projectIdOf(inventory.find(id) ?? {})
+    return !policy.grants.values().some(({ config: other }) => {
+      if (other.user !== user || other.userGroupId !== userGroupId || other.tokenId !== tokenId) return false
+      return other.installation || (other.folderId ? projectOf(other.folderId) : other.projectId) === projectOf(vmId)
+    })
+  }
   const describe = (config: GrantConfig): Grant['state'] => {
     const { user, userGroupId, tokenId = '', vmId, folderId } = config
     const scopeId = scopeIdOf(config)
@@ -40,6 +49,7 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
       subject: user ? { kind: 'users', id: user, name: user } : group || token,
       role: policy.roles.get(config.roleId)?.name ?? DELETED,
       scope: scopeId === undefined ? null : { kind, id: scopeId, name: inventory.find(scopeId)?.name ?? DELETED },
+      ...(vmId && { isOutsider: isOutsider(config) }),
     }
   }
   const checkGrant = async ({ id, config }: Resource<GrantConfig>) => {

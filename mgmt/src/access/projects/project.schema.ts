@@ -49,16 +49,15 @@ export const ProjectCreate = z.strictObject({
 })
 export const ProjectUpdate = ProjectConfig.extend({ name: Name }).partial()
 
-const exception = (what: string) =>
-  z
-    .boolean()
-    .optional()
-    .meta({ description: `${what}; when absent, true unless \`strictTransfers\` is on in the security settings` })
+const exception = (description: string) => z.boolean().default(false).meta({ description })
 
 export const ProjectTransfer = z.strictObject({
   projectId: Id,
   keepGrants: exception('keeps the grants on a VM, which are otherwise deleted'),
   allowLinkedClones: exception('a linked clone and its source can end up in different projects'),
   allowInsertedImages: exception('a VM can keep an image inserted that its project can no longer use'),
+  securityGroupIds: z.array(Id).max(50).default([]).meta({
+    description: 'security groups of the new project that a VM joins, as it leaves those of the former one',
+  }),
 })
 export type ProjectTransfer = z.infer<typeof ProjectTransfer>

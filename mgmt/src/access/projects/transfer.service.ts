@@ -1,3 +1,4 @@
+import { ApiError } from '../../core/api/errors.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { projectIdOf } from '../../core/api/project-id.ts'
 import type { Kind, Resource } from '../../core/kinds/declarations.ts'
@@ -7,6 +8,7 @@ import { changedMeanwhile, transact } from '../../core/kinds/transaction.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
 import { candidateOf, canFilter, groupsOf, trunkRefusal } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
+import type { SecurityGroupConfig } from '../../network/security/security-group.schema.ts'
 import { imageKind, volumeKind } from '../../storage/storage.kind.ts'
 import { vmKind } from '../../vms/vm.kind.ts'
 import type { VmConfig } from '../../vms/vm.schema.ts'
@@ -29,34 +31,32 @@ type Move = { kind: Kind; resource: Resource<unknown>; config?: unknown }
 const volumeIdsIn = (configs: readonly VmConfig[]) =>
   new Set(configs.flatMap(({ disks }) => disks.map(disk => disk.volumeId)))
 
+const withMember =
+  (vmId: string, isMember: boolean) =>
+  (config: SecurityGroupConfig): SecurityGroupConfig => ({
+    ...config,
+    vmIds: [...config.vmIds.filter(id => id !== vmId), ...(isMember ? [vmId] : [])],
+  })
+
 /** Gives a resource to another project, with what belongs to it, in one commit. */
-export function createTransferService(
-  core: Core,
-  inventory: Inventory,
-  held: Pick<HeldResources, 'layers'>,
-  isStrict: () => boolean,
-) {
+export function createTransferService(core: Core, inventory: Inventory, held: Pick<HeldResources, 'layers'>) {
   const { store } = core
   const projects = openKind(core, projectKind)
 
-  const plans: Record<Transferable, (id: string, target: Target, allowInsertedImages: boolean) => Promise<Move[]>> = {
-    async vms(id, target, allowInsertedImages) {
+  const plans: Record<Transferable, (id: string, target: Target, wanted: ProjectTransfer) => Promise<Move[]>> = {
+    async vms(id, target, { allowInsertedImages, securityGroupIds }) {
       const vm = await openKind(core, vmKind).require(id)
       const { name, config } = vm
-      const groups = await readKind(store, securityGroupKind).list()
-      // The group would lose a member, and the VM its filter.
-      const group = groupsOf(groups, candidateOf(vm)).find(each => !each.config.mandatory)
-      if (group !== undefined)
-        throw refused(`"${name}" is in the security group "${group.name}". Remove it there first.`)
-      const mandatory = groupsOf(groups, { ...candidateOf(vm), projectId: target.id }).find(
-        each => each.config.mandatory,
+      const groups = (await readKind(store, securityGroupKind).list()).map(group =>
+        securityGroupIds.includes(group.id) ? { ...group, config: withMember(id, true)(group.config) } : group,
       )
+      const [filtering] = groupsOf(groups, { ...candidateOf(vm), projectId: target.id })
       const { networkIds = [], configs = [] } = (await networkUsers(store)).find(each => each.vm.id === id) ?? {}
       for (const networkId of networkIds) {
         const network = await inventory.read(networkId)
-        const physical = mandatory && (await readKind(store, networkKind).get(networkId))
-        if (mandatory && physical && !canFilter(physical.config.network))
-          throw refused(trunkRefusal(mandatory.name, physical.name, `"${name}"`))
+        const physical = filtering && (await readKind(store, networkKind).get(networkId))
+        if (filtering && physical && !canFilter(physical.config.network))
+          throw refused(trunkRefusal(filtering.name, physical.name, `"${name}"`))
         if (network !== undefined && !isAvailableIn(target, network))
           throw refused(
             `"${name}" or one of its snapshots uses the network "${network.name}". Share that with "${target.name}" first.`,
@@ -88,7 +88,7 @@ export function createTransferService(
       return [{ kind: volumeKind, resource }]
     },
 
-    async images(id, target, allowInsertedImages) {
+    async images(id, target, { allowInsertedImages }) {
       const images = openKind(core, imageKind)
       const copies = (await images.list()).filter(({ config }) => config.copyOf === id)
       const image = await images.require(id)
@@ -116,13 +116,27 @@ export function createTransferService(
     },
   }
 
+  /** A VM changes its groups in the commit of its transfer, so that it never runs unfiltered in between. */
+  const regrouping = async (collection: Transferable, vmId: string, target: Target, joinedIds: readonly string[]) => {
+    const all = await readKind(store, securityGroupKind).list()
+    const offered = all.filter(
+      each => collection === 'vms' && projectIdOf(each) === target.id && !each.config.mandatory,
+    )
+    if (!joinedIds.every(id => offered.some(group => group.id === id))) {
+      const message = `Only a VM can join security groups, and only those of "${target.name}" that are not mandatory.`
+      throw new ApiError('invalid_request', message, { details: { field: 'securityGroupIds' } })
+    }
+    const changing = all.filter(({ id, config }) => config.vmIds.includes(vmId) !== joinedIds.includes(id))
+    const groups = openKind(core, securityGroupKind)
+    return changing.map(({ id }) => ({ id, step: groups.updating(id, withMember(vmId, joinedIds.includes(id))) }))
+  }
+
   return async (collection: Transferable, id: string, wanted: ProjectTransfer): Promise<void> => {
-    // Released clients send none of the three, and Terraform and Ansible cannot.
-    const lenient = !isStrict()
-    const { projectId, keepGrants = lenient, allowLinkedClones = lenient, allowInsertedImages = lenient } = wanted
+    const { projectId, keepGrants, allowLinkedClones } = wanted
     const target = await projects.require(projectId)
     if ((await inventory.read(id))?.projectId === projectId) return
-    const moves = await plans[collection](id, target, allowInsertedImages)
+    const groups = await regrouping(collection, id, target, wanted.securityGroupIds)
+    const moves = await plans[collection](id, target, wanted)
     const volumeIds = new Set(moves.flatMap(({ kind, resource }) => (kind.name === 'volumes' ? resource.id : [])))
     if (!allowLinkedClones) await refuseLinks(store, held, volumeIds, projectId)
     // Their holders would see the networks and images of the new project.
@@ -134,9 +148,11 @@ export function createTransferService(
     const steps = moves.map(({ kind, resource, config }) =>
       openKind(core, kind).transferring(resource, projectId, config),
     )
+    steps.push(...groups.map(({ step }) => step))
     if ((await transact(store, [...steps, ...grants.map(openKind(core, grantKind).deleting)])) === undefined)
       throw changedMeanwhile()
     for (const { kind, resource } of moves) core.events.resource(kind.name, resource.id, 'updated')
+    for (const group of groups) core.events.resource(securityGroupKind.name, group.id, 'updated')
     for (const grant of grants) core.events.resource(grantKind.name, grant.id, 'deleted')
   }
 }

@@ -22,7 +22,6 @@ const rules = {
   requireProviderSecondFactor: off('SAML and OpenID Connect providers must report a second factor'),
   strictTransportSecurity: off('Send Strict-Transport-Security, unless the certificate is self-signed'),
   modernCiphersOnly: off('TLS 1.2 only with ECDHE, and AES-GCM or ChaCha20'),
-  strictTransfers: off('A transfer deletes the grants on a VM, and must leave no ties between two projects'),
 }
 
 export const SecuritySettings = z.strictObject({

@@ -2,25 +2,31 @@ import { ApiError } from '../../core/api/errors.ts'
 import { blocker } from '../../core/api/obstacle.schema.ts'
 import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { FeatureContext, Ports } from '../../feature.ts'
-import { shutdownIdsOf } from '../../host/maintenance/maintenance.rules.ts'
+import { downtimesOf, shutdownIdsOf } from '../../host/maintenance/maintenance.rules.ts'
 import { HostMaintenancePreview } from '../../host/maintenance/maintenance.schema.ts'
 import type { Cluster } from '../cluster.schema.ts'
 import { failoverStore } from '../failover/failover.store.ts'
 import { runsVms } from '../roles/role.rules.ts'
 import { effectsOn, whyNotUpdate, whyStay } from './rolling.checks.rules.ts'
-import { HostRestartCheck, type Plan, type RollingCheck } from './rolling.schema.ts'
+import { HostRestartCheck, type RollingCheck } from './rolling.schema.ts'
 
 const withLevel = <T extends { level?: number | undefined }>(of: T) => ({ ...of, level: of.level ?? FIRST_LEVEL })
+
+type ClusterMember = Cluster['members'][number]
 
 export interface RollingChecks {
   /** The blockers and warnings for a rolling restart. */
   check(update: boolean): Promise<RollingCheck>
   /** The same for a host alone, as it says itself. Throws `not_found`. */
   readiness(hostId: string, updateBytes?: number): Promise<HostRestartCheck>
-  /** What the previews of all hosts announce now. Below feature level 4, each host asks its own when it is its turn. */
-  announcedShutdowns(): Promise<Pick<Plan, 'shutdownVmIds'>>
+  /**
+   * The VMs whose shutdown the previews of all hosts announce now. Throws `would_lose` unless the request accepts those
+   * of the hosts that restart, apart from `acceptedIds`.
+   */
+  announcedShutdowns(restarts: (host: ClusterMember) => boolean, acceptedIds?: readonly string[]): Promise<string[]>
 }
 
 /** Questions to all hosts before the first one restarts. */
@@ -46,10 +52,7 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
     return { version: running, obstacles }
   }
 
-  const ask = async (
-    { id: hostId, name }: Cluster['members'][number],
-    updateBytes?: number,
-  ): Promise<HostRestartCheck> => {
+  const ask = async ({ id: hostId, name }: ClusterMember, updateBytes?: number): Promise<HostRestartCheck> => {
     if (hostId === id) return await readiness(id, updateBytes)
     const query = updateBytes === undefined ? '' : `?updateBytes=${updateBytes}`
     try {
@@ -65,15 +68,17 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
 
   return {
     readiness,
-    async announcedShutdowns() {
-      if (core.level.current() < 4) return {}
+    async announcedShutdowns(restarts, acceptedIds = []) {
       const previewOf = async ({ id: hostId }: { id: string }) => {
         if (hostId === id) return await ports.maintenance.preview(id)
         const path = `/api/v1/hosts/${hostId}/maintenance`
         return parseStored(HostMaintenancePreview, await askPeer(ports.peers, hostId, { path }))
       }
-      const previews = await Promise.all((await ports.cluster.get()).members.filter(runsVms).map(previewOf))
-      return { shutdownVmIds: previews.flatMap(shutdownIdsOf) }
+      const hosts = (await ports.cluster.get()).members.filter(runsVms)
+      const previews = await Promise.all(hosts.map(async host => ({ host, preview: await previewOf(host) })))
+      const losses = previews.flatMap(({ host, preview }) => (restarts(host) ? downtimesOf(preview) : []))
+      checkLoss({ losses: losses.filter(({ resource }) => !acceptedIds.includes(resource.id)) })
+      return previews.flatMap(({ preview }) => shutdownIdsOf(preview))
     },
     async check(update) {
       const cluster = await ports.cluster.get()

@@ -67,7 +67,8 @@ export type Plan = z.infer<typeof Plan>
 export const RollingRequest = z.strictObject({
   update: z.boolean().default(false).meta({ description: 'Install the update that was uploaded to this host' }),
   moveVms: z.boolean().default(true).meta({
-    description: 'Move VMs to other hosts if possible; the others are shut down, and start again after the restart',
+    description:
+      'Migrate VMs to other hosts. Shutting down those that cannot be live migrated is the loss `uptime`; with false, all are shut down',
   }),
   force: z.boolean().optional().meta(FORCE),
 })

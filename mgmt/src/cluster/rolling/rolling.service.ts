@@ -8,6 +8,8 @@ import type { Plan, RollingState } from './rolling.schema.ts'
 import type { PlanStore, StoredPlan } from './rolling.store.ts'
 import type { RollingWorker } from './rolling.worker.ts'
 
+const FORCED = 'A rolling restart with force'
+
 export interface RollingService extends Service, RollingChecks, RollingPort {
   get(): Promise<RollingState>
   /** Stops when the current host is done. Throws `illegal_state`. */
@@ -63,13 +65,15 @@ export function createRollingService(
       return { current: found === undefined ? null : viewOf(found.plan) }
     },
 
-    async requireReady() {
+    async requireReady(version, { moveVms, force }) {
+      if (force) level.check(5, FORCED)
       requireOver((await plans.get())?.plan)
       requireOk((await checks.check(false)).obstacles)
+      if (moveVms) await checks.announcedShutdowns(host => host.version !== version)
     },
 
     async begin({ update, moveVms, force }, { name: requestor }) {
-      if (force) level.require(5, 'A rolling restart with force')
+      if (force) level.require(5, FORCED)
       const before = await plans.get()
       requireOver(before?.plan)
       const { version, hosts, obstacles } = await checks.check(update)
@@ -87,7 +91,7 @@ export function createRollingService(
         sourceId: hostId,
         taskHostId: hostId,
         hosts: hosts.map(newTurn),
-        ...(moveVms && (await checks.announcedShutdowns())),
+        ...(moveVms && { shutdownVmIds: await checks.announcedShutdowns(host => host.version !== version) }),
       }
       return await put(plan, before?.revision ?? 0)
     },
@@ -104,7 +108,9 @@ export function createRollingService(
       if (plan.status === 'succeeded') throw refuse('All hosts are done.')
       requireOver(plan)
       requireOk((await checks.check(false)).obstacles)
-      const announced = plan.moveVms && (await checks.announcedShutdowns())
+      const restarts = ({ id, version }: { id: string; version: string }) =>
+        plan.hosts.some(turn => turn.id === id && turn.step !== 'done') && version !== plan.version
+      const announced = plan.moveVms && { shutdownVmIds: await checks.announcedShutdowns(restarts, plan.shutdownVmIds) }
       return await put(
         { ...continuePlan(plan), ...announced, requestor, taskId: newId(), taskHostId: hostId },
         revision,

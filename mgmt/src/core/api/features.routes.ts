@@ -133,6 +133,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'encrypted-shared-pools': 4,
   'ceph-network': 4,
   'attached-disks': 5,
+  'forced-rolling-restart': 5,
 }
 
 const ApiInfo = z

@@ -25,8 +25,14 @@ async function ended(path: string, body?: object) {
   return await task()
 }
 
+test('a standalone host says which VMs maintenance mode would shut down', async () => {
+  const { body } = await t.send('POST', `${host}/actions/enter-maintenance`)
+  expect(body).toMatchObject({ code: 'would_lose', message: expect.stringContaining('acceptLoss=uptime') })
+  expect(body.details.total).toBe(2)
+})
+
 test.each([
-  ['enter-maintenance?moveVms=false', undefined],
+  ['enter-maintenance?acceptLoss=uptime', undefined],
   ['reboot', { confirmName: 'alpha' }],
 ])(
   '%s fails for a guest that does not shut down, and all VMs run afterwards',

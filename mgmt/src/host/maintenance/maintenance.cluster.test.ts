@@ -32,7 +32,9 @@ test('running VMs move away before a maintenance, and it is said before which ca
       { ...stays, reason: 'Its disks are on local storage of this host.' },
     ]),
   })
-  const { log } = await t.done(`${path}/actions/enter-maintenance?moveVms=true`)
+  const refused = (await t.send('POST', `${path}/actions/enter-maintenance`)).body
+  expect(refused).toMatchObject({ code: 'would_lose', details: { losses: [{ kind: 'uptime', resource: { id: db } }] } })
+  const { log } = await t.done(`${path}/actions/enter-maintenance?acceptLoss=${refused.details.ticket}`)
   expect(log).toContain('"web" is now running on bravo')
   expect(log).toMatch(/"db" .*only its host has the volume/)
   expect(await t.stateOf(web)).toMatchObject({ hostName: 'bravo', power: 'running' })

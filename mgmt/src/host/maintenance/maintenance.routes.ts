@@ -24,7 +24,7 @@ const EnterQuery = z.strictObject({
   ...PreviewQuery.shape,
   maxShutdowns: z.coerce.number().int().min(0).optional().meta({
     description:
-      'fail without shutting anything down if more than this many VMs are left after the live migrations; by default, if one is left that the preview would have live migrated',
+      'accepts the shutdown of this many VMs that cannot be live migrated; if more are left, the task fails and shuts none down. Without it, each shutdown is the loss `uptime`',
   }),
   force: z.enum(['true', 'false']).default('false').meta(FORCE),
 })

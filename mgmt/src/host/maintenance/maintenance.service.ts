@@ -1,5 +1,6 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { Core, Requestor, Service } from '../../core/api/ports.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { CANCELLED, type TaskContext } from '../../core/tasks/task-engine.ts'
 import type { VmMovePort } from '../../vms/migration/migration.port.ts'
@@ -8,7 +9,7 @@ import type { GuestShutdownPort } from '../guest-shutdown/guest-shutdown.port.ts
 import type { HostPort } from '../overview/host.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
 import type { MaintenancePort } from './maintenance.port.ts'
-import { shutdownIdsOf } from './maintenance.rules.ts'
+import { downtimesOf, shutdownIdsOf } from './maintenance.rules.ts'
 import type { HostMaintenancePreview } from './maintenance.schema.ts'
 import { type MaintenanceRecord, maintenanceStore } from './maintenance.store.ts'
 
@@ -24,8 +25,9 @@ export interface MaintenanceService extends Service, MaintenancePort {
    * Enters maintenance mode: shuts down the VMs of a host, and from then on none is created or started there, even
    * after a reboot. With `moveVms`, as many as possible are migrated to other hosts: live, or by shutting down and
    * restarting there. The task fails before any shutdown when more than `maxShutdowns` VMs are left to shut down,
-   * or without that limit, any VM whose shutdown the preview has not announced.
-   * Cancelling the task exits maintenance mode and starts the other VMs again. Throws `not_found`, `illegal_state`.
+   * or without that limit, any VM whose shutdown the request has not accepted as a loss.
+   * Cancelling the task exits maintenance mode and starts the other VMs again. Throws `not_found`, `illegal_state`,
+   * `would_lose`.
    */
   enter(hostId: string, requestor: Requestor, options?: EnterOptions): Promise<Task>
   /**
@@ -206,9 +208,14 @@ export function createMaintenanceService(
       if (core.roles.isWitness(hostId)) return `${ports.hosts.hostName(hostId)} is a witness`
       return stateOf(hostId) === 'off' ? undefined : `${ports.hosts.hostName(hostId)} is in maintenance mode`
     },
-    async enter(hostId, by, options) {
+    async enter(hostId, by, options = {}) {
       if (current.get(hostId)?.phase === 'on') refuse(hostId, 'already in maintenance mode')
-      return await enter(hostId, by, options)
+      const { moveVms, copyDisks = false, maxShutdowns, shutdownVmIds } = options
+      // Each of these says which shutdowns are accepted.
+      if (!moveVms || maxShutdowns !== undefined || shutdownVmIds !== undefined) return await enter(hostId, by, options)
+      const announced = await preview(hostId, { copyDisks })
+      checkLoss({ losses: downtimesOf(announced) })
+      return await enter(hostId, by, { ...options, shutdownVmIds: shutdownIdsOf(announced) })
     },
     preview,
     async exit(hostId, by, options) {

@@ -142,6 +142,7 @@ export async function startService(machine: Machine, level: number): Promise<Sim
     gossip: { update() {}, located: members => members, unknownEndpoints, close: async () => {} },
     limit: noPortLimit,
     lossesOfLeaving: () => [],
+    planRescue: async () => ({ losses: [], run: async () => {} }),
     whyNeeded: async () => [],
     sinceWhen: () => '',
   })

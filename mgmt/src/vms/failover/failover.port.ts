@@ -1,4 +1,6 @@
+import type { Loss } from '../../core/loss/loss.schema.ts'
 import type { Condition } from '../../core/store/store.ts'
+import type { TaskContext } from '../../core/tasks/task-engine.ts'
 
 /** A fully created VM of this host. */
 export interface OwnVm {
@@ -61,4 +63,17 @@ export interface PreviewedVm {
 export interface TakeOverPreviewPort {
   /** Where `takeOver` would restart these VMs, one after the other, if their hosts failed now, and all in `downIds`. */
   previewTakeOver(vmIds: readonly string[], downIds?: readonly string[]): Promise<PreviewedVm[]>
+}
+
+/** What becomes of the VMs of a failed host that is removed from the cluster. */
+export interface Rescue {
+  /** The VMs that no other host can take. */
+  readonly losses: Loss[]
+  /** Gives the others to other hosts, where they are off. Throws `illegal_state` unless that succeeds for all. */
+  run(task: TaskContext): Promise<void>
+}
+
+export interface RescuePort {
+  /** Throws `illegal_state` while any member reaches the host. Without `recovers`, all of its VMs are losses. */
+  planRescue(hostId: string, recovers: boolean): Promise<Rescue>
 }

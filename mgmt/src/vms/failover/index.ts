@@ -19,7 +19,7 @@ import {
   protectedRecord,
   restartRecord,
 } from './failover.kind.ts'
-import type { FailoverPort, LostStoragePort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
+import type { FailoverPort, LostStoragePort, RescuePort, TakeOverPreviewPort, VmAtRisk } from './failover.port.ts'
 import { createFailover } from './failover.ts'
 import { createFirmwareStates } from './firmware-states.ts'
 import { createLeftovers } from './leftovers.ts'
@@ -32,7 +32,7 @@ import { FAILOVER_TIMES } from './start.ts'
 import { takeOverPreview } from './takeover-preview.ts'
 import { replicateWithoutFailover } from './unprotected-firmware.ts'
 
-export interface VmFailover extends FailoverPort, LostStoragePort, TakeOverPreviewPort {
+export interface VmFailover extends FailoverPort, LostStoragePort, RescuePort, TakeOverPreviewPort {
   readonly recovery: VmRecoveryService
   /** For alerts. */
   atRisk(): Promise<VmAtRisk[]>
@@ -57,6 +57,7 @@ export function createVmFailover(
   const restarter = createRestarter(context, parts.migrate, times.roundMs)
   const leftovers = createLeftovers(context)
   const reassignment = createReassignment(context, firmware)
+  const recovery = createVmRecovery(context, { reassignment, leftovers, firmware })
   const arrivals = openRecords(core.store, arrivalRecord)
   const marks = openRecords(core.store, protectedRecord)
   const disputed = openRecords(core.hostStore, disputedRecord)
@@ -109,7 +110,8 @@ export function createVmFailover(
   return {
     ...createFailover(context, { reassignment, leftovers, restarter, restarting }),
     previewTakeOver: takeOverPreview(context, reassignment),
-    recovery: createVmRecovery(context, { reassignment, leftovers, firmware }),
+    recovery,
+    planRescue: recovery.planRescue,
 
     isIdle: vmId => observer.known && isOff(observer.get(vmId)) && !core.tasks.isLocked(vmId),
 

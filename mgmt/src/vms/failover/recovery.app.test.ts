@@ -74,7 +74,12 @@ test('a host that returns after its removal starts no VM that the cluster may ha
   await bravo.close()
   await expect.poll(async () => (await preview()).problem, SOON).toBeNull()
   expect(await alpha.run('POST', `${path}/actions/recover-vms`, { vmIds: [id] })).toMatchObject({ error: null })
-  expect(await alpha.run('POST', `${path}/actions/declare-gone`, { confirmName: 'bravo' })).toMatchObject({
+  expect(
+    await alpha.run('POST', `${path}/actions/declare-gone?acceptLoss=data`, {
+      confirmName: 'bravo',
+      recoverVms: false,
+    }),
+  ).toMatchObject({
     error: null,
   })
   expect((await find('spare')).state.hostId).toBe(alpha.id)

@@ -3,6 +3,7 @@ import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
+import type { Loss } from '../../core/loss/loss.schema.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { DRIVES } from '../context/vm.media.ts'
@@ -11,16 +12,20 @@ import { inStartOrder } from '../power/vm.autostart.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, LEVEL } from './failover.context.ts'
 import { powerRecord } from './failover.kind.ts'
+import type { RescuePort } from './failover.port.ts'
 import { judgePower, whyNoFailover, withoutAdvice } from './failover.rules.ts'
 import type { FirmwareStates } from './firmware-states.ts'
 import type { Leftovers } from './leftovers.ts'
 import { incomingOf, type NamedHost, type Reassignment, type Wanted } from './reassignment.ts'
 import type { VmRecovery, VmRecoveryPreview } from './recovery.schema.ts'
 
-type Options = Pick<VmRecovery, 'targetId' | 'start'>
+type Options = Pick<VmRecovery, 'targetId' | 'start'> & {
+  /** The host is being removed, which ends its failover too. */
+  isRemoved?: boolean
+}
 
 /** Gives VMs and templates of a failed host that high availability does not restart to other hosts. */
-export interface VmRecoveryService {
+export interface VmRecoveryService extends RescuePort {
   preview(hostId: string, options: Options): Promise<VmRecoveryPreview>
   /** Throws `illegal_state` while the host responds, and for a requested VM that cannot be recovered. */
   recover(hostId: string, wanted: VmRecovery, by: Requestor): Promise<Task>
@@ -118,7 +123,7 @@ export function createVmRecovery(
     if (bound !== undefined) return plan(null, withoutAdvice(bound))
     if (power.reason !== null) return plan(null, power.reason)
     // The failed host may have only paused the VM, and resumes it unless it was fenced.
-    if (mayBeRunning && (await context.placement.awaitingFailover(failed.id)).includes(id))
+    if (mayBeRunning && !options.isRemoved && (await context.placement.awaitingFailover(failed.id)).includes(id))
       return plan(null, 'It is protected: high availability restarts it automatically.')
     try {
       const target = await reassignment.targetOf(vm, wanted, planned)
@@ -157,6 +162,31 @@ export function createVmRecovery(
   }
 
   return {
+    async planRescue(hostId, recovers) {
+      const failed = await hostOf(hostId)
+      const vms = vmsOf(failed)
+      if (vms.length > 0 && recovers) await refuseNow(failed)
+      const plans = await planAll(vms, failed, { start: false, isRemoved: true })
+      const whyLost = ({ shown }: Plan) => (recovers ? shown.reason : `It remains only on ${failed.name}.`)
+      const losses = plans.flatMap((plan): Loss[] => {
+        const { id, name, config } = plan.vm
+        if (whyLost(plan) === null) return []
+        // Only its host could end the protection of a VM, so that must not keep a lost host in the cluster for good.
+        const resource = config.protected ? { kind: 'members', ...failed } : { kind: 'vms', id, name }
+        const what = `${config.protected ? 'The protected VM ' : ''}"${name}" would be deleted from the cluster, with its snapshots.`
+        return [{ kind: 'data', resource, message: `${what} ${whyLost(plan)}` }]
+      })
+      return {
+        losses,
+        run: task =>
+          run(
+            plans.filter(plan => whyLost(plan) === null),
+            failed,
+            task,
+          ),
+      }
+    },
+
     async preview(hostId, options) {
       const failed = await hostOf(hostId)
       const problem = await refuseNow(failed).then(

@@ -9,13 +9,14 @@ import { FRESH, ifSupported } from '../../plan/check.ts'
 import { PlanDialog } from '../../plan/PlanDialog.tsx'
 import { type Plan, vmStep } from '../../plan/plan.ts'
 import { Button } from '../../ui/Button.tsx'
+import { Checkbox } from '../../ui/Checkbox.tsx'
 import { plural } from '../../util/units.ts'
 import { useCurrentVms } from '../hosts/useClearing.ts'
 import { MoveToHost } from '../vms/move/MoveToHost.tsx'
 import { RecoverVmsDialog } from './RecoverVmsDialog.tsx'
 
 const LOST =
-  'The host is not responding. Remove it only if it is permanently lost, and recover its virtual machines on shared storage first. If it comes back, you must add it again.'
+  'The host is not responding. Remove it only if it is permanently lost, and powered off. If it comes back, you must add it again.'
 
 type Props = { cluster: Cluster; member: ClusterMember; onClose: () => void }
 
@@ -24,6 +25,7 @@ export function RemoveHostDialog({ cluster, member, onClose }: Props) {
   const { id, name } = member
   const isLost = member.status === 'unreachable'
   const [rescues, setRescues] = useState(false)
+  const [recoverVms, setRecoverVms] = useState(true)
   const all = useCurrentVms()
   const vms = all.data?.filter(({ state }) => state.hostId === id) ?? []
   const preview = useQuery({
@@ -35,12 +37,28 @@ export function RemoveHostDialog({ cluster, member, onClose }: Props) {
       return (await ifSupported(request))?.obstacles ?? []
     },
   })
+  const recovery = useQuery({
+    ...FRESH,
+    enabled: isLost,
+    queryKey: ['plan', 'removal', id, 'recovery'],
+    queryFn: ({ signal }) => api('GET', '/cluster/members/{id}/vm-recovery', { params: { id }, signal }),
+  })
+  const isRecoverable = (vm: { id: string }) =>
+    recovery.data?.vms.some(each => each.id === vm.id && each.targetId !== null)
+  const isKept = (vm: { id: string }) => recoverVms && isRecoverable(vm)
+  const leaving = isLost ? vms.filter(vm => !isKept(vm)) : vms
   const isProtecting = useQuery(queries.vms()).data?.some(vm => vm.state.highAvailability?.protected) === true
   const others = cluster.members.filter(each => each.id !== id)
   const plan: Plan = {
     steps: [
+      vmStep(
+        'stop',
+        'goes to another host, and is off',
+        'go to other hosts, and are off',
+        isLost ? vms.filter(isKept) : [],
+      ),
       isLost
-        ? vmStep('remove', 'disappears from the cluster', 'disappear from the cluster', vms)
+        ? vmStep('remove', 'disappears from the cluster', 'disappear from the cluster', leaving)
         : vmStep(
             'remove',
             'leaves with the host, without interruption',
@@ -61,7 +79,12 @@ export function RemoveHostDialog({ cluster, member, onClose }: Props) {
     title: `Remove ${name}`,
     run: () =>
       isLost
-        ? api('POST', '/cluster/members/{id}/actions/declare-gone', { params: { id }, body: { confirmName: name } })
+        ? api('POST', '/cluster/members/{id}/actions/declare-gone', {
+            params: { id },
+            body: { confirmName: name, ...(!recoverVms && { recoverVms }) },
+            // The plan lists them, and the name was typed.
+            query: leaving.length > 0 ? { acceptLoss: 'data' } : {},
+          })
         : api('DELETE', '/cluster/members/{id}', { params: { id } }),
     refresh: [['members'], ['hosts'], ['vms'], ['volumes'], ['images'], ['tasks']],
     onSuccess: onClose,
@@ -76,10 +99,10 @@ export function RemoveHostDialog({ cluster, member, onClose }: Props) {
       onClose={onClose}
       title={isLost ? `Force removal of ${name}?` : `Remove ${name} from the cluster?`}
       description={isLost ? LOST : 'The host leaves the cluster and becomes a standalone host.'}
-      check={all.error ? all : preview}
-      plan={all.data && preview.data && plan}
+      check={all.error ? all : isLost ? recovery : preview}
+      plan={all.data && preview.data && (!isLost || recovery.data) ? plan : undefined}
       typeName={name}
-      action={vms.length === 0 ? 'Remove' : `Remove with ${plural(vms.length, 'VM')}`}
+      action={leaving.length === 0 ? 'Remove' : `Remove with ${plural(leaving.length, 'VM')}`}
       danger
       reason={plan.findings.length > 0 ? 'Remove the obstacles first' : null}
       secondary={
@@ -89,6 +112,15 @@ export function RemoveHostDialog({ cluster, member, onClose }: Props) {
         )
       }
       submit={remove}
-    />
+    >
+      {isLost && vms.some(isRecoverable) && (
+        <Checkbox
+          checked={recoverVms}
+          onChange={setRecoverVms}
+          label="Keep VMs on shared storage"
+          hint="Clear this only if the host still runs them as a standalone host."
+        />
+      )}
+    </PlanDialog>
   )
 }

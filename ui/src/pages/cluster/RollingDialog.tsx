@@ -61,10 +61,16 @@ export function RollingDialog({ cluster, update, fromFeed, onClose }: Props) {
   const start = useAction<void, TaskAccepted>({
     title,
     quiet: true,
-    run: () =>
-      fromFeed
-        ? api('POST', '/cluster/update-feed/actions/install', { body: { version: fromFeed.version, ...choices } })
-        : api('POST', '/cluster/rolling-restart', { body: { update, ...choices } }),
+    run() {
+      // The button says so.
+      const query = shutdowns > 0 ? { acceptLoss: 'uptime' } : {}
+      return fromFeed
+        ? api('POST', '/cluster/update-feed/actions/install', {
+            body: { version: fromFeed.version, ...choices },
+            query,
+          })
+        : api('POST', '/cluster/rolling-restart', { body: { update, ...choices }, query })
+    },
     refresh: [['members'], ['tasks']],
     onSuccess({ taskId }) {
       fromFeed?.onStarted(taskId)
@@ -78,7 +84,8 @@ export function RollingDialog({ cluster, update, fromFeed, onClose }: Props) {
   })
   const running = useVms(cluster, checked)
   const plan = hasFile && checked && running.data ? rollingPlan(checked, running.data, moveVms) : undefined
-  const shutdowns = plan === undefined ? 0 : moveVms ? shutdownsOf(running.data ?? []) : (running.data?.length ?? 0)
+  const shutdowns: number =
+    plan === undefined ? 0 : moveVms ? shutdownsOf(running.data ?? []) : (running.data?.length ?? 0)
   const blocked = !hasFile ? 'Choose a file first' : check.data?.obstacles.length ? 'Remove the obstacles first' : null
   return (
     <PlanDialog

@@ -1,11 +1,14 @@
+import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { type InProject, projectIdOf } from '../../../../mgmt/src/core/api/project-id.ts'
 import { useProjects } from '../../api/access-queries.ts'
 import { api } from '../../api/client.ts'
+import { securityQueries } from '../../api/security-queries.ts'
 import { FormDialog } from '../../components/FormDialog.tsx'
 import { useAction } from '../../components/useAction.ts'
 import { Checkbox } from '../../ui/Checkbox.tsx'
 import { Field } from '../../ui/Field.tsx'
+import { MultiPicker } from '../../ui/MultiPicker.tsx'
 import { Select } from '../../ui/Select.tsx'
 
 const KINDS = {
@@ -39,7 +42,18 @@ export function TransferDialog({ kind, items, onClose, onDone }: Props) {
   const [projectId, setProjectId] = useState('')
   const [keepGrants, setKeepGrants] = useState(false)
   const [allowLinkedClones, setAllowLinkedClones] = useState(false)
-  const body = { projectId, keepGrants, allowLinkedClones, allowInsertedImages: false }
+  const [chosenGroupIds, setGroupIds] = useState<string[]>([])
+  const groups = (useQuery({ ...securityQueries.groups(), enabled: kind === 'vms' }).data ?? [])
+    .filter(group => projectIdOf(group) === projectId && !group.config.mandatory)
+    .map(({ id, name }) => ({ value: id, label: name }))
+  const securityGroupIds = chosenGroupIds.filter(id => groups.some(({ value }) => value === id))
+  const body = {
+    projectId,
+    keepGrants,
+    allowLinkedClones,
+    allowInsertedImages: false,
+    ...(securityGroupIds.length > 0 && { securityGroupIds }),
+  }
   const options = useProjects()
     .filter(({ id }) => items.some(item => projectIdOf(item) !== id))
     .map(({ id, name }) => ({ value: id, label: name }))
@@ -72,6 +86,16 @@ export function TransferDialog({ kind, items, onClose, onDone }: Props) {
       <Field label="Project">
         <Select options={options} placeholder="Choose a project" value={projectId} onChange={setProjectId} />
       </Field>
+      {kind === 'vms' && groups.length > 0 && (
+        <MultiPicker
+          label="Security groups"
+          hint="A VM leaves the groups of its former project, and joins these at the same moment."
+          nouns={['a security group', 'security groups']}
+          items={groups}
+          value={securityGroupIds}
+          onChange={setGroupIds}
+        />
+      )}
       {kind === 'vms' && (
         <Checkbox
           label="Keep grants"

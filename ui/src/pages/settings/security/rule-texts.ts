@@ -38,8 +38,4 @@ export const RULE_TEXTS: Record<HardeningRule, { label: string; hint: string }> 
     label: 'Allow only modern TLS ciphers',
     hint: 'Clients with TLS 1.2 need ECDHE, and AES-GCM or ChaCha20.',
   },
-  strictTransfers: {
-    label: 'Keep projects apart in transfers by API',
-    hint: 'As in the UI, a transfer deletes the grants on a VM, and is refused if a linked clone or an inserted image would tie two projects.',
-  },
 }
