@@ -31,6 +31,7 @@ async function restartOrPowerOff(after: Answers['after']): Promise<void> {
 interface Speaker {
   say(text: string): void
   confirm(): Promise<boolean>
+  isAutomatic?: boolean
 }
 
 /** Installs according to a file; null when it did not. The caller decides what happens next. */
@@ -67,7 +68,7 @@ async function installFromMedium(): Promise<number> {
       return 0
     }
     say(`\nInstalling LimiQuantix with ${found.from}\n`)
-    const after = await withAnswers(found.text, found.from, { say, confirm: async () => true })
+    const after = await withAnswers(found.text, found.from, { say, confirm: async () => true, isAutomatic: true })
     if (after !== null) {
       await restartOrPowerOff(after)
       return 0

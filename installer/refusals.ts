@@ -22,6 +22,7 @@ export type RefusalCode =
   | 'not_empty'
   | 'installation_found'
   | 'installation_damaged'
+  | 'already_installed'
   | 'nothing_to_repair'
   | 'slot_too_small'
   | 'state_encrypted'

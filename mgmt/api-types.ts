@@ -2068,6 +2068,8 @@ export type Grant = {
     role: string
     /** null for the installation */
     scope: ResourceRef | null
+    /** for a grant on a VM: its holder has no grant on the project of that VM, or on a folder in it */
+    isOutsider?: boolean | undefined
   }
 }
 
@@ -2213,7 +2215,7 @@ export type GuestSshKeys = {
 
 export type GuestType = 'linux' | 'windows' | 'other'
 
-export type HardeningRule = 'requireSecondFactor' | 'requirePasswordForTokens' | 'refuseCommonPasswords' | 'requirePasswordChange' | 'disableAdminLogin' | 'refuseWeakSamlSignatures' | 'requireProviderSecondFactor' | 'strictTransportSecurity' | 'modernCiphersOnly' | 'strictTransfers'
+export type HardeningRule = 'requireSecondFactor' | 'requirePasswordForTokens' | 'refuseCommonPasswords' | 'requirePasswordChange' | 'disableAdminLogin' | 'refuseWeakSamlSignatures' | 'requireProviderSecondFactor' | 'strictTransportSecurity' | 'modernCiphersOnly'
 
 export type Health = {
   status: 'ok' | 'degraded'
@@ -3420,6 +3422,13 @@ export type JoinInventory = {
     uplinks: string[]
     subnets: string[]
   } | undefined
+  schedules?: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    name: string
+    tags: string[]
+    excludedVmIds: string[]
+  }> | undefined
 }
 
 export type JoinOverview = {
@@ -3740,6 +3749,12 @@ export type LossDetails = {
 
 export type LossKind = 'backup' | 'filter' | 'encryption' | 'failover' | 'replica' | 'data' | 'uptime'
 
+export type LostHostRemoval = {
+  confirmName: string
+  /** give its VMs on shared storage to other hosts, where they are off; false for a host that still runs them as a standalone host. VMs that are deleted are the loss `data` */
+  recoverVms?: boolean | undefined
+}
+
 /** For VMs whose host has lost a shared pool that another host reaches. `conservative` (the default) restarts them there, and resets their host for that only if it has no working VMs left. `aggressive` also resets a host that has. */
 export type LostStorageResponse = 'conservative' | 'aggressive' | 'disabled'
 
@@ -3939,7 +3954,7 @@ export type MemoryModule = {
 }
 
 export type MemorySettings = {
-  /** of its memory for VMs that a host may promise; null only raises an alert above 100 */
+  /** of its memory for VMs that a host may promise, 100 by default; null only raises an alert above 100 */
   limitPercent: number | null
   /** merge identical pages of VMs in the default project when memory is short */
   ksm: boolean
@@ -3948,7 +3963,7 @@ export type MemorySettings = {
 }
 
 export type MemorySettingsUpdate = {
-  /** of its memory for VMs that a host may promise; null only raises an alert above 100 */
+  /** of its memory for VMs that a host may promise, 100 by default; null only raises an alert above 100 */
   limitPercent?: number | null | undefined
   /** merge identical pages of VMs in the default project when memory is short */
   ksm?: boolean | undefined
@@ -5071,12 +5086,14 @@ export type ProjectQuota = {
 export type ProjectTransfer = {
   /** id or name */
   projectId: string
-  /** keeps the grants on a VM, which are otherwise deleted; when absent, true unless `strictTransfers` is on in the security settings */
+  /** keeps the grants on a VM, which are otherwise deleted */
   keepGrants?: boolean | undefined
-  /** a linked clone and its source can end up in different projects; when absent, true unless `strictTransfers` is on in the security settings */
+  /** a linked clone and its source can end up in different projects */
   allowLinkedClones?: boolean | undefined
-  /** a VM can keep an image inserted that its project can no longer use; when absent, true unless `strictTransfers` is on in the security settings */
+  /** a VM can keep an image inserted that its project can no longer use */
   allowInsertedImages?: boolean | undefined
+  /** security groups of the new project that a VM joins, as it leaves those of the former one */
+  securityGroupIds?: string[] | undefined
 }
 
 export type ProjectUpdate = {
@@ -5814,7 +5831,7 @@ export type RollingCheck = {
 export type RollingRequest = {
   /** Install the update that was uploaded to this host */
   update?: boolean | undefined
-  /** Move VMs to other hosts if possible; the others are shut down, and start again after the restart */
+  /** Migrate VMs to other hosts. Shutting down those that cannot be live migrated is the loss `uptime`; with false, all are shut down */
   moveVms?: boolean | undefined
   /** stop the VMs that do not shut down in time, instead of failing */
   force?: boolean | undefined
@@ -6409,8 +6426,6 @@ export type SecuritySettings = {
   strictTransportSecurity: boolean
   /** TLS 1.2 only with ECDHE, and AES-GCM or ChaCha20 */
   modernCiphersOnly: boolean
-  /** A transfer deletes the grants on a VM, and must leave no ties between two projects */
-  strictTransfers: boolean
   /** Addresses or networks of reverse proxies whose X-Forwarded-For names the client */
   trustedProxies: Array<string | string>
 }
@@ -6432,8 +6447,6 @@ export type SecuritySettingsInput = {
   strictTransportSecurity?: boolean | undefined
   /** TLS 1.2 only with ECDHE, and AES-GCM or ChaCha20 */
   modernCiphersOnly?: boolean | undefined
-  /** A transfer deletes the grants on a VM, and must leave no ties between two projects */
-  strictTransfers?: boolean | undefined
   /** Addresses or networks of reverse proxies whose X-Forwarded-For names the client */
   trustedProxies?: string[] | undefined
 }
@@ -12069,7 +12082,7 @@ export interface Operations {
         query?: {
           acceptLoss?: string | undefined
         }
-        body: ConfirmName
+        body: LostHostRemoval
         idempotencyKey?: string
       }
       response: TaskAccepted

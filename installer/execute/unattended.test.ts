@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { noDriverText } from '../controllers.text.ts'
 import type { Disk } from '../disks.ts'
 import type { Step } from '../plan.steps.ts'
-import { blank, factsOf } from '../test-machine.ts'
+import { blank, factsOf, mirrorHalves } from '../test-machine.ts'
 import type { Report } from '../tools/webhook.ts'
 import { fakeTools, RECOVERY_KEY } from './test-tools.ts'
 import { installUnattended } from './unattended.ts'
@@ -17,6 +17,7 @@ async function run(
     sure = true,
     interrupted = false,
     noMedium = false,
+    isAutomatic = true,
     late = {} as Record<string, number>,
     unread = [] as string[],
     warnings = [] as string[],
@@ -24,7 +25,15 @@ async function run(
 ) {
   const said: string[] = []
   const reports: Report[] = []
-  const { tools, taken } = fakeTools(disks, fail)
+  const { tools: fake, taken } = fakeTools(disks, fail)
+  const espUuids: string[] = []
+  const tools: typeof fake = {
+    ...fake,
+    partition(step, context) {
+      espUuids.push(...step.definitions.flatMap(({ type, uuid }) => (type === 'esp' && uuid) || []))
+      return fake.partition(step, context)
+    },
+  }
   let clock = 0
   const outcome = await installUnattended(text, 'answers.yaml', {
     async source() {
@@ -44,16 +53,36 @@ async function run(
       return webhook === undefined ? undefined : 'the webhook could not be reached: refused'
     },
     confirm: async () => sure,
+    isAutomatic,
     interruptible: use => use(interrupted ? AbortSignal.abort() : new AbortController().signal),
     now: () => clock,
     pause: async ms => {
       clock += ms
     },
   })
-  return { outcome, said: said.join('\n'), reports, taken, clock }
+  return { outcome, said: said.join('\n'), reports, taken, clock, espUuids }
 }
 
 describe('an installation without questions', () => {
+  it('does not erase at the next boot what the same file has installed', async () => {
+    const text = 'version: 1\ndisks: {wipe: wipe, system: {path: /dev/sda}, mirror: {path: /dev/sdb}}\n'
+    const [uuid = '', second] = (await run(text, [blank('/dev/sda'), blank('/dev/sdb')])).espUuids
+    expect(second).not.toBe(uuid)
+    const withEsp = (uuid: string) =>
+      mirrorHalves().map(disk => ({
+        ...disk,
+        partitions: disk.partitions.map(each => (each.label === 'esp' ? { ...each, uuid } : each)),
+      }))
+    const own = withEsp(uuid)
+    const refused = { ok: false, message: expect.stringContaining('has already installed /dev/sda') }
+    expect(await run(text, own)).toMatchObject({ outcome: refused, taken: [] })
+
+    for (const other of [`${text}# again\n`, `${text}hostName: other\n`, text + HOOK])
+      expect((await run(other, own)).outcome.ok).toBe(true)
+    expect((await run(text, own, {}, { isAutomatic: false })).outcome.ok).toBe(true)
+    expect((await run(text, withEsp('0b1d5c5e-0000-4000-8000-000000000000'))).outcome.ok).toBe(true)
+  })
+
   it('names the controller without a driver when it finds no disk', async () => {
     const warnings = [noDriverText({ purpose: 'storage', description: 'Example RAID' })]
     const { outcome, said } = await run('version: 1', [], {}, { warnings })

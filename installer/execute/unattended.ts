@@ -7,6 +7,7 @@ import { recoveryKeyText } from '../recovery.text.ts'
 import type { Report } from '../tools/webhook.ts'
 import { execute } from './execute.ts'
 import { type LookPorts, planWithAllDisks } from './late-disks.ts'
+import { fingerprintOf, ownInstallations, withFingerprint } from './own-installation.ts'
 import type { Tools } from './tools.ts'
 
 /** The source of the installation: the facts of the machine with its medium, and the tools that copy from it. */
@@ -20,6 +21,8 @@ export interface UnattendedPorts extends LookPorts {
   report(answers: Answers, report: Report): Promise<string | undefined>
   /** Asks whether to carry out the plan that was shown. */
   confirm(): Promise<boolean>
+  /** The medium has started it, not a user. */
+  readonly isAutomatic?: boolean
   /** Runs with a signal that is aborted when the user presses Ctrl-C. */
   interruptible<T>(use: (signal: AbortSignal) => Promise<T>): Promise<T>
 }
@@ -46,7 +49,7 @@ export async function installUnattended(text: string, from: string, ports: Unatt
     if (problem !== undefined) ports.say(problem)
   }
   try {
-    return await attempt(answers, about, tell, ports)
+    return await attempt({ answers, fingerprint: fingerprintOf(text, answers) }, about, tell, ports)
   } catch (error) {
     // Any error: otherwise the receiver of the reports would wait for the end of this installation forever.
     const message = error instanceof Error ? error.message : String(error)
@@ -56,14 +59,21 @@ export async function installUnattended(text: string, from: string, ports: Unatt
 }
 
 /** Rejects when it fails or is refused. */
-async function attempt(answers: Answers, about: About, tell: Tell, ports: UnattendedPorts): Promise<Outcome> {
+async function attempt(
+  { answers, fingerprint }: { answers: Answers; fingerprint: string },
+  about: About,
+  tell: Tell,
+  ports: UnattendedPorts,
+): Promise<Outcome> {
   const { say } = ports
   const source = await ports.source()
   const { facts, result } = await planWithAllDisks(answers, source.facts, ports)
   about.version = facts.image.version
   for (const warning of facts.machine.warnings ?? []) say(`Warning: ${warning}`)
   if (!result.ok) throw new Error(refusalText(result.refusals))
-  const { plan } = result
+  const plan = withFingerprint(result.plan, fingerprint)
+  const installed = ports.isAutomatic ? ownInstallations(plan, fingerprint) : []
+  if (installed.length > 0) throw new Error(refusalText(installed))
   about.serial = plan.system.serial
   say(planText(plan))
   if (!(await ports.confirm())) return { ok: false, message: 'Nothing was written.' }

@@ -2,4 +2,9 @@
  * What the API no longer offers as the previous release did, in the words of `apiBreaks`. Each break needs a gain for
  * users, and its upgrade step in the changelog. Empty this list after a release.
  */
-export const INTENDED_BREAKS: readonly string[] = []
+export const INTENDED_BREAKS: readonly string[] = [
+  // Every transfer is strict.
+  'GET /api/v1/settings/security response.strictTransfers: gone',
+  'PUT /api/v1/settings/security request.strictTransfers: gone',
+  'PUT /api/v1/settings/security response.strictTransfers: gone',
+]

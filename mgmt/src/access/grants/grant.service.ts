@@ -49,7 +49,6 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
       subject: user ? { kind: 'users', id: user, name: user } : group || token,
       role: policy.roles.get(config.roleId)?.name ?? DELETED,
       scope: scopeId === undefined ? null : { kind, id: scopeId, name: inventory.find(scopeId)?.name ?? DELETED },
-      ...(vmId && { isOutsider: isOutsider(config) }),
     }
   }
   const checkGrant = async ({ id, config }: Resource<GrantConfig>) => {
@@ -82,7 +81,10 @@ export function createGrantServices(core: ResourceCore, policy: Policy, inventor
     check: checkGrant,
     async view(all): Promise<Grant[]> {
       await inventory.load()
-      return asStored(all).map(grant => ({ ...grant, state: describe(grant.config) }))
+      return asStored(all).map(grant => {
+        const { config } = grant
+        return { ...grant, state: { ...describe(config), ...(config.vmId && { isOutsider: isOutsider(config) }) } }
+      })
     },
   })
 

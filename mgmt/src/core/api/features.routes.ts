@@ -134,6 +134,7 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'ceph-network': 4,
   'attached-disks': 5,
   'forced-rolling-restart': 5,
+  'pool-holds': 5,
 }
 
 const ApiInfo = z

@@ -25,7 +25,7 @@ export function createLinuxDiskDriver(): DiskDriver {
       const { path, content } = disk
       // A disk without a working path would block the whole list.
       if (content !== 'xfs' || !(await isReachable(path))) return null
-      const found = await (isSeenByOthers(disk) ? readXfsLabel(path).catch(() => null) : fileSystemOn(path))
+      const found = await (isSeenByOthers(disk) ? readXfsLabel(path) : fileSystemOn(path))
       return found !== null && isPoolLabel(found.label) ? found : null
     },
     release: ({ path }) => labelUnmounted(path, POOL_LABEL),

@@ -29,6 +29,8 @@ interface DiskPorts {
   readonly storage: Pick<PoolPort, 'poolsOnDisks'>
 }
 
+const NO_POOL = { formerPool: null }
+
 export function createDiskService(
   core: Pick<Core, 'tasks' | 'events'>,
   driver: DiskDriver,
@@ -41,7 +43,7 @@ export function createDiskService(
       return { formerPool: found?.uuid ?? null }
     return { formerPool: null, poolOwner: ownerBy(found.label, await ports.neighbours.hostsAround()) }
   }
-  /** Throws `in_use` also for a disk with the pool of a running host outside of this cluster. */
+  /** Throws `in_use` also for a disk with the pool of a running host outside of this cluster, and fails if it cannot tell. */
   const findUnused = async (hostId: string, id: string) => {
     const disk = requireUnused(await driver.list(), id, await ports.storage.poolsOnDisks())
     const { poolOwner } = await poolOn(hostId, disk)
@@ -84,7 +86,7 @@ export function createDiskService(
             health: await driver.health(disk),
             contents: contentsOf(disk),
             partners: partnersOf(disk, disks),
-            ...(usedBy === null ? await poolOn(hostId, disk) : { formerPool: null }),
+            ...(usedBy === null ? await poolOn(hostId, disk).catch(() => NO_POOL) : NO_POOL),
             ...(formerEncryptedPool && { formerEncryptedPool }),
             ...(formerMirroredPool && { formerMirroredPool }),
             usedBy,

@@ -22,6 +22,7 @@ afterEach(() => rmSync(dir, { recursive: true }))
 const linux = () =>
   createLinuxFirewall({
     stateDir: dir,
+    ownSubnets: () => ['10.0.2.15/24'],
     filter: async script => void scripts.push(script === renderFirewall(OPEN) ? 'open' : 'closed'),
     safety: {
       start: async seconds => void scripts.push(`safety ${seconds}`),
@@ -61,11 +62,25 @@ it('is as restrictive as before when a newer version wrote additional keys into 
   expect(await linux().read(ID)).toEqual({ config: OFFICE, state: { problem: null } })
 })
 
-it.each(['{', '[]', '{"sources":["all"]}'])('is open when its file contains %s, and reports that', async text => {
-  writeFileSync(join(dir, 'firewall.json'), text)
-  const { config, state } = await linux().read(ID)
-  expect(config).toEqual(OPEN)
-  expect(state.problem).toContain('cannot be read')
+it.each(['{', '[]', '{"sources":["all"]}'])(
+  'admits only its own subnet when its file contains %s, and reports that',
+  async text => {
+    writeFileSync(join(dir, 'firewall.json'), text)
+    const { config, state } = await linux().read(ID)
+    expect(config).toEqual({ sources: ['10.0.2.15/24', 'fe80::/10'] })
+    expect(state.problem).toContain('cannot be read')
+  },
+)
+
+it('uses a copy of its settings when their file is damaged or missing, also of those from an earlier version', async () => {
+  const file = join(dir, 'firewall.json')
+  const fromCopy = { config: OFFICE, state: { problem: expect.stringContaining('copy is in effect') } }
+  writeFileSync(file, JSON.stringify(OFFICE))
+  await linux().revert(ID)
+  writeFileSync(file, '{')
+  expect(await linux().read(ID)).toEqual(fromCopy)
+  rmSync(file)
+  expect(await linux().read(ID)).toEqual(fromCopy)
 })
 
 it('allows each configured network, and refuses others on these ports only', () => {

@@ -1,3 +1,4 @@
+import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { systemSetting } from '../../core/api/system-setting.ts'
 import type { ConfirmedFeature, FeatureContext, Ports } from '../../feature.ts'
@@ -11,8 +12,11 @@ const CONFIRM_MINUTES = 5
 
 export function firewallFeature(context: FeatureContext, { hosts, changes }: Ports): ConfirmedFeature<FirewallService> {
   const { core, sim } = context
-  const { stateDir } = context.config
-  const driver = sim ? createSimFirewall({ directory: join(stateDir, 'firewall') }) : createLinuxFirewall({ stateDir })
+  const { stateDir, uplinkBridge } = context.config
+  const ownSubnets = () => (networkInterfaces()[uplinkBridge] ?? []).flatMap(({ cidr }) => cidr ?? [])
+  const driver = sim
+    ? createSimFirewall({ directory: join(stateDir, 'firewall') })
+    : createLinuxFirewall({ stateDir, ownSubnets })
   const service = createFirewallService(core, driver, hosts, changes)
   return {
     service,

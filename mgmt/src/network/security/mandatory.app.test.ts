@@ -83,7 +83,9 @@ describe('a mandatory security group', () => {
   it('lets go of a VM that is transferred to another project', async () => {
     await admin.change(PATH, { mandatory: { projectIds: ['acme'] } })
     expect((await admin.get(PATH)).state.members).toBe(1)
-    expect(await admin.outcome('POST', '/vms/web/actions/transfer', { projectId: 'default' })).toMatch(/^20/)
+    expect(
+      await admin.outcome('POST', '/vms/web/actions/transfer?acceptLoss=filter', { projectId: 'default' }),
+    ).toMatch(/^20/)
     expect(await trace('192.0.2.9', 25)).toMatch(/^passes/)
   })
 })

@@ -88,6 +88,13 @@ test('no disk is encrypted when one of the chosen ones is not blank', async () =
   expect(machine.now().filter(({ content }) => content === 'crypto_LUKS')).toHaveLength(2)
 })
 
+test('a key that cannot be tested is not taken for a wrong one, so the missing copy is reported', async () => {
+  await afterBoot().unlockAutomatically(OLD, true)
+  const disks = afterBoot(() => ({ slotOf: () => Promise.reject(new Error('Cannot allocate memory')) }), true)
+  await disks.connect()
+  expect(disks.headerProblem()).toContain('Cannot allocate memory')
+})
+
 test('a header that cannot be copied is reported until a later attempt succeeds, and the disks are usable', async () => {
   await afterBoot().unlockAutomatically(OLD, true)
   let isFull = true

@@ -73,7 +73,7 @@ export function encryptedDisks(
   const opens = async (disks: readonly LuksDisk[]) => {
     const key = await keys.read(id)
     if (key === undefined || disks.length === 0) return false
-    const slots = await Promise.all(disks.map(disk => driver.slotOf(disk, key).catch(() => undefined)))
+    const slots = await Promise.all(disks.map(disk => driver.slotOf(disk, key)))
     return !slots.includes(undefined)
   }
   let isSaved = false
@@ -126,7 +126,7 @@ export function encryptedDisks(
       for (const disk of [...(await all()), ...connected.splice(0)]) await driver.lock(disk, when)
       isSaved = false
       // Otherwise the copy may be the only way to its data.
-      if (isShared && (await opens(await all()))) await driver.removeHeader(id)
+      if (isShared && (await opens(await all()).catch(() => false))) await driver.removeHeader(id)
     })
 
   return {

@@ -14,8 +14,9 @@ import { CephSource } from '../types/ceph/source.schema.ts'
 import type { PoolTask, PoolType, PoolTypes } from '../types/pool.types.ts'
 import { sourceOf } from '../types/source.rules.ts'
 import type { PoolSource } from '../types/source.schema.ts'
-import { chooseNetwork, refuseRunningVms, withNetwork } from './pool.network.ts'
+import { chooseNetwork, refuseRunningVms, whileVmsAreOff, withNetwork } from './pool.network.ts'
 import type { PoolPeers } from './pool.peers.ts'
+import { CHANGING_NETWORK } from './pool-hold.kind.ts'
 
 export interface PoolClusters extends CopiesPort {
   /** Throws `illegal_state` for a pool on an external cluster. */
@@ -172,7 +173,8 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
       const network = await chooseNetwork(core, peers, wanted, hasWitness)
       const incomplete = whyIncomplete(name, state)
       if (incomplete !== undefined) throw new ApiError('illegal_state', incomplete)
-      if (state.tolerates !== 'host' && state.tolerates !== 'zone') await refuseRunningVms(context, peers, record)
+      const goesOffline = state.tolerates !== 'host' && state.tolerates !== 'zone'
+      if (goesOffline) await refuseRunningVms(context, peers, record)
       const moved = ({ config }: StoredPool) => ({
         config: { ...config, source: withNetwork(CephSource.parse(config.source), network) },
       })
@@ -182,12 +184,17 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
         return (await pools.get(id)).state.status === 'online'
       }
       const move = async (_: OpenCluster, task: PoolTask) => {
-        await type.changeNetwork?.(record, network, save, task)
-        // A check that began while a monitor moved times out, and VMs cannot start until the next one.
-        await pollUntil(isOnline, RECONNECT)
+        const work = async () => {
+          await type.changeNetwork?.(record, network, save, task)
+          // A check that began while a monitor moved times out, and VMs cannot start until the next one.
+          if (await pollUntil(isOnline, RECONNECT)) return
+          const advice = 'Check that its hosts reach each other in the new network, or change the network back.'
+          throw new ApiError('unavailable', `"${name}" has moved, but is not online again. ${advice}`)
+        }
+        await (goesOffline ? whileVmsAreOff(context, peers, record, work) : work())
         return source
       }
-      const how = { kind: 'pool.change-network', cancellable: true }
+      const how = { kind: CHANGING_NETWORK, cancellable: true }
       return await change(pool, `Move ${name} to ${network ?? 'the management network'}`, requestor, move, how)
     },
 

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { openSingleton } from '../../core/kinds/record-store.ts'
 import type { HostDisk } from '../../host/disks/disk.schema.ts'
 import { hostNetworkRecord } from '../../network/host-networks/host-network.kind.ts'
@@ -100,6 +100,19 @@ it('puts encrypted Ceph on the storage network, and keeps that network until the
   const vmId = await done('POST', '/vms', { name: 'busy', disks: [{ sizeGiB: 1, poolId: id }], start: true })
   expect(await refusal(`/pools/${id}/actions/change-network`, { network: null })).toContain('its VMs must be off')
   await done('POST', `/vms/${vmId}/actions/stop`)
-  await done('POST', `/pools/${id}/actions/change-network`, { network: null })
+  const moving = Promise.withResolvers<void>()
+  const original = store.commit.bind(store)
+  // The hold is deleted last.
+  const commit = vi.spyOn(store, 'commit').mockImplementation(async (operations, ...more) => {
+    if (operations.some(({ op, key }) => op === 'delete' && key.includes('pool-hold'))) await moving.promise
+    return await original(operations, ...more)
+  })
+  const moved = done('POST', `/pools/${id}/actions/change-network`, { network: null })
+  const whyNotStart = () => send('POST', `/vms/${vmId}/actions/start?dryRun=true`).then(({ body }) => body)
+  await expect.poll(whyNotStart).toContain('moving to another network')
+  moving.resolve()
+  await moved
+  commit.mockRestore()
+  await done('POST', `/vms/${vmId}/actions/start`)
   expect((await pool(id)).config.source).not.toHaveProperty('network')
 })

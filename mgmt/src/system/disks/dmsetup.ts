@@ -1,4 +1,5 @@
 import { readdir } from 'node:fs/promises'
+import { unlessMissing } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 
 /** Devices of logical volumes as the kernel has them, whatever the metadata of their group says. */
@@ -12,7 +13,7 @@ const dmsetup = async (...args: string[]) =>
 /** The names of the volumes of a group that this host has devices for. */
 export async function mappedVolumes(group: string): Promise<string[]> {
   const prefix = `${escaped(group)}-`
-  const names = await readdir('/dev/mapper').catch(() => [])
+  const names = (await unlessMissing(readdir('/dev/mapper'))) ?? []
   return names.flatMap(name => (name.startsWith(prefix) ? name.slice(prefix.length).replaceAll('--', '-') : []))
 }
 

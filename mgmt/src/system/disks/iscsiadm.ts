@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
 import { ExecError } from '../exec.ts'
-import { makeDirectory, removeTree, replaceFile } from '../files/files.ts'
+import { makeDirectory, readText, removeTree, replaceFile } from '../files/files.ts'
 import { type OutsideOptions, runOutside } from '../systemd/run-outside.ts'
 import { startUnit } from '../systemd/systemctl.ts'
 import { iscsiSessions } from './iscsi.sysfs.ts'
@@ -56,7 +56,8 @@ export const reasonOf = (error: unknown): string | undefined =>
 
 /** The name by which targets know this host. */
 export async function readInitiatorName(): Promise<string | undefined> {
-  const text = await readFile(NAME_FILE, 'utf8').catch(() => '')
+  // A name that is taken for missing would be replaced, and the targets would not know the new one.
+  const text = (await readText(NAME_FILE)) ?? ''
   return /^InitiatorName=(\S+)$/m.exec(text)?.[1]
 }
 

@@ -1,5 +1,6 @@
 import { readdir, readFile, readlink, realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { unlessMissing } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 
 /** Raw values of an array and its members in sysfs; empty when missing. */
@@ -55,7 +56,7 @@ export async function holdsRoot(array: string, sys = '/sys'): Promise<boolean> {
 export async function readArray(array: string, sys = '/sys'): Promise<ArrayFiles | undefined> {
   const dir = join(sys, 'block', array)
   const md = (name: string) => text(join(dir, 'md', name))
-  const names = await readdir(join(dir, 'md')).catch(() => undefined)
+  const names = await unlessMissing(readdir(join(dir, 'md')))
   if (names === undefined) return undefined
 
   const member = async (name: string): Promise<MemberFiles> => {

@@ -1,7 +1,8 @@
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { exec } from '../exec.ts'
+import { readText } from '../files/files.ts'
 import { runOutside } from '../systemd/run-outside.ts'
 import { probeAgain } from './probe-again.ts'
 import { waitForUdev } from './udevadm.ts'
@@ -53,7 +54,7 @@ export async function memberUuidOf(disk: string): Promise<string> {
 /** The kernel's name of an assembled array, such as `md127`. */
 export async function arrayWithUuid(uuid: string): Promise<string | undefined> {
   for (const name of (await readdir('/sys/block')).filter(each => each.startsWith('md')))
-    if ((await readFile(join('/sys/block', name, 'md/uuid'), 'utf8').catch(() => '')).trim() === uuid) return name
+    if ((await readText(join('/sys/block', name, 'md/uuid')))?.trim() === uuid) return name
   return undefined
 }
 

@@ -1,4 +1,5 @@
-import { mkdir, rm, symlink } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Pool } from '../../storage/storage.schema.ts'
@@ -10,10 +11,15 @@ const SOON = { timeout: 60_000, interval: 100 }
 const poolsOf = ({ deps }: SimulatedHost) => join(deps.config.poolDir, 'pools')
 
 test('the removal of a failed host keeps its VMs on shared storage, and asks about the others', async () => {
-  const [alpha, bravo] = [await simulatedHost('alpha'), await simulatedHost('bravo')]
-  onTestFinished(() => alpha.close())
+  // It outlasts its host, because simulated files are known by their paths there.
+  const directory = await mkdtemp(join(tmpdir(), 'lqx-removal-'))
+  const [alpha, bravo] = [await simulatedHost('alpha'), await simulatedHost('bravo', { directory })]
+  onTestFinished(async () => {
+    await alpha.close()
+    await rm(directory, { recursive: true })
+  })
   const get = async <T>(path: string, host = alpha) => (await host.api('GET', path)).body as T
-  const done = async (host: SimulatedHost, path: string, body: object) =>
+  const done = async (host: SimulatedHost, path: string, body?: object) =>
     expect(await host.run('POST', path, body)).toMatchObject({ error: null })
   await mkdir(poolsOf(alpha), { recursive: true })
   await rm(poolsOf(bravo), { recursive: true, force: true })
@@ -40,6 +46,5 @@ test('the removal of a failed host keeps its VMs on shared storage, and asks abo
   const kept = { name: 'erp', config: { tpm: true }, state: { hostId: alpha.id, power: 'off', problem: null } }
   await expect.poll(() => get<{ items: Vm[] }>('/vms'), SOON).toMatchObject({ items: [kept] })
   expect(await get('/vms/erp/snapshots')).toMatchObject({ items: [{ name: 'before' }] })
-  await expect.poll(async () => (await alpha.api('POST', '/vms/erp/actions/start')).status, SOON).toBe(202)
-  await expect.poll(async () => (await get<Vm>('/vms/erp')).state.power, SOON).toBe('running')
+  await done(alpha, '/vms/erp/actions/start')
 }, 300_000)

@@ -1,4 +1,7 @@
 import { ApiError } from '../../core/api/errors.ts'
+import { openRecords } from '../../core/kinds/record-store.ts'
+import { StorageNotReady } from '../../storage/not-ready.rules.ts'
+import { CHANGING_NETWORK, POOL_HOLD_LEVEL, poolHoldRecord } from '../../storage/pools/pool-hold.kind.ts'
 import { overMemoryLimit } from '../context/memory-claims.ts'
 import { AWAITING_REPAIR, NOT_IMPORTED, NOT_REPAIRED, STREAMING, startLockOf } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
@@ -72,6 +75,18 @@ const CHECKS = {
     refuse(whyTooLarge(config, (await driver.hostMemory()).totalMiB))
     await driver.checkPciDevices(config.pciDevices ?? [])
   },
+  async pools({ core, tools }, { config }) {
+    const poolIds = config.disks.flatMap(({ volumeId }) => tools.storage.describeVolume(volumeId)?.poolId ?? [])
+    for (const poolId of new Set(poolIds)) {
+      // Without the record, only the host of the task knows of it.
+      const isHeld =
+        core.level.current() < POOL_HOLD_LEVEL
+          ? core.tasks.holder(poolId)?.kind === CHANGING_NETWORK
+          : ((await openRecords(core.store, poolHoldRecord).get(poolId))?.value.until ?? 0) > Date.now()
+      if (isHeld)
+        throw new StorageNotReady('illegal_state', 'Its pool is moving to another network. Wait for that to finish.')
+    }
+  },
   references: ifStored(({ tools }, vm) => tools.checkReferences(vm)),
   files: ifStored(async ({ observer, tools }, vm) => {
     // A guest has its files open, and a task may be switching them.
@@ -101,7 +116,7 @@ const CHECKS = {
 type StartCheck = keyof typeof CHECKS
 
 const ON_ANY_HOST = ['template', 'siteLock', 'streaming'] as const
-const ON_ITS_HOST = [...ON_ANY_HOST, 'owner', 'maintenance', 'host', 'files', 'references'] as const
+const ON_ITS_HOST = [...ON_ANY_HOST, 'owner', 'maintenance', 'host', 'pools', 'files', 'references'] as const
 
 /** Only users are subject to admission control; see `docs/failover-capacity.md`. */
 const BY_REASON: Record<StartQuestion['reason'], readonly StartCheck[]> = {

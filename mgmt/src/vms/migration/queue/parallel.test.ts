@@ -101,7 +101,7 @@ test('VMs return after a maintenance, unless they were migrated or pinned since,
     t.vm('off', { hostId: alpha }),
     running('tied', alpha, { disks: [{ sizeGiB: 1, poolId: t.poolId, bus: 'nvme' }] }),
   ])
-  await t.done(enter(alpha))
+  await t.done(enter(alpha, '&acceptLoss=uptime'))
   await untilIdle()
   // It ends up where the evacuation had put it.
   for (const hostId of (await t.stateOf(moved)).hostId === bravo ? [charlie, bravo] : [bravo, charlie]) {
