@@ -5668,6 +5668,7 @@ export type ReplicationTargets = {
     hostId: string
     hostName: string
     availableBytes: number
+    encrypted?: boolean | undefined
   }>
 }
 

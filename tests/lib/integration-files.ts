@@ -12,7 +12,7 @@ export const NOT_HERE = ['**/node_modules/**', '**/*.host.test.ts']
 
 /** Helpers that start etcd, restic, Pebble, whole clusters, or the whole service. */
 const SLOW_HELPERS =
-  /\/(testing\/(app|recovery|sequences\/sequences|walk\/\w+|sites|waves|etcd|backups\/(local-engine|site)|replication\/kills|tinyproxy|local-hosts|simulated-hosts|cluster-with-pool)|lib\/(pebble|segment|service|service-bundle|vsphere\/peer))\.ts'/
+  /\/(testing\/(app|recovery|sequences\/sequences|walk\/\w+|sites|waves|etcd|backups\/(local-engine|site)|replication\/kills|tinyproxy|local-hosts|simulated-hosts|cluster-with-pool|protected-vms)|lib\/(pebble|segment|service|service-bundle|vsphere\/peer))\.ts'/
 /** Tests that run a program of their own, to kill it or to replace its clock, or the service from its sources. */
 const CHILD_PROGRAM = /\.child\.ts'|new URL\('\.\/main\.ts'/
 /** Tests that repeat an operation for each moment at which the service can be killed. */

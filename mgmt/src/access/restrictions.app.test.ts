@@ -238,5 +238,5 @@ it('a grant on one VM does not decide on its security groups', async () => {
   expect(await owner.outcome('PATCH', '/vms/guest', { tags: [] })).toMatch(/^403 .*security groups/)
   expect(await owner.outcome('PATCH', '/vms/guest', { tags: ['dmz', 'INNER'] })).toMatch(/^403 .*security groups/)
   await owner.change('/vms/guest', { tags: ['DMZ', 'mine'] })
-  await acme.change('/vms/guest', { tags: [] })
+  await acme.change('/vms/guest?acceptLoss=filter', { tags: [] })
 })

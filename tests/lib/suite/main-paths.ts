@@ -28,7 +28,8 @@ const CONTAINERS = [
 const BROWSER = ['01-setup', '02-vms', 'pages']
 
 /** The API of each feature, the isolation of projects, and the searches for lost data. */
-const INTEGRATION = /(\.app|\.routes|\/isolation|\/walk|\/s3-errors|terraform\/random-edits)\.test\.ts$|\/core\/http\//
+const INTEGRATION =
+  /(\.app|\.routes|\/isolation|\/walk|protection\/search|\/s3-errors|terraform\/random-edits)\.test\.ts$|\/core\/http\//
 
 /** Helpers that start etcd, an ACME server or network namespaces, or kill the service at every step. */
 const COSTLY_HELPERS = /\/(etcd|death|segment|pebble)\.ts'/

@@ -246,7 +246,7 @@ export function securityGroupsStage(hosts: ThreeHosts): void {
       let vm: Vm
       let address: string
       let bridge: string
-      const tag = (tags: string[]) => hosts.api.change('PATCH', `/api/v1/vms/${vm.id}`, { tags })
+      const tag = (tags: string[]) => hosts.api.change('PATCH', `/api/v1/vms/${vm.id}?acceptLoss=filter`, { tags })
 
       it(
         'filter it from its start, and let DHCP pass',

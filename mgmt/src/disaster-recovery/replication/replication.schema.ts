@@ -92,7 +92,16 @@ export type Replication = z.infer<typeof Replication>
 /** Where a site, or this cluster, takes replicas. */
 export const ReplicationTargets = z.strictObject({
   pools: z
-    .array(z.strictObject({ id: Id, name: NameOrId, hostId: Id, hostName: NameOrId, availableBytes: z.number() }))
+    .array(
+      z.strictObject({
+        id: Id,
+        name: NameOrId,
+        hostId: Id,
+        hostName: NameOrId,
+        availableBytes: z.number(),
+        encrypted: z.boolean().optional(),
+      }),
+    )
     .meta({ description: 'a shared pool is listed for each host; those with the most free space come first' }),
 })
 export type ReplicationTargets = z.infer<typeof ReplicationTargets>

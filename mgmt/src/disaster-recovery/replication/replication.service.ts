@@ -11,7 +11,7 @@ import { replicationKind, type StoredReplication } from './replication.kind.ts'
 import type { ReplicationPort } from './replication.port.ts'
 import { replicationProblems, replicationRef, viewOf } from './replication.rules.ts'
 import { type ReplicationConfig, ReplicationCreate } from './replication.schema.ts'
-import { attach, idToAdopt } from './source/attach.ts'
+import { attach, idToAdopt, targetOf } from './source/attach.ts'
 import type { Scheduler } from './source/scheduler.ts'
 
 export type ReplicationService = ReturnType<typeof createReplicationService>
@@ -56,12 +56,14 @@ export function createReplicationService(context: ReplicationContext, { cycleNow
     core.level.require(3, 'Replication')
     const adoptedId = seedVmId === null ? await idToAdopt(context, config) : undefined
     const id = adoptedId ?? newId()
+    // A seed and an adopted standby have their pools already.
+    const target = (seedVmId ?? adoptedId) === undefined ? await targetOf(context, config) : {}
     let replication: StoredReplication | undefined
     try {
       // The former replication with an adopted id may have left its progress.
       if (seedVmId !== null || adoptedId !== undefined) await progress.begin(id, seedVmId)
       replication = await store.create({ id, name, config })
-      await attach(context, replication)
+      await attach(context, { ...replication, config: { ...config, ...target } })
       return replication
     } catch (error) {
       // Without a response, the standby may have taken the disks of its seed. The next cycle asks again.

@@ -63,6 +63,11 @@ test('a VM fails over to its replica only when it is off, and its former volume 
 
 test('a replication reports that its standby was deleted, and does not create it again', async () => {
   await replicated('mail')
+  // Neither the host of the VM nor that of its replica leaves unasked.
+  for (const { id } of [alpha, bravo]) {
+    const losses = [{ kind: 'replica', resource: { name: 'mail' } }]
+    expect((await alpha.api('DELETE', `/cluster/members/${id}`)).body).toMatchObject({ details: { losses } })
+  }
   expect((await alpha.api('DELETE', '/standby-vms/mail')).status).toBe(204)
   await becomes('/replications/mail', { replicaTime: null, problem: expect.stringContaining('was deleted') })
   expect(await alpha.deps.features.replication.service.problems()).toMatchObject([{ title: 'mail has no replica' }])

@@ -34,6 +34,7 @@ export const CHAPTERS: readonly { title: string; pages: readonly string[] }[] = 
       'large-vms',
       'memory',
       'passthrough',
+      'protections',
       'snapshots',
       'schedules',
       'clones',

@@ -1,9 +1,11 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
+import { accepting } from '../../../core/loss/check-loss.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext, TaskControl } from '../../../core/tasks/task-engine.ts'
 import type { StoredVm } from '../../../vms/recoverable/recoverable.port.ts'
 import type { VmVerb } from '../../../vms/vm.rules.ts'
+import { targetOf } from '../../replication/source/attach.ts'
 import { sameName } from '../../standby/standby.rules.ts'
 import type { Holders } from '../holder/holders.ts'
 import { TARGET, UNTIL_DONE } from '../operations.ts'
@@ -137,11 +139,14 @@ export function createSiteMigration(context: PlanContext, locks: Holders) {
       await checkSource(vm, wanted.siteId)
       if (!wanted.keepSource) await requireDeletable(vm)
       await checkTarget(vm, wanted, null)
+      const { siteId, targetHost = null, targetPool = null } = wanted
+      if ((await replication.ofVm(vmId)) === undefined)
+        await targetOf(context, { vmId, siteId, targetHost, targetPool })
       const title = `Migrate ${vm.name} to the site ${siteName(context, wanted.siteId)}`
       const run = async (task: TaskControl) => {
         if (migrating.has(vmId)) throw new ApiError('illegal_state', `"${vm.name}" is already being migrated.`)
         migrating.add(vmId)
-        await migrate(vm, wanted, by, task).finally(() => migrating.delete(vmId))
+        await accepting(['replica'], () => migrate(vm, wanted, by, task)).finally(() => migrating.delete(vmId))
       }
       return await vms.control.task('vm.migrate-to-site', title, vm, by, run, { verbs: verbsOf(vm) })
     },

@@ -1,8 +1,11 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { checkLoss } from '../../../core/loss/check-loss.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
+import { plainText } from '../../../protection/intent.rules.ts'
+import { poolKind } from '../../../storage/storage.kind.ts'
 import { standbyKind } from '../../standby/standby.kind.ts'
-import { ATTACH, FIND_STANDBY } from '../protocol.rules.ts'
+import { ATTACH, FIND_STANDBY, LIST_TARGETS } from '../protocol.rules.ts'
 import type { ReplicationContext } from '../replication.context.ts'
 import { replicationKind, type StoredReplication } from '../replication.kind.ts'
 import { lagLimitOf } from '../replication.rules.ts'
@@ -26,6 +29,32 @@ export async function idToAdopt(
   // The id names a lock too, and the target may have made it up.
   const isStandbyHere = siteId !== null && (await readKind(core.store, standbyKind).has(id))
   return isStandbyHere || vms.find(id) || ports.storage.describeVolume(id) ? undefined : id
+}
+
+type Target = Pick<ReplicationConfig, 'targetHost' | 'targetPool'>
+
+/** Where a new replica goes: that of encrypted disks to an encrypted pool. Throws `would_lose` if it cannot. */
+export async function targetOf(
+  { core, ports, vms }: Pick<ReplicationContext, 'core' | 'ports' | 'vms'>,
+  { vmId, siteId, targetHost, targetPool }: Target & Pick<ReplicationConfig, 'vmId' | 'siteId'>,
+): Promise<Target> {
+  const vm = vms.find(vmId)
+  const usedIds = vm?.config.disks.map(({ volumeId }) => ports.storage.describeVolume(volumeId)?.poolId ?? '') ?? []
+  const used = await Promise.all(usedIds.map(id => readKind(core.store, poolKind).get(id)))
+  if (vm === undefined || !used.some(pool => pool?.config.source?.encrypted)) return { targetHost, targetPool }
+  const is = (wanted: string | null, ...names: string[]) =>
+    wanted === null || names.some(name => name.toLowerCase() === wanted.toLowerCase())
+  const { pools } = await ports.sites.call(siteId, LIST_TARGETS, {})
+  const places = pools
+    .filter(({ id, name, hostId, hostName }) => is(targetHost, hostId, hostName) && is(targetPool, id, name))
+    .filter(
+      ({ id, hostId }) => siteId !== null || (!usedIds.includes(id) && (targetHost !== null || hostId !== vm.hostId)),
+    )
+  const place = places.find(({ encrypted }) => encrypted)
+  if (place !== undefined) return { targetHost: place.hostId, targetPool: place.id }
+  // Without any place, the target explains that.
+  if (places.length > 0) checkLoss({ losses: [plainText({ kind: 'vms', id: vm.id, name: vm.name })] })
+  return { targetHost, targetPool }
 }
 
 /** Has the target create the standby, once: a standby that is gone may have failed over, and must not come back. */

@@ -61,7 +61,14 @@ export function placesFor(
       const { id, name, state } = pool
       return hosts
         .filter(host => reaches(pool, host.id))
-        .map(host => ({ id, name, hostId: host.id, hostName: host.name, availableBytes: state.availableBytes }))
+        .map(host => ({
+          id,
+          name,
+          hostId: host.id,
+          hostName: host.name,
+          availableBytes: state.availableBytes,
+          ...(state.encrypted && { encrypted: true }),
+        }))
     })
     .sort((a, b) => b.availableBytes - a.availableBytes)
 }
