@@ -237,6 +237,18 @@ it('names the accept_loss that a change needs, also in check mode', async () => 
   expect(await run('api', { ...request, accept_loss: ['filter'] })).toBe(true)
 })
 
+it('gives a new clone other tags than its source is backed up by, and does not stop that in vain', async () => {
+  const location = { type: 'nfs', server: 'nas.example', path: '/backups' }
+  await run('backup_target', { name: 'vault', location, passphrase: 'a passphrase for the tests' })
+  await run('backup_job', { name: 'golden', backup_target_id: 'vault', tags: ['golden'], schedule: { every: 'day' } })
+  await run('vm', { name: 'golden', tags: ['golden'], disks: [{ size_gib: 1 }] })
+  await run('vm_snapshot', { vm_id: 'golden', name: 'base' })
+  const clone = { vm_id: 'golden', snapshot_id: 'base', linked: true }
+  expect(await run('vm', { name: 'throwaway', power: 'off', tags: ['test'], clone })).toBe(true)
+  expect(await run('vm', { name: 'golden', state: 'absent' })).toContain('Linked clones depend')
+  expect((await vm('golden')).state).toMatchObject({ power: 'running', protections: ['backup'] })
+})
+
 it('applies other user data, and reports another image or file', async () => {
   const seeded = (text: string) => ({
     name: 'seeded',

@@ -105,10 +105,14 @@ it('lists what a command would lose, and only goes on if that is accepted', asyn
   }
 })
 
-it('stops a VM in order to delete it, unless it is protected', async () => {
+it('stops a VM in order to delete it, unless it is protected or has linked clones', async () => {
   expect((await user.attempt('lqx vm edit shop --protected; lqx vm delete shop -fy')).code).toBe(5)
   expect((await vm('shop')).state.power).toBe('running')
-  await user.run('lqx vm edit shop --no-protected; lqx vm delete shop -fy')
+  await user.run('lqx vm edit shop --no-protected; lqx vm snapshot create shop base')
+  await user.run('lqx vm clone shop --name branch --snapshot base --linked')
+  expect((await user.attempt('lqx vm delete shop -fy')).stderr).toContain('Linked clones depend')
+  expect((await vm('shop')).state.power).toBe('running')
+  await user.run('lqx vm delete branch shop -fy')
   expect((await api.call('GET', '/api/v1/vms/shop')).status).toBe(404)
 })
 

@@ -61,6 +61,29 @@ it('fails in the apply of another kind', async () => {
   expect(await protectionsOf('inner')).toEqual([])
 })
 
+it('refuses to replace a VM that a security group or a backup job selects by its id', async () => {
+  const config = { name: 'listed', power: 'off', disks: [{ size_gib: 1 }], nics: [{ network_id: 'uplink' }] }
+  const vm = await created('vm', config)
+  await created('security_group', { name: 'by-id', vm_ids: ['listed'] })
+  await created('backup_job', { name: 'by-id', ...JOB, vm_ids: ['listed'] })
+  expect((await vm.plan(config, 'replace')).errors).toEqual([
+    expect.stringContaining('The security group by-id selects it by its id'),
+    expect.stringContaining('The backup job by-id selects it by its id'),
+  ])
+  expect((await vm.plan({ ...config, accept_loss: ['filter', 'backup'] }, 'replace')).action).toBe('replace')
+})
+
+it('gives a new clone other tags than the one that has its source backed up, and leaves that running for it', async () => {
+  await created('backup_job', { name: 'golden', ...JOB, tags: ['golden'] })
+  const source = await created('vm', { name: 'golden', tags: ['golden'], disks: [{ size_gib: 1 }] })
+  const snapshot = await created('vm_snapshot', { vm_id: 'golden', name: 'base' })
+  const clone = { vm_id: 'golden', snapshot_id: snapshot.state?.id, linked: true }
+  await created('vm', { name: 'throwaway', power: 'off', tags: ['test'], clone })
+  expect(await protectionsOf('throwaway')).toEqual([])
+  await expect(source.destroy()).rejects.toThrow('Linked clones depend on the disks of golden: throwaway')
+  expect((await api.get<Vm>('/api/v1/vms/golden')).state.power).toBe('running')
+})
+
 it('plans no change for what the previous release has created with other defaults', async () => {
   const released = await releasedProvider(PREVIOUS)
   const configs = {

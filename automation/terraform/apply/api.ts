@@ -45,6 +45,12 @@ export class Api {
     return Date.now() > this.deadline ? 'timeout_minutes has passed' : undefined
   }
 
+  /** The same operation, whose requests also accept these kinds of loss. */
+  accepting(...kinds: string[]): Api {
+    const timeoutMs = this.deadline - Date.now()
+    return new Api({ ...this.connection, timeoutMs, accepted: [...this.connection.accepted, ...kinds] })
+  }
+
   private send(method: string, path: string, options: RequestOptions): Promise<Reply<unknown>> {
     return this.client.request(method, path, { ...options, acceptLoss: this.connection.accepted.join() })
   }

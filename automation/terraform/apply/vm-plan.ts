@@ -1,10 +1,10 @@
 import { hasCode } from '../../client/errors.ts'
 import { isAbsent, itemsOf, type Resource, type Setting, type Values, valuesOf } from '../../resources/model.ts'
 import { hasUnknown, same, UNKNOWN } from '../plan/compare.ts'
-import { refusalOf } from '../plan/loss.ts'
+import { acceptedBy, refusalOf } from '../plan/loss.ts'
 import { DEVICES } from '../plan/ownership.ts'
 import type { Plan, PlanInput } from '../plan/plan.ts'
-import { fatesOf, replacementRefusal } from '../plan/replacement.ts'
+import { fatesOf, type Predecessor, replacementRefusal } from '../plan/replacement.ts'
 import { requestOf } from '../plan/requests.ts'
 import type { Problem } from '../plan/validate.ts'
 import { fieldOf, planVm } from '../plan/vm.ts'
@@ -95,12 +95,46 @@ async function missingImages(api: Api, { disks }: Values): Promise<Problem[]> {
   return problems
 }
 
+/** The protections that can select a VM by its id, which the VM that replaces it does not have. */
+const BY_ID = [
+  { kind: 'filter', path: '/security-groups', noun: 'security group' },
+  { kind: 'backup', path: '/backup-jobs', noun: 'backup job' },
+  { kind: 'replica', path: '/replications', noun: 'replication' },
+]
+
+async function lostProtections(api: Api, { id, name }: Predecessor, config: Values): Promise<Problem[]> {
+  const had = [valuesOf((await api.find(`/vms/${id}`))?.state).protections].flat()
+  const atRisk = BY_ID.filter(({ kind }) => had.includes(kind) && !acceptedBy(config).includes(kind))
+  const problems: Problem[] = []
+  for (const { kind, path, noun } of atRisk) {
+    const selectsIt = ({ config }: Values) => [valuesOf(config).vmIds, valuesOf(config).vmId].flat().includes(id)
+    const reasons = await api.list(path).then(
+      items => items.filter(selectsIt).map(each => `The ${noun} ${each.name} selects it by its id.`),
+      error =>
+        hasCode(error, 'forbidden') ? [`This token cannot see how its ${noun} selects it.`] : Promise.reject(error),
+    )
+    const advice = `The new VM has another id. If this run gives it the same protection, or to accept the loss, set accept_loss = ["${kind}"].`
+    if (reasons.length > 0)
+      problems.push({
+        summary: `Replacing ${name} would take it out of a ${noun}`,
+        detail: [...reasons, advice].join(' '),
+      })
+  }
+  return problems
+}
+
 /** In the second plan of a replacement: what it would destroy although nothing has asked for that. */
-async function unaskedLoss(api: Api, { settings }: Resource, { memory }: PlanInput, plan: Plan): Promise<Problem[]> {
+async function unaskedLoss(
+  api: Api,
+  { settings }: Resource,
+  { memory, config }: PlanInput,
+  plan: Plan,
+): Promise<Problem[]> {
   const [before, after] = [memory.predecessor, plan.memory?.successor]
   if (!before || !after) return []
   const snapshots = itemsOf((await api.find(`/vms/${before.id}/snapshots`))?.items).map(({ name }) => String(name))
-  return replacementRefusal(before, after, fatesOf(fieldOf(settings, 'disks'), before, after, true), snapshots)
+  const fates = fatesOf(fieldOf(settings, 'disks'), before, after, true)
+  return [...replacementRefusal(before, after, fates, snapshots), ...(await lostProtections(api, before, config))]
 }
 
 /** The plan of a VM, with what only the host knows. */

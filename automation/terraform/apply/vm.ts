@@ -105,7 +105,9 @@ async function customise(job: Job, wanted: Values, pairs: Record<string, Pairs>)
   const changed = given.filter(
     each => !same(each, wanted[each.key], current[each.key]) || carriesSecret(each, wanted[each.key]),
   )
-  await update({ ...job, prior: current }, { wanted, changed }, current)
+  // A new VM has no backups or availability to lose. It must stay as filtered and encrypted as its source.
+  const api = job.api.accepting('backup', 'failover')
+  await update({ ...job, api, prior: current }, { wanted, changed }, current)
 }
 
 /** An entry that attaches a volume. Its size and its pool follow when the VM exists. */
@@ -171,6 +173,13 @@ function fatesAfter({ address, prior, memory }: Job): Fate[] | undefined {
   )
 }
 
+/** The host would only refuse the deletion after the guest has lost its power. */
+async function refuseLinkedClones({ api, address }: Job, vm: Values): Promise<void> {
+  const names = itemsOf((await api.find(`${pathOf(address)}/relations`))?.linkedClones).map(({ name }) => name)
+  if (names.length > 0)
+    throw new Error(`Linked clones depend on the disks of ${vm.name}: ${names.join(', ')}. Delete them first.`)
+}
+
 async function remove(job: Job, current: Values): Promise<void> {
   const { api, address, prior, memory } = job
   if (current.protected) throw new Error(`${current.name} is protected. Apply protected = false first.`)
@@ -184,6 +193,7 @@ async function remove(job: Job, current: Values): Promise<void> {
   const kept = volumesOf({ disks }).filter(id => !deleted.includes(id))
   const carried = (fates ?? []).filter(each => each.outcome === 'carried' && kept.includes(each.volumeId))
   const survives = kept.length > 0 || itemsOf(current.disks).some(({ removal }) => removal === 'keep-volume')
+  if (!survives && current.power !== 'off') await refuseLinkedClones(job, current)
   await setPower(job, 'off', !survives || prior.forceStop || memory.successor?.forceStop)
   await noteCarried(api, current, carried)
   await api.change('DELETE', pathOf(address), undefined, `?deleteVolumes=${kept.length === 0}`)

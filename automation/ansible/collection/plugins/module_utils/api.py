@@ -31,6 +31,8 @@ class Api:
         self.deadline = time.monotonic() + option("api_timeout")
         self.credentials: dict[str, str] = {}
         self.has_responded = False
+        # The kinds of loss that its requests accept.
+        self.accepted: list[str] = []
 
     @contextmanager
     def authenticated(self) -> Iterator[Api]:
@@ -63,9 +65,8 @@ class Api:
     ) -> Response:
         """Without `repeat`, a request that may have arrived is not sent again."""
         key = {"Idempotency-Key": str(uuid.uuid4())} if method == "POST" else {}
-        accepted = self.option("accept_loss") if method != "GET" and path != "/session" else None
-        if accepted:
-            path += ("&" if "?" in path else "?") + urlencode({"acceptLoss": ",".join(accepted)})
+        if self.accepted and method != "GET" and path != "/session":
+            path += ("&" if "?" in path else "?") + urlencode({"acceptLoss": ",".join(self.accepted)})
         delays = iter(RETRY_SECONDS if self.has_responded else RETRY_SECONDS[:2])
         passing = {"unreachable", "unavailable", *(["no_response"] if repeat else [])}
         while True:

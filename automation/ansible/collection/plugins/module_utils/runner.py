@@ -48,7 +48,9 @@ def _message(error: Failure) -> str:
 def run_module(options: Values, act: Callable[[AnsibleModule, Api], Values]) -> None:
     module = AnsibleModule({**CONNECTION_OPTIONS, **options}, supports_check_mode=True)
     try:
-        module.exit_json(**act(module, Api(module.params.get)))
+        api = Api(module.params.get)
+        api.accepted += module.params.get("accept_loss") or []
+        module.exit_json(**act(module, api))
     except Failure as error:
         module.fail_json(msg=_message(error), code=error.code, details=error.details)
     except OSError as error:

@@ -170,6 +170,8 @@ class Vms(Manager):
         if "clone" in self.wanted:
             vm = self.existing(self.clone())
             self.sends_secrets = True
+            # A new VM has no backups or availability to lose. It must stay as filtered and encrypted as its source.
+            self.api.accepted += ["backup", "failover"]
             self.update(vm, self.changes(vm))
             return self.id_of(vm)
         identifier = self.post("/vms", self.creation_body())
@@ -240,6 +242,11 @@ class Vms(Manager):
     def check_deletion(self, item: Values) -> None:
         if item["config"].get("protected"):
             raise Failure(f"{item['name']} is protected. Set protected to false first.")
+        # The host would only refuse after the guest has lost its power.
+        is_at_risk = item["state"]["power"] not in OFF and not self.wanted.get("keepVolumes")
+        relations = self.api.find(f"{self.path_of(item)}/relations") if is_at_risk else None
+        if names := relations and ", ".join(each["name"] for each in relations.body["linkedClones"]):
+            raise Failure(f"Linked clones depend on the disks of {item['name']}: {names}. Delete them first.")
 
     def delete(self, item: Values) -> None:
         path, keeps = self.path_of(item), self.wanted.get("keepVolumes")
