@@ -29,16 +29,17 @@ export function Names({ items }: { items: readonly Pick<PlanItem, 'name' | 'deta
   )
 }
 
-/** Items that are whole sentences, one on each line. */
+/** Items that are whole sentences, one on each line. Of many, the first stands for all, so that every step is in view. */
 function Sentences({ items }: { items: readonly PlanItem[] }) {
   const lines = items.map(({ id, name }) => <p key={id}>{name}</p>)
+  const shown = lines.length > 2 ? 1 : 2
   return (
     <div className="wrap-anywhere text-ink-2">
-      {lines.slice(0, SHOWN)}
-      {lines.length > SHOWN && (
+      {lines.slice(0, shown)}
+      {lines.length > shown && (
         <details>
-          <summary>{lines.length - SHOWN} more</summary>
-          {lines.slice(SHOWN)}
+          <summary>{lines.length - shown} more</summary>
+          {lines.slice(shown)}
         </details>
       )}
     </div>

@@ -40,9 +40,9 @@ export function ProtectionIcons({ vm }: { vm: Vm }) {
   const views = viewsOf(vm)
   if (views.length === 0) return <span className="text-ink-3">{protectionsText(vm) || '–'}</span>
   return (
-    <span title={protectionsText(vm)} className="flex gap-1 text-ink-2">
+    <span title={protectionsText(vm)} className="flex gap-0.5 text-ink-2">
       {views.map(({ label, icon: Icon }) => (
-        <Icon key={label} aria-hidden className="size-3.5 shrink-0" />
+        <Icon key={label} aria-hidden className="size-3.5" />
       ))}
       <span className="sr-only">{protectionsText(vm)}</span>
     </span>

@@ -97,7 +97,7 @@ export function deletionPlan(all: readonly Related[]): Plan {
         title: `${plural(snapshots.length, 'snapshot')} ${snapshots.length === 1 ? 'is' : 'are'} deleted`,
         items: snapshots,
       },
-      ingress('These addresses lead nowhere, and stay reserved', each => each.isOnlyTarget && isReserved(each)),
+      ingress('These addresses will lead nowhere, and stay reserved', each => each.isOnlyTarget && isReserved(each)),
       ingress(
         'These lose their only target, which degrades the router',
         each => each.isOnlyTarget && !isReserved(each),

@@ -34,7 +34,9 @@ export function useVmColumns() {
     }).filter(({ id }) => (seesHosts || id !== 'host') && (seesBackups || id !== 'lastBackup'))
     if (projects.length < 2) return all
     const names = new Map(projects.map(({ id, name }) => [id, name]))
-    return all.toSpliced(2, 0, {
+    // The project takes the place of the protections in a narrow window.
+    const others = all.map(column => (column.id === 'protections' ? { ...column, from: '2xl' as const } : column))
+    return others.toSpliced(2, 0, {
       id: 'project',
       header: 'Project',
       width: '7rem',

@@ -40,7 +40,7 @@ function Protection({ vm }: { vm: Vm }) {
 function NameCell({ vm }: { vm: Vm }) {
   return (
     <span className="flex min-w-0 items-center gap-1.5">
-      <Link href={paths.vm(vm.id)} className="truncate font-medium hover:underline">
+      <Link href={paths.vm(vm.id)} title={vm.name} className="truncate font-medium hover:underline">
         {vm.name}
       </Link>
       {vm.state.problem && (
@@ -130,7 +130,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
   {
     id: 'state',
     header: 'Status',
-    width: 'clamp(6.5rem, 19%, 12.5rem)',
+    width: 'clamp(6.5rem, 16%, 12.5rem)',
     fits: true,
     value: vm => stateView(vm).label,
     cell: vm => <VmStatus vm={vm} />,
@@ -159,7 +159,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
   {
     id: 'cpu',
     header: 'CPU',
-    width: '7rem',
+    width: '6rem',
     from: 'md',
     fits: true,
     search: false,
@@ -174,7 +174,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
   {
     id: 'memory',
     header: 'Memory',
-    width: '6.5rem',
+    width: '5.5rem',
     from: 'md',
     align: 'right',
     search: false,
@@ -198,7 +198,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
   {
     id: 'addresses',
     header: 'Addresses',
-    width: '9.5rem',
+    width: '8.5rem',
     from: 'lg',
     value: vm => vm.state.addresses.join(' '),
     cell: vm => <Addresses vm={vm} />,
@@ -206,7 +206,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
   {
     id: 'protections',
     header: 'Protection',
-    width: '7rem',
+    width: '5.75rem',
     from: 'lg',
     search: false,
     value: protectionsText,
@@ -216,7 +216,7 @@ export const vmColumns = (related: Related): readonly Column<Vm>[] => [
     id: 'uptime',
     header: 'Uptime',
     width: '6.5rem',
-    from: '2xl',
+    from: '3xl',
     align: 'right',
     search: false,
     unit: 's',
