@@ -16,7 +16,7 @@ const ACCEPT_LOSS: Parameter = {
   name: 'acceptLoss',
   in: 'query',
   required: false,
-  description: `what it may take away: the ticket of a \`would_lose\`, or any of ${LossKind.options.join(',')}`,
+  description: `what it may take away: the ticket of a refusal, or any of ${LossKind.options.join(',')}`,
   schema: { type: 'string' },
 }
 

@@ -59,6 +59,7 @@ test('encryption is judged by volume, and for a new disk of a VM that has no pla
   expect(lost(world, vm('db', { disks: disks('db', 'new') }), volume('new', 'local'))).toEqual(['db encryption'])
   expect(lost(world, vm('mixed', { disks: disks('a', 'b', 'new') }), volume('new', 'local'))).toEqual([])
   expect(lost(world, vm('db', { disks: [] }))).toEqual([])
+  expect(lost(world, { kind: WORLD_KINDS.volumes, id: 'db', record: undefined })).toEqual([])
 })
 
 test('a copy counts as a member of the groups that name its source, within their project', () => {

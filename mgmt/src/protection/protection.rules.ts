@@ -15,6 +15,7 @@ type Vm = RecordOf<'vms'>
 export interface Protections extends Record<Protection, boolean> {
   /** The ids of the disks that are in no backup. */
   withoutBackup: string[]
+  hasPlainDisk: boolean
   /** What keeps it on its host, while high availability is enabled. */
   obstacle: string | null
 }
@@ -81,6 +82,9 @@ export function protectionsOf(world: World, vms: readonly Vm[]): Map<string, Pro
 
   const of = (vm: Vm): Protections => {
     const { disks } = vm.config
+    // The volume of a disk that is being removed is deleted first.
+    const volumeIds = disks.map(({ volumeId }) => volumeId).filter(id => world.volumes.has(id))
+    const hasPlainDisk = volumeIds.some(id => !isVolumeEncrypted(world, id))
     const jobs = jobsOf.get(vm.id) ?? []
     const isExcluded = (id: string) =>
       jobs.every(({ job }) => job.excludedDisks?.some(disk => disk.vmId === vm.id && disk.id === id))
@@ -88,10 +92,11 @@ export function protectionsOf(world: World, vms: readonly Vm[]): Map<string, Pro
     return {
       backup: jobs.length > 0,
       filter: isFiltered(world, vm),
-      encryption: disks.length > 0 && disks.every(({ volumeId }) => isVolumeEncrypted(world, volumeId)),
+      encryption: volumeIds.length > 0 && !hasPlainDisk,
       failover: world.hasFailover && obstacle === null,
       replica: replicated.has(vm.id),
       withoutBackup: disks.map(({ id }) => id).filter(isExcluded),
+      hasPlainDisk,
       obstacle,
     }
   }
@@ -116,7 +121,7 @@ function lossesOfVm(vm: Vm, next: Vm, had: Protections, has: Protections): Loss[
     ...ends('backup', `be backed up.${tagAdvice(vm, next, 'backup job')}`),
     ...when(has.backup && losesDisk, 'backup', 'be backed up with all of its disks.'),
     ...ends('filter', `be filtered by a security group.${tagAdvice(vm, next, 'group')}`),
-    ...(had.encryption && !has.encryption && next.config.disks.length > 0 ? [plainText(resource)] : []),
+    ...(had.encryption && has.hasPlainDisk ? [plainText(resource)] : []),
     ...ends('failover', `fail over to another host. ${has.obstacle ?? ''}`.trimEnd()),
     ...ends('replica', 'be replicated.'),
   ]
