@@ -458,6 +458,8 @@ export type BackedUpVm = {
   /** Resource identifier (UUID) */
   id: string
   name: string
+  /** Resource identifier (UUID) */
+  hostId: string
   cpus: number
   memoryMiB: number
   firmware: Firmware
@@ -469,6 +471,8 @@ export type BackedUpVm = {
     /** its raw image in the restic snapshot */
     file: string
     sizeBytes: number
+    /** earlier versions did not record it */
+    poolName?: string | undefined
   }>
   /** the disks that its job left out */
   excludedDisks?: Array<{
@@ -8497,8 +8501,15 @@ export type VmRestore = {
   name?: string | undefined
   /** host of a new VM; the one that gets the request when absent */
   hostId?: string | undefined
-  /** pool for the disks; when absent, their former pools if the host uses them, else its local storage */
+  /** pool for the disks; when absent, those with the id or name of their former pools, which must exist */
   poolId?: string | undefined
+  /** pools for single disks, instead of `poolId` */
+  diskPools?: Array<{
+    /** Resource identifier (UUID) */
+    id: string
+    /** id or name */
+    poolId: string
+  }> | undefined
   /** restores only these disks; in place, the other disks and the settings stay as they are */
   diskIds?: string[] | undefined
   /** other networks for adapters; required for those whose network does not exist */
@@ -8516,6 +8527,16 @@ export type VmRestore = {
   salvage?: boolean | undefined
   /** starts a new VM at once, and copies its disks while it runs; needs a pool that stores files */
   instant?: boolean | undefined
+}
+
+export type VmRestorePreview = {
+  name: string
+  /** Resource identifier (UUID) */
+  hostId: string
+  /** absent for a restore in place */
+  identity?: 'copy' | 'takeover' | undefined
+  /** how a new VM differs from the one in the backup, or what changes in place; the task logs the same */
+  differences: string[]
 }
 
 export type VmReverseReplication = {
@@ -11903,12 +11924,13 @@ export interface Operations {
           backupId: string
         }
         query?: {
+          dryRun?: 'true' | 'false' | '' | undefined
           acceptLoss?: string | undefined
         }
         body: VmRestore
         idempotencyKey?: string
       }
-      response: TaskAccepted
+      response: VmRestorePreview | TaskAccepted
     }
     '/backup-targets/{id}/drives': {
       request: {

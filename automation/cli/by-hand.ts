@@ -33,6 +33,7 @@ export const EXTENDED: Record<string, Lazy<(command: Command, spec: CommandSpec)
   cutOverImportWave: async () => (await import('./wave-check.ts')).withCheck('check-cutover'),
   returnImportWave: async () => (await import('./wave-check.ts')).withCheck('check-return'),
   deleteSite: async () => (await import('./site-removal.ts')).removeSiteCommand,
+  restoreBackup: async () => (await import('./backup-restore.ts')).restoreCommand,
   createVm: async () => (await import('./vm/create.ts')).createVmCommand,
   deleteVm: async () => (await import('./vm/delete.ts')).deleteVmCommand,
   migrateVm: async () => (await import('./vm/migrate.ts')).migrateCommand,

@@ -33,7 +33,7 @@ export interface Hooks {
   /** Completes the body. */
   refine?(session: Session, body: Values): Promise<void>
   /** Shows the consequences, before the command asks for confirmation. */
-  preview?(session: Session): Promise<void>
+  preview?(session: Session, body: Values): Promise<void>
   /** Returns those of the names that the command acts on, before it acts on any. */
   select?(session: Session, names: string[], body: Values): Promise<string[]>
   /** Runs before each request, once the user has confirmed it. */
@@ -155,7 +155,7 @@ export async function runDerived(command: Command, spec: CommandSpec, hooks: Hoo
   const body = spec.sends === 'json' ? await bodyOf(spec, options, name) : undefined
   if (body && spec.method === 'POST') await requireFields(spec.fields, body)
   if (body) await hooks.refine?.(session, body)
-  await hooks.preview?.(session)
+  await hooks.preview?.(session, body ?? {})
   if (spec.destroys && !options.yes) {
     const also =
       spec.id === 'deleteVm' && query.deleteVolumes !== false ? ' and the volumes that were created for it' : ''

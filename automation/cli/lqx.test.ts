@@ -8,6 +8,7 @@ import { localCatalog } from '../../tests/lib/automation/local-catalog.ts'
 import { totpCode } from '../../tests/lib/identity/chroot.ts'
 import { inRepo } from '../../tests/lib/paths.ts'
 import { PASSWORD, SimService } from '../../tests/lib/service.ts'
+import { taskDone } from '../../tests/lib/tasks.ts'
 import { sendBytes } from '../../tests/lib/upload.ts'
 import { until } from '../../tests/lib/wait.ts'
 import { lqxVariables, Workstation } from '../../tests/lib/workstation.ts'
@@ -217,6 +218,21 @@ describe('commands', () => {
   it('can all be defined, without a conflict of names or options', async () => {
     expect(await user.run(`lqx --help $(lqx __complete '')`)).toContain('Virtual machines:')
   })
+})
+
+it('lists what a restore changes before it asks', async () => {
+  const location = { type: 's3', endpoint: 's3.example', bucket: 'vault', accessKeyId: 'id', secretAccessKey: 'key' }
+  const done = async (path: string, body: object) => await taskDone(api, await api.post(`/api/v1${path}`, body))
+  await done('/backup-targets', { name: 'vault', location, passphrase: 'a passphrase for the tests' })
+  await done('/vms', { name: 'till', memoryMiB: 192, disks: [{ sizeGiB: 1 }] })
+  await done('/vms/till/actions/back-up', { backupTargetId: 'vault' })
+  await api.change('PATCH', '/api/v1/vms/till', { memoryMiB: 256 })
+  const { items } = await api.get<{ items: { id: string }[] }>('/api/v1/backups?backupTargetId=vault')
+  const restore = `lqx backup restore vault ${items[0]?.id} --replace-vm till`
+  const { stderr } = await user.attempt(restore, variables)
+  expect(stderr).toMatch(/Memory: 256 MiB becomes 192 MiB.*Add --yes/s)
+  await user.run(`${restore} --yes`, variables)
+  expect((await vm('till')).config.memoryMiB).toBe(192)
 })
 
 it('logout deletes the token of login, and selects no other context', async () => {

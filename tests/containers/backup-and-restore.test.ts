@@ -50,6 +50,37 @@ function backupAndRestoreStage(context: StageContext): void {
     await backups.removeVm(copy.id)
   })
 
+  it('restores a disconnected and filtered copy, and takes over beside the kept disk', async () => {
+    const { id: networkId } = await context.network('nat')
+    const disks = [{ sizeGiB: 1, bus: 'virtio' as const }]
+    const till = await context.createVm({ name: 'till', memoryMiB: 64, disks, nics: [{ networkId, model: 'virtio' }] })
+    const volumeOf = ({ config }: Vm) => `/api/v1/volumes/${config.disks[0]?.volumeId}`
+    await context.api.change('PATCH', volumeOf(till), { name: 'receipts', description: 'Of this year' })
+    await backups.post('/security-groups', { name: 'closed', vmIds: [till.id] })
+    const backup = await backups.backUp(till.id)
+
+    const copy = await backups.restore(backup, { name: 'till-copy' })
+    expect(copy.config.nics).toMatchObject([{ connected: false }])
+    expect(await context.api.get('/api/v1/security-groups/closed')).toMatchObject({ state: { members: 2 } })
+    await backups.removeVm(copy.id)
+
+    await context.api.change('PATCH', `/api/v1/vms/${till.id}`, { memoryMiB: 96 })
+    const inPlace = { replaceVmId: till.id }
+    expect(
+      await context.api.post(`/api/v1${backups.pathOf(backup)}/actions/restore?dryRun=true`, inPlace),
+    ).toMatchObject({
+      differences: ['Memory: 96 MiB becomes 64 MiB', expect.stringContaining('receipts')],
+    })
+    const kept = volumeOf(await backups.restore(backup, inPlace))
+    expect(await context.api.get(kept)).toMatchObject({ name: 'receipts', config: { description: 'Of this year' } })
+
+    await backups.done(context.api.change('DELETE', `/api/v1/vms/${till.id}?deleteVolumes=false`))
+    expect(await backups.restore(backup, {})).toMatchObject({ id: till.id, config: { nics: till.config.nics } })
+    await backups.removeVm(till.id)
+    await backups.done(context.api.change('DELETE', kept))
+    await context.api.change('DELETE', '/api/v1/security-groups/closed')
+  })
+
   it('replaces the deleted VM with a standby VM, which follows the newest backup', async () => {
     await backups.removeVm(vm.id)
     await backups.post('/standby-vms', { name: 'shop', backupTargetId: backups.targetId, sourceVmId: vm.id })

@@ -49,6 +49,24 @@ it('an edit of a job asks about the backups that its retention would delete', as
     .toMatchObject({ config: { retention: { last: 5 } } })
 })
 
+it('a restore lists what differs, and asks about the changes in place', async () => {
+  const { page } = at.visitor
+  await done('/vms', { name: 'till', memoryMiB: 192, disks: [{ sizeGiB: 1 }, { sizeGiB: 1 }] })
+  await done('/vms/till/actions/back-up', { backupTargetId: 'near' })
+  await at.api.change('PATCH', '/api/v1/vms/till', { memoryMiB: 256 })
+  await open('/vms/till?tab=backups')
+  await click('Restore…')
+  await page.getByRole('list', { name: 'Differences' }).getByText('The VM is a copy').waitFor()
+  await field('Pool of till-disk-2').selectOption({ index: 1 })
+  await page.getByText('In place', { exact: true }).click()
+  await click('Restore')
+  const question = page.getByRole('dialog').filter({ hasText: 'Overwrite till?' }).last()
+  await question.getByText('Memory: 256 MiB becomes 192 MiB').waitFor()
+  await question.getByRole('textbox').fill('till')
+  await click('Overwrite')
+  await expect.poll(() => at.api.get('/api/v1/vms/till'), SOON).toMatchObject({ config: { memoryMiB: 192 } })
+})
+
 it('the result of a boot test shows its screenshot', async () => {
   const { page } = at.visitor
   await open('/vms/web?tab=backups')

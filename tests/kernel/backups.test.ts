@@ -60,7 +60,7 @@ function confinedBackupsStage(context: StageContext): void {
     await blank.addTarget(location(), { existing: true })
     const find = async () => (await blank.list(vmId)).find(each => each.id === id)
     const found = await until('it is listed', find, { deadlineMs: SLOW_MS })
-    const restored = await blank.restore(found, { identity: 'takeover' })
+    const restored = await blank.restore(found, { identity: 'takeover', poolId: await blank.localPoolId() })
     expect(restored.id).toBe(vmId)
     await expectDisks(blank, restored, content)
   })

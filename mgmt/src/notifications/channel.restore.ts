@@ -3,6 +3,7 @@ import { RuleName } from '../cluster/affinity/affinity.schema.ts'
 import { Id } from '../core/api/common.schema.ts'
 import type { KindStore } from '../core/kinds/kind-store.ts'
 import { restorerFor } from '../core/restore/kind-restorer.ts'
+import { AWAITING_VMS } from '../core/restore/references.rules.ts'
 import { entriesOf, missing, planEach } from '../core/restore/report.rules.ts'
 import type { RestoreSecret } from '../core/restore/restore.schema.ts'
 import type { Restorer } from '../core/restore/restorer.ts'
@@ -56,7 +57,7 @@ export const channelRestorer = (store: KindStore<ChannelConfig, Channel>): Resto
           secrets: secretsOf(saved),
           async create({ secrets: { url = null, secret = '', headers } }) {
             const config = { ...saved.config, url, secret, ...(headers && { headers }) }
-            await store.create({ id: saved.id, name: saved.name, config })
+            await store.create({ id: saved.id, name: saved.name, config }, AWAITING_VMS)
             return undefined
           },
         }),

@@ -75,7 +75,8 @@ export function backupRestoreStage(
     it('brings it back on a blank host, from the address and the passphrase of the target', async () => {
       const blank = await blankHost()
       const found = await until('it is listed', async () => (await blank.list(vm.id))[0])
-      const restored = await blank.restore(found, { identity: 'takeover' })
+      await expect(blank.restore(found, { identity: 'takeover' })).rejects.toThrow('This host has no pool')
+      const restored = await blank.restore(found, { identity: 'takeover', poolId: await blank.localPoolId() })
       const nics = [{ mac: original.config.nics[0]?.mac, networkId: (await blank.context.network('nat')).id }]
       expect(restored).toMatchObject({ id: vm.id, name: original.name, config: { tpm: true, nics } })
       await expectDisks(blank, restored, backup.content)

@@ -1,10 +1,11 @@
 import type { FastifyRequest } from 'fastify'
 import { accepted } from '../../core/api/accepted.ts'
 import { listedFor } from '../../core/api/access.ts'
-import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import { DryRunQuery, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
 import { paginate } from '../../core/api/page.ts'
-import { VmRestore } from '../../vms/backup/restore.schema.ts'
+import { isDryRun } from '../../core/http/dry-run.ts'
+import { VmRestore, VmRestorePreview } from '../../vms/backup/restore.schema.ts'
 import { nearTarget, requestorOf, tags } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import {
@@ -92,14 +93,24 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
           operationId: 'restoreBackup',
           tags,
           summary: 'Restore a backup, in place or as a new VM',
+          description: 'A dry run responds with status 200, and with everything that would differ.',
           params: BackupParams,
+          querystring: DryRunQuery,
           body: VmRestore,
-          response: { 202: TaskAccepted },
+          response: { 200: VmRestorePreview, 202: TaskAccepted },
         },
-        config: { permission: 'backups:restore', audit: 'backup.restore', servedBy: 'chosen', hostOf: hostOfRestore },
+        config: {
+          permission: 'backups:restore',
+          audit: 'backup.restore',
+          servedBy: 'chosen',
+          hostOf: hostOfRestore,
+          dryRun: true,
+        },
       },
       async (request, reply) => {
-        const { task, vmId } = await backups.restore(refOf(request.params), request.body, requestorOf(request))
+        const restore = [refOf(request.params), request.body, requestorOf(request)] as const
+        if (isDryRun(request)) return await backups.previewRestore(...restore)
+        const { task, vmId } = await backups.restore(...restore)
         return accepted(reply, task, vmId)
       },
     )

@@ -1,6 +1,6 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { invalidField } from '../../core/api/invalid-field.ts'
 import type { Requestor } from '../../core/api/ports.ts'
+import { checkLoss } from '../../core/loss/check-loss.ts'
 import type { BackupRef, VmBackupRequest } from '../../vms/backup/backup.port.ts'
 import type { VmRestore } from '../../vms/backup/restore.schema.ts'
 import type { BackupContext } from '../backup.context.ts'
@@ -53,6 +53,9 @@ export function createBackupService(context: BackupContext, targets: TargetServi
     return backup
   }
 
+  const describeVm = (ref: BackupRef) =>
+    within(DESCRIBE_MS, closing, ({ signal }) => ports.vmBackups.describe(ref, signal))
+
   /** Another installation may just have made it. */
   const findAgain = async ({ targetId, backupId }: BackupRef) => {
     const target = await targets.require(targetId)
@@ -64,17 +67,22 @@ export function createBackupService(context: BackupContext, targets: TargetServi
   const refuseUnknownSource = async (ref: BackupRef) => {
     const backup = await findAgain(ref)
     if (backup === undefined) throw failure('no_backup')
-    if ((backup.lineage === 'own' && backup.vmCreatedAt) || (await store.vms.has(backup.vmId))) return
+    if (await store.vms.has(backup.vmId)) return
+    // A host that leaves the cluster takes its VMs along.
+    const isOnOwnHost = async () => ports.peers.hostIds().includes((await describeVm(ref)).hostId)
+    if (backup.lineage === 'own' && backup.vmCreatedAt && (await isOnOwnHost())) return
     const message = `"${backup.vmName}" may still run in another installation. Set identity to copy, or to takeover if it stays off there for good.`
     throw invalidField('identity', message)
   }
 
-  const refuseOtherLineage = async (ref: BackupRef, replaceVmId: string) => {
+  const checkLineage = async (ref: BackupRef, { replaceVmId, identity, allowOtherInstallation }: VmRestore) => {
+    if (replaceVmId === undefined) return identity ? undefined : await refuseUnknownSource(ref)
     const backup = await findAgain(ref)
     if (backup?.vmId !== replaceVmId || backup.lineage !== 'other') return
-    const message =
-      'Another installation made this backup, of its own VM with the same ID. Restore it as a new VM, or set allowOtherInstallation to overwrite this VM with it.'
-    throw new ApiError('illegal_state', message, { details: { field: 'allowOtherInstallation' } })
+    const { name = backup.vmName } = (await store.vms.header(replaceVmId)) ?? {}
+    const message = `Another installation made this backup, of its own VM with the same ID. It would overwrite "${name}".`
+    const resource = { kind: 'vms', id: replaceVmId, name }
+    checkLoss({ losses: [{ kind: 'data', resource, message }], accepts: allowOtherInstallation ? ['data'] : [] })
   }
 
   const addingBootTests = async () => {
@@ -113,17 +121,17 @@ export function createBackupService(context: BackupContext, targets: TargetServi
 
     async describe(ref: BackupRef) {
       const backup = (await addingBootTests())(await find(ref))
-      return {
-        ...backup,
-        vm: await within(DESCRIBE_MS, closing, ({ signal }) => ports.vmBackups.describe(ref, signal)),
-      }
+      return { ...backup, vm: await describeVm(ref) }
     },
 
     hostOfVm: async (vmId: string) => (await store.vms.header(vmId))?.hostId,
     async restore(ref: BackupRef, wanted: VmRestore, by: Requestor) {
-      if (wanted.replaceVmId && !wanted.allowOtherInstallation) await refuseOtherLineage(ref, wanted.replaceVmId)
-      if (!wanted.replaceVmId && !wanted.identity) await refuseUnknownSource(ref)
+      await checkLineage(ref, wanted)
       return await ports.vmBackups.restore(ref, wanted, by)
+    },
+    async previewRestore(ref: BackupRef, wanted: VmRestore, by: Requestor) {
+      await checkLineage(ref, wanted)
+      return await ports.vmBackups.previewRestore(ref, wanted, by)
     },
   }
 }

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { kindRestorer } from '../../core/restore/kind-restorer.ts'
-import type { Adapted } from '../../core/restore/references.rules.ts'
-import { entriesOf, leftOut, readable } from '../../core/restore/report.rules.ts'
+import { type Adapted, awaitedVms } from '../../core/restore/references.rules.ts'
+import { entriesOf, readable } from '../../core/restore/report.rules.ts'
 import type { Restorer, Site } from '../../core/restore/restorer.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { BackupStore } from '../backup.store.ts'
@@ -12,16 +12,10 @@ import { selectsNothing } from './selection.rules.ts'
 
 const SavedTarget = z.object({ id: Id, name: z.string(), state: z.object({ repositoryId: z.string() }) })
 
-interface Present {
-  targets: readonly StoredTarget[]
-  /** By VM. */
-  diskIds: ReadonlyMap<string, readonly string[]>
-}
-
-function adaptJob(config: BackupJobConfig, site: Site, present: Present): Adapted<BackupJobConfig> {
+function adaptJob(config: BackupJobConfig, site: Site, targets: readonly StoredTarget[]): Adapted<BackupJobConfig> {
   const targetOf = (targetId: string | null) => {
     const former = readable(entriesOf(site.report, 'backup-targets'), SavedTarget).find(each => each.id === targetId)
-    const same = present.targets.filter(each => each.config.repositoryId === former?.state.repositoryId)
+    const same = targets.filter(each => each.config.repositoryId === former?.state.repositoryId)
     return { name: former?.name ?? targetId, same, writable: same.find(each => !each.config.readOnly) }
   }
   const first = targetOf(config.backupTargetId)
@@ -35,7 +29,6 @@ function adaptJob(config: BackupJobConfig, site: Site, present: Present): Adapte
   const isOnCopy = target !== first.writable
   const copy = isOnCopy ? undefined : second.writable
   const here = (kind: string, ids: readonly string[] = []) => ids.flatMap(id => site.idOf(kind, id) ?? [])
-  const excludedDisks = (config.excludedDisks ?? []).filter(disk => present.diskIds.get(disk.vmId)?.includes(disk.id))
   const reportChannelIds = here('notification-channels', config.reportChannelIds)
   const next: BackupJobConfig = {
     ...config,
@@ -44,21 +37,17 @@ function adaptJob(config: BackupJobConfig, site: Site, present: Present): Adapte
     retention: (isOnCopy && config.copyRetention) || config.retention,
     copyBackupTargetId: copy?.id ?? null,
     copyRetention: copy ? config.copyRetention : null,
-    ...(config.excludedDisks && { excludedDisks }),
     ...(config.reportChannelIds && { reportChannelIds }),
-    vmIds: here('vms', config.vmIds),
-    excludedVmIds: here('vms', config.excludedVmIds),
     folderIds: here('folders', config.folderIds),
   }
-  if (selectsNothing(next)) return { obstacle: 'Restore its VMs first.' }
+  if (selectsNothing(next)) return { obstacle: 'Restore its folders first.' }
   return {
     config: next,
     notes: [
       'Disabled until you enable it.',
       isOnCopy && `It writes to ${target.name}, because ${first.name} is not here.`,
       !isOnCopy && config.copyBackupTargetId !== null && !copy && `It does not copy to ${second.name}.`,
-      leftOut(config.vmIds.length - next.vmIds.length, 'VM'),
-      excludedDisks.length < (config.excludedDisks?.length ?? 0) && 'Disks that are not here are no longer excluded.',
+      awaitedVms([...config.vmIds, ...config.excludedVmIds], site),
       reportChannelIds.length < (config.reportChannelIds?.length ?? 0) &&
         'Channels for its reports that are not here by then are left out.',
     ],
@@ -69,10 +58,7 @@ function adaptJob(config: BackupJobConfig, site: Site, present: Present): Adapte
 export const jobRestorer = (store: BackupStore, { resources }: JobService): Restorer => ({
   ...kindRestorer(resources),
   async plan(site) {
-    const present: Present = {
-      targets: await store.targets.list(),
-      diskIds: new Map((await store.vms.list()).map(({ id, config }) => [id, config.disks.map(disk => disk.id)])),
-    }
-    return await kindRestorer(resources, { adapt: ({ config }) => adaptJob(config, site, present) }).plan(site)
+    const targets = await store.targets.list()
+    return await kindRestorer(resources, { adapt: ({ config }) => adaptJob(config, site, targets) }).plan(site)
   },
 })

@@ -60,7 +60,7 @@ it('saves and restores a plain kind that only its own folder knows, with the fol
 
 it('says why it cannot restore a setting', async () => {
   const rule = { type: 'apart', strength: 'must', enabled: true, vmIds: [vmId, lostVmId], tags: [], hostIds: [] }
-  const busy = { name: 'busy', target: 'vms', metric: 'cpuPercent', threshold: 90, vmIds: [lostVmId] }
+  const busy = { name: 'busy', target: 'hosts', metric: 'cpuPercent', threshold: 90, hostIds: [newId()] }
   const report = await writeReport(site, {
     networks: [network('built-in', { type: 'bridged', vlan: 3 }, true), network('future', { type: 'unknown' })],
     'affinity-rules': [saved({ name: 'apart', ...rule })],
@@ -113,7 +113,7 @@ it('restores a job disabled and with its folders, on the copy with its retention
     backupTargetId: vault.id,
     copyBackupTargetId: null,
     retention: { monthly: 12 },
-    vmIds: [vmId],
+    vmIds: [vmId, lostVmId],
     folderIds: [data?.id],
   })
 })
@@ -129,7 +129,7 @@ it('restores security groups that name each other, or one that is here under its
   const own = await site.send('POST', '/security-groups', { name: 'Admins' })
   const groups = [group(front, back.id, admins.id), group(back, front.id), group(admins)]
   const report = await writeReport(site, { 'security-groups': groups })
-  expect((await report.item('front')).note).toContain('add them before they start')
+  expect((await report.item('front')).note).toContain('It keeps 1 VM that is not here yet')
   expect((await report.restore(['front'])).error).toBeNull()
   expect((await get('/security-groups/front')).config).toMatchObject({
     vmIds: [],

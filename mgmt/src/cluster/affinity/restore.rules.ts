@@ -1,9 +1,9 @@
-import type { Adapted } from '../../core/restore/references.rules.ts'
-import { entriesOf, leftOut, readable, SavedName } from '../../core/restore/report.rules.ts'
+import { type Adapted, awaitedVms } from '../../core/restore/references.rules.ts'
+import { entriesOf, readable, SavedName } from '../../core/restore/report.rules.ts'
 import type { Site } from '../../core/restore/restorer.ts'
 import type { PlacementRuleConfig } from './affinity.schema.ts'
 
-/** A restored rule needs all of its hosts, and applies to those of its VMs that are here. */
+/** A restored rule needs all of its hosts. */
 export function adaptAffinityRule(
   { config }: { config: PlacementRuleConfig },
   site: Site,
@@ -15,8 +15,5 @@ export function adaptAffinityRule(
     return { obstacle: `There is no host named ${host?.name ?? absent}.` }
   }
   const hostIds = config.hostIds.flatMap(id => site.idOf('hosts', id) ?? [])
-  const vmIds = config.vmIds.filter(id => site.idOf('vms', id))
-  if (config.tags.length === 0 && vmIds.length < (config.type === 'hosts' ? 1 : 2))
-    return { obstacle: 'Restore its VMs first.' }
-  return { config: { ...config, vmIds, hostIds }, notes: [leftOut(config.vmIds.length - vmIds.length, 'VM')] }
+  return { config: { ...config, hostIds }, notes: [awaitedVms(config.vmIds, site)] }
 }

@@ -52,6 +52,8 @@ export interface ChangeOptions {
   together?: Step
   /** The id of a resource that the same commit creates, and that can therefore be referred to. */
   createdId?: string
+  /** A collection to which weak references may point in advance, because its resources come back with their ids. */
+  awaited?: string
 }
 
 /**
@@ -66,7 +68,7 @@ export interface KindStore<C, R = StoredRecord<C>> extends KindReader<R> {
   /** Undefined unless exactly one resource has this name. */
   findByName(name: string, projectId?: string): Promise<R | undefined>
   /** Throws `name_taken`, `invalid_request` for a reference to nothing, and `illegal_state` below the kind's level. */
-  create(resource: NewResource<R>, options?: Pick<ChangeOptions, 'together'>): Promise<R>
+  create(resource: NewResource<R>, options?: Pick<ChangeOptions, 'together' | 'awaited'>): Promise<R>
   /**
    * A function gets the current resource, and is called again when that was changed in between. Throws `not_found`,
    * `etag_mismatch`, what `create` does, and `in_use` for the phase `deleting`.
@@ -105,6 +107,12 @@ export interface KindStoreOptions<C, R> {
 function needed<T>(part: T | undefined, kind: Kind): T {
   if (part === undefined) throw new TypeError(`the store of ${kind.name} lacks a part of the core`)
   return part
+}
+
+function withoutAwaited<C>(kind: Kind<C>, { awaited }: ChangeOptions = {}): Kind<C> {
+  if (awaited === undefined) return kind
+  const checked = Object.entries(kind.references ?? {}).filter(([, { to, weak }]) => !weak || to !== awaited)
+  return { ...kind, references: Object.fromEntries(checked) }
 }
 
 export function openKind<C, S extends Scope>(
@@ -174,7 +182,7 @@ export function openKind<C, S extends Scope>(
     return joinWrites(
       { operations: [{ op: 'put', key: keyOf(kind, next.id), value }], reads: others.map(asRead) },
       name,
-      await addReferences(store, kind, next.config, before?.config, options?.createdId),
+      await addReferences(store, withoutAwaited(kind, options), next.config, before?.config, options?.createdId),
       isNewInProject ? await referTo(store, 'projects', projectId, 'projectId') : {},
       next.phase === 'deleting' && before?.phase === 'ready' ? await requireUnused(store, kind, next) : {},
       options?.ignoresLimits
@@ -223,7 +231,9 @@ export function openKind<C, S extends Scope>(
         updatedAt: now,
       } as unknown as R
       const revision = await commit(async () =>
-        joinWrites(await writing(next), (await options?.together?.()) ?? {}, { conditions: [asRead(next)] }),
+        joinWrites(await writing(next, undefined, undefined, options), (await options?.together?.()) ?? {}, {
+          conditions: [asRead(next)],
+        }),
       )
       if (revision === undefined) throw new Error(`${kind.name} ${next.id} exists already`)
       publish(next.id, 'created')

@@ -6,7 +6,7 @@ import { inProjectOf } from '../api/project-id.ts'
 import type { Kind, Resource } from '../kinds/declarations.ts'
 import type { KindStore, NewResource } from '../kinds/kind-store.ts'
 import type { Task } from '../tasks/task.schema.ts'
-import { type Adapted, followReferences, referredToBy } from './references.rules.ts'
+import { type Adapted, AWAITING_VMS, followReferences, referredToBy } from './references.rules.ts'
 import {
   blocked,
   entriesOf,
@@ -83,7 +83,7 @@ export function kindRestorer<C, R extends Resource<C>>(
     const planned = missing(saved, {
       notes: adapted.notes,
       refersTo: [...referredToBy(kind, saved.config), ...(adapted.refersTo ?? [])],
-      create: async run => void (await (create ? create(resource, run, site) : store.create(record))),
+      create: async run => void (await (create ? create(resource, run, site) : store.create(record, AWAITING_VMS))),
     })
     return inItsProject(saved, site, planned)
   }

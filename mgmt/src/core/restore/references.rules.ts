@@ -7,10 +7,19 @@ import type { Site } from './restorer.ts'
 /** The config that a resource gets in this installation, or why it cannot be restored. `refersTo` adds to its references. */
 export type Adapted<C> = { config: C; notes?: readonly Note[]; refersTo?: readonly string[] } | { obstacle: string }
 
+/** A VM that is taken over has its former id, so lists keep those that are not here yet, as they keep deleted ones. */
+export const AWAITING_VMS = { awaited: 'vms' } as const
+
+export function awaitedVms(vmIds: readonly string[], site: Pick<Site, 'idOf'>): Note {
+  const count = new Set(vmIds.filter(id => site.idOf('vms', id) === undefined)).size
+  return count > 0 && `It keeps ${count === 1 ? '1 VM that is' : `${count} VMs that are`} not here yet, for a takeover.`
+}
+
 type Referring<C> = Pick<Kind<C>, 'config' | 'references'>
 
 const referencesIn = <C>({ references = {} }: Referring<C>, config: C) =>
-  Object.values(references).map(({ to, ids, weak = false }) => ({
+  Object.entries(references).map(([field, { to, ids, weak = false }]) => ({
+    isAwaited: weak && to === AWAITING_VMS.awaited && Array.isArray(Object(config)[field]),
     to,
     weak,
     ids: [...new Set(ids(config))].filter(id => typeof id === 'string'),
@@ -32,12 +41,16 @@ function withIds(value: unknown, ids: ReadonlyMap<unknown, string | null>): unkn
   return Object.fromEntries(Object.entries(value).map(([field, each]) => [field, withIds(each, ids)]))
 }
 
-/** Points the references of a config to their counterparts. Weak ones that have none are left out. */
+/** Points the references of a config to their counterparts. Weak ones that have none are left out, except in lists of VMs. */
 export function followReferences<C>(kind: Referring<C>, saved: C, site: Pick<Site, 'idOf'>): Adapted<C> {
   const counterparts = new Map<unknown, string | null>()
   const notes: Note[] = []
   let lacking = ''
-  for (const { to, weak, ids } of referencesIn(kind, saved)) {
+  for (const { to, weak, ids, isAwaited } of referencesIn(kind, saved)) {
+    if (isAwaited) {
+      notes.push(awaitedVms(ids, site))
+      continue
+    }
     for (const id of ids) counterparts.set(id, site.idOf(to, id) ?? null)
     const absent = ids.filter(id => counterparts.get(id) === null).length
     if (absent === 0) continue

@@ -1,7 +1,7 @@
 import type { Resource } from '../../core/kinds/declarations.ts'
 import type { ResourceService } from '../../core/kinds/resource.service.ts'
 import { kindRestorer } from '../../core/restore/kind-restorer.ts'
-import { leftOut } from '../../core/restore/report.rules.ts'
+import { AWAITING_VMS, awaitedVms } from '../../core/restore/references.rules.ts'
 import type { Restorer } from '../../core/restore/restorer.ts'
 import { denies } from './precedence.rules.ts'
 import type { SecurityGroupConfig, SecurityRule } from './security-group.schema.ts'
@@ -10,7 +10,7 @@ type Groups = Pick<ResourceService<SecurityGroupConfig, Resource<SecurityGroupCo
 
 export const securityGroupRestorer = (groups: Groups): Restorer =>
   kindRestorer(groups, {
-    /** Leaving out a rule that allows opens nothing. Leaving a member out does. */
+    /** Leaving out a rule that allows opens nothing. */
     adapt({ config }, site) {
       const rules = config.rules.flatMap((rule): SecurityRule | [] => {
         if (rule.peer.type !== 'group') return rule
@@ -23,12 +23,10 @@ export const securityGroupRestorer = (groups: Groups): Restorer =>
       const projectIds = mandatory?.projectIds.flatMap(id => site.idOf('projects', id) ?? []) ?? []
       if (mandatory && projectIds.length < mandatory.projectIds.length)
         return { obstacle: 'One of its projects cannot be restored.' }
-      const vmIds = config.vmIds.filter(id => site.idOf('vms', id))
-      const absent = leftOut(config.vmIds.length - vmIds.length, 'VM')
       return {
-        config: { ...config, vmIds, rules, ...(mandatory && { mandatory: { ...mandatory, projectIds } }) },
+        config: { ...config, rules, ...(mandatory && { mandatory: { ...mandatory, projectIds } }) },
         notes: [
-          absent && `${absent} Restore its VMs first, or add them before they start.`,
+          awaitedVms(config.vmIds, site),
           rules.length < config.rules.length && 'Rules that name an unreadable group are left out.',
         ],
       }
@@ -36,7 +34,7 @@ export const securityGroupRestorer = (groups: Groups): Restorer =>
     async create(group, run) {
       const { id, config } = group
       const rules = config.rules.filter(({ peer }) => peer.type !== 'group')
-      await groups.store.create({ ...group, config: { ...config, rules } })
+      await groups.store.create({ ...group, config: { ...config, rules } }, AWAITING_VMS)
       if (rules.length < config.rules.length)
         run.later('its rules that name other groups', () => groups.store.update(id, { config }))
     },

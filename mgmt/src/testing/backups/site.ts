@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import type { Backup } from '../../backups/catalog/backup.schema.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
+import { apiClient } from '../api-client.ts'
 import { type TestAppOptions, testApp } from '../app.ts'
 
 export const PASSPHRASE = 'a passphrase for the tests'
@@ -35,6 +36,8 @@ export async function backupSite(host: string, storage?: string, options: TestAp
   const { service } = t.deps.features.backups
   return {
     ...t,
+    /** With responses as they are. */
+    api: apiClient(t, await t.token('administrator')),
     storage: ownStorage,
     service,
     send,

@@ -1,7 +1,7 @@
 import type { BackupResult } from '../../backups/repository.port.ts'
 import type { Requestor } from '../../core/api/ports.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import type { BackedUpVm, VmRestore } from './restore.schema.ts'
+import type { BackedUpVm, VmRestore, VmRestorePreview } from './restore.schema.ts'
 
 /** A backup on a target. */
 export interface BackupRef {
@@ -51,6 +51,8 @@ export interface VmBackupPort {
   describe(backup: BackupRef, signal: AbortSignal): Promise<BackedUpVm>
   /** Starts the task `vm.restore`. Call it on the host `hostId`, or with `replaceVmId` on the host of that VM. */
   restore(backup: BackupRef, wanted: VmRestore, by: Requestor): Promise<{ task: Task; vmId: string }>
+  /** Throws what `restore` would before it starts its task, and changes nothing. */
+  previewRestore(backup: BackupRef, wanted: VmRestore, by: Requestor): Promise<VmRestorePreview>
   /** Starts the task `vm.boot-test` on this host. `result` rejects when the VM could not be started at all. */
   bootTest(
     backup: BackupRef,

@@ -2,18 +2,39 @@ import { z } from 'zod'
 import { Id, Name } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
+import type { StoredPool } from '../../storage/storage.store.ts'
 import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
+import { FolderName } from '../folders/folder.schema.ts'
 import { Layout } from '../layout/layout.schema.ts'
 import { VmConfig } from '../vm.schema.ts'
 import { diskName } from './disk-name.rules.ts'
 import { Origin } from './origin.schema.ts'
+
+const SavedPool = z.strictObject({
+  name: z.string(),
+  isLocalStorage: z.boolean(),
+  isEncrypted: z.boolean(),
+  isShared: z.boolean(),
+})
+export type SavedPool = z.infer<typeof SavedPool>
+
+export const savedPoolOf = ({ name, config: { source, shared } }: StoredPool): SavedPool => ({
+  name,
+  isLocalStorage: source === undefined,
+  isEncrypted: source?.encrypted === true,
+  isShared: shared === true,
+})
 
 export const Volume = z.strictObject({
   name: Name,
   sizeBytes: z.number().int(),
   poolId: Id,
   provisioning: Provisioning,
+  pool: SavedPool.optional(),
+  description: z.string().optional(),
+  sourceImageId: Id.optional(),
 })
+export type SavedVolume = z.infer<typeof Volume>
 
 /** All that a blank host needs to create the VM again. Backups outlive versions: only add optional fields. */
 export const Manifest = z.strictObject({
@@ -31,6 +52,8 @@ export const Manifest = z.strictObject({
   excludedDisks: z.array(z.strictObject({ id: Id, name: z.string(), position: z.number().int() })).optional(),
   /** Names by id. */
   networks: z.record(z.string(), z.string()),
+  /** The folder of the VM and those around it, from the top. */
+  folders: z.array(z.strictObject({ id: Id, name: FolderName })).optional(),
   origin: Origin.optional(),
 })
 export type Manifest = z.infer<typeof Manifest>
@@ -44,7 +67,7 @@ export interface Contents extends Manifest {
   losses?: string[]
 }
 
-export function volumeIn({ volumes }: Manifest, diskId: string): z.infer<typeof Volume> {
+export function volumeIn({ volumes }: Manifest, diskId: string): SavedVolume {
   const volume = volumes[diskName(diskId)]
   if (volume !== undefined) return volume
   throw new ApiError('invalid_request', `The backup has no disk with the id ${diskId}.`)

@@ -5,13 +5,16 @@ import type { DiskSource } from '../../backups/repository.port.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
-import { volumeKind } from '../../storage/storage.kind.ts'
+import type { Store } from '../../core/store/store.ts'
+import { poolKind, volumeKind } from '../../storage/storage.kind.ts'
 import { packFirmware, unpack } from '../context/firmware.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
+import { folderKind } from '../folders/folder.kind.ts'
+import { withParents } from '../folders/folder.rules.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { type BackupContext, noteDamage } from './backup.context.ts'
 import type { BackupRef } from './backup.port.ts'
-import { type Contents, Manifest, Volume } from './contents.rules.ts'
+import { type Contents, Manifest, savedPoolOf, Volume } from './contents.rules.ts'
 import { diskName } from './disk-name.rules.ts'
 import { originOf } from './origin.ts'
 
@@ -22,6 +25,14 @@ const FIRMWARE = [
   ['variables', 'uefi-variables.fd'],
   ['tpm', 'tpm-state'],
 ] as const
+
+async function foldersAround(store: Store, folderId: string | null | undefined): Promise<Manifest['folders']> {
+  if (!folderId) return undefined
+  const tree = (await readKind(store, folderKind).list()).map(({ id, name, config }) => ({ id, name, ...config }))
+  return withParents(tree, folderId)
+    .map(({ id, name }) => ({ id, name }))
+    .reverse()
+}
 
 /** The disks without a source are excluded. */
 export async function manifestOf(
@@ -42,13 +53,16 @@ export async function manifestOf(
     hasAgent: hasAgent(id),
     volumes: {},
     networks: {},
+    folders: await foldersAround(core.store, config.folderId),
     origin: await originOf(core, { id, projectId, config }),
   }
   for (const disk of manifest.config.disks) {
     const { name } = await storage.volumeForVm(disk.volumeId)
-    const { poolId, provisioning } = storage.describeVolume(disk.volumeId) ?? {}
+    const { poolId = '', provisioning, description, sourceImageId } = storage.describeVolume(disk.volumeId) ?? {}
+    const record = await readKind(core.store, poolKind).get(poolId)
+    const volume = { name, description, sourceImageId, poolId, pool: record && savedPoolOf(record), provisioning }
     const sizeBytes = sourceOf(disk.id)?.sizeBytes
-    manifest.volumes[diskName(disk.id)] = Volume.parse({ name, sizeBytes, poolId, provisioning })
+    manifest.volumes[diskName(disk.id)] = Volume.parse({ ...volume, sizeBytes })
   }
   for (const [position, disk] of disks.entries()) {
     if (sourceOf(disk.id)) continue

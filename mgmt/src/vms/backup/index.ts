@@ -17,12 +17,13 @@ import { checkpointStore } from './checkpoint.store.ts'
 import { volumeIn } from './contents.rules.ts'
 import { readContents } from './contents.ts'
 import { diskName } from './disk-name.rules.ts'
+import { planAsNew } from './restore/as-new.ts'
 import { startBootTest } from './restore/boot-test.ts'
 import { exportedVms, startExport, stopExport } from './restore/exports.ts'
-import { finishReplacement, replacementJournal, restoreInPlace } from './restore/in-place.ts'
-import { continueRestore, linksOf, restoreInstantly } from './restore/instant.ts'
-import { restoreAsNew } from './restore/new-vm.ts'
+import { finishReplacement, planInPlace, replacementJournal } from './restore/in-place.ts'
+import { continueRestore, linksOf } from './restore/instant.ts'
 import { networkFor } from './restore/settings.ts'
+import type { VmRestore } from './restore.schema.ts'
 
 export interface VmBackups extends VmBackupPort {
   /** For the parts that build on backups and restores. */
@@ -81,6 +82,12 @@ export function createVmBackups(
       throw timeout.aborted ? failure('unreachable') : error
     })
   }
+  const planRestore = async (backup: BackupRef, wanted: VmRestore, by: Requestor) => {
+    const { replaceVmId } = wanted
+    if (replaceVmId === undefined) return await planAsNew(context, backup, await read(backup, wanted), wanted, by)
+    context.assertCan('restore', context.require(replaceVmId))
+    return await planInPlace(context, backup, await read(backup, wanted), { ...wanted, replaceVmId }, by)
+  }
   const recoverExport = async (id: string, { signal }: RunContext) =>
     await core.tasks.whenFree(id, signal, async () => {
       const vm = context.own(id)
@@ -118,8 +125,8 @@ export function createVmBackups(
       const contents = await readContents(context, backup, signal, { salvage: true })
       const { cpus, memoryMiB, firmware, ...config } = contents.config
       const disks = config.disks.map(({ id }) => {
-        const { name, sizeBytes } = volumeIn(contents, id)
-        return { id, name, file: `${diskName(id)}.raw`, sizeBytes }
+        const { name, sizeBytes, pool } = volumeIn(contents, id)
+        return { id, name, file: `${diskName(id)}.raw`, sizeBytes, poolName: pool?.name }
       })
       const nics = config.nics.map(async ({ id, mac, networkId }) => ({
         id,
@@ -128,23 +135,12 @@ export function createVmBackups(
         networkId: await networkFor(context, contents, networkId),
       }))
       const excludedDisks = contents.excludedDisks?.map(({ id, name }) => ({ id, name }))
-      const { id, name } = contents
-      return { id, name, cpus, memoryMiB, firmware, disks, excludedDisks, nics: await Promise.all(nics) }
+      const { id, name, hostId } = contents
+      return { id, name, hostId, cpus, memoryMiB, firmware, disks, excludedDisks, nics: await Promise.all(nics) }
     },
 
-    async restore(backup, wanted, by) {
-      const { replaceVmId } = wanted
-      if (replaceVmId === undefined)
-        return await (wanted.instant ? restoreInstantly : restoreAsNew)(
-          context,
-          backup,
-          await read(backup, wanted),
-          wanted,
-          by,
-        )
-      context.assertCan('restore', context.require(replaceVmId))
-      return await restoreInPlace(context, backup, await read(backup, wanted), { ...wanted, replaceVmId }, by)
-    },
+    previewRestore: async (...request) => (await planRestore(...request)).preview,
+    restore: async (...request) => await (await planRestore(...request)).start(),
 
     bootTest: async (backup, { timeoutSeconds }, by) =>
       await startBootTest(context, backup, await read(backup), timeoutSeconds, by),

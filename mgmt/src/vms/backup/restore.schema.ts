@@ -8,6 +8,7 @@ import { Firmware } from '../vm.schema.ts'
 export const BackedUpVm = z.strictObject({
   id: Id,
   name: Name,
+  hostId: Id,
   cpus: z.number().int(),
   memoryMiB: z.number().int(),
   firmware: Firmware,
@@ -17,6 +18,7 @@ export const BackedUpVm = z.strictObject({
       name: z.string().meta({ description: 'of its volume' }),
       file: z.string().meta({ description: 'its raw image in the restic snapshot' }),
       sizeBytes: z.number().int(),
+      poolName: z.string().optional().meta({ description: 'earlier versions did not record it' }),
     }),
   ),
   excludedDisks: z
@@ -50,8 +52,14 @@ export const VmRestore = z.strictObject({
   name: open(Name).optional().meta({ description: 'of a new VM; that in the backup when absent' }),
   hostId: adminOnly(Id).optional().meta({ description: 'host of a new VM; the one that gets the request when absent' }),
   poolId: refersTo('pools', Id).optional().meta({
-    description: 'pool for the disks; when absent, their former pools if the host uses them, else its local storage',
+    description: 'pool for the disks; when absent, those with the id or name of their former pools, which must exist',
   }),
+  diskPools: open(
+    z
+      .array(z.strictObject({ id: refersTo('disks', Id), poolId: refersTo('pools', Id) }))
+      .max(LIMITS.disks.max)
+      .optional(),
+  ).meta({ description: 'pools for single disks, instead of `poolId`' }),
   diskIds: refersTo('disks', z.array(Id).min(1).max(LIMITS.disks.max).optional()).meta({
     description: 'restores only these disks; in place, the other disks and the settings stay as they are',
   }),
@@ -78,3 +86,14 @@ export const VmRestore = z.strictObject({
   }),
 })
 export type VmRestore = z.infer<typeof VmRestore>
+
+/** What a restore would do. */
+export const VmRestorePreview = z.strictObject({
+  name: Name,
+  hostId: Id,
+  identity: z.enum(['copy', 'takeover']).optional().meta({ description: 'absent for a restore in place' }),
+  differences: z.array(z.string()).meta({
+    description: 'how a new VM differs from the one in the backup, or what changes in place; the task logs the same',
+  }),
+})
+export type VmRestorePreview = z.infer<typeof VmRestorePreview>

@@ -16,7 +16,7 @@ export function createTestStarts(context: BackupContext, bridges: TestNetworks):
     const config = { ...settings, ...(resourcePoolId && { resourcePoolId }), nics: [], tags: [] }
     const record = { id, name, hostId: context.core.hostId, config }
     const { result } = await startTestVm(context, {
-      plan: { record, disks: [], layout: undefined, firmware: {}, notes: [] },
+      plan: { record, isCopy: true, formerNicIds: [], disks: [], layout: undefined, firmware: {}, notes: [] },
       task: { kind: 'vm.boot-test', title: `Test the copy of ${copy.plan.name}`, by: { name: requestor } },
       network: { nics, key: networkKey, bridges },
       hasAgent: false,

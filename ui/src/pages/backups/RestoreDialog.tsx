@@ -1,6 +1,6 @@
-import { useQuery } from '@tanstack/react-query'
+import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import type { BackedUpVm, Backup, Vm } from '../../../../mgmt/api-types.ts'
+import type { BackedUpVm, Backup, Vm, VmRestore } from '../../../../mgmt/api-types.ts'
 import { backupQueries, paramsOf } from '../../api/backup-queries.ts'
 import { api } from '../../api/client.ts'
 import { queries } from '../../api/queries.ts'
@@ -22,6 +22,7 @@ import { poolsOfHosts } from '../vms/vm-pools.ts'
 import { poolOption } from '../volumes/PoolField.tsx'
 import { optionOf, originOf } from './backup-labels.ts'
 import { FormDialog, Section } from './FormDialog.tsx'
+import { Differences, differencesOf, RestorePreview } from './RestorePreview.tsx'
 
 type Props = {
   backup: Backup
@@ -45,7 +46,8 @@ const IDENTITIES = [
 export function RestoreDialog(props: Props) {
   const details = useQuery(backupQueries.details(props.backup))
   const vms = useQuery(queries.vms()).data
-  if (details.data && vms) return <RestoreForm {...props} saved={details.data.vm} vms={vms} />
+  const allHosts = useComputeHosts()
+  if (details.data && vms && allHosts) return <RestoreForm {...props} saved={details.data.vm} vms={vms} />
   return (
     <Modal open title={`Restore ${props.backup.vmName}`} onClose={props.onClose}>
       {details.isError ? <QueryError query={details} what="the backup" /> : <p role="status">Reading the backup…</p>}
@@ -55,18 +57,19 @@ export function RestoreDialog(props: Props) {
 
 function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { saved: BackedUpVm; vms: readonly Vm[] }) {
   const source = vms.find(({ id }) => id === saved.id)
-  const hosts = (useComputeHosts() ?? []).filter(
-    ({ id, state }) => state.status === 'online' && id === (onlyHostId ?? id),
-  )
+  const allHosts = useComputeHosts() ?? []
+  const hosts = allHosts.filter(({ id, state }) => state.status === 'online' && id === (onlyHostId ?? id))
+  // Only of its own VMs does an installation know that they are gone, unless their host has left with them.
+  const isGone = backup.lineage === 'own' && backup.vmCreatedAt && allHosts.some(({ id }) => id === saved.hostId)
   const pools = useQuery(queries.pools()).data ?? []
   const networks = useQuery(queries.networks()).data ?? []
   const [draft, setDraft] = useState({
     mode: 'new' as 'new' | 'replace',
-    // Only of its own VMs does an installation know that they are gone.
-    identity: (backup.lineage === 'own' && backup.vmCreatedAt ? 'takeover' : null) as 'copy' | 'takeover' | null,
+    identity: (isGone ? 'takeover' : null) as 'copy' | 'takeover' | null,
     name: vms.some(({ name }) => name === saved.name) ? `${saved.name.slice(0, 54)}-restored` : saved.name,
     hostId: source?.state.hostId,
     poolId: '',
+    diskPools: {} as Record<string, string>,
     diskIds: saved.disks.map(({ id }) => id),
     networks: Object.fromEntries(saved.nics.map(nic => [nic.id, nic.networkId ?? ''])),
     // Two guests with one static address would disturb each other.
@@ -84,43 +87,47 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
   const nics = replaced && isPartial ? [] : saved.nics
   const title = `Restore ${saved.name}`
 
+  const diskPools = diskIds.flatMap(id => (draft.diskPools[id] ? { id, poolId: draft.diskPools[id] } : []))
+  const body: VmRestore = {
+    ...(replaced
+      ? { replaceVmId: replaced.id, ...(isForeign && { allowOtherInstallation: true }) }
+      : { name, hostId, identity: identity ?? undefined }),
+    ...(poolId && { poolId }),
+    ...(diskPools.length > 0 && { diskPools }),
+    ...(isPartial && { diskIds }),
+    nics: nics.map(({ id }) => ({ id, networkId: networks.find(each => each.id === draft.networks[id])?.id ?? null })),
+    disconnected: draft.disconnected && nics.length > 0,
+    start: draft.start !== 'off',
+    ...(draft.salvage && { salvage: true }),
+    ...(draft.start === 'instant' && { instant: true }),
+  }
+
   const restore = useAction({
     title,
     quiet: true,
     run: () =>
-      api('POST', '/backup-targets/{id}/backups/{backupId}/actions/restore', {
-        params: paramsOf(backup),
-        body: {
-          ...(replaced
-            ? { replaceVmId: replaced.id, ...(isForeign && { allowOtherInstallation: true }) }
-            : { name, hostId, identity: identity ?? undefined, ...(poolId && { poolId }) }),
-          ...(isPartial && { diskIds }),
-          nics: nics.map(({ id }) => ({
-            id,
-            networkId: networks.find(each => each.id === draft.networks[id])?.id ?? null,
-          })),
-          disconnected: draft.disconnected && nics.length > 0,
-          start: draft.start !== 'off',
-          ...(draft.salvage && { salvage: true }),
-          ...(draft.start === 'instant' && { instant: true }),
-        },
-      }),
+      api('POST', '/backup-targets/{id}/backups/{backupId}/actions/restore', { params: paramsOf(backup), body }),
     done: `Restoring ${replaced?.name ?? name}`,
     refresh: [['tasks'], ['vms']],
     onSuccess: onClose,
   })
-  const submit = async () => {
-    const message = isForeign
-      ? `This is a backup of the VM ${saved.name} at ${originOf(backup)}. It replaces all data on the selected disks.`
-      : `Everything written to the selected disks since ${formatDateTime(backup.time)} will be lost.`
-    const question = { title: `Overwrite ${replaced?.name}?`, message, action: 'Overwrite', typeName: replaced?.name }
-    if (replaced === undefined || (await confirm(question))) restore.mutate()
-  }
+  const overwrite = useMutation({
+    async mutationFn({ name }: Vm) {
+      const message = isForeign
+        ? `This is a backup of the VM ${saved.name} at ${originOf(backup)}. It replaces all data on the selected disks.`
+        : `Everything written to the selected disks since ${formatDateTime(backup.time)} will be lost.`
+      const details = <Differences lines={await differencesOf(backup, body)} />
+      const question = { title: `Overwrite ${name}?`, message, details, action: 'Overwrite', typeName: name }
+      if (await confirm(question)) restore.mutate()
+    },
+  })
   const nameIssue = replaced ? null : nameProblem(name, takenNames(vms), 'virtual machine')
   const isChosen = (id: string | undefined) => id === NO_ADAPTER || networks.some(each => each.id === id)
   const noNetwork = nics.every(({ id }) => isChosen(draft.networks[id])) ? null : 'Choose a network for each adapter'
   const noIdentity = identity === null ? 'Choose a copy or a takeover first' : null
   const noDisk = isPartial && diskIds.length === 0 ? 'Select a disk first' : null
+  const reason = noIdentity ?? nameIssue ?? noDisk ?? noNetwork
+  const poolOptions = poolsOfHosts(pools, [replaced?.state.hostId ?? hostId ?? '']).map(poolOption)
 
   return (
     <FormDialog
@@ -129,10 +136,10 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
       description={`Backup of ${formatDateTime(backup.time)}: ${plural(saved.cpus, 'CPU')}, ${formatMiB(saved.memoryMiB)} of memory`}
       action="Restore"
       danger={replaced !== undefined}
-      reason={noIdentity ?? nameIssue ?? noDisk ?? noNetwork}
-      busy={restore.isPending}
-      error={restore.error}
-      onSubmit={() => void submit()}
+      reason={reason}
+      busy={restore.isPending || overwrite.isPending}
+      error={overwrite.error ?? restore.error}
+      onSubmit={() => (replaced ? overwrite.mutate(replaced) : restore.mutate())}
       onClose={onClose}
     >
       {backup.verification === 'damaged' && (
@@ -144,7 +151,7 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
         <RadioCards
           label="Restore"
           value={draft.mode}
-          onChange={mode => change({ mode, disconnected: mode === 'new', start: 'off' })}
+          onChange={mode => change({ mode, poolId: '', diskPools: {}, disconnected: mode === 'new', start: 'off' })}
           cards={[
             { value: 'new', label: 'As a new VM', description: 'With new MAC addresses.' },
             {
@@ -186,33 +193,39 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
               <Select
                 options={hosts.map(optionOf)}
                 value={hostId ?? ''}
-                onChange={id => change({ hostId: id, poolId: '' })}
+                onChange={id => change({ hostId: id, poolId: '', diskPools: {} })}
               />
             </Field>
           )}
-          <Field label="Pool">
-            <Select
-              options={[
-                { value: '', label: 'As before, or else local storage' },
-                ...poolsOfHosts(pools, hostId ? [hostId] : []).map(poolOption),
-              ]}
-              value={poolId}
-              onChange={id => change({ poolId: id })}
-            />
-          </Field>
         </>
       )}
+      <Field label="Pool">
+        <Select
+          options={[{ value: '', label: 'As before' }, ...poolOptions]}
+          value={poolId}
+          onChange={id => change({ poolId: id })}
+        />
+      </Field>
       {saved.disks.length > 1 && (
         <Section title="Disks">
           {saved.disks.map(disk => (
-            <Checkbox
-              key={disk.id}
-              label={`${disk.name} (${formatBytes(disk.sizeBytes)})`}
-              checked={diskIds.includes(disk.id)}
-              onChange={isOn =>
-                change({ diskIds: isOn ? [...diskIds, disk.id] : diskIds.filter(id => id !== disk.id) })
-              }
-            />
+            <div key={disk.id} className="grid items-center gap-2 sm:grid-cols-2">
+              <Checkbox
+                label={`${disk.name} (${formatBytes(disk.sizeBytes)})`}
+                hint={disk.poolName && `Was in ${disk.poolName}.`}
+                checked={diskIds.includes(disk.id)}
+                onChange={isOn =>
+                  change({ diskIds: isOn ? [...diskIds, disk.id] : diskIds.filter(id => id !== disk.id) })
+                }
+              />
+              <Select
+                aria-label={`Pool of ${disk.name}`}
+                disabled={!diskIds.includes(disk.id)}
+                options={[{ value: '', label: poolId ? 'The pool above' : 'As before' }, ...poolOptions]}
+                value={draft.diskPools[disk.id] ?? ''}
+                onChange={id => change({ diskPools: { ...draft.diskPools, [disk.id]: id } })}
+              />
+            </div>
           ))}
         </Section>
       )}
@@ -247,6 +260,7 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
           onChange={start => change({ start })}
         />
       </Field>
+      <RestorePreview backup={backup} request={reason === null ? body : null} />
     </FormDialog>
   )
 }

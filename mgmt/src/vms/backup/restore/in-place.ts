@@ -1,14 +1,16 @@
 import { z } from 'zod'
-import { Id } from '../../../core/api/common.schema.ts'
+import { Id, Name } from '../../../core/api/common.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import { defineRecord } from '../../../core/kinds/declarations.ts'
+import { openKind } from '../../../core/kinds/kind-store.ts'
 import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Step } from '../../../core/kinds/transaction.ts'
 import { checkLoss } from '../../../core/loss/check-loss.ts'
-import type { Task } from '../../../core/tasks/task.schema.ts'
+import { withFreeName } from '../../../core/store/own.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
-import { withConfig } from '../../../protection/intent.rules.ts'
+import { inPool, withConfig } from '../../../protection/intent.rules.ts'
+import { volumeKind } from '../../../storage/storage.kind.ts'
 import { unpackFirmware } from '../../context/firmware.ts'
 import { switchFiles, type VmVerbs } from '../../context/vm.locks.ts'
 import { busOf } from '../../devices/devices.rules.ts'
@@ -22,9 +24,11 @@ import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
 import { type Contents, PackedFirmware } from '../contents.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
+import { differencesOf } from './differences.rules.ts'
 import { configAfter, withExcludedDisks } from './in-place.rules.ts'
+import { checkDisks, encryptionLosses, namesIn, type PlannedRestore } from './preview.ts'
 import { refuseTemplateStart, settingsFor } from './settings.ts'
-import { intentOfDisks, planDisks, restoreVolumes } from './volumes.ts'
+import { planDisks, restoreVolumes } from './volumes.ts'
 
 /** A restore in place fills new volumes, and one commit switches the VM to them. Until then it is untouched. */
 const replacementRecord = defineRecord({
@@ -34,11 +38,25 @@ const replacementRecord = defineRecord({
     generationId: z.string().optional(),
     newVolumeIds: z.array(Id),
     oldVolumeIds: z.array(Id),
+    /** Each new volume takes the name of the one that it replaces, when that is free. */
+    names: z.array(z.strictObject({ id: Id, oldId: Id, name: Name })).optional(),
     firmware: PackedFirmware.optional(),
   }),
   scope: 'host',
 })
 export const replacementJournal = ({ core }: BackupContext) => openRecords(core.hostStore, replacementRecord)
+
+/** The old volume is still there if a snapshot or a linked clone needs it. */
+async function passName({ core }: BackupContext, { id, oldId, name }: { id: string; oldId: string; name: string }) {
+  const volumes = openKind(core, volumeKind)
+  const rename = async (volumeId: string, next: string) => {
+    await volumes.update(volumeId, { name: next })
+    core.events.resource('volumes', volumeId, 'updated')
+  }
+  if ((await volumes.header(oldId))?.name === name)
+    await withFreeName(`${name.slice(0, 54)}-replaced`, oldId, free => rename(oldId, free))
+  await rename(id, name)
+}
 
 /** Completes a restore that was committed, and removes the remains of any other. Idempotent. */
 export async function finishReplacement(context: BackupContext, vmId: string, log: TaskContext['log']): Promise<void> {
@@ -67,6 +85,9 @@ export async function finishReplacement(context: BackupContext, vmId: string, lo
       log(`A volume that the VM no longer uses is kept. ${messageOf(error)}`)
     }
   }
+  if (vm !== undefined && isCommitted)
+    for (const each of entry.names ?? [])
+      await passName(context, each).catch(error => log(`A volume cannot be named ${each.name}. ${messageOf(error)}`))
   await journal.delete(vmId)
   core.events.resource('vms', vmId, 'updated')
 }
@@ -80,15 +101,17 @@ const replacingFirmware =
     return kept === undefined ? {} : await states.putting(vmId, { ...kept.value, ...firmware })()
   }
 
+const DETACHED = 'is detached, and kept as a volume'
+
 const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
 
-export async function restoreInPlace(
+export async function planInPlace(
   context: BackupContext,
   backup: BackupRef,
   contents: Contents,
   wanted: VmRestore & { replaceVmId: string },
   by: Requestor,
-): Promise<{ task: Task; vmId: string }> {
+): Promise<PlannedRestore> {
   const { records } = context
   const vm = context.require(wanted.replaceVmId)
   if (vm.id !== contents.id) throw invalid(`This is not a backup of ${vm.name}. Restore it as a new VM.`, 'replaceVmId')
@@ -111,21 +134,32 @@ export async function restoreInPlace(
   if (config.disks.length > LIMITS.disks.max) throw invalid(`A VM has at most ${LIMITS.disks.max} disks.`, 'diskIds')
   context.checks.disks(config, config.disks.map(busOf))
   const replaced = vm.config.disks.filter(disk => restored.some(({ id }) => id === disk.id))
-  const { changes, losses } = await intentOfDisks(context, contents, plans)
-  checkLoss({ changes: [...changes, withConfig(vm.id, config)], losses })
+  const differences = [
+    ...(settings?.notes ?? []),
+    ...excluded.map(({ id, name }) => {
+      const consequence = disks.some(disk => disk.id === id) ? 'it keeps its current data' : 'the VM lacks it'
+      return `The disk ${name} was excluded from the backup, so ${consequence}`
+    }),
+    ...differencesOf(vm.config, config, await namesIn(context, contents, [config, vm.config]), DETACHED),
+    ...checkDisks(plans),
+    ...plans.map(({ former }) => `Disk ${former.name} gets the data of the backup, in a volume with a new ID`),
+  ]
+  const volumes = plans.map(({ disk, pool, former }) => ({
+    ...inPool(disk.volumeId, pool?.id ?? '', former.name),
+    ...(former.id && { copyOf: former.id }),
+  }))
+  const returning = plans.filter(({ former }) => former.id === undefined)
+  checkLoss({ changes: [withConfig(vm.id, config), ...volumes], losses: encryptionLosses(contents, returning) })
 
   const run = async (task: TaskContext) => {
     await context.finishArrival(vm.id)
     await finishReplacement(context, vm.id, task.log)
-    for (const note of settings?.notes ?? []) task.log(note)
-    for (const { id, name } of excluded) {
-      const consequence = disks.some(disk => disk.id === id) ? 'it keeps its current data' : 'the VM lacks it'
-      task.log(`The disk ${name} was excluded from the backup, so ${consequence}`)
-    }
+    for (const line of differences) task.log(line)
     await replacementJournal(context).put(vm.id, {
       generationId: config.generationId,
       newVolumeIds: restored.map(({ volumeId }) => volumeId),
       oldVolumeIds: replaced.map(({ volumeId }) => volumeId),
+      names: plans.flatMap(({ disk, former: { id, name } }) => (id ? { id: disk.volumeId, oldId: id, name } : [])),
       ...(isWhole && { firmware: contents.firmware }),
     })
     try {
@@ -133,8 +167,6 @@ export async function restoreInPlace(
       task.signal.throwIfAborted()
       if (!isOff(await context.driver.get(vm.id)))
         throw new ApiError('illegal_state', 'Another tool has started the VM. Shut it down, and restore it again.')
-      if (vm.config.disks.some(({ id }) => config.disks.every(disk => disk.id !== id)))
-        task.log('Disks that were added after the backup are detached, and kept as volumes')
       const together = replacingFirmware(context, vm.id, isWhole ? contents.firmware : {})
       await records.update(vm.id, { config }, undefined, { together })
     } finally {
@@ -145,10 +177,15 @@ export async function restoreInPlace(
     await startVm(context, vm.id, { reason: 'user' })
     await context.observer.refresh(vm.id)
   }
-  if (context.require(vm.id).revision !== vm.revision)
-    throw new ApiError('locked', `"${vm.name}" has just been changed. Try again.`)
-  const verbs: VmVerbs = wanted.start ? ['restore', 'start'] : ['restore']
-  const volumeIds = [...replaced, ...restored].map(({ volumeId }) => volumeId)
-  const task = await context.task('vm.restore', `Restore ${vm.name} from a backup`, vm, by, run, { verbs, volumeIds })
-  return { task, vmId: vm.id }
+  return {
+    preview: { name: vm.name, hostId: vm.hostId, differences },
+    async start() {
+      if (context.require(vm.id).revision !== vm.revision)
+        throw new ApiError('locked', `"${vm.name}" has just been changed. Try again.`)
+      const verbs: VmVerbs = wanted.start ? ['restore', 'start'] : ['restore']
+      const volumeIds = [...replaced, ...restored].map(({ volumeId }) => volumeId)
+      const title = `Restore ${vm.name} from a backup`
+      return { task: await context.task('vm.restore', title, vm, by, run, { verbs, volumeIds }), vmId: vm.id }
+    },
+  }
 }

@@ -14,11 +14,9 @@ import { startVm } from '../../power/start.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import { type BackupContext, messageOf } from '../backup.context.ts'
 import type { BackupRef } from '../backup.port.ts'
-import type { Contents } from '../contents.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { problemsOfExport, startExport, stopExport } from './exports.ts'
-import { checkCopy, createInTask, defineNewVm, planNewVm } from './new-vm.ts'
-import { passes } from './settings.ts'
+import { defineNewVm, type NewVm } from './new-vm.ts'
 import { createVolumes } from './volumes.ts'
 
 /** Instant start: a VM runs on overlays of a backup, while that is copied into them. */
@@ -87,39 +85,33 @@ async function thenEndExport(context: BackupContext, vmId: string, task: TaskCon
   await stopExport(context, vmId)
 }
 
-export async function restoreInstantly(
-  context: BackupContext,
-  backup: BackupRef,
-  contents: Contents,
-  wanted: VmRestore,
-  by: Requestor,
-): Promise<{ task: Task; vmId: string }> {
-  if (wanted.salvage) {
+export function checkInstant({ disks }: NewVm, { salvage }: VmRestore): void {
+  if (salvage) {
     const message = 'Instant start needs an intact backup. Restore what is readable first, and start the VM afterwards.'
     throw new ApiError('invalid_request', message, { details: { field: 'salvage' } })
   }
-  const plan = await planNewVm(context, contents, wanted, by)
-  await checkCopy(context, contents, plan)
-  if (!(await passes(() => context.checks.pool(wanted.poolId, 'thick')))) {
+  if (disks.some(({ pool }) => !pool?.isSuitable)) {
     const message = 'Instant start needs a pool that stores files. Choose another, and move the disks afterwards.'
     throw new ApiError('invalid_request', message, { details: { field: 'poolId' } })
   }
-  const spec = { kind: 'vm.restore', title: `Start ${plan.record.name} from a backup`, by }
-  return await createInTask(context, plan, spec, ({ id }, task) =>
-    thenEndExport(context, id, task, async () => {
-      await stopExport(context, id)
-      const socket = await startExport(context, id, backup, task)
-      await createVolumes(context, context.require(id), plan.disks, undefined, task)
-      await context.driver.backups.link(await disksOf(context, await defineNewVm(context, plan)), socket)
-      await linksOf(context).put(id, { targetId: backup.targetId, backupId: backup.backupId })
-      context.core.tasks.setHold(id, RESTORING, true)
-      // Before the guest writes: an interrupted creation is undone.
-      const vm = await context.records.update(id, { phase: 'ready' })
-      task.log(STARTING)
-      await startVm(context, id, { reason: 'user', from: { socket }, isDefined: true })
-      await pullAll(context, vm, backup, task)
-    }),
-  )
+}
+
+/** Completes a VM that has only its record. */
+export async function startInstantly(context: BackupContext, backup: BackupRef, plan: NewVm, task: TaskContext) {
+  const { id } = plan.record
+  await thenEndExport(context, id, task, async () => {
+    await stopExport(context, id)
+    const socket = await startExport(context, id, backup, task)
+    await createVolumes(context, context.require(id), plan.disks, undefined, task)
+    await context.driver.backups.link(await disksOf(context, await defineNewVm(context, plan)), socket)
+    await linksOf(context).put(id, { targetId: backup.targetId, backupId: backup.backupId })
+    context.core.tasks.setHold(id, RESTORING, true)
+    // Before the guest writes: an interrupted creation is undone.
+    const vm = await context.records.update(id, { phase: 'ready' })
+    task.log(STARTING)
+    await startVm(context, id, { reason: 'user', from: { socket }, isDefined: true })
+    await pullAll(context, vm, backup, task)
+  })
 }
 
 /** Continues after a cancellation, or a restart of the service or the host. */

@@ -2,31 +2,32 @@ import type { ResourceRef } from '../../../core/api/common.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Requestor } from '../../../core/api/ports.ts'
 import { isSameProject } from '../../../core/api/project-id.ts'
+import { openKind } from '../../../core/kinds/kind-store.ts'
 import { newId } from '../../../core/lib/id.ts'
-import { checkLoss } from '../../../core/loss/check-loss.ts'
 import { checkQuota } from '../../../core/quotas/within-quota.ts'
 import type { Task } from '../../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
-import { copyOfVm } from '../../../protection/intent.rules.ts'
+import { volumeKind } from '../../../storage/storage.kind.ts'
 import { unpackFirmware } from '../../context/firmware.ts'
 import { withOwnIdentity } from '../../devices/identity.ts'
 import { alias } from '../../domain-xml/spec.ts'
 import type { Layout } from '../../layout/layout.schema.ts'
 import { buildVm } from '../../lifecycle/vm.create.ts'
 import { amountsOfVm } from '../../lifecycle/vm.quota.ts'
-import { runSteps } from '../../lifecycle/vm.steps.ts'
 import { type Caller, settingsToCopy } from '../../restrictions/restrictions.ts'
 import type { VmConfig } from '../../vm.schema.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
-import type { BackupRef } from '../backup.port.ts'
 import { type Contents, exclusionNotes } from '../contents.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { projectFor, refuseTemplateStart, settingsFor } from './settings.ts'
-import { intentOfDisks, type PlannedDisk, planDisks, restoreVolumes } from './volumes.ts'
+import { type PlannedDisk, planDisks } from './volumes.ts'
 
 export interface NewVm {
   record: Pick<StoredVm, 'id' | 'name' | 'projectId' | 'hostId' | 'config'>
+  isCopy: boolean
+  /** The ids that its adapters have in the backup. */
+  formerNicIds: string[]
   disks: PlannedDisk[]
   layout: Layout | undefined
   firmware: Contents['firmware']
@@ -56,7 +57,7 @@ export async function planNewVm(
   by: Caller,
   chosenProjectId?: string,
 ): Promise<NewVm> {
-  const { core, records, checks, tools, driver } = context
+  const { core, records, checks, driver } = context
   const { name = stored.name, hostId = core.hostId } = wanted
   checks.host(hostId)
   const projectId = chosenProjectId ?? (await projectFor(context, stored))
@@ -77,23 +78,40 @@ export async function planNewVm(
   const { config, notes } = await settingsFor(context, contents, wanted, { hostId, isCopy })
   if (!isCopy) notes.push('The VM takes over the identity of its source, which must stay off if it still exists')
   notes.push(...exclusionNotes(contents, 'the VM lacks it'))
-  const common = { disks: await planDisks(context, contents, wanted, by), firmware: contents.firmware, notes }
-  // Undoing a creation deletes all volumes of that id, also those that were kept when the original was deleted.
-  const isIdFree = async () =>
-    (await tools.storage.volumesOwnedBy(contents.id)).length === 0 && (await driver.get(contents.id)) === undefined
-  const nicIds = new Set(config.nics.map(({ id }) => id))
-  const isPortTaken = [...records.complete()].some(vm => vm.config.nics.some(({ id }) => nicIds.has(id)))
-  if (!isCopy && !isPortTaken && (await isIdFree()))
-    return { ...common, layout: contents.layout, record: { id: contents.id, name, projectId, hostId, config } }
-  const { protected: _, ...copy } = withOwnIdentity(config)
-  const own = withNewNics(isCopy ? { ...copy, autostart: false } : { ...config, biosUuid }, contents.layout)
-  return { ...common, layout: own.layout, record: { id: newId(), name, projectId, hostId, config: own.config } }
+  const disks = await planDisks(context, contents, wanted, by, original?.config.disks)
+  const formerNicIds = config.nics.map(({ id }) => id)
+  const common = { isCopy, formerNicIds, firmware: contents.firmware, notes }
+  if (isCopy) {
+    const { protected: _, ...copy } = withOwnIdentity(config)
+    const own = withNewNics({ ...copy, autostart: false }, contents.layout)
+    const record = { id: newId(), name, projectId, hostId, config: own.config }
+    return { ...common, layout: own.layout, record, disks: disks.map(disk => ({ ...disk, name: undefined })) }
+  }
+  if ((await driver.get(contents.id)) !== undefined) {
+    const message =
+      'This host still has a definition with the ID of this VM. Try again in a minute, or choose another host.'
+    throw new ApiError('in_use', message, { details: { field: 'identity' } })
+  }
+  const isPortTaken = [...records.complete()].some(vm => vm.config.nics.some(({ id }) => formerNicIds.includes(id)))
+  const own = isPortTaken ? withNewNics(config, contents.layout) : { config, layout: contents.layout }
+  return {
+    ...common,
+    disks,
+    layout: own.layout,
+    record: { id: contents.id, name, projectId, hostId, config: own.config },
+  }
 }
 
-/** Throws `would_lose` if the new VM would be less encrypted or filtered than its source. */
-export async function checkCopy(context: BackupContext, contents: Contents, plan: NewVm): Promise<void> {
-  const { changes, losses } = await intentOfDisks(context, contents, plan.disks)
-  checkLoss({ changes: [...changes, copyOfVm(contents.id, plan.record)], losses })
+export async function checkNewQuota({ core }: BackupContext, { record, disks }: NewVm): Promise<void> {
+  const sizesGiB = disks.map(disk => disk.sizeBytes / 2 ** 30)
+  await checkQuota(core.store, record, amountsOfVm(record.config, sizesGiB))
+}
+
+/** Undoing a creation deletes all volumes that were created for that id, also those that were kept of the source. */
+async function disownKeptVolumes({ core, tools, records }: BackupContext, vmId: string): Promise<void> {
+  for (const id of await tools.storage.volumesOwnedBy(vmId))
+    if (records.find(vmId) === undefined)
+      await openKind(core, volumeKind).update(id, { owner: null }, undefined, { ofAnyHost: true, ignoresLimits: true })
 }
 
 /** Creates the record, and starts the task that completes the VM. Unless that makes it `ready`, it is deleted again. */
@@ -103,8 +121,8 @@ export async function createInTask(
   spec: { kind: string; title: string; by: Requestor; more?: ResourceRef[] },
   complete: (vm: StoredVm, task: TaskContext) => Promise<void>,
 ): Promise<{ task: Task; vmId: string }> {
-  const sizesGiB = plan.disks.map(disk => disk.sizeBytes / 2 ** 30)
-  await checkQuota(context.core.store, plan.record, amountsOfVm(plan.record.config, sizesGiB))
+  await checkNewQuota(context, plan)
+  if (!plan.isCopy) await disownKeptVolumes(context, plan.record.id)
   return await buildVm(context, plan.record, spec, async (vm, task) => {
     for (const note of plan.notes) task.log(note)
     await complete(vm, task)
@@ -118,22 +136,4 @@ export async function defineNewVm({ records, driver, tools }: BackupContext, pla
   await driver.define({ ...(await tools.specOf(vm)), layout: plan.layout }, { isNew: true })
   await unpackFirmware({ driver, layers: tools.storage.layers }, vm.id, plan.firmware)
   return vm
-}
-
-export async function restoreAsNew(
-  context: BackupContext,
-  backup: BackupRef,
-  contents: Contents,
-  wanted: VmRestore,
-  by: Requestor,
-): Promise<{ task: Task; vmId: string }> {
-  const plan = await planNewVm(context, contents, wanted, by)
-  await checkCopy(context, contents, plan)
-  const spec = { kind: 'vm.restore', title: `Restore ${plan.record.name} from a backup`, by }
-  return await createInTask(context, plan, spec, async (vm, task) => {
-    await restoreVolumes(context, vm, plan.disks, { backup: { ...backup, salvage: wanted.salvage }, contents }, task)
-    await defineNewVm(context, plan)
-    const start = wanted.start ? [{ kind: 'start' } as const] : []
-    await runSteps(context.tools, vm.id, [{ kind: 'setReady' }, ...start], { ...task, progress: () => {} })
-  })
 }

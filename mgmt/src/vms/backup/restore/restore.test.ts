@@ -37,7 +37,8 @@ describe('as a new VM', () => {
     vi.spyOn(t.engine, 'startExport').mockRejectedValueOnce(new Error('lost'))
     await expect(t.restore(backup)).rejects.toThrow()
     expect([t.service.list().length, (await t.pool.listVolumeIds()).length]).toEqual([0, 1])
-    expect(t.configOf(await t.restore(backup)).biosUuid).toBe(id)
+    expect(await t.restore(backup)).toBe(id)
+    expect(await t.pool.listVolumeIds()).toHaveLength(2)
   })
 })
 

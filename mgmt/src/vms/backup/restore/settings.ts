@@ -1,7 +1,7 @@
 import { projectKind } from '../../../access/projects/project.kind.ts'
 import { isAvailableIn } from '../../../access/projects/sharing.rules.ts'
 import { ApiError } from '../../../core/api/errors.ts'
-import { DEFAULT_PROJECT_ID, projectIdOf } from '../../../core/api/project-id.ts'
+import { DEFAULT_PROJECT_ID, isSameProject, projectIdOf } from '../../../core/api/project-id.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
 import { networkKind, overlayNetworkKind } from '../../../network/network.kind.ts'
 import { keepingNetworks } from '../../cloud-init/networks.rules.ts'
@@ -82,7 +82,10 @@ async function nicsFor(
       throw invalid(`This host has no network "${name}". Choose another for the adapter ${nic.mac}.`, 'nics')
     await context.checks.network(networkId)
     const owner = others.find(({ config }) => config.nics.some(({ mac }) => mac === nic.mac))
-    if (owner !== undefined) notes.push(`${owner.name} has the MAC address ${nic.mac}, so the adapter gets a new one`)
+    if (owner !== undefined && !isCopy)
+      notes.push(
+        `${isSameProject(owner, manifest) ? owner.name : 'Another VM'} has the MAC address ${nic.mac}, so the adapter gets a new one`,
+      )
     nics.push({
       ...(owner || isCopy ? { ...withoutAddresses(nic), mac: newMac() } : nic),
       networkId,

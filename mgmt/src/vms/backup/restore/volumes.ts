@@ -1,13 +1,13 @@
+import { ApiError } from '../../../core/api/errors.ts'
 import { readKind } from '../../../core/kinds/kind-reader.ts'
+import { openKind } from '../../../core/kinds/kind-store.ts'
 import type { ByteRange } from '../../../core/lib/block-map.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { formatSize } from '../../../core/lib/size.ts'
-import type { Intent } from '../../../core/loss/check-loss.ts'
 import { withFreeName } from '../../../core/store/own.ts'
 import { forEachDisk } from '../../../core/tasks/for-each-disk.ts'
 import type { TaskContext } from '../../../core/tasks/task-engine.ts'
-import { copyOfVolume, inPool, plainText } from '../../../protection/intent.rules.ts'
-import { poolKind } from '../../../storage/storage.kind.ts'
+import { poolKind, volumeKind } from '../../../storage/storage.kind.ts'
 import type { Provisioning } from '../../../storage/volumes/provisioning.schema.ts'
 import { onVolume } from '../../devices/attached.rules.ts'
 import type { VmDisk } from '../../devices/device-config.schema.ts'
@@ -15,88 +15,114 @@ import { type Caller, mayUsePool } from '../../restrictions/restrictions.ts'
 import { volumeName } from '../../vm.rules.ts'
 import type { StoredVm } from '../../vm.store.ts'
 import type { BackupContext } from '../backup.context.ts'
-import { type Contents, type Manifest, volumeIn } from '../contents.rules.ts'
+import { type Contents, type Manifest, type SavedVolume, savedPoolOf, volumeIn } from '../contents.rules.ts'
 import { diskName } from '../disk-name.rules.ts'
 import type { VmRestore } from '../restore.schema.ts'
 import { type Exported, explainUnreadable, problemsOfExport, withExport } from './exports.ts'
+import { choosePool, type FormerPool, type PoolChoice } from './pools.rules.ts'
 import { chosenDisks, passes } from './settings.ts'
 
 const MAX_LOGGED_RANGES = 50
 
 /** A disk to restore, with the id that its new volume will have. */
-export interface PlannedDisk {
+export interface PlannedDisk extends PoolChoice {
   disk: VmDisk
   /** Its position in the backup, from 1. */
   number: number
   sizeBytes: number
-  /** Undefined for local storage. */
-  poolId: string | undefined
-  provisioning: Provisioning | undefined
+  /** Of the volume; when undefined, it is named after the VM. */
+  name: string | undefined
+  provisioning: Provisioning
+  /** The request has named the pool. */
+  isChosen: boolean
+  /** Today's volume of the disk, or else the one in the backup. */
+  former: Omit<SavedVolume, 'pool' | 'poolId'> & { id: string | undefined; pool: FormerPool }
 }
 
-/** `current` are the disks of the VM that is replaced, which may have been moved since the backup. */
+const invalid = (message: string, field: string) => new ApiError('invalid_request', message, { details: { field } })
+
+/** `current` are the disks that the VM has today, which may have been moved or renamed since the backup. */
 export async function planDisks(
-  { core, checks, records, tools }: BackupContext,
+  { core, checks, records }: BackupContext,
   manifest: Manifest,
   wanted: VmRestore,
   by: Caller,
   current: readonly VmDisk[] = [],
 ): Promise<PlannedDisk[]> {
-  await checks.pool(wanted.poolId)
+  const { diskPools = [] } = wanted
+  for (const { id } of diskPools) volumeIn(manifest, id)
+  if (new Set(diskPools.map(({ id }) => id)).size < diskPools.length)
+    throw invalid('A disk is listed twice.', 'diskPools')
+  for (const { poolId } of [wanted, ...diskPools]) await checks.pool(poolId)
+  const owner = records.find(wanted.replaceVmId ?? '') ?? manifest
+  const all = await readKind(core.store, poolKind).list()
+  // Only pools that store files have thick volumes, and only those can hold an overlay of a backup.
+  const storesFiles = (id: string | undefined) => passes(() => checks.pool(id, 'thick'))
+  const here = all.filter(pool => pool.phase === 'ready' && (pool.config.shared || core.owns(pool)))
+  const pools = await Promise.all(
+    here.map(async pool => ({
+      id: pool.id,
+      ...savedPoolOf(pool),
+      isOnline: await passes(() => checks.pool(pool.id)),
+      isSuitable:
+        !pool.config.maintenance &&
+        (await mayUsePool(core.store, owner, pool.id, by)) &&
+        (!wanted.instant || (await storesFiles(pool.id))),
+    })),
+  )
   const plans = chosenDisks(manifest, wanted.diskIds).map(async (disk): Promise<PlannedDisk> => {
     const stored = volumeIn(manifest, disk.id)
-    const replaced = current.find(({ id }) => id === disk.id)
-    const former = (replaced && tools.storage.describeVolume(replaced.volumeId)) ?? stored
-    // Only pools that store files have thick volumes, and only those can hold an overlay of a backup.
-    const storesFiles = (id: string | undefined) => passes(() => checks.pool(id, 'thick'))
-    const fits = wanted.instant ? await storesFiles(former.poolId) : await passes(() => checks.pool(former.poolId))
-    const isShared = await mayUsePool(core.store, records.find(wanted.replaceVmId ?? '') ?? manifest, former.poolId, by)
-    const poolId = wanted.poolId ?? (fits && isShared ? former.poolId : undefined)
+    const today = current.find(({ id }) => id === disk.id)
+    const record = today && (await readKind(core.store, volumeKind).get(today.volumeId))
+    const {
+      poolId,
+      pool: saved,
+      ...volume
+    }: SavedVolume = record
+      ? { ...record.config, name: record.name, provisioning: record.config.provisioning ?? 'thin' }
+      : stored
+    const known = all.find(({ id }) => id === poolId)
+    const former = { ...volume, id: record?.id, pool: { id: poolId, ...(known ? savedPoolOf(known) : saved) } }
+    const chosenId = diskPools.find(({ id }) => id === disk.id)?.poolId ?? wanted.poolId
+    const choice = chosenId ? { pool: pools.find(({ id }) => id === chosenId) } : choosePool(former.pool, pools)
     return {
+      ...choice,
       disk: onVolume(disk, newId(), core.level.current()),
       number: manifest.config.disks.indexOf(disk) + 1,
       sizeBytes: stored.sizeBytes,
-      poolId,
-      provisioning: !wanted.instant && (await storesFiles(poolId)) ? former.provisioning : 'thin',
+      name: former.name,
+      provisioning: !wanted.instant && (await storesFiles(choice.pool?.id)) ? former.provisioning : 'thin',
+      isChosen: chosenId !== undefined,
+      former,
     }
   })
   return await Promise.all(plans)
 }
 
-/** A restored disk is a copy of the one that its VM has today. Without that, it is compared with the pool in the backup. */
-export async function intentOfDisks(
-  { core, records, tools }: BackupContext,
-  manifest: Manifest,
-  plans: readonly PlannedDisk[],
-): Promise<Required<Pick<Intent, 'changes' | 'losses'>>> {
-  const isEncrypted = async (poolId: string) =>
-    (await readKind(core.store, poolKind).get(poolId))?.config.source?.encrypted === true
-  const changes = []
-  let isExposed = false
-  for (const { disk, number, poolId = tools.storage.localPoolId() } of plans) {
-    const today = records.find(manifest.id)?.config.disks.find(({ id }) => id === disk.id)
-    changes.push(inPool(disk.volumeId, poolId, volumeName(manifest.name, number)))
-    if (today) changes.push(copyOfVolume(today.volumeId, poolId))
-    else isExposed ||= (await isEncrypted(volumeIn(manifest, disk.id).poolId)) && !(await isEncrypted(poolId))
-  }
-  return { changes, losses: isExposed ? [plainText({ kind: 'vms', id: manifest.id, name: manifest.name })] : [] }
-}
-
 /** Creates the volumes with the content of the exports at `socket`; empty ones without it. */
 export async function createVolumes(
-  { tools }: BackupContext,
+  { core, tools }: BackupContext,
   vm: StoredVm,
   disks: readonly PlannedDisk[],
   socket: string | undefined,
   task: TaskContext,
 ): Promise<void> {
   const owner = { kind: 'vms', id: vm.id, name: vm.name } as const
-  await forEachDisk(disks, task, async ({ disk, number, ...volume }, part) => {
+  await forEachDisk(disks, task, async (planned, part) => {
+    const { disk, number, sizeBytes, provisioning, pool, former } = planned
     const nbdUri = socket && `nbd+unix:///${diskName(disk.id)}?socket=${socket}`
     if (nbdUri) task.log(`Restoring disk ${number}`)
-    await withFreeName(volumeName(vm.name, number), disk.volumeId, name =>
-      tools.storage.createVolume({ ...volume, id: disk.volumeId, name, owner, imageId: null, nbdUri }, part),
+    const volume = { id: disk.volumeId, sizeBytes, provisioning, poolId: pool?.id, owner, imageId: null, nbdUri }
+    await withFreeName(planned.name ?? volumeName(vm.name, number), disk.volumeId, name =>
+      tools.storage.createVolume({ ...volume, name }, part),
     ).catch(explainUnreadable(number, task))
+    // Terraform replaces a disk whose image has changed.
+    const { description = '', sourceImageId } = former
+    if (description === '' && sourceImageId === undefined) return
+    await openKind(core, volumeKind).update(disk.volumeId, ({ config }) => ({
+      config: { ...config, description, ...(sourceImageId && { sourceImageId }) },
+    }))
+    core.events.resource('volumes', disk.volumeId, 'updated')
   })
 }
 
