@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { expect, it, vi } from 'vitest'
+import { storageRecords } from '../../storage/storage.store.ts'
 import { testVmBackups } from '../../testing/vm-backups.ts'
 import { BY } from '../../testing/vms.ts'
 import { checkpointStore } from './checkpoint.store.ts'
@@ -81,4 +82,15 @@ it.each([
   await using t = await testVmBackups({ wrapDriver: driver => ({ ...driver, askAgent }) })
   expect(await t.backUp(await t.make({ start: true }))).toMatchObject({ backup: { labels: { consistency } } })
   expect(status).toBe('thawed')
+})
+
+it.each([false, true])('asks for encrypted scratch files if a disk is encrypted: %s', async isEncrypted => {
+  await using t = await testVmBackups()
+  const id = await t.make()
+  const pools = storageRecords(t.core).pools
+  const source = { type: 'disk', disk: 'ata-X', encrypted: true }
+  if (isEncrypted) await pools.update(t.storage.localPoolId(), ({ config }) => ({ config: { ...config, source } }))
+  const capture = vi.spyOn(t.driver.backups, 'capture')
+  await t.backUp(id)
+  expect(capture.mock.lastCall?.[2]).toMatchObject({ isEncrypted })
 })

@@ -96,8 +96,17 @@ it('a revert brings back what the guest sees, and nothing else', () => {
   const then = fullVmConfig()
   const { cpus, memoryMiB, firmware, hardwareVirtualisation, bootOrder } = then
   const now = VmConfig.parse({
-    ...{ description: '', cpus, memoryMiB, firmware, hardwareVirtualisation, bootOrder },
-    ...{ autostart: false, cdromImageId: null, disks: [], nics: [], tags: [] },
+    description: '',
+    cpus,
+    memoryMiB,
+    firmware,
+    hardwareVirtualisation,
+    bootOrder,
+    autostart: false,
+    cdromImageId: null,
+    disks: [],
+    nics: [],
+    tags: [],
   })
   expect(differingPaths(then, withCurrentSettings(now, then))).toEqual([
     ...['autostart', 'description', 'folderId', 'minMemoryMiB', 'protected', 'resourcePoolId', 'restartElsewhere'],
