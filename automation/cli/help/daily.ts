@@ -155,9 +155,10 @@ export const DAILY: Record<string, ShortHelp> = {
     examples: ['web before-upgrade --memory'],
   },
   'vm snapshot revert': {
-    summary: 'Revert a VM to a snapshot, which discards its current state',
+    summary: 'Revert a VM to a snapshot, after saving its current state',
     options: {
-      'save-as': 'first save the current state as a snapshot with this name',
+      'save-as': 'name of the snapshot that saves the current state',
+      'discard-current-state': 'do not save the current state',
       'without-memory': 'restore only the disks and settings',
       yes: true,
     },

@@ -1,7 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { openSingleton } from '../../core/kinds/record-store.ts'
-import { newId } from '../../core/lib/id.ts'
+import { idBefore, newId } from '../../core/lib/id.ts'
 import { withFreeName } from '../../core/store/own.ts'
 import { MEMORY_DEFAULTS, memoryRecord } from '../../host/memory/memory.kind.ts'
 import { networkKind } from '../../network/network.kind.ts'
@@ -113,7 +113,7 @@ async function giveDisks(core: Core, { storage }: VmPorts, records: ReturnType<t
         const owner = { kind: 'vms', id, name } as const
         const sizeBytes = (pick([10, 20, 40, 80], name) ?? 10) * GIB
         const volume = await storage.createVolume({ name: volumeName(name, 1), sizeBytes, imageId: null, owner }, task)
-        const disks: VmConfig['disks'] = [{ id: newId(), volumeId: volume.id, bus: 'virtio' }]
+        const disks: VmConfig['disks'] = [{ id: idBefore(volume.id), volumeId: volume.id, bus: 'virtio' }]
         await records.update(id, current => ({ config: { ...current.config, disks } }))
       }),
     )
