@@ -15,6 +15,9 @@ export function assertOwn(core: Ownership, record: { readonly hostId: string; re
 const DIGITS = 6
 const MAX_STEM = 56
 
+/** The name that `withFreeName` falls back to. */
+export const suffixedName = (name: string, id: string): string => `${name.slice(0, MAX_STEM)}-${id.slice(-DIGITS)}`
+
 /**
  * Creates a resource that every host has under the same name. If another host already uses the name, digits of the
  * host's id are appended.
@@ -24,6 +27,6 @@ export async function withFreeName<T>(name: string, hostId: string, make: (name:
     return await make(name)
   } catch (error) {
     if (!(error instanceof ApiError && error.code === 'name_taken')) throw error
-    return await make(`${name.slice(0, MAX_STEM)}-${hostId.slice(-DIGITS)}`)
+    return await make(suffixedName(name, hostId))
   }
 }

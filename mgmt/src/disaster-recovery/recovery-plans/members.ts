@@ -8,7 +8,7 @@ import { takeoverStore } from './takeover.store.ts'
 
 export const findStandby = ({ core }: PlanContext, id: string) => readKind(core.store, standbyKind).get(id)
 
-export const allNetworks = async ({ core }: PlanContext) => [
+export const allNetworks = async ({ core }: Pick<PlanContext, 'core'>) => [
   ...(await readKind(core.store, networkKind).list()),
   ...(await readKind(core.store, overlayNetworkKind).list()),
 ]

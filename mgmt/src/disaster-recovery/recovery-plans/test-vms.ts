@@ -1,7 +1,8 @@
 import { together } from '../../core/lib/together.ts'
 import type { Screenshots } from '../../system/files/screenshots.ts'
 import { parseContents } from '../../vms/backup/contents.rules.ts'
-import { sameName } from '../standby/standby.rules.ts'
+import { mappingsFor } from '../standby/arrival.ts'
+import { mappingOf, sameName } from '../standby/standby.rules.ts'
 import type { StandbyService } from '../standby/standby.service.ts'
 import { notesFor } from './host-steps.ts'
 import { mappedNetworks } from './members.ts'
@@ -21,7 +22,10 @@ export function serveTestVms(context: PlanContext, standbys: StandbyService, scr
       const { held } = await context.ports.replicas.points.choose(standby, test)
       const { hasAgent } = parseContents(held.contents)
       const mapped = await mappedNetworks(context, standby, test.networkMappings, held)
+      const mappings = await mappingsFor(context, standby, test)
       const networkFor = (name: string) => {
+        // The test shows what the failover would do.
+        if (mappingOf(mappings, name)?.networkId === null) return undefined
         const testNetworkId = test.networkMappings.find(({ from }) => sameName(from, name))?.testNetworkId
         const networkId = testNetworkId ?? mapped.find(({ from }) => sameName(from, name))?.networkId
         return networkId ? { networkId, isForTests: Boolean(testNetworkId) } : undefined

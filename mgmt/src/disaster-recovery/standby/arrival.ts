@@ -1,23 +1,26 @@
 import { projectKind } from '../../access/projects/project.kind.ts'
 import { isAvailableIn } from '../../access/projects/sharing.rules.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import { DEFAULT_PROJECT_ID, inProjectOf, projectIdOf } from '../../core/api/project-id.ts'
+import { DEFAULT_PROJECT_ID, inProjectOf, isSameProject, projectIdOf } from '../../core/api/project-id.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { idFromName } from '../../core/lib/id.ts'
+import { suffixedName } from '../../core/store/own.ts'
 import { networkKind, overlayNetworkKind } from '../../network/network.kind.ts'
 import { canFilter, trunkRefusal } from '../../network/security/membership.rules.ts'
 import { securityGroupKind } from '../../network/security/security-group.kind.ts'
 import type { Contents } from '../../vms/backup/contents.rules.ts'
 import type { PlannedVm } from '../../vms/power/start.rules.ts'
 import type { Arrival } from '../../vms/recoverable/recoverable.port.ts'
+import { allNetworks } from '../recovery-plans/members.ts'
 import { planKind } from '../recovery-plans/plan.kind.ts'
 import { memberIdsOf } from '../recovery-plans/plan.rules.ts'
+import { omittedAdapters, withReturnedAdapters } from './adapters.rules.ts'
 import { readdress } from './addresses.rules.ts'
 import { joinMappings } from './mappings.rules.ts'
 import type { FailoverPreview, Mappings } from './mappings.schema.ts'
 import type { StandbyContext } from './standby.context.ts'
-import type { StoredStandby } from './standby.kind.ts'
-import { mappingOf } from './standby.rules.ts'
+import { type StoredStandby, standbyKind } from './standby.kind.ts'
+import { mappingOf, sameName } from './standby.rules.ts'
 import { originIn, tenancyOf } from './tenancy.rules.ts'
 
 /** What is asked for. The mappings of a plan stand alone: those of other plans do not fill their gaps. */
@@ -61,11 +64,30 @@ async function whyNetworkWithheld(
   return undefined
 }
 
-function notesOn({ addresses, leftBehind }: FailoverPreview, droppedTags: readonly string[]): string[] {
+/** A replica has a suffix if another standby had the name of its source. The VM only needs it if that name is in use. */
+async function nameFor({ core, vms }: StandbyContext, standby: StoredStandby, { name }: Contents, projectId: string) {
+  const { replication } = standby.config
+  if (!replication || standby.name !== suffixedName(name, standby.id)) return standby.name
+  const isOfOtherSource = ({ name: other, config }: StoredStandby) =>
+    sameName(other, name) && config.enabled && config.replication?.siteId !== replication.siteId
+  const isTaken =
+    [...vms.all()].some(vm => sameName(vm.name, name) && isSameProject(vm, { projectId })) ||
+    (await readKind(core.store, standbyKind).list()).some(isOfOtherSource)
+  return isTaken ? standby.name : name
+}
+
+function notesOn({ addresses, adapters = [], leftBehind }: FailoverPreview, droppedTags: readonly string[]): string[] {
   const notes = addresses.flatMap(({ mac, from, to, method }) => {
     if (method !== 'manual') return from === null ? [] : `Its address ${from} becomes ${to}.`
     return from === null ? `Check the address of ${mac} in the guest.` : `Change ${from} to ${to} in the guest.`
   })
+  // First, because a report has only room for a part.
+  notes.unshift(
+    ...adapters.map(
+      ({ mac, network, change }) =>
+        `Its network adapter ${mac} on ${network} ${change === 'omitted' ? 'is omitted' : 'comes back'}.`,
+    ),
+  )
   if (droppedTags.length > 0)
     notes.push(`It loses the tags that would select security groups of the default project: ${listed(droppedTags)}.`)
   if (leftBehind.length > 0) notes.push(`These stay at the source: ${listed(leftBehind)}.`)
@@ -98,13 +120,18 @@ export async function planArrival(
   const { projectId, tags, groups } = tenancy
   // Within a cluster, the VM keeps its place and its addresses.
   const keepsAddresses = siteId === null || core.level.current() < 4
-  const { config, changes, former, commands } = readdress(
+  const { changes, former, commands, ...readdressed } = readdress(
     sent,
     keepsAddresses ? {} : mappings,
     new Date().toISOString(),
   )
   const leftBehind = formerVm || siteId === null ? [] : (originIn(sent).leftBehind ?? [])
-  const preview: FailoverPreview = { ...tenancy.preview, addresses: changes, leftBehind }
+  const omitted = omittedAdapters(sent, mappings)
+  const networkNames = new Map((formerVm ? await allNetworks(context) : []).map(({ id, name }) => [id, name]))
+  const { config, ...back } = withReturnedAdapters({ ...sent, ...readdressed }, formerVm?.config, networkNames)
+  const name = await nameFor(context, standby, sent, projectId)
+  const adapters = [...omitted, ...back.changes]
+  const preview: FailoverPreview = { name, adapters, ...tenancy.preview, addresses: changes, leftBehind }
 
   const { from, projectId: mappedId } = preview.project
   const unmapped = preview.securityGroups.filter(({ isMapped }) => !isMapped).map(each => `"${each.from}"`)
@@ -115,6 +142,7 @@ export async function planArrival(
       : withheld
   const whyHeld = mappedId === null && `Its project "${from}" is not mapped to one of this site`
   const notes = [
+    siteId && name !== sent.name && `It is named ${name} here, and ${sent.name} at its source.`,
     whyHeld && `${whyHeld}, so it is in the project ${holdingName}.`,
     whyDisconnected && `${whyDisconnected}, so its network adapters are disconnected.`,
     ...notesOn(preview, tenancy.droppedTags),
@@ -131,10 +159,12 @@ export async function planArrival(
     groupIds: groups.map(({ id }) => id),
     listings: lists.filter(({ kind }) => kind !== securityGroupKind.name),
     isDisconnected: whyDisconnected !== undefined,
+    omittedMacs: omitted.map(({ mac }) => mac),
     addresses: former.length > 0 ? { former, commands } : undefined,
   }
   return {
     contents: { ...sent, projectId: inProjectOf({ projectId }).projectId, config: { ...config, tags } },
+    name,
     arrival,
     mappings,
     preview,

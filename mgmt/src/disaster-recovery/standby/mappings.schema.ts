@@ -42,8 +42,17 @@ export const FailoverAddress = z.strictObject({
 })
 export type FailoverAddress = z.infer<typeof FailoverAddress>
 
+export const FailoverAdapter = z.strictObject({
+  mac: z.string(),
+  network: z.string().meta({ description: 'its name where the adapter was last' }),
+  change: z.enum(['omitted', 'returned']).meta({ description: 'returned: a failback brings it back' }),
+})
+export type FailoverAdapter = z.infer<typeof FailoverAdapter>
+
 export const FailoverPreview = z
   .strictObject({
+    name: z.string().optional().meta({ description: 'of the VM' }),
+    adapters: z.array(FailoverAdapter).optional().meta({ description: 'those that the VM loses, or gets back' }),
     project: z.strictObject({
       from: z.string(),
       projectId: Id.nullable().meta({ description: 'null without a mapping' }),

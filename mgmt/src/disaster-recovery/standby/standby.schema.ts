@@ -135,7 +135,7 @@ export const StandbyVmFailover = z.strictObject({
       'gets the newest backup or a last cycle first, and fails if it cannot; false needs neither target nor source. By default true, unless the standby is paused or `at` is given',
   }),
   ...pointFields,
-  name: Name.optional().meta({ description: 'of the VM; that of the standby when absent' }),
+  name: Name.optional().meta({ description: 'of the VM; when absent, the `name` in the preview of the standby' }),
   start: z.boolean().default(true),
   networkMappings: shape.networkMappings.optional().meta({ description: 'take precedence over those of the standby' }),
   ...tenancyFields,

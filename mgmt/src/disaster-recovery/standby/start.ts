@@ -85,12 +85,14 @@ export async function planFailover(
   taken?: Held,
 ) {
   const held = taken ?? (await previewState(context, standby, wanted))
-  const { contents, arrival, ...mapped } = await planArrival(context, standby, parseContents(held.contents), wanted)
-  const nics = chosenNetworks(standby.config, contents, mapped.mappings)
+  const sent = parseContents(held.contents)
+  const { contents, arrival, ...mapped } = await planArrival(context, standby, sent, wanted)
+  // Adapters that come back are on networks of this site already.
+  const nics = chosenNetworks(standby.config, sent, mapped.mappings)
   const start = wanted.start && !contents.config.template
   // Its source is superseded, so it must not become a copy with other addresses.
   const identity = standby.config.replication?.siteId ? 'takeover' : undefined
-  const restore = VmRestore.parse({ name: wanted.name ?? standby.name, nics, start, identity, disconnected: false })
+  const restore = VmRestore.parse({ name: wanted.name ?? mapped.name, nics, start, identity, disconnected: false })
   const copy = { contents, arrival, volumeOf: (diskId: string) => volumeOf(held, diskId) }
   const planned = await context.vms.copies.plan(copy, restore, by)
   await refuseTrunks(context, planned.vm, mapped.groupName)

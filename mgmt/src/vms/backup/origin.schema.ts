@@ -41,6 +41,9 @@ export const FormerAddresses = z
   .max(LIMITS.nics.max)
 export type FormerAddresses = z.infer<typeof FormerAddresses>
 
+/** The adapters that a failover has omitted, and that its failback brings back. */
+export const OmittedMacs = z.array(z.string().max(17)).max(LIMITS.nics.max)
+
 const Text = z.string().min(1).max(MAX_ORIGIN_TEXT)
 const Named = z.strictObject({ id: Id, name: Text })
 
@@ -55,6 +58,8 @@ export const Origin = z.strictObject({
     .optional(),
   snapshotSchedule: SnapshotSchedule.optional(),
   formerAddresses: FormerAddresses.optional(),
+  /** Absent when that is not known. */
+  omittedMacs: OmittedMacs.optional(),
   /** What only applies at its own site, such as `backup job nightly`. */
   leftBehind: z.array(Text).max(MAX_LEFT_BEHIND).optional(),
 })

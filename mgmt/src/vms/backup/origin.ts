@@ -75,6 +75,10 @@ async function leftBehindBy(store: Store, vm: Vm): Promise<string[]> {
     startOrder && 'start order',
     (cdromImageId || driversImageId) && 'inserted ISO',
     (pciDevices?.length || usbDevices?.length) && 'passthrough devices',
+    vm.config.pinnedCpus && 'CPU pinning',
+    vm.config.cpuPriority === 'high' && 'high CPU priority',
+    vm.config.hugePages && 'huge pages',
+    vm.config.minMemoryMiB && 'minimum memory',
   ]
   return [...new Set([...titles, ...settings.filter(each => typeof each === 'string')])]
     .slice(0, MAX_LEFT_BEHIND)
@@ -96,6 +100,7 @@ export async function originOf({ store, hostStore, level }: Core, vm: Vm): Promi
     })),
     snapshotSchedule: (await scheduleStore(hostStore).get(vm.id)).stored?.schedule,
     formerAddresses: arrived?.former,
+    omittedMacs: arrived === undefined ? [] : arrived.omittedMacs,
     leftBehind: await leftBehindBy(store, vm),
   }
 }

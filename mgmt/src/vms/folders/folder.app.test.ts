@@ -38,8 +38,10 @@ test('a folder is deleted with one request, which moves nothing while something 
   const prod = await create('/folders', { name: 'Prod' })
   const shop = await create('/folders', { name: 'Shop', parentId: prod })
   const inner = await create('/folders', { name: 'Inner', parentId: shop })
-  for (const [name, { id: hostId }] of Object.entries({ here: alpha, there: bravo }))
-    expect(await alpha.run('POST', '/vms', { name, hostId, folderId: shop, disks: [] })).toMatchObject(SUCCESS)
+  for (const [name, host] of Object.entries({ here: alpha, there: bravo })) {
+    await host.caughtUp()
+    expect(await host.run('POST', '/vms', { name, hostId: host.id, folderId: shop, disks: [] })).toMatchObject(SUCCESS)
+  }
   await create('/schedules', { name: 'nightly', action: 'snapshot', schedule, folderIds: [shop] })
   const remove = () => alpha.api('DELETE', `/folders/${shop}?moveContents=true`)
 

@@ -99,7 +99,8 @@ export function createCopies(context: BackupContext, bridges: TestNetworks): VmC
             await transferVolumes(context, plan)
             await defineNewVm(context, plan)
             await keepSchedule(context, id, contents.origin?.snapshotSchedule)
-            await readdressing.set(id, { groupIds: [...arrival.groupIds], former, pending })
+            const omitted = core.level.current() >= 5 && { omittedMacs: arrival.omittedMacs }
+            await readdressing.set(id, { groupIds: [...arrival.groupIds], former, pending, ...omitted })
             await runSteps(tools, id, [{ kind: 'setReady' }], task)
             await onReady()
             // Without admission control: a failover is what the reserved capacity is for.

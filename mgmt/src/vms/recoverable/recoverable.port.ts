@@ -136,6 +136,7 @@ export interface Arrival {
   /** Other resources that name it again. */
   listings: readonly VmListing[]
   isDisconnected: boolean
+  omittedMacs: string[]
   /** It has got other addresses. Its adapters are connected when its guest agent has run the `commands`. */
   addresses: { former: FormerAddresses; commands: string[] } | undefined
 }

@@ -105,6 +105,8 @@ function Networks({ value, standbys, onChange }: Editing<Mapping>) {
     const networkId = sources.get(from) ?? null
     const change = (part: Partial<Mapping>) =>
       onChange([...others, { from, networkId, testNetworkId: null, ...mapping, ...part }])
+    // The mapping that a test network is stored in would omit the adapters.
+    const hasNetwork = (mapping ?? { networkId }).networkId !== null
     const automatic = { value: '', label: mapping || networkId ? 'As each standby VM specifies' : 'Choose a network' }
     return (
       <div key={from} className="grid gap-4 sm:grid-cols-2">
@@ -117,12 +119,13 @@ function Networks({ value, standbys, onChange }: Editing<Mapping>) {
         </Field>
         <Field label={`${from} during a test`}>
           <Select
+            disabled={!hasNetwork}
             options={[{ value: '', label: 'Temporary isolated network' }, ...networks]}
             value={mapping?.testNetworkId ?? ''}
             onChange={id => change({ testNetworkId: id || null })}
           />
         </Field>
-        {(mapping ?? { networkId }).networkId !== null && (
+        {hasNetwork && (
           <AddressFields from={from} value={mapping?.addresses} onChange={addresses => change({ addresses })} />
         )}
       </div>

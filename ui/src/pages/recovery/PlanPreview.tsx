@@ -17,16 +17,22 @@ const METHODS: Record<FailoverAddress['method'], string> = {
 const NOT_MAPPED = <StateBadge tone="bad" label="Not mapped" />
 
 function Changes({ name, preview }: { name: string; preview: FailoverPreview }) {
-  const { project, securityGroups, addresses, leftBehind } = preview
+  const { project, securityGroups, adapters = [], addresses, leftBehind } = preview
   const known = [...useProjects(), ...(useQuery(securityQueries.groups()).data ?? [])]
   const nameOf = (id: string | null) => known.find(each => each.id === id)?.name ?? 'None'
   const rows = [
+    ...(preview.name && preview.name !== name ? [['Name', name, preview.name]] : []),
     ['Project', project.from, project.projectId === null ? NOT_MAPPED : nameOf(project.projectId)],
     ...securityGroups.map(each => [
       'Security group',
       each.from,
       each.isMapped ? nameOf(each.securityGroupId) : NOT_MAPPED,
     ]),
+    ...adapters.map(({ mac, network, change }) =>
+      change === 'omitted'
+        ? [`Network adapter on ${network}`, mac, <StateBadge key={mac} tone="warn" label="Omitted" />]
+        : [`Network adapter on ${network}`, 'Omitted', mac],
+    ),
     ...addresses.map(({ mac, network, from, to, method }) => [
       `Address on ${network}`,
       from ?? `Unknown (${mac})`,

@@ -108,7 +108,8 @@ const isPlausible = ({ machine, lastPort, controllers }: Layout) =>
 export function confined(contents: Contents, hostId: string, former: FormerVm | undefined): Contents {
   const { projectId: _project, layout, config: sent, ...rest } = contents
   const { resourcePoolId: _pool, folderId: _folder, driversImageId: _drivers, ...settings } = withoutPrivileges(sent)
-  const config = { ...settings, cdromImageId: null }
+  const { cdromImageId = null, driversImageId } = former?.config ?? {}
+  const config = { ...settings, cdromImageId, ...(driversImageId && { driversImageId }) }
   return {
     ...rest,
     hostId,

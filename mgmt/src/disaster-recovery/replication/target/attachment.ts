@@ -39,7 +39,9 @@ async function takeDisks(context: ReplicationContext, standby: StoredStandby, vm
     })
     // In LVM-thin and Ceph pools, the snapshots that tracked its changes would keep all that the replica overwrites.
     for (const { volumeId } of incoming) await ports.storage.tracking.keep(volumeId, [])
-    const { cloudInit: _secrets, customisation: _identity, ...config } = vm.config
+    const { cloudInit, customisation: _identity, ...settings } = vm.config
+    // Without its secrets. Adapters that come back need their addresses.
+    const config = { ...settings, ...(cloudInit && { cloudInit: { ...cloudInit, passwordHash: null, userData: '' } }) }
     const lists = core.level.current() >= 4 ? await vms.listingsOf(vm) : undefined
     await standbys.change(standby, { incoming, formerVm: { projectId: vm.projectId, config, lists } })
     // The VM can only return with its id if no volume is left that was created for that id.

@@ -4,6 +4,7 @@ import { openKind } from '../../../core/kinds/kind-store.ts'
 import { isSameValue } from '../../../core/kinds/unknown-fields.ts'
 import { newId } from '../../../core/lib/id.ts'
 import { inTurnsByKey } from '../../../core/lib/in-turn.ts'
+import { suffixedName, withFreeName } from '../../../core/store/own.ts'
 import type { RunContext } from '../../../core/workers/workers.ts'
 import type { SiteCaller } from '../../../sites/sites.port.ts'
 import { type Contents, parseContents, volumeIn } from '../../../vms/backup/contents.rules.ts'
@@ -155,6 +156,12 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     await standbys.change(standby, { refusal })
   }
 
+  /** A replica follows the name of its source, unless an administrator of this site has given it another one. */
+  const followName = async ({ id, name }: StoredStandby, before: string, wanted: string) => {
+    if (wanted !== before && [before, suffixedName(before, id)].includes(name))
+      await withFreeName(wanted, id, free => store.update(id, { name: free }))
+  }
+
   const wakeIfDue = async (standby: StoredStandby, { isApplyDue, volumeIds }: ReplicaState) => {
     const { spareVolumeIds } = await standbys.get(standby)
     if (isApplyDue || spareVolumeIds.some(id => !volumeIds.includes(id))) upkeep.wake(standby.id)
@@ -176,6 +183,7 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     const { held, formerVm } = await standbys.get(standby)
     const read = readSent(sent ?? held?.contents, standby)
     const contents = caller.siteId === null ? read : confined(read, standby.hostId, formerVm)
+    if (sent && held) await followName(standby, parseContents(held.contents).name, contents.name)
     if (!isFrozen) await states.expire(standby, Date.now())
     // A removed disk that has just expired may be what the site's limit is used up by.
     await wakeIfDue(standby, { ...(await engine.state(id)), isApplyDue: false })

@@ -42,7 +42,7 @@ export function FailOverDialog({ standby, onClose }: { standby: StandbyVm; onClo
   const networks = config.replication ? state.networks : []
   // A paused standby may have been paused to keep a bad backup out.
   const [draft, setDraft] = useState({
-    name: standby.name,
+    name: state.preview?.name ?? standby.name,
     update: state.status === 'ready',
     start: true,
     networkMappings: config.networkMappings,
