@@ -4,6 +4,7 @@ import { beforeAll, expect, it } from 'vitest'
 import type { Task } from '../../mgmt/src/core/tasks/task.schema.ts'
 import type { RecoveryPlan, RecoveryRun } from '../../mgmt/src/disaster-recovery/recovery-plans/plan.schema.ts'
 import type { Replication } from '../../mgmt/src/disaster-recovery/replication/replication.schema.ts'
+import type { StandbyVm } from '../../mgmt/src/disaster-recovery/standby/standby.schema.ts'
 import type { Vm } from '../../mgmt/src/vms/vm.schema.ts'
 import { controlsOf } from '../lib/controls.ts'
 import { GUESTS } from '../lib/paths.ts'
@@ -252,7 +253,7 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
 
   it('disconnects a superseded VM that is still running, until a user allows it', async () => {
     const { id, config } = await dr.vm('db')
-    await done(hq, '/standby-vms/db/actions/fail-over', { start: false })
+    await done(hq, '/standby-vms/db/actions/fail-over', { start: false, keepPoints: false })
     await linkOfDb('down')
     const adapter = `/api/v1/vms/${id}/nics/${config.nics[0]?.id}`
     const { body } = await dr.api.call('PATCH', adapter, { body: { connected: true }, headers: { 'if-match': '*' } })
@@ -282,7 +283,12 @@ onContainers('a recovery plan between two sites', { name: 'plans' }, hosts => {
   })
 
   it('a user undoes a failover, which discards what the new VM has written', async () => {
+    // Each cycle leaves a recovery point.
+    await writeNote(dr, 'db', 'written-at-dr')
+    await done(dr, '/replications/db/actions/run')
     await done(hq, `${PLAN}/actions/fail-over`, { type: 'unplanned' })
+    const kept = (await get<StandbyVm>(hq, '/standby-vms/db')).state
+    expect(kept).toMatchObject({ status: 'paused', expiresAt: expect.any(String) })
     await linkOfDb('down')
     await writeNote(hq, 'db', 'by-mistake')
     const discard = async (dialog: Locator) => {

@@ -262,7 +262,8 @@ describe('new addresses', () => {
     await done(hq, action('moved'), { type: 'planned' })
     expect(commands).toEqual([[['-c', 'set 10.1.0.8'], false]])
     expect((await configOf(hq, 'legacy')).nics).toMatchObject([{ addresses: ['10.1.0.8'], connected: true }])
-    expect((await configOf(hq, 'cloud')).cloudInit.network).toEqual(network)
+    // The omitted adapter is back in its position.
+    expect((await configOf(hq, 'cloud')).cloudInit).toMatchObject({ network: null, otherNetworks: [network] })
     expect(statesOf('legacy')[0]).toBe('running')
   })
 })
