@@ -133,6 +133,10 @@ export const FEATURES: Readonly<Record<string, number>> = {
   'encrypted-shared-pools': 4,
   'ceph-network': 4,
   'attached-disks': 5,
+  'expiring-failover-points': 5,
+  'omitted-adapters': 5,
+  'cutover-overrides': 5,
+  'named-datastore-mappings': 5,
   'forced-rolling-restart': 5,
   'pool-holds': 5,
 }
