@@ -1740,6 +1740,14 @@ export type FactorRemoval = {
   factor: string
 }
 
+export type FailoverAdapter = {
+  mac: string
+  /** its name where the adapter was last */
+  network: string
+  /** returned: a failback brings it back */
+  change: 'omitted' | 'returned'
+}
+
 export type FailoverAddress = {
   mac: string
   /** its name at the source */
@@ -1788,6 +1796,10 @@ export type FailoverCapacityUpdate = {
 
 /** what a failover makes of the project, the security groups and the addresses of the VM */
 export type FailoverPreview = {
+  /** of the VM */
+  name?: string | undefined
+  /** those that the VM loses, or gets back */
+  adapters?: FailoverAdapter[] | undefined
   project: {
     from: string
     /** null without a mapping */
@@ -7151,7 +7163,7 @@ export type StandbyVmFailover = {
   at?: string | undefined
   /** the VM gets copies of the disks, and the standby stays, paused, with all its recovery points. By default true, except in a planned failover */
   keepPoints?: boolean | undefined
-  /** of the VM; that of the standby when absent */
+  /** of the VM; when absent, the `name` in the preview of the standby */
   name?: string | undefined
   start?: boolean | undefined
   /** take precedence over those of the standby */

@@ -70,7 +70,7 @@ it('a failover and its failback bring back every setting', async () => {
   const { id: folderId } = await post(hq, '/folders', { name: 'Prod' })
   const { id: resourcePoolId } = await post(hq, '/resource-pools', { name: 'gold' })
   const networkId = await hq.api.idOf('/networks', 'lan')
-  const { volumeId } = config.disks[0]
+  const { volumeId } = config.disks[0] ?? expect.fail()
   const full = fullVmConfig({
     folderId,
     resourcePoolId,
