@@ -24,6 +24,7 @@ beforeAll(async () => {
   bravoId = (await at.hostNamed('bravo')).id
   const alphaId = (await at.hostNamed('alpha')).id
   await at.api.change('PATCH', '/api/v1/cluster/high-availability', { enabled: true })
+  await at.api.change('PUT', '/api/v1/settings/memory', { limitPercent: null })
   // alpha has memory for db or for erp, but not for both.
   for (const [name, hostId, memoryGiB, more] of [
     ['mail', alphaId, 64, {}],

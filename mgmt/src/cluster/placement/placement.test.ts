@@ -56,7 +56,7 @@ describe('a new VM without a requested host', () => {
     const { status, body } = await create({ name: 'huge', memoryMiB: 900 * 1024 })
     expect([status, body.code]).toEqual([409, 'illegal_state'])
     expect(body.message).toMatch(
-      /^No host is suitable for "huge": alpha has .* of memory free, but 900 GiB are needed; bravo has/,
+      /^No host is suitable for "huge": alpha has .* of memory free, but 903.5 GiB are needed; bravo has/,
     )
   })
 

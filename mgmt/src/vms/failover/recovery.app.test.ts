@@ -32,6 +32,8 @@ beforeAll(async () => {
   bravo = await simulatedHost('bravo', { directory })
   expect(await alpha.run('POST', '/cluster/members', accessTo(bravo))).toMatchObject({ error: null })
   expect(await alpha.api('PATCH', '/cluster/high-availability', { enabled: true })).toMatchObject({ status: 200 })
+  // One host runs more than the other could take.
+  expect(await alpha.api('PUT', '/settings/memory', { limitPercent: null })).toMatchObject({ status: 200 })
   await bravo.caughtUp()
 }, 300_000)
 afterAll(async () => {
