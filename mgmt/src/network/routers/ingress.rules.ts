@@ -1,7 +1,7 @@
-import { virtualAddressIn } from '../../network/overlay/virtual/virtual.rules.ts'
-import { externalAddressOf, type PlannedRouter } from '../../network/routers/routing.plan.ts'
-import { rangeText } from '../../network/routers/translations/ranges.rules.ts'
-import type { VmIngress } from './relations.schema.ts'
+import type { VmIngress } from '../../vms/relations/relations.schema.ts'
+import { virtualAddressIn } from '../overlay/virtual/virtual.rules.ts'
+import { externalAddressOf, type PlannedRouter } from './routing.plan.ts'
+import { rangeText } from './translations/ranges.rules.ts'
 
 /** The floating IPs, port forwards, load balancers and routes of a router that lead to a VM. */
 export function ingressOf(vmId: string, planned: PlannedRouter): VmIngress[] {
