@@ -1,6 +1,7 @@
 import { availableParallelism, totalmem } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { labPool } from './tests/containers/lab/pool.ts'
+import { componentsPlugin } from './tests/lib/components-plugin.ts'
 import { BESIDE_SOURCES, integrationFiles, NOT_HERE } from './tests/lib/integration-files.ts'
 import { LongestFirst } from './tests/lib/longest-first.ts'
 import { inRepo } from './tests/lib/paths.ts'
@@ -39,6 +40,7 @@ export default defineConfig({
     onUnhandledError: error => recordUnhandled(inRepo('build/test-results'), error),
     projects: [
       {
+        plugins: [componentsPlugin],
         test: {
           name: 'unit',
           include: BESIDE_SOURCES,

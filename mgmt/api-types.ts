@@ -8213,11 +8213,11 @@ export type VmMigrate = {
   hostId?: string | undefined
   /** the pool that disks on local storage are copied to: a shared pool, or a local one of the target host */
   poolId?: string | undefined
-  /** live migrate a running VM; where that is not possible, `shutDown` decides whether it is shut down */
+  /** live migrate a running VM; where that is not possible, `shutDown` decides whether it is shut down. By default true, unless `shutDown` is */
   live?: boolean | undefined
   /** start the VM on the target host */
   start?: boolean | undefined
-  /** shut down a running VM, and start it on the target host; without `live` or this, a running VM is refused */
+  /** shut down a running VM, and start it on the target host */
   shutDown?: boolean | undefined
   /** with `live`, for disks in shared pools: when the guest changes its memory faster than it is sent, run it on the target host before all of it has arrived; the failure of either host then crashes the guest */
   postCopy?: boolean | undefined

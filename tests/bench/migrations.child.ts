@@ -108,7 +108,7 @@ async function evacuation(create: CreateVm, alpha: Side, bravo: Side): Promise<M
     timed(`/hosts/${bravo.id}/actions/enter-maintenance?moveVms=true&maxShutdowns=0`),
   )
   await expectRunning(alpha, vms.length)
-  await timed(`/hosts/${bravo.id}/actions/exit-maintenance`)
+  await timed(`/hosts/${bravo.id}/actions/exit-maintenance?returnVms=false`)
   await Promise.all(vms.map(({ id }) => context.act(id, 'stop')))
   return { ...SMALL, together, oneByOne }
 }

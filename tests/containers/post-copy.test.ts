@@ -103,7 +103,11 @@ onContainers('post-copy', { name: 'post-copy', tolerated: [KILLED_SERVICE, INTER
     await guest.untilLogged(/Waiting for a post-copy migration/)
     await guest.limit(0)
     await taskDone(hosts.api, entering, BUSY_MS)
-    await taskDone(hosts.api, await hosts.api.post(`/api/v1/hosts/${target.id}/actions/exit-maintenance`), BUSY_MS)
+    await taskDone(
+      hosts.api,
+      await hosts.api.post(`/api/v1/hosts/${target.id}/actions/exit-maintenance?returnVms=false`),
+      BUSY_MS,
+    )
     expect(await guest.settled()).toBe(source)
     await guest.expectSameMemory()
   })

@@ -220,6 +220,7 @@ it('clones are spread over the hosts, which needs a shared pool', async () => {
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Name', { exact: true }).fill('node')
   await dialog.getByLabel('Number of clones').fill('2')
+  await dialog.getByRole('radio', { name: /^Linked clone/ }).check()
   await dialog.getByLabel('Host', { exact: true }).selectOption('Spread over all hosts')
   await dialog.getByRole('button', { name: 'Clone', exact: true }).click()
   await dialog.getByText('Create full clones in a shared pool.').waitFor()

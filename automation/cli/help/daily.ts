@@ -192,8 +192,8 @@ export const DAILY: Record<string, ShortHelp> = {
     examples: ['alpha --move-vms --copy-disks --max-shutdowns 0'],
   },
   'host exit-maintenance': {
-    summary: 'Exit maintenance mode, and start the VMs that it shut down',
+    summary: 'Exit maintenance mode, start the VMs that it shut down, and migrate the others back',
     options: { 'return-vms': 'migrate the evacuated VMs back' },
-    examples: ['alpha --return-vms'],
+    examples: ['alpha', 'alpha --no-return-vms'],
   },
 }

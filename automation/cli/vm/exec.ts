@@ -17,7 +17,7 @@ export function execCommand(command: Command): void {
     .argument('<vm>')
     .argument('<command...>', "a program and its arguments, or one line for the guest's shell")
     .option('-i, --stdin', 'pass standard input to the command')
-    .option('--timeout <seconds>', 'how long to wait, at most 120', wholeNumber, 30)
+    .option('--timeout <seconds>', 'how long to wait, at most 120', wholeNumber, 120)
     .action(async (vm: string, words: string[], { stdin, timeout }: { stdin?: true; timeout: number }) => {
       const session = new Session(command)
       const body = {

@@ -24,12 +24,9 @@ async function isHost(client: Client, name: string): Promise<boolean> {
   return host
 }
 
-/** The derived command, which also takes the host as an argument, and migrates running VMs live. */
+/** The derived command, which also takes the host as an argument. */
 export function migrateCommand(command: Command, spec: CommandSpec): void {
   derive(command.usage('[options] <vm...> [host]'), spec, {
-    async refine({ options }, body) {
-      if (!body.shutDown && options.body === undefined) body.live ??= true
-    },
     async select({ client }, names, body) {
       const vms = [...names]
       if (vms.length > 1 && body.hostId === undefined && (await isHost(client, vms.at(-1) ?? '')))

@@ -192,7 +192,8 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
       },
       async (request, reply) => {
         const { id } = request.params
-        return accepted(reply, await service.migration.migrate(id, request.body, requestorOf(request)), id)
+        const { live = !request.body.shutDown, ...others } = request.body
+        return accepted(reply, await service.migration.migrate(id, { ...others, live }, requestorOf(request)), id)
       },
     )
 

@@ -239,7 +239,7 @@ export function movingRunningVmsStage(hosts: ThreeHosts): void {
       await expectOn(HOST_NAME)
       await expectNothingOn(hosts.machineOf(BRAVO))
       expect(await uptime()).toBeGreaterThan(before)
-      await taskDone(hosts.api, await hosts.api.post(`${path}/actions/exit-maintenance`), BUSY_MS)
+      await taskDone(hosts.api, await hosts.api.post(`${path}/actions/exit-maintenance?returnVms=false`), BUSY_MS)
     }, 1_800_000)
   })
 }

@@ -84,7 +84,7 @@ export function rollingRestartStage(hosts: ThreeHosts, outages?: Outages): void 
       await taskDone(hosts.api, await act(HOST_NAME, 'enter-maintenance?moveVms=true'), BUSY_MS)
       await expectOn(BRAVO.name)
       expect(await processOf(hosts.first, vm)).toBe('')
-      await taskDone(hosts.api, await act(HOST_NAME, 'exit-maintenance'), BUSY_MS)
+      await taskDone(hosts.api, await act(HOST_NAME, 'exit-maintenance?returnVms=false'), BUSY_MS)
     })
 
     it('a restart of all hosts moves it away and back, and it outlasts the voter', { timeout: ALL_MS }, async () => {

@@ -28,7 +28,7 @@ export function Exit({ item: host, onClose }: Props) {
     run: (returnVms: boolean) =>
       api('POST', '/hosts/{id}/actions/exit-maintenance', {
         params: { id: host.id },
-        query: returnVms ? { returnVms } : {},
+        query: { returnVms },
       }),
     refresh: [['hosts'], ['tasks']],
   })

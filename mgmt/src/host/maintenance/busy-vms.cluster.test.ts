@@ -40,7 +40,7 @@ test('an evacuation waits for tasks, edits and holds, and then live migrates the
   }
   expect(await tasks.wait(taskId)).toMatchObject({ status: 'succeeded' })
   for (const { name } of vms) expect(logOf(taskId)).toContain(`"${name}" is now running on bravo`)
-  await t.done('/hosts/alpha/actions/exit-maintenance')
+  await t.done('/hosts/alpha/actions/exit-maintenance?returnVms=false')
 })
 
 test('without a limit, a VM that was to be live migrated is not shut down', async () => {

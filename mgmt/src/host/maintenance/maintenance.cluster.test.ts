@@ -46,7 +46,7 @@ test('running VMs move away before a maintenance, and it is said before which ca
   const named = await t.send('POST', '/vms', { name: 'named', hostId: alpha })
   expect(named.body.message).toContain('alpha is in maintenance mode')
 
-  await t.done(`${path}/actions/exit-maintenance`)
+  await t.done(`${path}/actions/exit-maintenance?returnVms=false`)
   expect([(await t.stateOf(db)).power, (await t.stateOf(web)).hostName]).toEqual(['running', 'bravo'])
   expect((await t.send('GET', `/hosts/${bravo}/maintenance`)).body.vms.length).toBeGreaterThan(0)
 })

@@ -30,7 +30,7 @@ const EnterQuery = z.strictObject({
 })
 
 const ExitQuery = z.object({
-  returnVms: z.enum(['true', 'false']).default('false').meta({
+  returnVms: z.enum(['true', 'false']).default('true').meta({
     description: 'migrate the evacuated VMs back, except those that were migrated again or pinned to other hosts since',
   }),
 })

@@ -46,7 +46,7 @@ export const GuestCommand = z.strictObject({
     description: "a command line for the guest's shell, or a program with its arguments; runs as root",
   }),
   input: open(z.string().max(LIMITS.input).default('')).meta({ description: 'standard input' }),
-  timeoutSeconds: open(z.number().int().min(1).max(LIMITS.seconds).default(30)),
+  timeoutSeconds: open(z.number().int().min(1).max(LIMITS.seconds).default(120)),
 })
 export type GuestCommand = z.infer<typeof GuestCommand>
 

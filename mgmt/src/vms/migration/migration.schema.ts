@@ -9,13 +9,13 @@ export const VmMigrate = z.strictObject({
   poolId: Id.optional().meta({
     description: 'the pool that disks on local storage are copied to: a shared pool, or a local one of the target host',
   }),
-  live: z.boolean().default(false).meta({
-    description: 'live migrate a running VM; where that is not possible, `shutDown` decides whether it is shut down',
+  live: z.boolean().optional().meta({
+    description:
+      'live migrate a running VM; where that is not possible, `shutDown` decides whether it is shut down. By default true, unless `shutDown` is',
   }),
   start: z.boolean().default(false).meta({ description: 'start the VM on the target host' }),
   shutDown: z.boolean().default(false).meta({
-    description:
-      'shut down a running VM, and start it on the target host; without `live` or this, a running VM is refused',
+    description: 'shut down a running VM, and start it on the target host',
   }),
   postCopy: z.boolean().optional().meta({
     description:

@@ -64,7 +64,7 @@ test('a VM that is off moves to another host with its disks, and back', async ()
 
   await done(`/vms/${id}/actions/migrate`, { hostId: need(alpha).id, start: true })
   expect(await stateOf(id)).toMatchObject({ hostName: 'alpha', power: 'running' })
-  expect((await send('POST', `/vms/${id}/actions/migrate`, {})).json().message).toBe(
+  expect((await send('POST', `/vms/${id}/actions/migrate`, { live: false })).json().message).toBe(
     'Not possible: it is on; shut it down first',
   )
   await done(`/vms/${id}/actions/stop`)
@@ -81,7 +81,7 @@ test('a running VM with a disk that only its host has is shut down, copied, and 
     copies: [{ name: 'app-disk-1', sizeBytes: 1024 ** 3 }],
   })
   const refused = async (body: object) => (await send('POST', `/vms/${id}/actions/migrate`, body)).json().message
-  expect(await refused({ poolId })).toBe('Not possible: it is on; shut it down first')
+  expect(await refused({ poolId, live: false })).toBe('Not possible: it is on; shut it down first')
   expect(await refused({ shutDown: true })).toContain('To copy it, choose a pool when you move this VM.')
   const { log } = await done(`/vms/${id}/actions/migrate`, { shutDown: true, poolId })
   expect(log).toEqual(expect.arrayContaining(['Asking the guest to shut down', 'Copying "app-disk-1"']))
@@ -145,6 +145,6 @@ test('maintenance moves the VMs that can leave, and says why the others stay', a
   expect(log).toContainEqual(expect.stringMatching(/^"stays" cannot be migrated: only its host has the volume "stays/))
   expect(await stateOf(runs)).toMatchObject({ hostName: 'bravo', power: 'running' })
   expect(await stateOf(stays)).toMatchObject({ hostName: 'alpha', power: 'off' })
-  await done(`/hosts/${need(alpha).id}/actions/exit-maintenance`)
+  await done(`/hosts/${need(alpha).id}/actions/exit-maintenance?returnVms=false`)
   expect(await stateOf(runs)).toMatchObject({ hostName: 'bravo' })
 })

@@ -19,8 +19,7 @@ export function HostMaintenance({ host }: { host: Host }) {
   const params = { id: host.id }
   const exit = useAction({
     title: `Exit maintenance mode on ${host.name}`,
-    run: (returnVms: boolean) =>
-      api('POST', '/hosts/{id}/actions/exit-maintenance', { params, query: returnVms ? { returnVms } : {} }),
+    run: (returnVms: boolean) => api('POST', '/hosts/{id}/actions/exit-maintenance', { params, query: { returnVms } }),
     refresh: [['hosts'], ['tasks']],
   })
   const client = useQueryClient()

@@ -20,8 +20,8 @@ const NEW: Config = {
   action: 'snapshot',
   schedule: {
     every: 'day',
-    time: '19:00',
-    weekdays: ['monday', 'tuesday', 'wednesday', 'thursday', 'friday'],
+    time: '02:00',
+    weekdays: ['sunday'],
     timeZone: ownZone(),
   },
   vmIds: [],

@@ -38,7 +38,7 @@ type Props = {
 export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
   const [name, setName] = useState(`${vm.name.slice(0, 57)}-clone`)
   const [count, setCount] = useState('1')
-  const [kind, setKind] = useState<'full' | 'linked'>(vm.config.template ? 'linked' : 'full')
+  const [kind, setKind] = useState<'full' | 'linked'>('full')
   const [poolId, setPoolId] = useState('')
   const [hostId, setHostId] = useState(vm.state.hostId)
   const isElsewhere = hostId !== vm.state.hostId
@@ -57,7 +57,8 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
     sshKeys: cloudInit?.sshKeys.join('\n') ?? '',
   })
   const byAgent = cloudInit === undefined && vm.config.guestType === 'linux'
-  const [customise, setCustomise] = useState(vm.state.guestAgent ?? vm.config.customisation !== undefined)
+  const [chosen, setCustomise] = useState<boolean>()
+  const customise = chosen ?? vm.state.guestAgent ?? vm.config.customisation !== undefined
   const hasAccess = (cloudInit !== undefined && !cloudInit.userDataFormat) || (byAgent && customise)
   const accessErrors = hasAccess ? accessIssues(cloudInit, access) : {}
   const number = wholeNumber(count)
@@ -81,7 +82,7 @@ export function CloneVm({ vm, snapshot, onClose, onCloned }: Props) {
         ...(isElsewhere && (hostId === SPREAD ? { spread: true } : { hostId })),
         ...addressRequest(cloudInit, addresses, number ?? 1),
         ...(windows.isOn && { windows: windowsRequest(windows, vm.config.nics.length) }),
-        ...(byAgent && { customise }),
+        ...(byAgent && { customise: chosen }),
         ...(hasAccess && { access: accessOf(cloudInit, access) }),
       }),
     done: `Cloning ${vm.name}`,

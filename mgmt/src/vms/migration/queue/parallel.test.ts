@@ -34,7 +34,7 @@ const rule = async (type: string, strength: string, vmIds: string[], hostIds: st
   ).toBe(201)
 const hostsOf = (...ids: string[]) => Promise.all(ids.map(async id => (await t.stateOf(id)).hostName))
 const enter = (hostId: string, more = '') => `/hosts/${hostId}/actions/enter-maintenance?moveVms=true${more}`
-const exit = (hostId: string) => `/hosts/${hostId}/actions/exit-maintenance?returnVms=true`
+const exit = (hostId: string) => `/hosts/${hostId}/actions/exit-maintenance`
 
 test('an evacuation runs in parallel, keeps affinity rules, and is cancelled with its queue', async () => {
   const [a, b, c, d] = await Promise.all([running('a'), running('b'), running('c'), running('d')])

@@ -3,7 +3,7 @@ import { api, fetchBlob } from '../../../api/client.ts'
 /** Actions of the guest agent in a VM. All throw `ApiFailure`. */
 export const guestApi = {
   run: (vmId: string, command: string) =>
-    api('POST', '/vms/{id}/guest/actions/run', { params: { id: vmId }, body: { command, timeoutSeconds: 120 } }),
+    api('POST', '/vms/{id}/guest/actions/run', { params: { id: vmId }, body: { command } }),
   setPassword: (vmId: string, user: string, password: string) =>
     api('POST', '/vms/{id}/guest/actions/set-password', { params: { id: vmId }, body: { user, password } }),
   addSshKeys: (vmId: string, user: string, sshKeys: string[]) =>
