@@ -9,8 +9,6 @@ import { accessTo, type SimulatedHost, simulatedHost } from '../../testing/simul
 import type { HostFailoverPreview } from '../../vms/obstacles/obstacle.schema.ts'
 import { rebootNote } from '../../vms/power/vm.reboot.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
-import { memberStore } from '../membership/member.store.ts'
-import { hasQuorumWithout } from './failover.rules.ts'
 import type { FailoverState } from './failover.schema.ts'
 import { failoverStore } from './failover.store.ts'
 
@@ -183,44 +181,4 @@ test('the voting host of two shuts down, and the other suspends self-fencing unt
   expect(await leaseOf(bravo)).toMatchObject({ yields: false, problem })
   alpha = await start('alpha', alpha.deps.config.listen.port)
   await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true, vmIds: [id], problem: null })
-}, 120_000)
-
-/** Makes a host store its lease as an earlier version does, which knows only the records of the members. */
-function asEarlierVersion({ deps, id }: SimulatedHost): () => void {
-  const { store } = deps.core
-  const { commit } = store
-  store.commit = async (operations, conditions) => {
-    const yields = hasQuorumWithout(id, await memberStore(store).list())
-    const earlier = operations.map(each =>
-      each.op === 'put' && each.key.includes('failover-lease-')
-        ? { ...each, value: { ...(each.value as object), yields, problem: null, shuttingDown: undefined } }
-        : each,
-    )
-    return await commit(earlier, conditions)
-  }
-  return () => {
-    store.commit = commit
-  }
-}
-
-test('the voting host makes an earlier version suspend self-fencing, until it is back', async () => {
-  const restore = asEarlierVersion(bravo)
-  await expect.poll(() => failoverStore(alpha.deps.core.store).lease(bravo.id), SOON).not.toHaveProperty('shuttingDown')
-  await alpha.close()
-  // Without quorum the lease cannot change any more; only bravo's copy may be behind.
-  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: false })
-  alpha = await start('alpha', alpha.deps.config.listen.port)
-  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true })
-  restore()
-}, 120_000)
-
-test('a host suspends self-fencing when a voting host of an earlier version begins to reboot', async () => {
-  asEarlierVersion(alpha)
-  // It keeps the host from rebooting: a real one is gone a moment after its guests.
-  const guestsOff = Promise.withResolvers<void>()
-  alpha.deps.features.guestShutdown.service.end = () => guestsOff.promise
-  await alpha.api('POST', `/hosts/${alpha.id}/actions/reboot`, { confirmName: 'alpha' })
-  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: false })
-  guestsOff.reject(new Error('a guest does not shut down'))
-  await expect.poll(() => leaseOf(bravo), SOON).toMatchObject({ yields: true })
 }, 120_000)

@@ -60,7 +60,7 @@ test('a host has failed when its lease is unchanged for the time that it has pub
   expect(firstFailover(second => [renewed('a', Math.min(second, 10)), renewed('b', second)])).toEqual([45, 'a'])
 })
 
-test('a host of an earlier version keeps its 130 seconds', () => {
+test('a host without a guard gets 130 seconds', () => {
   expect(firstFailover(second => [{ hostId: 'a', turn: 'last' }, renewed('b', second)])).toEqual([130, 'a'])
 })
 
@@ -86,11 +86,11 @@ test.each([TIMES, SIM_TIMES])('a host has paused its VMs before others start the
   // A VM may start just before that is forbidden, and a renewal may be lost.
   expect(times.startMs).toBeGreaterThan(2 * times.renewMs)
   expect(times.pauseMs).toBeGreaterThan(times.startMs)
-  expect(times.earlier.takeOverMs).toBeGreaterThan(times.pauseMs)
+  expect(times.unguarded.takeOverMs).toBeGreaterThan(times.pauseMs)
 })
 
-test('an earlier version waits long enough for the slowest watchdog that the guard uses', () => {
-  expect(takeOverDelay(90_000, TIMES)).toBeLessThan(TIMES.earlier.takeOverMs)
+test('the wait for a host without a guard exceeds that for the slowest watchdog that the guard uses', () => {
+  expect(takeOverDelay(90_000, TIMES)).toBeLessThan(TIMES.unguarded.takeOverMs)
 })
 
 test('a host that is fenced has failed at once, and no longer coordinates', () => {

@@ -41,11 +41,11 @@ export interface Times {
     /** An aggressive response waits this long for the live migration of the other VMs. */
     evacuateMs: number
   }
-  /** Hosts of earlier versions, which renew the lease in the service and do not mark the leases of others. */
-  earlier: {
+  /** Hosts whose guard has failed, so that their service renews the lease. */
+  unguarded: {
     /** They have forced their VMs off after this time. */
     endMs: number
-    /** The wait before their VMs are taken over, and before they take over VMs. */
+    /** The wait before their VMs are taken over. */
     takeOverMs: number
   }
 }
@@ -61,7 +61,7 @@ export const TIMES: Times = {
   abandonMs: 60_000,
   storage: { pauseMs: 7_000, revokeMs: 8_000 },
   lostPool: { offlineMs: 15_000, offerMs: 10_000, evictMs: 4_000, retryMs: 30_000, evacuateMs: 120_000 },
-  earlier: { endMs: 40_000, takeOverMs: 130_000 },
+  unguarded: { endMs: 40_000, takeOverMs: 130_000 },
 }
 /** Simulated hosts share a computer with tests, so they may be slow, but have no watchdog to wait for. */
 export const SIM_TIMES: Times = {
@@ -72,7 +72,7 @@ export const SIM_TIMES: Times = {
   startMs: 8_000,
   pauseMs: 15_000,
   lostPool: { ...TIMES.lostPool, offlineMs: 6_000, offerMs: 2_000 },
-  earlier: { endMs: 10_000, takeOverMs: 20_000 },
+  unguarded: { endMs: 10_000, takeOverMs: 20_000 },
 }
 
 /** The wait that a guard publishes: it stops feeding its watchdog when the VMs should be paused, and are not. */
@@ -133,7 +133,7 @@ const silenceOf = (watch: Watch, hostId: string, now: number): number =>
 
 /** How long a lease has to stay unchanged before its VMs may be taken over. */
 export const takeOverDelayOf = ({ guard }: Pick<Lease, 'guard'>, times: Times): number =>
-  guard?.takeOverMs ?? times.earlier.takeOverMs
+  guard?.takeOverMs ?? times.unguarded.takeOverMs
 
 /** What the observer knows of the other hosts apart from their leases. */
 export interface Surroundings {
@@ -157,7 +157,9 @@ export function failedHosts(
   const failed = all.filter(({ lease, since }) => lease.fenced || now - since >= takeOverDelayOf(lease, times))
   if (failed.length === 0) return []
   const able = all
-    .filter(({ lease: { guard }, since }) => now - since < (guard === undefined ? times.earlier.endMs : times.pauseMs))
+    .filter(
+      ({ lease: { guard }, since }) => now - since < (guard === undefined ? times.unguarded.endMs : times.pauseMs),
+    )
     .filter(({ lease }) => !lease.guard?.isUnattended && !lease.fenced)
     .map(({ lease }) => lease.hostId)
     .sort()

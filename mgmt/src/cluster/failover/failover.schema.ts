@@ -59,13 +59,13 @@ export const Lease = z.strictObject({
   vmIds: z.array(Id),
   /** Why it protects no VMs. */
   problem: z.string().nullable(),
-  /** The host reboots or powers off as planned. Earlier versions do not report it. */
+  /** The host reboots or powers off as planned. */
   shuttingDown: z.boolean().optional(),
   /** Other hosts may power it off through the BMC with this id: it runs on the server that the BMC was saved for. */
   bmcId: Id.optional(),
   /** Other hosts may fence it through its storage: its guard pauses the VMs before that. */
   pausesEarly: z.boolean().optional(),
-  /** Added by the guard. Absent when the service renews the lease, as in earlier versions. */
+  /** Added by the guard. Absent when the service renews the lease. */
   guard: z
     .strictObject({
       /** The order of the service that the lease was made from. */

@@ -19,11 +19,6 @@ export function failoverStore(store: Store) {
     followSettings: (listener: (current: FailoverSettings) => void, options: FollowOptions) =>
       settings.follow(found => listener(found?.value ?? DISABLED), options),
     put: async (next: FailoverSettings): Promise<void> => void (await settings.put(next)),
-    /** Writes the settings again, unchanged, which wakes the hosts that follow them. */
-    async touch(): Promise<void> {
-      const found = await settings.get()
-      if (found !== undefined) await settings.put(found.value, found.revision)
-    },
     lease: async (hostId: string): Promise<Lease | undefined> => (await leases.get(hostId))?.value,
     async storedLease(hostId: string): Promise<StoredLease | undefined> {
       const found = await leases.get(hostId)

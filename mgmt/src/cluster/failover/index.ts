@@ -68,10 +68,6 @@ export function failoverFeature(
     cluster,
     // A simulated host ends with its service.
     isHostStopping: sim ? async () => true : isSystemStopping,
-    peers,
-    stopLeading() {
-      local.mayLead = false
-    },
   })
   return {
     service: { ...service, bmcs, storageFencing },

@@ -1,4 +1,3 @@
-import type { MemberPort } from '../../core/api/peers.ts'
 import type { Core } from '../../core/api/ports.ts'
 import type { Revised } from '../../core/kinds/record-store.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
@@ -6,7 +5,6 @@ import type { Cluster } from '../cluster.schema.ts'
 import { memberStore } from '../membership/member.store.ts'
 import { hostGoingDown } from '../rolling/rolling.rules.ts'
 import { planStore } from '../rolling/rolling.store.ts'
-import { suspendEarlierVersion, watchEarlierVoter } from './earlier-version.ts'
 import { losesQuorum } from './failover.rules.ts'
 import type { Lease } from './failover.schema.ts'
 import type { FailoverStore } from './failover.store.ts'
@@ -32,28 +30,24 @@ export interface PlannedDowntime {
 }
 
 export interface DowntimePorts {
-  peers(): MemberPort
   cluster(): Promise<Cluster>
-  /** Keeps this host from correcting the records of the members. */
-  stopLeading(): void
 }
 
 export function createPlannedDowntime(
   options: DowntimePorts & {
-    core: Pick<Core, 'hostId' | 'log' | 'store' | 'workers'>
+    core: Pick<Core, 'hostId' | 'log' | 'store'>
     store: FailoverStore
   },
 ): PlannedDowntime {
   const { core, store } = options
   const members = memberStore(core.store)
   const plans = planStore(core.store)
-  const earlierVoter = watchEarlierVoter(options)
 
   /** The other hosts that are going down, or are down, as planned. */
   const plannedIds = async (): Promise<string[]> => {
     const announced = (await store.leases()).flatMap(({ lease }) => (lease.shuttingDown ? [lease.hostId] : []))
     const plan = (await plans.get())?.plan
-    const all = [...announced, plan && hostGoingDown(plan), earlierVoter.shuttingDown()]
+    const all = [...announced, plan && hostGoingDown(plan)]
     return all.filter((id): id is string => id !== undefined && id !== core.hostId)
   }
 
@@ -69,9 +63,7 @@ export function createPlannedDowntime(
 
     async watch(changed, signal) {
       const announced = new Set<string>()
-      const voterWatch = earlierVoter.start(changed)
       const noteLease = (hostId: string, found: Revised<Lease> | undefined) => {
-        if (found?.value.shuttingDown === undefined) voterWatch.wake()
         const isShuttingDown = found?.value.shuttingDown === true
         if (isShuttingDown === announced.has(hostId)) return
         if (isShuttingDown) announced.add(hostId)
@@ -90,11 +82,6 @@ export function createPlannedDowntime(
       const others = cluster.members.filter(({ id, status }) => !down.includes(id) && status !== 'unreachable')
       const fencing = async () =>
         (await store.leases()).filter(({ lease }) => lease.yields && others.some(({ id }) => id === lease.hostId))
-      const [first] = await fencing()
-      if (all.length === 2 && first !== undefined && first.lease.shuttingDown === undefined) {
-        options.stopLeading()
-        await suspendEarlierVersion(core.store, first.lease.hostId)
-      }
       await pollUntil(async () => (await fencing()).length === 0, { everyMs: POLL_MS, signal })
     },
   }

@@ -42,8 +42,6 @@ export interface LocalMember extends LocalMemberOptions {
   readonly keyring: ClusterKeyring
   /** Whether this host runs a member of etcd; undefined until that was checked. */
   votes: boolean | undefined
-  /** False once it has prepared the other hosts for its shutdown: it then leaves the voters and their records alone. */
-  mayLead: boolean
   /** Opens this host's copy of the cluster, which becomes the current one with `use`. */
   openCopy(membership: Membership): ReplicatedStore
   use(membership: Membership, store: ReplicatedStore): void
@@ -111,7 +109,6 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
     ...options,
     keyring,
     votes: undefined,
-    mayLead: true,
     get current() {
       return current
     },

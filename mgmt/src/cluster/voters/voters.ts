@@ -71,7 +71,7 @@ export async function reconcileVoters(
   local.votes = true
   // The records may be outdated: the leader writes them, and may have changed before it could.
   const own = ownEndpoint(self)
-  if (listed.isLearner || !local.mayLead) return false
+  if (listed.isLearner) return false
   if (!(await memberStatus(client, own).catch(() => undefined))?.isLeader) return false
   return await lead(changesAt(own), { ...surroundings, members, store })
 }

@@ -5,7 +5,7 @@ import type { DescriptorStore } from '../systemd/resident-unit.ts'
 const SYSFS = '/sys/class/watchdog'
 /** WDIOF_ALARMONLY: the device reports a timeout to a management engine, and resets nothing. */
 const ALARM_ONLY = 0x400
-/** Hosts of earlier versions take over after 130 seconds, whatever the timeout. */
+/** The VMs of a lease without a guard are taken over after 130 seconds, whatever the timeout. */
 const MAX_SECONDS = 90
 /** On many boards, Intel's watchdog resets the host only when its timeout has passed twice. */
 const COUNTS_TWICE = 'iTCO_wdt'

@@ -91,9 +91,9 @@ export function isForfeited(term: Term, found: FoundLease & { cluster: string },
   return found.isFenced || (isLost && isExpired(term, now, times))
 }
 
-/** Whether a host of an earlier version has had the time to take over VMs, which it does without marking the lease. */
-export const mayBeTakenUnmarked = ({ since }: Term, now: number, { earlier, marginMs }: Times): boolean =>
-  now >= since + earlier.takeOverMs - 2 * marginMs
+/** Whether so much time has passed that the VMs may have been taken over, even if the lease has no mark. */
+export const mayBeTakenUnmarked = ({ since }: Term, now: number, { unguarded, marginMs }: Times): boolean =>
+  now >= since + unguarded.takeOverMs - 2 * marginMs
 
 /** Whether an instruction lets other hosts do nothing that the previous one did not. */
 export function onlyNarrows(before: Instruction | undefined, next: Instruction): boolean {

@@ -167,8 +167,6 @@ export async function runService(setting: Setting): Promise<void> {
     etcdCluster: () => String(group.id),
     isHostStopping: async () => false,
     cluster: unused,
-    peers: unused,
-    stopLeading() {},
   })
   await service.start()
   computer.service = { clusterId: () => undefined, group: () => group.id, isMember: () => true }
@@ -196,7 +194,7 @@ export async function runEarlierService({ computer, group, copy, say }: Setting)
     for (const { lease, revision } of await leases.leases()) {
       const since = seen.get(lease.turn) ?? computer.now()
       seen.set(lease.turn, since)
-      if (!lease.yields || computer.now() - since < TIMES.earlier.takeOverMs) continue
+      if (!lease.yields || computer.now() - since < TIMES.unguarded.takeOverMs) continue
       for (const id of lease.vmIds) {
         const to = await reassign({ computer, store }, id, lease.hostId, leases.fence(lease.hostId, revision))
         if (to !== undefined) say(`${id} starts on ${to}`)
