@@ -11,7 +11,7 @@ export const removeSiteCommand = (command: Command, spec: CommandSpec) =>
   derive(command, spec, {
     async preview({ client }) {
       for (const site of command.processedArgs.flat()) {
-        // An older host has no such list, and the removal reports any other error.
+        // The removal reports any error.
         const found = await client.get<SiteDependents>(`/sites/${segment(site)}/dependents`).catch(() => undefined)
         if (!found?.items.length) continue
         say(`These stop working until you pair with ${site} again, and continue as the former site:`)

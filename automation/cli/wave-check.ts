@@ -40,7 +40,7 @@ export function checkWaveCommand(command: Command, spec: CommandSpec): void {
 export const withCheck = (verb: string) => (command: Command, spec: CommandSpec) =>
   derive(command, spec, {
     async refine({ client, options }, body) {
-      if (options.yes || !(await client.get<{ features: string[] }>('/')).features.includes('cutover-checks')) return
+      if (options.yes) return
       for (const wave of command.processedArgs.flat()) {
         const path = `/import-waves/${segment(wave)}/actions/${verb}`
         const check = await client.request<WaveCheck>('POST', path, { body, silenceMs: CHECK_MS })

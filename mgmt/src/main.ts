@@ -53,8 +53,7 @@ async function main(): Promise<void> {
   const [command, action, file, ...rest] = positionals
   if (file !== undefined && rest.length === 0) {
     if (command === 'answers' && action === 'check') return await print(checkAnswerFile(file))
-    // Earlier versions called it `install-served`.
-    if ((command === 'install-browser' || command === 'install-served') && action !== undefined) {
+    if (command === 'install-browser' && action !== undefined) {
       process.exitCode = await serveBrowser(action, file)
       return
     }

@@ -13,15 +13,13 @@ import { readText } from '../terminal.ts'
 const DEFAULT_DISK_GIB = 20
 
 /** Undefined for a cloud image of the catalogue that the host will download. */
-async function imageNamed(session: Session, name: string): Promise<Image | undefined> {
-  const { client } = session
+async function imageNamed({ client }: Session, name: string): Promise<Image | undefined> {
   const path = `/images/${segment(name)}`
   try {
     return await client.get(path)
   } catch (error) {
     if (!hasCode(error, 'not_found')) throw error
-    const offered = (await client.list<CloudImage>('/cloud-images')).find(each => each.name === name)
-    if (!offered) throw error
+    if (!(await client.list<CloudImage>('/cloud-images')).some(each => each.name === name)) throw error
     return undefined
   }
 }

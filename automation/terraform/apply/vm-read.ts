@@ -32,7 +32,6 @@ export async function readSource(api: Api, resource: Resource, clone: Values): P
     ({ id, name }) => id === snapshotId || `${name}`.toLowerCase() === snapshotId.toLowerCase(),
   )
   const { devices } = valuesOf(snapshot?.state)
-  // A host of an earlier version does not report them.
   return snapshot && sourceOf(vm, clone, isValues(devices) ? devices : undefined)
 }
 

@@ -27,8 +27,7 @@ export async function askHost<T extends object>(
       signal,
       ...(body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
     })
-    const content = await json(response)
-    return response.statusCode === 404 ? 'older-version' : parseStored(schema, content)
+    return parseStored(schema, await json(response))
   } catch {
     return 'not-responding'
   }

@@ -59,7 +59,7 @@ export type TimelineEntry = z.infer<typeof TimelineEntry>
 export const TimelineGap = z.strictObject({
   hostId: Id,
   hostName: z.string(),
-  reason: z.enum(['not-responding', 'older-version']),
+  reason: z.enum(['not-responding']),
   copiedUntil: Timestamp.nullable().meta({ description: 'its newest record on other hosts; null without copies' }),
   copiedSince: Timestamp.nullable().meta({ description: 'set when older records were not copied, or were removed' }),
 })

@@ -50,8 +50,8 @@ export function createVerification(core: Pick<Core, 'hostId' | 'tasks'>, parts: 
         hostId === core.hostId
           ? await check()
           : await askHost(peers, hostId, { path: 'report', schema: ChainReport, signal })
-      const why = report === 'older-version' ? 'runs an older version' : 'is not responding'
-      if (typeof report === 'string') task.log(`${hostName(hostId)} ${why}: only copies of its records are checked`)
+      if (typeof report === 'string')
+        task.log(`${hostName(hostId)} is not responding: only copies of its records are checked`)
       else reports.set(hostId, report)
       done += 1
       task.progress(done, hostIds.length)

@@ -32,8 +32,3 @@ test.each([
 ])('one migration balances guests that are full of cache, and report %s in use', (_, memoryUsedMiB) => {
   expect(movesFor({ memoryUsedMiB, memoryConsumedMiB: 2048 })).toMatchObject([{ toId: 'empty' }])
 })
-
-test('VMs of an older host count with what their guests report', () => {
-  expect(movesFor({ memoryUsedMiB: 2048 })).toHaveLength(1)
-  expect(movesFor({ memoryUsedMiB: 200 })).toEqual([])
-})

@@ -44,8 +44,8 @@ export function createLoadAverages({ most, restMs }: { most: number; restMs: num
         const { samples, restsUntil } =
           before === undefined || isElsewhere ? { samples: [], restsUntil: isElsewhere ? now + restMs : 0 } : before
         const cpu = ((state.cpuPercent ?? 0) * config.cpus) / 100
-        // A guest reports its file cache as free, but it loads the host and migrates too. Older hosts know only that report.
-        const sample = { cpu, memory: state.memoryConsumedMiB ?? state.memoryUsedMiB ?? config.memoryMiB }
+        // A guest reports its file cache as free, but it loads the host and migrates too.
+        const sample = { cpu, memory: state.memoryConsumedMiB ?? config.memoryMiB }
         vmSamples.set(id, { hostId: state.hostId, samples: add(samples, sample), restsUntil })
       }
       const ids = new Set(on.map(({ id }) => id))

@@ -80,7 +80,7 @@ export const JoinOverview = z.object({
   inventory: JoinInventory,
   /** Set when the cluster adds the host: the role that the administrator has chosen for it. */
   role: HostRole.optional(),
-  /** Likewise, its new name. Earlier versions ignore it. */
+  /** Likewise, its new name. */
   newName: HostName.optional(),
 })
 export type JoinOverview = z.infer<typeof JoinOverview>

@@ -39,12 +39,6 @@ const Plan = z.object({
 
 const AS_WITNESS = 'The host becomes a witness: it votes, but runs no VMs and uses no pools or VM networks.'
 
-/** A host with an earlier version ignores its new name. */
-const notRenamed = (name: string, { hostName = name }: JoinRequest): string[] =>
-  hostName === name
-    ? []
-    : [`The version of ${name} cannot change its name while it joins. Rename it to ${hostName} on its Network tab.`]
-
 export interface JoinService {
   /** The current code of this host, if any. */
   code(): JoinCode | undefined
@@ -216,8 +210,7 @@ export function createJoinService(
     async plan(access, joins) {
       const partner = await (joins === 'they' ? pairToAdd(access) : pairing.pair(access, 'join'))
       if (joins === 'we') return await planWith(partner)
-      const plan = await partner.request('/cluster/pairing/plan', Plan)
-      return { ...plan, warnings: [...(plan.warnings ?? []), ...notRenamed(plan.host.name, access)] }
+      return await partner.request('/cluster/pairing/plan', Plan)
     },
 
     async add(access, { name: requestor }) {
@@ -238,7 +231,6 @@ export function createJoinService(
         // Its record exists before it listens, so a request in between has marked it as not responding.
         await contact(partner.id)
         task.log(`${name} has joined the cluster`)
-        for (const warning of notRenamed(name, access)) task.log(warning)
       })
     },
 

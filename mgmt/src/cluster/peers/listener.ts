@@ -99,8 +99,7 @@ export async function listenForMembers(
       rejectUnauthorized: true,
       minVersion: 'TLSv1.3',
       handshakeTimeout: 10_000,
-      // Hosts of level 1 offer a protocol of their own along with each forwarded read. An ordinary response declines
-      // it, and keeps the connection open.
+      // An ordinary response declines any other protocol, and keeps the connection open.
       shouldUpgradeCallback: ({ headers }) => PROTOCOLS.includes(headers.upgrade?.toLowerCase() ?? ''),
     },
     (request, response) => {

@@ -206,27 +206,3 @@ test('a VM needs the CPUs that it is pinned to, and while it runs also its manuf
   ])
   await core.close()
 })
-
-test('a VM with snapshots can go to a host of level 2 during an update, but not to one of level 1', async () => {
-  const core = testCore()
-  const host = async (id: string, name: string, level: number) => {
-    const ports = { api: 1, store: 2, storePeers: 3, gossip: 4 }
-    const member = { name, addresses: [], port: 443, ports, version: `${level}.0.0`, level, voter: true }
-    const joinedAt = '2026-01-01T00:00:00.000Z'
-    await memberStore(core.store).put(id, { format: 1, state: 'active', ...member, joinedAt }, 0)
-    return { id, name, state: { status: 'online', cpu: { threads: 8 }, memoryBytes: 2 ** 35 } } as Host
-  }
-  const hosts = [
-    await host(core.hostId, 'alpha', 3),
-    await host(newId(), 'bravo', 2),
-    await host(newId(), 'charlie', 1),
-  ]
-  const all = { hosts: async () => hosts, vms: async () => [], pools: async () => [] }
-  const { config } = testSpec({})
-  const vm = { name: 'web', hostId: core.hostId, config, snapshots: [{ volumeIds: [] }] }
-  expect((await judgeOtherHosts(vm, [], { store: core.store, all })).hosts).toMatchObject([
-    { name: 'bravo', problem: null },
-    { name: 'charlie', problem: expect.stringContaining('has an older version') },
-  ])
-  await core.close()
-})

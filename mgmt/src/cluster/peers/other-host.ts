@@ -1,6 +1,5 @@
 import type { ResourceRef } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
-import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { GuestCpu, Host } from '../../host/overview/host.schema.ts'
 import { compareVersions } from '../../host/updates/version.rules.ts'
@@ -109,7 +108,7 @@ async function capacitiesFor(
   vm: MovingVm,
   references: readonly Reference[],
   planned: readonly IncomingVm[],
-  { store, lists, isSent = false }: { store: Store; lists: Lists; isSent?: boolean },
+  { store, lists }: { store: Store; lists: Lists },
 ): Promise<HostCapacity[]> {
   const { hosts, vms, pools } = lists
   const others = hosts.filter(({ id }) => id !== vm.hostId)
@@ -122,8 +121,6 @@ async function capacitiesFor(
   const away = await unreachablePools(store, [...references, ...snapshotsOf(vm)], pools)
   // In its CD drives. Those that are missing are copied.
   const images = await neededImages(store, imagesOf(vm.config))
-  const hasOlderTransfer = await olderTransferThan(store, vm.hostId)
-  const isTooOld = (hostId: string) => ((vm.snapshots ?? []).length > 0 || isSent) && hasOlderTransfer(hostId)
   const isMigration = hosts.some(({ id, state }) => id === vm.hostId && state.status !== 'offline')
   const whyReserved = await judgeReservations(store, vm, { capacities: ofAll, vms, incoming }, { isMigration })
   const zones = await memberStore(store).zones()
@@ -138,7 +135,6 @@ async function capacitiesFor(
       (pool === undefined ? null : `cannot access the pool "${pool}"`) ??
       (cannotRun ? 'runs in an emulator, which cannot run it' : null) ??
       (stuck ? `does not have the image "${stuck.name}", and cannot copy it` : null) ??
-      (isTooOld(candidate.id) ? 'has an older version, which cannot take this VM: update it first' : null) ??
       whyReserved(candidate.id) ??
       (vm.running && host ? (whyNotWhileRunning(vm, host, lists) ?? null) : null)
     const isInOtherZone = zones.has(vm.hostId) && zones.get(vm.hostId) !== zones.get(candidate.id)
@@ -163,15 +159,6 @@ function whyNotWhileRunning(
     (onKvm && whyCpuCannotContinue(onKvm.features, guestCpus.get(hostId), guestCpus.get(host.id))) ??
     whyCannotPin(layout, host.state.cpu.nodes)
   )
-}
-
-/** The feature level at which the transfer of snapshots and disks last changed. */
-const TRANSFER_LEVEL = 2
-
-/** A test for hosts whose version does not understand how the host `source` transfers snapshots and disks. */
-async function olderTransferThan(store: Store, source: string): Promise<(hostId: string) => boolean> {
-  const levels = new Map((await memberStore(store).list()).map(({ id, level }) => [id, level]))
-  return hostId => (levels.get(hostId) ?? FIRST_LEVEL) < Math.min(levels.get(source) ?? FIRST_LEVEL, TRANSFER_LEVEL)
 }
 
 /** Whether a host has an earlier version than the one with the id `than`. */
@@ -215,9 +202,9 @@ export async function chooseOtherHost(
   const views = lists.pools.filter(({ id }) => id === poolId)
   if (views.length > 0 && !views.some(view => takesSnapshots(vm, copied, view)))
     throw refuse(`its snapshots cannot be copied to the pool "${pool?.name}". Choose a pool that stores files.`)
-  const candidates = (
-    await capacitiesFor(vm, [...references, ...othersOf(vm)], incoming, { store, lists, isSent: onlyId !== undefined })
-  ).filter(({ id }) => (hostId ?? onlyId ?? id) === id && !downIds.includes(id))
+  const candidates = (await capacitiesFor(vm, [...references, ...othersOf(vm)], incoming, { store, lists })).filter(
+    ({ id }) => (hostId ?? onlyId ?? id) === id && !downIds.includes(id),
+  )
   if (candidates.length === 0)
     throw refuse(hostId === undefined ? 'there is no other host.' : 'there is no such other host.')
   const placement = placeVm(needsOf(vm, lists), candidates, 'spread')
@@ -254,11 +241,10 @@ export async function judgeOtherHosts(
         pool.id === poolId && pool.state.hosts?.some(({ hostId, status }) => hostId === id && status === 'online'),
     )
   const hostOf = (id: string) => lists.hosts.find(host => host.id === id)
-  const hasOlderTransfer = await olderTransferThan(store, vm.hostId)
   const takes = (id: string, { id: poolId, config, state }: Pool) =>
     config.shared
       ? reaches(id, poolId) && reaches(vm.hostId, poolId)
-      : config.hostId === id && state.status === 'online' && !hasOlderTransfer(id)
+      : config.hostId === id && state.status === 'online'
   const { running, ...withoutState } = vm
   const candidates = (await capacitiesFor(withoutState, references, incoming, { store, lists })).map(candidate => {
     const poolIds = pools.filter(pool => takes(candidate.id, pool)).map(({ id }) => id)

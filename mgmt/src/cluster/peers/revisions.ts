@@ -40,7 +40,6 @@ export function revisionsOf(store: Store): Revisions {
 
 /** The side of the host that serves a forwarded request. */
 export function exchangeRevisions(app: FastifyInstance, { header, catchUp }: Revisions): void {
-  // Earlier versions send none, and would pass that of the response on to their clients.
   const hasRevision = ({ raw, headers }: FastifyRequest) => forwardedBy(raw) !== undefined && REVISION_HEADER in headers
   app.addHook('onRequest', (request, _reply, done) => {
     if (!hasRevision(request)) return done()

@@ -63,7 +63,6 @@ export async function openStream(
       request.once('upgrade', (_response: IncomingMessage, socket: Duplex, head: Buffer) =>
         resolve(prepared(socket, head)),
       )
-      // Versions before this protocol.
       request.once('response', response => {
         response.resume()
         reject(new Error(`it was refused with the status ${response.statusCode}`))

@@ -1,4 +1,3 @@
-import { ApiError } from '../../core/api/errors.ts'
 import { blocker } from '../../core/api/obstacle.schema.ts'
 import { FIRST_LEVEL } from '../../core/level/level.rules.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
@@ -60,9 +59,7 @@ export function rollingChecks({ core }: FeatureContext, ports: Ports): RollingCh
         await askPeer(ports.peers, hostId, { path: `/api/v1/hosts/${hostId}/restart-check${query}` }),
       )
     } catch (error) {
-      const isOld = error instanceof ApiError && error.code === 'not_found'
-      const advice = 'Its version does not support rolling restarts. Update it individually first.'
-      return { version: '', obstacles: [`${name}: ${isOld ? advice : error instanceof Error ? error.message : error}`] }
+      return { version: '', obstacles: [`${name}: ${error instanceof Error ? error.message : error}`] }
     }
   }
 

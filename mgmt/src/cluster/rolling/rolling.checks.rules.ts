@@ -47,8 +47,6 @@ export function whyNotUpdate(hosts: readonly (Version & { name: string })[], tar
     return newer.map(({ name, version }) => `${name} runs version ${version}, which is newer than ${target.version}.`)
   if (hosts.every(({ version }) => version === target.version))
     return [`All hosts run version ${target.version} already.`]
-  // Versions of level 1 start an update to any level. Finishing it is the shortest way out of the mixed cluster.
-  if (hosts.some(({ version }) => version === target.version)) return []
   return hosts
     .filter(({ level }) => level < target.level - 1)
     .map(

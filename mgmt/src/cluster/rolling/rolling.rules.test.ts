@@ -56,10 +56,6 @@ describe('an update of all', () => {
     expect(whyNotUpdate(hosts('3', '1'), at('2'))).toEqual([expect.stringContaining('newer than 2')])
     expect(whyNotUpdate(hosts('2', '2'), at('2'))).toEqual([expect.stringContaining('already')])
   })
-
-  it('can be finished when a host of level 1 has started it, although it skips a level', () => {
-    expect(whyNotUpdate(hosts('1', '3'), at('3'))).toEqual([])
-  })
 })
 
 describe('the plan', () => {

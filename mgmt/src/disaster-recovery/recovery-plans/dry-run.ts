@@ -13,7 +13,7 @@ import type { StoredStandby } from '../standby/standby.kind.ts'
 import { planFailover } from '../standby/start.ts'
 import { failoverWith } from './host-steps.ts'
 import { findStandby } from './members.ts'
-import { HOST, mappingFields } from './operations.ts'
+import { mappingFields } from './operations.ts'
 import { type PlanContext, reasonOf, withinCluster } from './plan.context.ts'
 import { MAX_PLAN_VMS } from './plan.schema.ts'
 
@@ -99,32 +99,15 @@ export function serveDryRuns(context: PlanContext): void {
     return { verdicts: await judgeOwn(context, standbyIds, wanted) }
   }
   context.sites.handle(DRY_RUN, withinCluster(handler))
-  // For the hosts of earlier versions.
-  context.sites.handle(
-    HOST.check,
-    withinCluster(async ({ standbyId, networkMappings }) => {
-      const [verdict] = await judgeOwn(context, [standbyId], { networkMappings, isOfPlan: true })
-      if (verdict?.problem) throw new ApiError('illegal_state', verdict.problem)
-      return {}
-    }),
-  )
 }
 
 async function askHost(context: PlanContext, hostId: string, ids: string[], wanted: Wanted, signal: AbortSignal) {
-  const { core, sites } = context
   const options = { hostId, signal, timeoutMs: TIMEOUT_MS }
-  const failed = (error: unknown): Verdict => {
-    signal.throwIfAborted()
-    return { problem: reasonOf(context, error) }
-  }
   try {
-    return (await sites.call(null, DRY_RUN, { ...wanted, standbyIds: ids }, options)).verdicts
+    return (await context.sites.call(null, DRY_RUN, { ...wanted, standbyIds: ids }, options)).verdicts
   } catch (error) {
-    // A host of an earlier version can only check each VM on its own.
-    const mayBeOlder = core.level.current() < 4 && error instanceof ApiError && error.code === 'illegal_state'
-    if (!mayBeOlder) return ids.map(() => failed(error))
-    const check = (standbyId: string) => sites.call(null, HOST.check, { ...wanted, standbyId }, options)
-    return await Promise.all(ids.map(id => check(id).then((): Verdict => ({}), failed)))
+    signal.throwIfAborted()
+    return ids.map((): Verdict => ({ problem: reasonOf(context, error) }))
   }
 }
 

@@ -128,7 +128,6 @@ export const TARGET = {
 
 /** From the host that coordinates a run, to others of its cluster. */
 export const HOST = {
-  check: operation('check', { standbyId: Id, networkMappings }, {}),
   readClock: operation('read-clock', {}, { now: Timestamp }),
   promote: operation(
     'promote',

@@ -20,7 +20,7 @@ export interface Surroundings {
 
 const DEFAULT_PROJECT = { id: DEFAULT_PROJECT_ID, name: 'default' }
 
-/** Earlier versions only send the id of the project. */
+/** Older backups and replicas have only the id of the project. */
 export const originIn = ({ origin, projectId }: Manifest): Origin =>
   origin ?? (projectId === undefined ? {} : { project: { id: projectId, name: projectId } })
 

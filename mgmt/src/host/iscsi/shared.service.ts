@@ -168,7 +168,7 @@ export function createSharedTargets(
     return await askPeer(peers(), hostId, { path }).then(
       found => DisconnectCheck.parse(found).reason ?? undefined,
       error => {
-        // An older version cannot be asked. It refuses to disconnect.
+        // That host does not have the target.
         if (error instanceof ApiError && error.code === 'not_found') return undefined
         throw error
       },

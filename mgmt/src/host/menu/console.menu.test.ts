@@ -186,7 +186,6 @@ describe('the menu', () => {
 
   it.each([
     [['confirm'], 'confirm'],
-    [['keep'], 'confirm'],
     [[''], 'revert'],
   ])('tries a network over the card that it has, and after %j does: %s', async (response, outcome) => {
     const { done, screen } = await dialogue([NETWORK, '1', '1', '12', 'y', ...response])

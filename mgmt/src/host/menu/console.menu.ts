@@ -74,8 +74,7 @@ const changeNetwork: Step = async (terminal, ports) => {
   }
   const seconds = change.remainingSeconds
   const typed = await terminal.line(`In effect. Type "confirm" within ${seconds} s, or they are reverted: `)
-  // "keep" is the word of earlier versions.
-  const isConfirmed = ['confirm', 'keep'].includes(typed.trim())
+  const isConfirmed = typed.trim() === 'confirm'
   await (isConfirmed ? ports.network.confirm(id) : ports.network.revert(id))
   terminal.write(isConfirmed ? 'Confirmed.\n' : 'Reverted.\n')
 }

@@ -4,7 +4,6 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import { protectedHosts, SOON } from '../../testing/protected-hosts.ts'
 import { BY } from '../../testing/vms.ts'
 import { disputedRecord } from './failover.kind.ts'
-import { judgePower } from './failover.rules.ts'
 import type { VmRecovery } from './recovery.schema.ts'
 
 type Hosts = Awaited<ReturnType<typeof protectedHosts>>
@@ -91,11 +90,6 @@ test.each([
   await expect(recover(hosts)).rejects.toThrow('confirm that alpha is powered off')
   expect(await recover(hosts, { confirmName: 'alpha', start: true })).toMatchObject({ status: 'succeeded' })
   await expect.poll(async () => (await hosts.b.driver.get(id))?.power, SOON).toBe('off')
-})
-
-test('an unrecorded VM is not taken from a version that would start it without asking', () => {
-  const { reason } = judgePower({ isTemplate: false, power: undefined }, { name: 'alpha', level: 3 }, 1)
-  expect(reason).toContain('alpha has an earlier version')
 })
 
 test('a host that was removed in its absence leaves the start of its VMs to a user', async () => {

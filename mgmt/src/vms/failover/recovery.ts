@@ -1,4 +1,3 @@
-import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import type { IncomingVm } from '../../cluster/placement/placement.port.ts'
 import { ApiError, notFound } from '../../core/api/errors.ts'
 import type { Requestor } from '../../core/api/ports.ts'
@@ -13,7 +12,7 @@ import type { StoredVm } from '../vm.store.ts'
 import { type FailoverContext, LEVEL } from './failover.context.ts'
 import { powerRecord } from './failover.kind.ts'
 import type { RescuePort } from './failover.port.ts'
-import { judgePower, whyNoFailover, withoutAdvice } from './failover.rules.ts'
+import { mayRun, whyNoFailover, withoutAdvice } from './failover.rules.ts'
 import type { FirmwareStates } from './firmware-states.ts'
 import type { Leftovers } from './leftovers.ts'
 import { incomingOf, type NamedHost, type Reassignment, type Wanted } from './reassignment.ts'
@@ -98,13 +97,7 @@ export function createVmRecovery(
     const { id, name } = vm
     const template = vm.config.template === true
     const stored = await states.get(id)
-    const generation = context.protection.activeGeneration()
-    const level = (await openRecords(core.store, memberRecord).get(failed.id))?.value.level ?? core.level.current()
-    const { mayBeRunning, ...power } = judgePower(
-      { isTemplate: template, power: stored?.value },
-      { name: failed.name, level },
-      generation,
-    )
+    const mayBeRunning = mayRun(template, stored?.value, context.protection.activeGeneration())
     const { config, changes, losesDevices } = await withoutLocalParts(vm)
     if (stored === undefined) changes.push(...(await lostFirmware(vm)))
     const start = options.start && mayBeRunning && stored?.value.isOn !== false
@@ -121,7 +114,6 @@ export function createVmRecovery(
       whyNoFailover(portable, snapshots, records.all()) ??
       (await context.placement.whyOnlyOnItsHost(toMove(portable, snapshots)))
     if (bound !== undefined) return plan(null, withoutAdvice(bound))
-    if (power.reason !== null) return plan(null, power.reason)
     // The failed host may have only paused the VM, and resumes it unless it was fenced.
     if (mayBeRunning && !options.isRemoved && (await context.placement.awaitingFailover(failed.id)).includes(id))
       return plan(null, 'It is protected: high availability restarts it automatically.')

@@ -57,7 +57,7 @@ export function createMetricsMoves(
     title: 'Sending the metrics of migrated VMs to their new hosts',
     retryMs: RETRY_MS,
     maxRetryMs: HOUR_MS,
-    // A host that does not respond has an alert of its own, and one with an earlier version refuses until it is updated.
+    // A host that does not respond has an alert of its own.
     alert: false,
     run: send,
   })

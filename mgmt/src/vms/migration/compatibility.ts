@@ -9,9 +9,8 @@ import { OUTCOMES } from './switchover.rules.ts'
 
 /**
  * Everything of a migration that another version sees: the records, and the requests between hosts. A cluster is updated
- * by migrating VMs between both versions, and either recovers what the other has recorded. So these formats are those of
- * release 6e324a39, and only optional keys may be added. That release drops such keys when it writes a record, which is
- * why the phase is derived and not stored.
+ * by migrating VMs between both versions, and either recovers what the other has recorded. So only optional keys may be
+ * added to these formats, and the phase is derived from them.
  */
 
 /** From this feature level on, no version can come back that would resume a paused source without asking its target. */
@@ -123,7 +122,7 @@ export function encode(migration: Migration): StoredMigration {
  * What the source host asks of the target host: to copy the images in the CD drives, to prepare for a running VM, to
  * resume it, to discard its copy. The connection of `receive` stays open during the migration: only then are channels
  * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended, and `cleanup` deletes the
- * volumes of a failed migration at once; release 6e324a39 closes the connections of these two, and of `track`.
+ * volumes of a failed migration at once.
  * `outcome` ends the session, and tells what has become of the copy. It requires `SWITCHOVER_LEVEL`.
  * `tunnel` prepares a session for post-copy, and `rejoin` replaces that session. They require `POST_COPY_LEVEL`.
  */

@@ -19,7 +19,7 @@ export const SnapshotSchedule = z.strictObject({
 })
 export type SnapshotSchedule = z.infer<typeof SnapshotSchedule>
 
-/** What the next host of a VM needs to continue its schedule. Release 6e324a39 only passes on the settings. */
+/** What the next host of a VM needs to continue its schedule. */
 export const ScheduleHandover = z.strictObject({
   schedule: SnapshotSchedule.optional(),
   scheduleDoneAt: z.number().optional(),

@@ -36,12 +36,11 @@ export const poolApi = {
     hostId === null
       ? api('POST', '/pools/{id}/actions/remove-disk', {
           params: { id },
-          body: { disk: number, ...(acceptLoss && { acceptLoss }) },
+          body: { disk: number, acceptLoss },
         })
       : api('POST', '/hosts/{id}/pools/{poolId}/actions/remove-disk', {
           params: { id: hostId, poolId: id },
-          // A host with an earlier version does not know the field.
-          body: { disk: number, ...(acceptLoss && { acceptLoss }) },
+          body: { disk: number, acceptLoss },
         }),
   repair: (id: string, acceptLoss: boolean) =>
     api('POST', '/pools/{id}/actions/repair', { params: { id }, body: { acceptLoss } }),

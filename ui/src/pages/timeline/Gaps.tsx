@@ -2,9 +2,7 @@ import type { TimelineGap } from '../../../../mgmt/api-types.ts'
 import { Notice } from '../../ui/Notice.tsx'
 import { formatDateTime } from '../../util/time.ts'
 
-function explain({ hostName, reason, copiedSince, copiedUntil }: TimelineGap): string {
-  if (reason === 'older-version')
-    return `${hostName} runs an older version. Its records appear here once it is updated.`
+function explain({ hostName, copiedSince, copiedUntil }: TimelineGap): string {
   if (copiedUntil === null) return `${hostName} is not responding, and no host that responds has a copy of its records.`
   const start = copiedSince === null ? '' : ` from ${formatDateTime(copiedSince)}`
   return `${hostName} is not responding. Its records${start} up to ${formatDateTime(copiedUntil)} are shown from copies on other hosts.`

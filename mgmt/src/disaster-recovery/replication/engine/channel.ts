@@ -16,7 +16,8 @@ export const Offer = z.object({
 })
 export type Offer = z.infer<typeof Offer>
 
-export const Plan = z.object({ compared: z.array(z.string()), listsWindows: z.boolean().optional() })
+/** The previous release reads `listsWindows`. */
+export const Plan = z.object({ compared: z.array(z.string()), listsWindows: z.literal(true) })
 
 export const Refusal = z.object({
   code: z

@@ -3,10 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { testLink } from '../../../testing/replication/link.ts'
-import { openChannel } from './channel.ts'
-import { type Disk, type DiskAccess, SPAN_BYTES, WINDOW_BYTES } from './disks.ts'
+import { type Disk, type DiskAccess, SPAN_BYTES } from './disks.ts'
 import { createEngine } from './engine.ts'
-import { CHUNK_BYTES, FRAME, frameOf, jsonFrame } from './frames.ts'
+import { CHUNK_BYTES } from './frames.ts'
 
 const { signal } = new AbortController()
 
@@ -61,21 +60,4 @@ it('skips the holes of a huge disk, and finds what only one side has', async () 
   await Promise.all([site.send(link), site.receive(link)])
   expect(volume).toEqual(guest)
   expect(messages).toBeLessThan(200)
-})
-
-it('asks a target of an earlier version for the hashes of each window', async () => {
-  await using site = await setUp(3 * WINDOW_BYTES, new Map([[WINDOW_BYTES, 1]]))
-  const link = testLink()
-  const sent = site.send(link)
-  using target = openChannel(link.target, signal, 'source')
-  await target.read()
-  await target.write(jsonFrame(FRAME.plan, { compared: ['a'] }))
-  const types: number[] = []
-  for (let frame = await target.read(); frame.type !== FRAME.end; frame = await target.read()) {
-    types.push(frame.type)
-    if (frame.type === FRAME.wantHashes) await target.write(jsonFrame(FRAME.hashes, []))
-  }
-  await target.finish(frameOf(FRAME.committed))
-  await sent
-  expect(types).toEqual([FRAME.wantHashes, FRAME.wantHashes, FRAME.wantHashes, FRAME.compressed])
 })

@@ -65,16 +65,11 @@ function converse(channel: Channel): { ask: Ask; tell: Channel['write'] } {
 const differs = ({ data }: Chunk, hash = '') =>
   hash === '' ? data !== undefined && !isZero(data) : hashOf(data) !== hash
 
-/** Skips what is a hole on both sides. A target of an earlier version is asked for the hashes of each window. */
-async function* differingChunks(
-  disk: Disk,
-  number: number,
-  { ask, listsWindows }: { ask: Ask; listsWindows: boolean },
-  advance: Advance,
-): AsyncGenerator<Chunk> {
+/** Skips what is a hole on both sides. */
+async function* differingChunks(disk: Disk, number: number, ask: Ask, advance: Advance): AsyncGenerator<Chunk> {
   for (const span of piecesOf({ offset: 0, length: disk.sizeBytes }, SPAN_BYTES)) {
-    const listed = listsWindows && (await ask(frameOf(FRAME.wantWindows, { disk: number, offset: span.offset })))
-    const theirs = listed ? new Set(jsonIn(listed, FRAME.windows, Offsets)) : { has: () => true }
+    const listed = await ask(frameOf(FRAME.wantWindows, { disk: number, offset: span.offset }))
+    const theirs = new Set(jsonIn(listed, FRAME.windows, Offsets))
     const ours = await allocatedIn(disk, span, WINDOW_BYTES)
     const windows = [...piecesOf(span, WINDOW_BYTES)].filter(({ offset }) => theirs.has(offset) || ours.has(offset))
     const withHashes = async (window: ByteRange) => {
@@ -146,9 +141,8 @@ export async function send(
   )
   const pace = createPace(() => bytesPerSecond, operation.signal)
   const transfer = { changedBytes: 0, sentBytes: 0, compared }
-  const target = { ask, listsWindows: plan.listsWindows === true }
   for (const [number, { disk, ranges }] of opened.entries()) {
-    const chunks = ranges ? changedChunks(disk, ranges, advance) : differingChunks(disk, number, target, advance)
+    const chunks = ranges ? changedChunks(disk, ranges, advance) : differingChunks(disk, number, ask, advance)
     for await (const chunk of chunks) {
       for (const frame of framesOf(number, chunk)) {
         await pace(frame.payload.length)

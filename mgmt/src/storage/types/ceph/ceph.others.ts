@@ -62,7 +62,6 @@ export function otherHostsOf(
         task.log(`Adding the disks of ${host}`)
         await peers.addDisks(hostId, pool.id, disks, { ...task, log: line => task.log(`${host}: ${line}`) })
       }
-      // A host with an earlier version may not know the rule.
       await spreadCopies(copiesOf(source), planned)
     },
   }

@@ -45,9 +45,7 @@ function whyItStays({ vm, options }: Candidate, hostId: string | null): string |
 function whyShutDown({ vm, options }: Candidate, hostId: string | null): string | null {
   if (vm.state.power !== 'running') return null
   const host = targetOf({ options }, hostId)
-  const reasons = [options.liveProblem, host?.liveProblem]
-  // Hosts with an earlier version do not know these fields.
-  return reasons.includes(undefined) ? 'Its host runs an older version.' : (reasons.find(reason => reason) ?? null)
+  return options.liveProblem ?? host?.liveProblem ?? null
 }
 
 export function planMove(candidates: readonly Candidate[], { hostId, poolId }: Choice): MovePlan {
