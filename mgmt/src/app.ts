@@ -79,7 +79,7 @@ export async function buildApp(deps: Deps, tls?: KeyPair): Promise<FastifyInstan
   })
   // Injected requests have no connection.
   if (tls !== undefined) limitCallers(app)
-  guardDryRuns(app, core.level)
+  guardDryRuns(app)
   judgeRequests(app, deps.features.protections.service)
   resolveNames(app, nameLookups(deps))
   deps.access.guard.beforeForwarding(app)

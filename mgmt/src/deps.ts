@@ -22,7 +22,7 @@ import {
 } from './auth/index.ts'
 import type { SetupPort } from './auth/setup.port.ts'
 import { userRestorer } from './auth/user.restore.ts'
-import { earlyContact, encryptedHostStore, followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
+import { earlyContact, followRoles, openLevels, openLocalMember, voterOf } from './cluster/index.ts'
 import type { Config } from './config.ts'
 import type { Routes } from './core/api/http.ts'
 import type { Core } from './core/api/ports.ts'
@@ -34,6 +34,7 @@ import { stopInOrder } from './core/lib/stop-in-order.ts'
 import { version } from './core/lib/version.ts'
 import { openMetricsArchive } from './core/metrics/archive.ts'
 import { parsers } from './core/parsers/index.ts'
+import { encryptedStore } from './core/secrets/encrypted-store.ts'
 import { openHostKeyring } from './core/secrets/host-keyring.ts'
 import { asOwnGroup, type HolderNamed } from './core/shares/share.rules.ts'
 import { openRetentionClock } from './core/state/clock.ts'
@@ -94,7 +95,7 @@ export async function createDeps(config: Config, log: Logger, untilNetwork?: () 
   await mkdir(config.stateDir, { recursive: true, mode: 0o700 })
   repairStateFiles(config.stateDir, log)
   const hostKeyring = await openHostKeyring(join(config.stateDir, 'secrets.key'))
-  const hostStore = encryptedHostStore(openSqliteStore(join(config.stateDir, 'state.db')), hostKeyring)
+  const hostStore = encryptedStore(openSqliteStore(join(config.stateDir, 'state.db')), hostKeyring)
   const store = exchangeableStore(hostStore)
   const events = createEventHub()
   const workers = createWorkers(events, log)

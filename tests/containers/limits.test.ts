@@ -143,14 +143,14 @@ onContainers('a VM starts, migrates live and is backed up', { name: 'limits' }, 
     await addLayers('deep', 0, snapshots.max)
     const { currentId: snapshotId } = await hosts.api.get<SnapshotList>('/api/v1/vms/deep/snapshots')
     await post('/vms/deep/actions/clone', { name: 'deeper', linked: true, snapshotId })
-    await addLayers('deeper', snapshots.max, backingFiles.max)
+    await addLayers('deeper', snapshots.max, backingFiles)
     await expect(post('/vms/deeper/snapshots', { name: 'too many' })).rejects.toThrow('backing files')
 
     expect((await exercise('deep')).count('<backingStore type')).toBe(snapshots.max)
     const { count, backup } = await exercise('deeper')
-    expect(count('<backingStore type')).toBe(backingFiles.max)
+    expect(count('<backingStore type')).toBe(backingFiles)
     const copy = await backups.restore(backup, { name: 'flat', poolId: 'shared' })
-    const reads = times(backingFiles.max / 10, index => `-c 'read ${block(10 * index)}'`)
+    const reads = times(backingFiles / 10, index => `-c 'read ${block(10 * index)}'`)
     await context.run(`qemu-io -r ${reads.join(' ')} ${await fileOf(copy)}`)
 
     // libvirtd reads the whole chain from QEMU when it starts, and kills a guest whose chain it cannot parse.

@@ -60,7 +60,7 @@ const APPLIANCE = ovf({
 const CHOICES = ImportChoices.parse({ keepMacAddresses: true, keepBiosUuid: true })
 const NO_OWNERS = { ofMac: () => undefined, ofUuid: () => undefined }
 
-const planOf = (descriptor: VmDescriptor) => checked(importPlanParser, { descriptor, choices: CHOICES, level: 2 })
+const planOf = (descriptor: VmDescriptor) => checked(importPlanParser, { descriptor, choices: CHOICES })
 
 /** Everything that a preview computes from a descriptor. */
 export const previews = (descriptor: VmDescriptor): Promise<boolean> =>

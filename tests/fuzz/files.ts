@@ -5,7 +5,7 @@ import { piecesOfVma } from '../../mgmt/src/storage/archive/vma.ts'
 import { inspectBacking } from '../../mgmt/src/storage/content/backing.rules.ts'
 import { runInspection } from '../../mgmt/src/storage/content/inspection.ts'
 import { inspections } from '../../mgmt/src/storage/content/inspections.parser.ts'
-import { emptyQcow2 } from '../../mgmt/src/storage/content/qcow2.rules.ts'
+import { QCOW_MARK } from '../../mgmt/src/storage/content/qcow2.rules.ts'
 import { tarHeader } from '../../mgmt/src/storage/content/tar.write.rules.ts'
 import { isoWith, partitioned, tar } from '../../mgmt/src/testing/files.ts'
 import { ovf } from '../../mgmt/src/testing/ovf.ts'
@@ -13,6 +13,21 @@ import { vmaParts } from '../../mgmt/src/testing/vma.ts'
 import { diskDescriptor, esxiDisk, seSparse, vmfsSparse, vmx } from '../../mgmt/src/testing/vmware.ts'
 import { PROXMOX_CONFIG, previews } from './descriptors.ts'
 import { accepts, checked, type Target } from './target.ts'
+
+/** Version 3, with clusters of 64 KiB, for a disk of 1 GiB. */
+function qcow2Header(): Buffer {
+  const header = Buffer.alloc(64 * 1024)
+  header.write(QCOW_MARK, 'latin1')
+  for (const [offset, value] of [
+    [4, 3],
+    [20, 16],
+    [28, 2 ** 30],
+    [96, 4],
+    [100, 104],
+  ] as const)
+    header.writeUInt32BE(value, offset)
+  return header
+}
 
 /** The parsers of uploaded files: archives, ISOs, and the headers and tables of disk images. */
 
@@ -137,7 +152,7 @@ export const fileTargets: Record<string, Target> = {
   disk: {
     kind: 'binary',
     samples: [
-      ...[partitioned(64 * 1024), partitioned(64 * 1024, { gpt: 512 }), emptyQcow2(2 ** 30)],
+      ...[partitioned(64 * 1024), partitioned(64 * 1024, { gpt: 512 }), qcow2Header()],
       ...[hostedSparse(), vmfsSparse(BEFORE, AFTER), seSparse(BEFORE, AFTER), VHD, VDI, VHDX],
     ],
     parse: isUsableUpload,

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Customer, type Provider, provider } from '../testing/customers.ts'
 import { created, uploadedIso } from '../testing/tenants.ts'
 import type { VmShownDisk } from '../vms/devices/device-config.schema.ts'
@@ -132,14 +132,6 @@ describe('a limit', () => {
       expect(cpuLimitPercent).toBe(100)
       expect(disks[0].limits).toEqual({})
     }
-  })
-
-  it('from before feature level 3 has no ceiling', async () => {
-    await newVm('early')
-    const level = vi.spyOn(t.host.deps.core.level, 'current').mockReturnValue(2)
-    await throttle('early').finally(() => level.mockRestore())
-    await acme.change('/vms/early', { cpuLimitPercent: null, disks: [{ name: 'root', limits: {} }] })
-    expect((await configOf('early')).cpuLimitPercent).toBe(100)
   })
 
   it('that an administrator gave a new VM or disk also holds for its clones, until it is removed', async () => {

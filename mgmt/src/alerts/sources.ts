@@ -202,7 +202,7 @@ export function ownSources(
     'backing files': {
       kinds: ['vm'],
       every: 10 * MINUTE,
-      check: async () => deepChainProblems(await port.attachedVolumes(), cluster.level.current),
+      check: async () => deepChainProblems(await port.attachedVolumes()),
     },
     pools: {
       kinds: ['pool-unreachable', 'pool-space', 'pool-overcommitted', 'service', 'mirror'],

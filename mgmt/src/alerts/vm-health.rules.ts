@@ -14,14 +14,10 @@ export function hungVmProblems(vm: Vm): Problem[] {
   return [{ ...ofVm(vm, 'hung'), severity: 'critical', title, message: vm.state.problem, raiseAfter: 15 }]
 }
 
-/** VMs with more backing files than the feature level allows. Earlier versions did not limit them. */
-export function deepChainProblems(volumes: readonly Volume[], level: number): Problem[] {
-  const { max, belowLevel4 } = LIMITS.backingFiles
-  const limit = level < 4 ? belowLevel4 : max
-  const advice =
-    level < 4
-      ? `Earlier versions cannot run a VM with more than ${limit}, so it cannot migrate or fail over to a host that is not updated, or start after a rollback. Update all hosts and confirm the update, or delete snapshots.`
-      : `At most ${limit} are supported. Delete snapshots, or replace a linked clone with a full clone.`
+/** VMs with more backing files than are supported, as older data can have. */
+export function deepChainProblems(volumes: readonly Volume[]): Problem[] {
+  const limit = LIMITS.backingFiles
+  const advice = `At most ${limit} are supported. Delete snapshots, or replace a linked clone with a full clone.`
   const byVm = new Map<string, Problem>()
   for (const { state } of volumes.toSorted((a, b) => a.state.files.length - b.state.files.length)) {
     const [vm, count] = [state.attachedTo, state.files.length - 1]

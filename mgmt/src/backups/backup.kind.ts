@@ -6,7 +6,7 @@ import { BackupJobConfig } from './jobs/job.schema.ts'
 import { BackupAccess, BackupName, BackupUsage, targetSettings } from './targets/target.schema.ts'
 
 const permissions = { read: 'backups:read', write: 'backups:write' } as const
-const common = { scope: 'shared', since: 2, nameSchema: BackupName, permissions } as const
+const common = { scope: 'shared', nameSchema: BackupName, permissions } as const
 
 const PassphraseChange = z.strictObject({
   former: z.string(),
@@ -21,7 +21,6 @@ export type PassphraseChange = z.infer<typeof PassphraseChange>
 const TargetRecord = z.strictObject({
   location: BackupAccess,
   passphrase: z.string(),
-  // Requires level 3.
   passphraseChange: PassphraseChange.optional(),
   repositoryId: z.string(),
   ...targetSettings,
@@ -75,7 +74,7 @@ const repositoryStatus = {
   verifiedAt: Timestamp,
   /** The part of the data that was read last. */
   verifiedPart: z.number().int(),
-  /** When each part was read last. Since feature level 3, like `missing`. */
+  /** When each part was read last. */
   partsReadAt: z.array(Timestamp.nullable()),
   /** Names the backups that are gone, although this installation did not delete them. */
   missing: z.string().nullable(),

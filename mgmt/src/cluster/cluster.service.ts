@@ -129,11 +129,9 @@ export function createClusterService(
       await local.keepOwnRecords()
       keepAt = performance.now() + KEEP_EVERY_MS
     }
-    const maxVoters = levels.view().current < 2 ? 3 : 5
     const hasMore = await local.reconcileVoters(all(), {
       contactOf,
       unknownEndpoints: gossip.unknownEndpoints(),
-      maxVoters,
     })
     await connect(0)
     if (local.writable() === true) await describe()
@@ -156,7 +154,7 @@ export function createClusterService(
     const id = local.clusterId()
     if (id === undefined) return alone()
     const writable = local.writable()
-    const cpuBaselines = cpuBaselinesOf(all(), levels.view().current)
+    const cpuBaselines = cpuBaselinesOf(all())
     return {
       id,
       name: await names.name(),

@@ -48,7 +48,6 @@ import { zoneRoutes } from './zones/zone.routes.ts'
 export { earlyContact } from './level/early-contact.ts'
 export { openLevels } from './level/levels.ts'
 export { openLocalMember } from './membership/local-member.ts'
-export { encryptedHostStore } from './records/encryption.ts'
 export { followRoles } from './roles/roles.ts'
 export { voterOf } from './voters/voter.ts'
 
@@ -241,7 +240,7 @@ export function clusterFeature(
       cluster: service,
       'hosts on the network': found,
       'load balancing': balanced.service,
-      'encryption of secrets': encryptionUpkeep(context.local, context.hostKeyring, levels, core.workers),
+      'encryption of secrets': encryptionUpkeep(context.local, context.hostKeyring, core.workers),
     },
   }
 }

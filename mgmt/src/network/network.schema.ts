@@ -87,7 +87,7 @@ export const OverlayConfig = z.strictObject({
   }),
 })
 
-/** A switch on all hosts of the cluster, without a gateway, DHCP or address checks. Requires level 3. */
+/** A switch on all hosts of the cluster, without a gateway, DHCP or address checks. */
 export const Layer2Config = z.strictObject({
   type: adminOnly(z.literal('layer2')),
   description: Description,

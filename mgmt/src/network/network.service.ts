@@ -14,7 +14,6 @@ import { attachmentOf, switchOf } from './attachment.rules.ts'
 import type { Infrastructure } from './guard/guard.render.ts'
 import { createGuard } from './guard/guard.ts'
 import type { UplinkPort } from './host-networks/host-network.port.ts'
-import { requireLevelFor } from './level.rules.ts'
 import { natOf, subnet6Of, type UsedSubnet } from './nat.rules.ts'
 import type { NetworkDriver, NetworkSpec } from './network.driver.ts'
 import { overlayNetworkKind } from './network.kind.ts'
@@ -120,7 +119,6 @@ export function createNetworkService(
   }
 
   const requireSupported = async (config: NetworkConfig) => {
-    requireLevelFor(config, core.level)
     if (config.type === 'bridged' && config.uplink !== undefined) await ports.hostNetworks?.requireUplink(config.uplink)
   }
 

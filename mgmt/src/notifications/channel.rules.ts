@@ -75,13 +75,6 @@ export function channelIssue(config: ChannelConfig): Issue | undefined {
   return type === 'webhook' ? webhookIssue(config, secret) : providerIssue(config, url, secret)
 }
 
-/** Names the setting that requires feature level 3, if there is one. */
-export function settingOfLevel3({ type, email, template, headers }: ChannelConfig): string | undefined {
-  if (['discord', 'telegram', 'gotify', 'mattermost'].includes(type)) return 'This type of channel'
-  if (email?.oauth || email?.heloName) return 'OAuth or an EHLO name'
-  return template === undefined && headers === undefined ? undefined : 'A webhook with headers or a template'
-}
-
 type Destination = Pick<ChannelConfig, 'email' | 'url'>
 
 function serversOf({ url, email }: Destination): string {

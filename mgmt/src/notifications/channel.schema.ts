@@ -80,7 +80,6 @@ export const EmailSettings = z.strictObject({
   user: z.string().trim().max(254).optional(),
   from: mailAddress(),
   to: z.array(mailAddress()).min(1, 'enter at least one recipient').max(20),
-  // These require level 3.
   heloName: dnsName('enter a host name such as lqx.example.org')
     .optional()
     .meta({ description: 'the name in the EHLO greeting; by default the full name or the address of the host' }),
@@ -106,7 +105,6 @@ const fields = {
   useProxy: z.boolean().meta({ description: 'connect through the HTTP proxy, if one is configured' }),
   ca: z.string().max(65_536).nullable().meta({ description: 'CA certificates (PEM); null for the public CAs' }),
   uiUrl: webUrl().nullable().meta({ description: 'base of links in messages; null for the sending host' }),
-  // These require level 3.
   template: WebhookTemplate.nullable().optional().meta({ description: 'replaces the standard body of a webhook' }),
   chat: z
     .string()
@@ -125,7 +123,7 @@ const secrets = {
   }),
   headers: z.string().max(8_000).optional().meta({
     writeOnly: true,
-    description: 'additional headers of a webhook, one "Name: value" on each line; requires level 3',
+    description: 'additional headers of a webhook, one "Name: value" on each line',
   }),
 }
 

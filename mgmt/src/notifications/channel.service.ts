@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster/cluster.schema.ts'
 import { invalidField } from '../core/api/invalid-field.ts'
 import { createResourceService, type ResourceCore } from '../core/kinds/resource.service.ts'
 import { checkCaCertificates } from '../core/lib/certificates.ts'
-import { channelIssue, DEFAULT_URLS, divertsSecrets, serverOf, settingOfLevel3 } from './channel.rules.ts'
+import { channelIssue, DEFAULT_URLS, divertsSecrets, serverOf } from './channel.rules.ts'
 import type { DeliveryFailure, NotificationChannel } from './channel.schema.ts'
 import { senderOf } from './delivery.rules.ts'
 import type { Ledger } from './ledger.schema.ts'
@@ -36,7 +36,7 @@ function viewOf(channel: Channel, ledger: Ledger, cluster: Cluster): Notificatio
   return { id, name, config, state, createdAt, updatedAt }
 }
 
-async function check({ config }: Channel, { level }: ResourceCore): Promise<undefined> {
+async function check({ config }: Channel): Promise<undefined> {
   const issue = channelIssue(config)
   if (issue !== undefined) throw invalidField(issue.path, issue.message)
   try {
@@ -44,14 +44,12 @@ async function check({ config }: Channel, { level }: ResourceCore): Promise<unde
   } catch (error) {
     throw invalidField('ca', `The CA certificate cannot be used: ${error instanceof Error ? error.message : error}.`)
   }
-  const gated = settingOfLevel3(config)
-  if (gated !== undefined) level.require(3, gated)
 }
 
 export function createChannelService(core: ResourceCore, ledgers: LedgerStore, cluster: () => Promise<Cluster>) {
   const plain = createResourceService(core, channelKind, {
     limit: { max: 32, advice: 'Delete one first.' },
-    check: channel => check(channel, core),
+    check,
     async view(channels) {
       const hosts = await cluster()
       return await Promise.all(channels.map(async each => viewOf(each, await ledgers.get(each.id), hosts)))

@@ -30,7 +30,7 @@ export const Ledger = z.strictObject({
   failure: DeliveryFailure.extend({ configuredAt: Timestamp }).nullable(),
   /** By alert id, until the resolution has been delivered. */
   alerts: z.record(z.string(), LedgerEntry),
-  /** Emails that have reached only some recipients, oldest first. Since feature level 3. */
+  /** Emails that have reached only some recipients, oldest first. */
   undelivered: z.array(Undelivered).optional(),
 })
 export type Ledger = z.infer<typeof Ledger>

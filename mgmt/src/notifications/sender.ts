@@ -44,7 +44,7 @@ export interface Sender extends Service {
 }
 
 /** Sends each channel the difference between the alerts and its ledger (adr/0067). Idle without channels. */
-export function createSender(core: Pick<Core, 'store' | 'workers' | 'log' | 'level'>, parts: SenderParts): Sender {
+export function createSender(core: Pick<Core, 'store' | 'workers' | 'log'>, parts: SenderParts): Sender {
   const { ledgers, transport, uiPort, scale } = parts
   const { store, log } = core
   const channels = readKind(store, channelKind)
@@ -92,7 +92,7 @@ export function createSender(core: Pick<Core, 'store' | 'workers' | 'log' | 'lev
   /** The change to the ledger after a message that at least one recipient has received. */
   const undeliveredAfter = async ({ id, name, config }: Channel, message: Message, outcome: Outcome) => {
     if (outcome.error !== null) log.warn({ channel: name, reason: outcome.error }, 'a recipient was refused')
-    if (config.email === null || core.level.current() < 3) return {}
+    if (config.email === null) return {}
     const newest = afterAttempt(mailOf(message, config.email.to), outcome, Date.now(), scale)
     return { undelivered: withNewest((await ledgers.get(id)).undelivered ?? [], newest) }
   }

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { setLevel } from '../testing/api-client.ts'
 import { done, ended, post, recoverySites, refusal, SOON } from '../testing/recovery.ts'
 import { pairSites, type TestSite, untilConnected } from '../testing/sites.ts'
 
@@ -31,12 +30,9 @@ it('lists what depends on a site, and says what to do once it is removed', async
   expect((await ended(hq, '/replications/shop/actions/run')).error?.message).toEqual(advice)
 })
 
-it('refuses to continue an unknown site, and any below feature level 4', async () => {
+it('refuses to continue an unknown site', async () => {
   const makeCode = (formerSite: string) => refusal(sites.hq, '/sites/actions/make-code', { formerSite })
   expect(await makeCode('north')).toContain('Choose one of: dr.')
-  setLevel(sites.hq, 3)
-  expect(await makeCode('dr')).toContain('requires feature level 4')
-  setLevel(sites.hq, 4)
 })
 
 it('goes on after a pairing that continues the former site, even if the other one connects now', async () => {

@@ -9,12 +9,10 @@ import { linkIdOf } from './site.rules.ts'
 import type { FormerSite } from './site.schema.ts'
 import type { SiteStore } from './site.store.ts'
 
-const LEVEL = 4
-
 export type FormerSites = ReturnType<typeof formerSites>
 
 /** A removed site lasts for as long as something refers to it, and a new link can take its id (adr/0201). */
-export function formerSites(core: Pick<Core, 'store' | 'level' | 'events'>, store: SiteStore) {
+export function formerSites(core: Pick<Core, 'store' | 'events'>, store: SiteStore) {
   const records = openRecords(core.store, formerSiteRecord)
   const hostIdsOf = (id: string) => store.contactOf(id)?.report?.hostIds ?? []
   const dependentsOf = async (id: string) => (await dependentsBySite(core.store)).get(id) ?? []
@@ -32,7 +30,6 @@ export function formerSites(core: Pick<Core, 'store' | 'level' | 'events'>, stor
 
   /** The former site with this name or id, ready to be continued. */
   const take = async (wanted: string): Promise<FormerSite> => {
-    core.level.require(LEVEL, 'Continuing a former site')
     const all = await list()
     const [found, another] = all.filter(({ id, name }) => id === wanted || name.toLowerCase() === wanted.toLowerCase())
     if (another !== undefined) throw invalidField('formerSite', 'Several former sites have this name. Specify the id.')
@@ -53,7 +50,6 @@ export function formerSites(core: Pick<Core, 'store' | 'level' | 'events'>, stor
 
     /** Precedes the removal of a site. */
     async remember({ id, name }: SiteRecord): Promise<void> {
-      if (core.level.current() < LEVEL) return
       const dependents = await dependentsBySite(core.store)
       for (const unused of await records.ids()) if (!dependents.has(unused)) await records.delete(unused)
       if (dependents.has(id))

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { openSingleton } from '../core/kinds/record-store.ts'
 import { joinStreams } from '../core/lib/join-streams.ts'
 import { oneTimeCertificate } from '../system/openssl.ts'
-import { setLevel } from '../testing/api-client.ts'
 import { freePort } from '../testing/ports.ts'
 import { pairSites, type TestSite, testSite, untilConnected, untilStatus } from '../testing/sites.ts'
 import { send } from './link/messages.ts'
@@ -59,12 +58,8 @@ describe('pairing', LONG, () => {
     expect(await counts()).toEqual([0, 0, 0])
   })
 
-  it('is refused below feature level 3, and on the customer port', async () => {
+  it('is refused on the customer port', async () => {
     const code = await codeOf(third)
-    setLevel(edge, 2)
-    expect((await pair(edge, addressOf(third), code)).details.requiredLevel).toBe(3)
-    expect((await edge.api.send('POST', '/sites/actions/make-code', {})).json().details.requiredLevel).toBe(3)
-    setLevel(edge, 3)
     const port = await freePort()
     expect(
       (await third.api.send('PUT', '/settings/customer-port', { enabled: true, port, sources: [] })).statusCode,

@@ -13,7 +13,7 @@ import { oneTimeCertificate } from '../system/openssl.ts'
 import type { FormerSites } from './former-sites.ts'
 import { receive, receiveResult, send, sendError } from './link/messages.ts'
 import { accept, dial, fingerprintOf, HANDSHAKE_MS, refuse, UnknownLinkError } from './link/transport.ts'
-import { pairingRecord, SITES_LEVEL, type SiteRecord } from './site.kind.ts'
+import { pairingRecord, type SiteRecord } from './site.kind.ts'
 import { freeName, type SiteEndpoint } from './site.rules.ts'
 import {
   type FormerSite,
@@ -52,7 +52,7 @@ export type Pairing = ReturnType<typeof createPairing>
  * link first, so whatever it refuses leaves the code valid.
  */
 export function createPairing(options: {
-  core: Pick<Core, 'store' | 'level'>
+  core: Pick<Core, 'store'>
   setup: Pick<SetupPort, 'newCode' | 'attempt'>
   store: SiteStore
   former: Pick<FormerSites, 'take'>
@@ -134,7 +134,6 @@ export function createPairing(options: {
   return {
     /** Replaces the previous code. */
     async makeCode({ accepts, formerSite }: SiteCodeRequest): Promise<SiteCode> {
-      core.level.require(SITES_LEVEL, 'A site')
       const formerId = (await formerOf(formerSite))?.id
       const made = { code: setup.newCode(), validUntil: new Date(Date.now() + VALID_MS).toISOString() }
       await codes.put({ ...made, accepts, formerId, keyPair: await oneTimeCertificate() })
@@ -142,7 +141,6 @@ export function createPairing(options: {
     },
 
     async pair(endpoint: SiteEndpoint, request: SiteCreate): Promise<SiteRecord> {
-      core.level.check(SITES_LEVEL, 'A site')
       const continued = await formerOf(request.formerSite)
       const keyPair = await oneTimeCertificate()
       const socket = await dial(endpoint, PAIRING_PATH, keyPair, signal).catch((error: Error) => {

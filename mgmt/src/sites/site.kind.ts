@@ -3,14 +3,12 @@ import { Id, Timestamp } from '../core/api/common.schema.ts'
 import { defineKind, defineRecord, type Resource } from '../core/kinds/declarations.ts'
 import { SiteConfig, SiteGrant, SiteReport, SiteStatus } from './site.schema.ts'
 
-export const SITES_LEVEL = 3
-
 const StoredConfig = SiteConfig.extend({
   /** This site's private key and certificate for this one link, in PEM. */
   keyPair: z.string(),
   /** SHA-256 of the other site's certificate. */
   fingerprint: z.string(),
-  /** By which the other site knows the link, if this one continues a former site and has its id. Requires level 4. */
+  /** By which the other site knows the link, if this one continues a former site and has its id. */
   linkId: Id.optional(),
 })
 
@@ -19,7 +17,6 @@ export const siteKind = defineKind({
   name: 'sites',
   noun: 'site',
   scope: 'cluster',
-  since: SITES_LEVEL,
   restore: { never: 'Reports have no keys. Pair the sites again.' },
   config: StoredConfig,
   references: { poolIds: { to: 'pools', ids: ({ accepts }) => accepts.replicas?.poolIds ?? [], weak: true } },
@@ -41,7 +38,7 @@ export type Contact = z.infer<typeof Contact>
 /** The last contact with a site, by its id: for the other hosts, and for the time after a restart. */
 export const contactRecord = defineRecord({ key: 'site-contacts/', schema: Contact, scope: 'cluster' })
 
-/** By the id that replications and standby VMs still have. It only helps to recognise the site. Requires level 4. */
+/** By the id that replications and standby VMs still have. It only helps to recognise the site. */
 export const formerSiteRecord = defineRecord({
   key: 'former-sites/',
   schema: z.strictObject({ name: z.string(), hostIds: SiteReport.shape.hostIds, removedAt: Timestamp }),
@@ -56,7 +53,6 @@ export const pairingRecord = defineRecord({
     validUntil: Timestamp,
     accepts: SiteGrant,
     keyPair: z.string(),
-    // Requires level 4.
     formerId: Id.optional(),
   }),
   scope: 'cluster',

@@ -23,7 +23,6 @@ export const SiteGrant = z.strictObject({
     .strictObject({
       poolIds: z.array(Id).min(1).max(100),
       maxBytes: Count.min(1).nullable().default(null).meta({ description: 'of all replicas; null for no limit' }),
-      // Requires level 4.
       failback: z.boolean().optional().meta({
         description:
           'it may turn VMs that have failed over to it into replicas, without the role administrator; true by default when pairing',

@@ -33,7 +33,7 @@ function endpointOf(address: string) {
 export type SiteService = ReturnType<typeof createSiteService>
 
 export function createSiteService(parts: {
-  core: Pick<Core, 'store' | 'hostId' | 'level'>
+  core: Pick<Core, 'store' | 'hostId'>
   store: SiteStore
   link: Pick<SitesPort, 'call' | 'handle'> & Pick<Calls, 'probe'>
   own: OwnSite
@@ -43,12 +43,8 @@ export function createSiteService(parts: {
 }) {
   const { core, store, link, own, former, pairing, watch } = parts
   const siteOf = ({ siteId }: SiteCaller) => store.require(siteId ?? '')
-  const completed = (accepts: SiteGrant, before?: SiteGrant) => {
-    const hasLevel = core.level.current() >= 4
-    const grant = withFailback(accepts, before ? before.replicas?.failback === true : hasLevel, hasLevel)
-    if (grant.replicas?.failback) core.level.require(4, 'A failback without the role administrator')
-    return grant
-  }
+  const completed = (accepts: SiteGrant, before?: SiteGrant) =>
+    withFailback(accepts, before === undefined || before.replicas?.failback === true)
   const tooOld = ({ id }: SiteRecord) => whyTooOld(store.contactOf(id)?.report)
   const whenConnected = async (site: SiteRecord) => {
     watch.wake(site.id)

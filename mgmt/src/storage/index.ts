@@ -54,7 +54,6 @@ export function storageFeature(
       log: core.log,
       workers: core.workers,
       roles: core.roles,
-      level: core.level,
       extensions: () => ports.extensions,
       addresses,
       peers,

@@ -68,9 +68,9 @@ const ImageRecord = z.strictObject({
   sha256: z.string(),
   /** Absent in records of versions that did not detect it. */
   bootFirmware: BootFirmware.optional(),
-  /** The volume label of an ISO that was added at level 3 or later. */
+  /** The volume label of an ISO. */
   label: z.string().optional(),
-  /** Where it was downloaded from at level 4 or later, unless that URL may contain a secret. */
+  /** Where it was downloaded from, unless that URL may contain a secret. */
   sourceUrl: z.string().optional(),
   /** The upload it was created from, which a recovery after a crash needs. */
   uploadId: Id,

@@ -15,7 +15,7 @@ const DEFAULT: AuditRetention = { days: 365 }
 
 /** How long all hosts keep records. */
 export function createRetention(
-  core: Pick<Core, 'store' | 'level' | 'events' | 'clock'>,
+  core: Pick<Core, 'store' | 'events' | 'clock'>,
   store: RetentionStore,
   host: () => ResourceRef,
 ) {
@@ -28,8 +28,6 @@ export function createRetention(
   }
   /** The start of a day, so that age shortens a chain at most once a day. */
   const cutoff = async () => {
-    // Earlier versions keep records of any age, and a rollback has to find them all.
-    if (core.level.current() < 2) return new Date(0).toISOString()
     const { days } = (await get()).settings
     return new Date((Math.floor(core.clock.trusted(Date.now()) / DAY_MS) - days) * DAY_MS).toISOString()
   }
@@ -66,7 +64,6 @@ export function createRetention(
       }
     },
     async change(settings: AuditRetention, revision: number): Promise<AuditRetention> {
-      core.level.require(2, 'Changing the retention of the audit log')
       if ((await record.put(settings, revision)) === undefined)
         throw new ApiError('etag_mismatch', 'The retention was changed by someone else. Reload it and try again.')
       core.events.resource('settings', 'audit-retention', 'updated')

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Task } from '../core/tasks/task.schema.ts'
-import { type ApiClient, apiClient, setLevel } from '../testing/api-client.ts'
+import { type ApiClient, apiClient } from '../testing/api-client.ts'
 import { type TestHost, testCluster } from '../testing/cluster.ts'
 import type { Vm } from '../vms/vm.schema.ts'
 import { hashOf } from './chain.store.ts'
@@ -21,7 +21,6 @@ let vm: Vm
 beforeAll(async () => {
   cluster = await testCluster(['alpha', 'bravo'])
   ;[alpha, bravo] = cluster.hosts as [TestHost, TestHost]
-  for (const host of cluster.hosts) setLevel(host, 2)
   api = apiClient(alpha, await alpha.logIn())
   vm = await api.createVm({
     name: 'shop-1',

@@ -14,7 +14,7 @@ const HOUR_MS = 3_600_000
 export interface FeedService extends Service {
   /** The revision is 0 until a user changes the settings. */
   settings(): Promise<{ settings: UpdateFeedSettings; revision: number }>
-  /** Throws `etag_mismatch`, and `illegal_state` below feature level 3. */
+  /** Throws `etag_mismatch`. */
   change(wanted: UpdateFeedSettings, revision: number): Promise<UpdateFeedSettings>
   get(): Promise<UpdateFeed>
   /** Reads the feed now. A failure is part of the result. */
@@ -26,7 +26,7 @@ export interface FeedService extends Service {
 const settingsRecord = defineRecord({ key: 'settings/feed', schema: UpdateFeedSettings, scope: 'installation' })
 
 export function createFeedService(
-  core: Pick<Core, 'store' | 'events' | 'level' | 'workers' | 'log' | 'hostId'>,
+  core: Pick<Core, 'store' | 'events' | 'workers' | 'log' | 'hostId'>,
   ports: Pick<Ports, 'updates' | 'cluster'>,
   reader: FeedReader,
   defaultUrl: string | null,
@@ -99,7 +99,6 @@ export function createFeedService(
     close: () => workers.close(),
 
     async change(wanted, revision) {
-      core.level.require(3, 'The update feed')
       if ((await record.put(wanted, revision)) === undefined)
         throw new ApiError('etag_mismatch', 'These settings were changed by someone else. Reload them and try again.')
       changed()

@@ -12,7 +12,7 @@ import { quotaGuardKey } from '../core/quotas/within-quota.ts'
 export type QuotaService = ReturnType<typeof createQuotaService>
 
 /** Reads and sets quotas. Commits enforce them: `core/quotas/`. */
-export function createQuotaService({ store, level, events }: Pick<Core, 'store' | 'level' | 'events'>) {
+export function createQuotaService({ store, events }: Pick<Core, 'store' | 'events'>) {
   const projects = readKind(store, projectKind)
   const quotas = openRecords(store, quotaRecord)
   return {
@@ -25,7 +25,6 @@ export function createQuotaService({ store, level, events }: Pick<Core, 'store' 
 
     /** Resolves with the new revision. Limits may be below what is used. */
     async set(id: string, limits: QuotaLimits, ifRevision: number): Promise<number> {
-      level.require(2, 'A quota')
       const revision = await openRecords(store, quotaRecordOf(id)).put(id, limits, ifRevision)
       if (revision === undefined) throw changedMeanwhile()
       events.resource(projectKind.name, id, 'updated')

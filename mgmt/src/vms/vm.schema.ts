@@ -94,10 +94,9 @@ export const VmConfig = z.strictObject({
   guestType: GuestType.default('other'),
   cpus: Cpus,
   memoryMiB: MemoryMiB,
-  // Requires level 4.
   minMemoryMiB: MinMemoryMiB,
   ...HardwareOptions.shape,
-  // The CPU limit that an administrator has set last. Requires level 3.
+  // The CPU limit that an administrator has set last.
   cpuLimitCeiling: z.number().int().optional(),
   firmware: Firmware,
   hardwareVirtualisation: z.boolean().meta({ description: 'false runs the guest under emulation: slow, but anywhere' }),

@@ -40,7 +40,6 @@ import type { ImportClaim } from './incoming/incoming.port.ts'
 import { createLayouts } from './layout/layouts.ts'
 import { createVm, deleteVm, previewVm } from './lifecycle/vm.create.ts'
 import { previewUpdate, updateVm } from './lifecycle/vm.edit.ts'
-import { requireLevelFor } from './lifecycle/vm.level.ts'
 import { createMetricsMoves, type MovedMetrics } from './metrics/moves.ts'
 import { createSampler, type Sampler } from './metrics/sampler.ts'
 import { createDiskMoves, type DiskMoves } from './migration/disks/disk-moves.ts'
@@ -317,7 +316,6 @@ export function createVmService(
     proxmoxBackups: createProxmoxBackups(context),
     import: (wanted, by) => importVm(context, wanted, by),
     async importFrom({ url, checksum }, wanted, by) {
-      requireLevelFor(core.level, { disks: [{ bus: wanted.diskBus }], nics: [{ model: wanted.nicModel }] })
       const { name = (await previewImport(context, { ...wanted, url }, by)).name, poolId, projectId } = wanted
       const source = { name: `${name.slice(0, 59)}.ova`, url, checksum, poolId, projectId }
       return await storage.archives.download(source, { ...wanted, name }, by)

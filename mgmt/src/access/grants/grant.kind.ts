@@ -5,7 +5,6 @@ import { BUILT_IN_ROLES } from './roles.rules.ts'
 /** A joining host adopts the cluster's, as it does with users. */
 const common = {
   scope: 'installation',
-  since: 2,
   restore: 'on-request',
   permissions: { read: 'settings:read', write: 'settings:write' },
 } as const

@@ -8,8 +8,6 @@ export const projectKind = defineKind({
   name: 'projects',
   noun: 'project',
   scope: 'shared',
-  // A host of level 1 would treat all resources as those of the default project.
-  since: 2,
   restore: 'preselected',
   config: ProjectConfig,
   builtIn: [

@@ -17,7 +17,6 @@ export const ProjectConfig = z.strictObject({
   poolIds: shared('pools'),
   networkIds: shared('networks of other projects'),
   imageIds: shared('images of other projects'),
-  // Both require level 3.
   diskLimits: DiskLimits.optional().meta({
     description: 'apply to each disk of its VMs, unless that has lower ones; an empty object removes them',
   }),

@@ -15,8 +15,6 @@ export const createProjectService = (core: Core, inventory: Inventory) =>
     limit: { max: 1_000, advice: 'Delete unused ones.' },
     view: asStored,
     async check({ id, config }, before) {
-      if (config.diskLimits !== undefined) core.level.require(3, 'A disk limit for a project')
-      if (config.membersRaiseLimits !== undefined) core.level.require(3, 'Allowing members to raise limits')
       const problem = burstProblem(config.diskLimits ?? {})
       if (problem !== undefined) throw invalidField('diskLimits', problem)
       // A network stays shared while the project uses it: its VMs would remain connected.

@@ -6,7 +6,6 @@ export const alertRuleKind = defineKind({
   name: 'alert-rules',
   noun: 'alert rule',
   scope: 'installation',
-  since: 2,
   nameSchema: RuleName,
   restore: 'preselected',
   config: AlertRuleConfig,

@@ -44,8 +44,6 @@ export function createHoldService(context: BackupContext, targets: TargetService
 
   return {
     async hold(ref: BackupRef, reason: string, by: Requestor) {
-      // Earlier versions would let the backup expire.
-      core.level.require(3, 'A hold on a backup')
       return await start(ref, { kind: 'backup.hold', title: 'Hold', by }, async (target, backup, task) => {
         if ((await storedHoldIds(target, backup, task)).length > 0) task.log('It is on hold already')
         else {

@@ -1,12 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { openRecords } from '../../core/kinds/record-store.ts'
-import { levelOf } from '../../core/level/level.ts'
 import { actionOn, type BackupSite, backupSite } from '../../testing/backups/site.ts'
 import { mailReceiver, SIGNING_SECRET, webReceiver } from '../../testing/receivers.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
-import { statusRecord } from '../backup.kind.ts'
 import { failure } from '../engine/failure.rules.ts'
-import { ledgerRecord } from '../ledger/ledger.kind.ts'
 
 const JOB = '/backup-jobs/all'
 const RUN = `${JOB}/actions/run`
@@ -27,39 +23,6 @@ beforeAll(async () => {
 })
 afterEach(() => void vi.restoreAllMocks())
 afterAll(() => t.close())
-
-// First, because nothing of level 3 may have been stored yet.
-it('below feature level 3, nothing is stored that would prevent a rollback', async () => {
-  const { level, store } = t.deps.core
-  vi.spyOn(level, 'current').mockReturnValue(2)
-  vi.spyOn(level, 'require').mockImplementation(
-    levelOf(
-      () => 2,
-      () => [],
-    ).require,
-  )
-  await t.done(RUN)
-  for (const verb of ['verify', 'maintain', 'repair']) await t.done(`/backup-targets/vault/actions/${verb}`)
-  const standby = {
-    name: 'early',
-    backupTargetId: 'vault',
-    sourceVmId: db.id,
-    sourceInstallationId: t.deps.core.hostId,
-  }
-  const responses = [
-    await t.send('PATCH', JOB, { retries: 1 }),
-    await t.send('PATCH', JOB, { excludedDisks: [] }),
-    await t.send('PATCH', JOB, { reportChannelIds: [] }),
-    await t.send('POST', actionOn((await t.backups())[0], 'hold'), {}),
-    await t.send('POST', '/backup-targets/vault/actions/change-passphrase', { passphrase: 'another passphrase' }),
-    await t.send('POST', '/standby-vms', standby),
-  ]
-  for (const { message } of responses) expect(message).toContain('requires feature level 3')
-  expect(await openRecords(store, ledgerRecord).ids()).toEqual([])
-  const [status] = await openRecords(store, statusRecord).listReadable()
-  expect(status?.value).toHaveProperty('verifiedAt')
-  for (const field of ['partsReadAt', 'missing']) expect(status?.value).not.toHaveProperty(field)
-})
 
 it('tries a VM again after the others when its error may pass', async () => {
   spyOnBackups().mockRejectedValueOnce(failure('unreachable'))

@@ -39,7 +39,6 @@ export const BackupJobConfig = z.strictObject({
   }),
   copyBackupTargetId: Id.nullable().meta({ description: 'a second target, to which each run copies its backups' }),
   copyRetention: BackupRetention.nullable().meta({ description: 'on the second target; null for the same' }),
-  // These require level 3.
   retries: z
     .number()
     .int()

@@ -48,9 +48,6 @@ export function createJobService(context: BackupContext, parts: RunParts) {
   const stored = createResourceService(core, jobKind, {
     limit: { max: 100, advice: 'Select VMs by tag or folder to combine jobs.' },
     async check({ config }) {
-      if (config.retries !== undefined) core.level.require(3, 'Setting the retries of a backup job')
-      if (config.excludedDisks !== undefined) core.level.require(3, 'Excluding a disk from a backup job')
-      if (config.reportChannelIds !== undefined) core.level.require(3, 'A report of a backup job')
       await checkChannels(config)
       const { backupTargetId, copyBackupTargetId } = config
       if (selectsNothing(config)) throw invalid('Select VMs, tags or folders, or all VMs.')

@@ -3,9 +3,6 @@ import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { BackupHold } from '../catalog/backup.schema.ts'
 
-/** The feature level from which the ledger is kept. */
-export const LEDGER_LEVEL = 3
-
 const LedgerEntry = z.strictObject({
   id: z.string(),
   time: Timestamp,

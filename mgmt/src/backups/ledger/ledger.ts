@@ -6,7 +6,7 @@ import type { Ports } from '../../feature.ts'
 import type { StoredTarget } from '../backup.kind.ts'
 import type { BackupStore } from '../backup.store.ts'
 import type { Backup } from '../catalog/backup.schema.ts'
-import { LEDGER_LEVEL, type LedgerEntry, type LedgerPage, ledgerRecord } from './ledger.kind.ts'
+import { type LedgerEntry, type LedgerPage, ledgerRecord } from './ledger.kind.ts'
 import { afterCheck, afterListing, allReadSince, type Check, conditionOf, namesOf } from './ledger.rules.ts'
 
 type PageHeader = Pick<LedgerPage, 'vmId' | 'vmName' | 'hostId'>
@@ -20,7 +20,6 @@ export type Ledger = ReturnType<typeof createLedger>
  */
 export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 'peers'>) {
   const records = openRecords(core.store, ledgerRecord)
-  const isKept = () => core.level.current() >= LEDGER_LEVEL
 
   /** The part for the repository that a target leads to now. */
   const open = async (targetId: string) => {
@@ -44,13 +43,12 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
         const write = page.backups.length > 0 ? records.putting(id, page) : records.deleting(id)
         return joinWrites(await write(), { reads: [records.condition(id, before?.revision ?? 0)] })
       }
-      core.level.require(LEDGER_LEVEL, 'The verification status of a backup')
       return transact(core.store, [step])
     }
 
     /** Changes the pages of these VMs; with `andOthers`, of all that have one too. */
     const change = async (vms: readonly PageHeader[], changeEntries: Change, { andOthers = false } = {}) => {
-      if (!isKept() || !(await store.targets.has(targetId))) return
+      if (!(await store.targets.has(targetId))) return
       const before = new Map((await pages()).map(page => [page.vmId, page]))
       const affected = new Map([...(andOthers ? before.values() : []), ...vms].map(vm => [vm.vmId, vm]))
       let hasChanged = false
@@ -90,7 +88,6 @@ export function createLedger(core: Core, store: BackupStore, ports: Pick<Ports, 
     work.catch(error => core.log.warn({ err: error }, 'the ledger of backups was not updated'))
 
   return {
-    isKept,
     entries: async (targetId: string) => await (await open(targetId)).entries(),
 
     /** Returns the function that takes the list of backups, which must be read after this call. */

@@ -100,7 +100,6 @@ export function createPassphraseService(context: BackupContext, targets: TargetS
         throw invalidField('passphrase', 'This is the current passphrase. Enter a different one.')
       if (unfinishedChange(config) !== undefined)
         throw new ApiError('illegal_state', `The former passphrase of "${name}" is still valid. Revoke it first.`)
-      core.level.require(3, 'Changing the passphrase of a backup target')
       return await start(target, 'change', 'Change the passphrase', by, task => replace(target, wanted, task))
     },
 

@@ -47,10 +47,6 @@ export function createTargetService(context: BackupContext) {
     return viewOf(target, await store.statusOf(target.id), { hostId, poolName, now: Date.now() })
   }
 
-  const checkLevel = (location: BackupAccess | undefined) => {
-    if (location?.type === 'smb') core.level.require(4, 'An SMB backup target')
-  }
-
   /** Returns the id of the repository that is there. */
   const probe = async (access: TargetAccess, operation: Operation) => {
     const { repositoryId, objectLock } = await engine.probe(await repositories.open(access), operation)
@@ -104,8 +100,6 @@ export function createTargetService(context: BackupContext) {
     async create(wanted: BackupTargetCreate, by: Requestor) {
       const location = withCleanCa(wanted.location)
       const readOnly = wanted.readOnly || isOfThePast(location)
-      core.level.check(targetKind.since ?? 0, 'A backup target')
-      checkLevel(location)
       if (readOnly && !wanted.existing) throw invalid('Only an existing repository can be connected read-only.')
       if (location.type === 'usb' && location.drives.length > 1)
         throw invalid('Create the target with one USB drive, and add the others afterwards.')
@@ -123,7 +117,6 @@ export function createTargetService(context: BackupContext) {
 
     async update(before: StoredTarget, { name, ...fields }: BackupTargetUpdate): Promise<StoredTarget> {
       const { id, revision } = before
-      checkLevel(fields.location)
       if (fields.location && [fields.location.type, before.config.location.type].includes('usb'))
         throw invalid('The location of a USB target cannot be changed. Add or remove its drives instead.')
       const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))

@@ -32,7 +32,7 @@ export function createVerification(context: BackupContext, catalog: Catalog) {
       ? {}
       : {
           verifiedPart: readData.part,
-          ...(ledger.isKept() && { partsReadAt: afterReading(before.partsReadAt, readData, at) }),
+          partsReadAt: afterReading(before.partsReadAt, readData, at),
         }
 
   const noteSuspects = async (targetId: string, packs: readonly string[], reason: string) => {

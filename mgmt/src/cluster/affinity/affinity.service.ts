@@ -40,7 +40,6 @@ export function createAffinityService(
 
   const validateZones = async ({ type, zones, scope }: PlacementRuleConfig, known?: PlacementRuleConfig) => {
     if (zones === undefined && scope === undefined) return
-    core.level.check(3, 'An affinity rule for zones')
     if (type !== 'hosts' && zones?.length) throw invalid('Only a rule of the type "hosts" has zones.', 'zones')
     if (type === 'hosts' && scope === 'zone')
       throw invalid('A rule of the type "hosts" has no scope. Specify its zones instead.', 'scope')

@@ -141,7 +141,7 @@ export function createFailoverService(
     fencing,
     protections,
     storage: options.storage,
-    response: () => (enabled && isMember() && core.level.current() >= 3 ? (response ?? 'conservative') : 'disabled'),
+    response: () => (enabled && isMember() ? (response ?? 'conservative') : 'disabled'),
     members: () => members,
     watch: () => watch,
   })
@@ -247,7 +247,6 @@ export function createFailoverService(
     register: registrations.register,
     fencingProblem: () => (isOn() && !core.roles.isWitness(core.hostId) ? fencing.guardProblem() : undefined),
     async set(settings) {
-      if (settings.lostStorage !== undefined) core.level.check(3, 'A response to lost storage')
       if (!isMember()) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')
       await store.put({ ...(await store.settings()), ...settings })
       return await get()

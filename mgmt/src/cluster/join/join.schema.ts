@@ -68,10 +68,7 @@ export type JoinInventory = z.infer<typeof JoinInventory>
 export const JoinOverview = z.object({
   hostId: Id,
   hostName: z.string(),
-  /**
-   * Read by hosts of level 1, which join if it is at most 2 and otherwise ask to be updated. So later versions send one
-   * more than the feature level.
-   */
+  /** One more than the feature level. The previous release requires it, and hosts of 0.1.0 ask to be updated. */
   level: z.number().int(),
   /** The feature level of the cluster, and the highest that this host supports. Absent means 1. */
   levels: z.object({ current: z.number().int(), supported: z.number().int() }).default({ current: 1, supported: 1 }),

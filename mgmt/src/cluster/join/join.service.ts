@@ -105,10 +105,6 @@ export function createJoinService(
     const there = await partner.request('/cluster/pairing/overview', JoinOverview)
     return { ...there, role: partner.role ?? there.role, newName: partner.newName ?? there.newName }
   }
-  const pairToAdd = async (access: JoinRequest): Promise<Partner> => {
-    if (access.role === 'witness') levels.check(2, 'A witness')
-    return await pairing.pair(access, 'add')
-  }
   const warningsFor = ({ role, inventory }: JoinOverview): string[] => {
     if (role !== 'witness') return []
     const { name, state } = hosts().get(core.hostId).host
@@ -129,10 +125,6 @@ export function createJoinService(
     )
     if (local.isMember()) obstacles.push(`${name} already belongs to a cluster. Remove it from that cluster first.`)
     const isWitness = there.role === 'witness'
-    if (isWitness && there.levels.current < 2)
-      obstacles.push(
-        `A witness requires feature level 2. Update all hosts of the cluster of ${there.hostName}, and confirm the update first.`,
-      )
     return (inventory: JoinInventory, records: readonly RawRecord[]): RecordPlan => {
       const plan = recordPlan(inventory, {
         id: core.hostId,
@@ -208,13 +200,13 @@ export function createJoinService(
     newCode: codes.make,
 
     async plan(access, joins) {
-      const partner = await (joins === 'they' ? pairToAdd(access) : pairing.pair(access, 'join'))
+      const partner = await pairing.pair(access, joins === 'they' ? 'add' : 'join')
       if (joins === 'we') return await planWith(partner)
       return await partner.request('/cluster/pairing/plan', Plan)
     },
 
     async add(access, { name: requestor }) {
-      const partner = await pairToAdd(access)
+      const partner = await pairing.pair(access, 'add')
       const wanted = access.hostName ?? partner.name
       const targets = [{ kind: 'members' as const, id: partner.id, name: wanted }]
       const title = `Add ${access.role === 'witness' ? 'witness' : 'host'} ${wanted}`

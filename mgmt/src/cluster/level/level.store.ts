@@ -21,7 +21,7 @@ export type LevelRecord = z.infer<typeof LevelRecord>
 /** Versions of level 1 store no level. */
 export const NO_RECORD: LevelRecord = { format: 1, level: FIRST_LEVEL, used: FIRST_LEVEL, admitted: [] }
 
-export const levelRecord = defineRecord({ key: 'settings/level', schema: LevelRecord, scope: 'installation' })
+const levelRecord = defineRecord({ key: 'settings/level', schema: LevelRecord, scope: 'installation' })
 
 /** In the host's own store, so that a rollback can be decided without quorum. */
 const confirmed = defineRecord({

@@ -6,8 +6,6 @@ import { defineRecord } from '../../core/kinds/declarations.ts'
 const Version = z.strictObject({ generation: z.number().int(), revision: z.number().int() })
 export type Version = z.infer<typeof Version>
 
-export const FORCED_QUORUM_LEVEL = 4
-
 /** Where the current generation has branched off. It is created after all records that the generation inherits. */
 export const forcedQuorumRecord = defineRecord({
   key: 'settings/forced-quorum',

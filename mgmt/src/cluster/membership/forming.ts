@@ -11,9 +11,9 @@ import { type Endpoint, etcdClient } from '../../system/etcd/client.ts'
 import { memberStatus } from '../../system/etcd/members.ts'
 import { gossipRecord } from '../gossip/gossip.store.ts'
 import { type Content, historyOf } from '../records/branch.rules.ts'
-import { clusterLevelOf, encryptedForCluster } from '../records/encryption.ts'
+import { encryptedForCluster } from '../records/encryption.ts'
 import { writeCertificates } from './authority.ts'
-import { FORCED_QUORUM_LEVEL, forcedQuorumRecord } from './forced-quorum.kind.ts'
+import { forcedQuorumRecord } from './forced-quorum.kind.ts'
 import type { LocalMember } from './local-member.ts'
 import { addressesFor, endpointsOf, peerOfMember } from './member.addresses.ts'
 import { memberRecord } from './member.kind.ts'
@@ -84,7 +84,7 @@ async function begin(local: LocalMember, self: Self, clusterId: string, generati
     })
     const source = { entries: [...others, member], revision: firstRevision(revision), generation }
     // The revisions of a copy that was recreated are not those of the cluster.
-    if (current?.store.cluster() !== undefined && (await clusterLevelOf(lone)) >= FORCED_QUORUM_LEVEL)
+    if (current?.store.cluster() !== undefined)
       source.entries.push(
         branchPoint({ entries, revision, generation: current.membership.generation }, generation, hostId),
       )

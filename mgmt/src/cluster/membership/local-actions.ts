@@ -234,8 +234,8 @@ export function localActions(
     keepOwnRecords: keepOwn,
     reconcileVoters: (members, surroundings) =>
       inTurn(async () => {
-        const { contactOf, unknownEndpoints, maxVoters } = surroundings
-        const known = { members, contacts: members.map(({ id }) => contactOf(id)), unknownEndpoints, maxVoters }
+        const { contactOf, unknownEndpoints } = surroundings
+        const known = { members, contacts: members.map(({ id }) => contactOf(id)), unknownEndpoints }
         const votes = members.some(({ id, voter }) => voter && id === hostId)
         // A host has work to do when it gains or loses its vote, and searches for the others when it has no quorum.
         const isWell = () => votes === local.votes && local.writable() === true && !mayBeUnfinished

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import type { Logger } from 'pino'
 import { readShared } from '../../core/kinds/raw-records.ts'
+import { encryptedStore } from '../../core/secrets/encrypted-store.ts'
 import type { ExchangeableStore } from '../../core/store/exchangeable.ts'
 import { repairCopy } from '../../core/store/replicated/repair.ts'
 import type { ReplicatedStore } from '../../core/store/replicated/replicated.ts'
@@ -9,7 +10,7 @@ import type { SqliteStore } from '../../core/store/sqlite.ts'
 import type { MemberRunner } from '../../system/etcd/member.config.ts'
 import { openClusterStore } from '../records/cluster.copy.ts'
 import { markDisputedVms } from '../records/disputed-vms.ts'
-import { encryptedClusterStore, encryptedForCluster } from '../records/encryption.ts'
+import { encryptedForCluster } from '../records/encryption.ts'
 import { keepOwnRecords } from '../records/own-store.ts'
 import { type ClusterKeyring, clusterKeyring } from '../trust/cluster-keyring.ts'
 import { restorePemFiles } from '../trust/key-set.ts'
@@ -72,7 +73,7 @@ export async function openLocalMember(options: LocalMemberOptions): Promise<Loca
     // Joining removes the files of an earlier attempt itself.
     const isOwn = (key: string) => current?.store === copy && key === memberKey(hostId)
     const stored = openClusterStore(files, membership, { hostId, log, onWritable: notify, isOwn })
-    const copy: ReplicatedStore = encryptedClusterStore(stored, keyring)
+    const copy: ReplicatedStore = encryptedStore(stored, keyring)
     return copy
   }
 

@@ -25,14 +25,14 @@ export const MemberRecord = z.strictObject({
   voter: z.boolean(),
   /** The host is a voter, and its member of etcd does not respond. */
   isSilent: z.boolean().optional(),
-  /** The host only votes. Requires feature level 2: earlier versions would place VMs on it. */
+  /** The host only votes. */
   isWitness: z.boolean().optional(),
-  /** The room or site with which the host fails. Requires feature level 3. */
+  /** The room or site with which the host fails. */
   zone: z.string().optional(),
   joinedAt: Timestamp,
-  /** Highest x86-64 level that its VMs can have. Earlier versions do not report it. */
+  /** Highest x86-64 level that its VMs can have. */
   cpuLevel: z.number().int().optional(),
-  /** Absent without KVM, and with earlier versions. */
+  /** Absent without KVM. */
   guestCpu: GuestCpu.optional(),
 })
 export type MemberRecord = z.infer<typeof MemberRecord>

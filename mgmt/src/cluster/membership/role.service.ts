@@ -34,10 +34,7 @@ export interface RolePorts {
   expectsVms(): Promise<boolean>
 }
 
-export function createRoleService(
-  core: Pick<Core, 'store' | 'hostStore' | 'hostId' | 'level'>,
-  ports: RolePorts,
-): RoleService {
+export function createRoleService(core: Pick<Core, 'store' | 'hostStore' | 'hostId'>, ports: RolePorts): RoleService {
   const { store, hostId } = core
   const key = memberKey(hostId)
 
@@ -60,7 +57,6 @@ export function createRoleService(
     const put = { op: 'put' as const, key, value: withUnknownFields(memberRecord.schema, stored, next) }
     if (role === 'compute') return await commitInBatches(store, [put], entries)
 
-    core.level.check(2, 'A witness')
     const all = recordsIn(entries)
     const heirId = heirOf(all, hostId)
     if (heirId === undefined)
@@ -85,7 +81,6 @@ export function createRoleService(
 
     async setZone(id, wanted) {
       if (id !== hostId) throw notFound('member', id)
-      if (wanted !== null) core.level.check(3, 'A zone')
       const records = memberStore(store)
       const members = await records.list()
       if (members.length === 0) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')

@@ -27,7 +27,7 @@ export function historyOf({ entries, generation, revision }: Content) {
 export interface Branch {
   readonly generation: number
   readonly records: readonly RawRecord[]
-  /** False if quorum was forced below feature level 4. Everything then counts as changed. */
+  /** False if quorum was forced without a record of that, as from a recreated copy. Everything then counts as changed. */
   readonly isComparable: boolean
   /** Whether the other branch contains everything that has happened in this one. */
   readonly isBehind: boolean

@@ -5,7 +5,6 @@ import { deletesOf, putsOf, readShared, recordsIn } from '../../core/kinds/raw-r
 import { newId } from '../../core/lib/id.ts'
 import { openSqliteStore } from '../../core/store/sqlite.ts'
 import { storedValue } from '../../testing/stored-values.ts'
-import { NO_RECORD } from '../level/level.store.ts'
 import { bringRecords } from './bring-records.ts'
 
 const [ALPHA, BRAVO, WEB] = [newId(), newId(), newId()]
@@ -35,18 +34,17 @@ const leftover = (hostId: string) => setting(`failover-leftover-${WEB}-${hostId}
 const CONFLICT = setting(`failover-conflict-${WEB}`, { hostName: 'alpha' })
 const COMMON = [record('pools', 'nas', 'nas', { shared: true }), record('pools', 'local', 'local', {})]
 
-type History = Partial<Record<'before' | 'here' | 'there' | 'deleted', RawRecord[]>> & { level?: number }
+type History = Partial<Record<'before' | 'here' | 'there' | 'deleted', RawRecord[]>> & { hasBranchPoint?: boolean }
 
 /** Bravo forces quorum on `before`, and writes `there`. Alpha writes `here`, and returns. */
 async function expectMerged(
-  { before = [], here = [], there = [], deleted = [], level = 4 }: History,
+  { before = [], here = [], there = [], deleted = [], hasBranchPoint = true }: History,
   wanted: RawRecord[],
 ) {
   const [home, store] = [openSqliteStore(':memory:'), openSqliteStore(':memory:')]
-  for (const each of [home, store])
-    await each.commit(putsOf([...COMMON, ...before, setting('level', { ...NO_RECORD, level })]))
+  for (const each of [home, store]) await each.commit(putsOf([...COMMON, ...before]))
   const ancestors = [{ generation: 1, revision: (await readShared(home)).revision }]
-  if (level >= 4)
+  if (hasBranchPoint)
     await store.commit(putsOf([setting('forced-quorum', { generation: 2, ancestors, absentIds: [ALPHA] })]))
   await home.commit(putsOf(here))
   await store.commit([...putsOf(there), ...deletesOf(deleted)])
@@ -71,18 +69,24 @@ it('a VM brings the bridged networks that the cluster lacks, and uses the existi
   await expectMerged({ before: [vm('lan-1'), existing], here }, [vm('lan-1', 'lan-2'), existing, bridged('lan-2', 2)])
 })
 
-it.each([3, 4])('at level %i, a VM that the cluster has taken over stays there, or stays deleted', async level => {
-  const old = snapshot('old', ALPHA)
-  const before = [...web(ALPHA), old]
-  const there = [...web(BRAVO), snapshot('new', BRAVO), leftover(ALPHA)]
-  await expectMerged({ level, before, there, deleted: [old] }, there)
-  await expectMerged({ level, before, there: [leftover(ALPHA)], deleted: before }, [leftover(ALPHA)])
-})
+it.each([false, true])(
+  'a VM that the cluster has taken over stays there, or stays deleted (branch point: %s)',
+  async hasBranchPoint => {
+    const old = snapshot('old', ALPHA)
+    const before = [...web(ALPHA), old]
+    const there = [...web(BRAVO), snapshot('new', BRAVO), leftover(ALPHA)]
+    await expectMerged({ hasBranchPoint, before, there, deleted: [old] }, there)
+    await expectMerged({ hasBranchPoint, before, there: [leftover(ALPHA)], deleted: before }, [leftover(ALPHA)])
+  },
+)
 
-it.each([3, 4])('at level %i, a host keeps a VM that it got after the copy that was forced', async level => {
-  const here = [...web(ALPHA), snapshot('new', ALPHA)]
-  await expectMerged({ level, before: web(BRAVO), here }, [...here, leftover(BRAVO)])
-})
+it.each([false, true])(
+  'a host keeps a VM that it got after the copy that was forced (branch point: %s)',
+  async hasBranchPoint => {
+    const here = [...web(ALPHA), snapshot('new', ALPHA)]
+    await expectMerged({ hasBranchPoint, before: web(BRAVO), here }, [...here, leftover(BRAVO)])
+  },
+)
 
 it('a VM that both sides have changed stays in the cluster, with a mark', async () => {
   const history = { before: web(ALPHA), here: [snapshot('new', ALPHA)], there: web(BRAVO) }

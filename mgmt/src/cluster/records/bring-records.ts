@@ -7,10 +7,9 @@ import type { RawRecord } from '../../core/kinds/scope.rules.ts'
 import type { Entry, Operation, Store } from '../../core/store/store.ts'
 import { conflictRecord, leftoverRecord } from '../../vms/failover/failover.kind.ts'
 import { recordPlan } from '../join/join.plan.ts'
-import { FORCED_QUORUM_LEVEL, forcedQuorumRecord } from '../membership/forced-quorum.kind.ts'
+import { forcedQuorumRecord } from '../membership/forced-quorum.kind.ts'
 import { commitInBatches } from './batches.ts'
 import { branchOf, type Content } from './branch.rules.ts'
-import { clusterLevelOf } from './encryption.ts'
 import { planReturn, type ReturnPlan } from './return.plan.ts'
 import { inventoryOf, isForAll, recordsOfHost, withFollowers, withOwner, withoutKnown } from './shared-records.ts'
 
@@ -57,7 +56,6 @@ export async function bringRecords(
   host: Host,
   atHome: Content,
 ): Promise<string[]> {
-  const marksConflicts = (await clusterLevelOf(store)) >= FORCED_QUORUM_LEVEL
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const content = { ...(await readShared(store)), generation }
     const [home, cluster] = [branchOf(atHome, content), branchOf(content, atHome)]
@@ -67,9 +65,9 @@ export async function bringRecords(
     const present = new Map(content.entries.map(({ key, value }) => [key, value]))
     const marks = [
       // The marks come first: after an interruption, the next attempt would no longer see their reasons.
-      ...(marksConflicts ? plan.conflictIds : []).map(id => put(keyOf(conflictRecord, id), { hostName: host.name })),
+      ...plan.conflictIds.map(id => put(keyOf(conflictRecord, id), { hostName: host.name })),
       ...plan.leftovers.map(each => put(keyOf(leftoverRecord, `${each.vmId}-${each.hostId}`), each)),
-      ...putsOf(marksConflicts ? plan.deletions : []),
+      ...putsOf(plan.deletions),
     ].filter(({ key }) => !present.has(key))
     const outdated = deletesOf([...recordsOfHost(cluster.records, host.id), ...plan.replaced])
     const changes = marks.concat(

@@ -56,7 +56,7 @@ export const Plan = z.strictObject({
   /** The host that has the update. */
   sourceId: Id,
   taskHostId: Id,
-  /** With `moveVms`: the VMs that could not be live migrated when a user began or continued it. Requires level 4. */
+  /** With `moveVms`: the VMs that could not be live migrated when a user began or continued it. */
   shutdownVmIds: z.array(z.string()).optional(),
   /** Guests that do not shut down are stopped. Requires level 5. */
   force: z.boolean().optional(),

@@ -4,7 +4,6 @@ import type { Core, Requestor } from '../../core/api/ports.ts'
 import { openSingleton } from '../../core/kinds/record-store.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
 import { pollUntil } from '../../core/lib/retry.ts'
-import { ENCRYPTION_LEVEL } from '../../core/secrets/encrypted-store.ts'
 import { askPeer } from '../../core/tasks/run-on-peer.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
@@ -27,8 +26,7 @@ const STEPS: readonly (readonly [KeyStep['step'], string])[] = [
   ['finish', 'replacing the key of its own secrets'],
 ]
 
-function obstaclesIn({ level, readOnlyReason, members }: Cluster): string[] {
-  if (level.current < ENCRYPTION_LEVEL) return ['Update all hosts and confirm the update first.']
+function obstaclesIn({ readOnlyReason, members }: Cluster): string[] {
   if (readOnlyReason !== null) return [readOnlyReason]
   // An earlier version would not encrypt the secrets again that it does not know.
   if (new Set(members.map(({ version }) => version)).size > 1) return ['Update all hosts to the same version first.']
@@ -121,7 +119,6 @@ export function createRotationService(core: Core, own: OwnKeys, cluster: Pick<Cl
       own.state().incomplete && (await get()).taskId === null && own.state().incomplete,
     /** Throws `illegal_state`. */
     async rotate({ name: requestor }: Requestor): Promise<Task> {
-      core.level.check(ENCRYPTION_LEVEL, 'Key rotation')
       const { taskId, obstacles } = await get()
       if (taskId !== null) throw new ApiError('illegal_state', 'The keys are already being rotated.')
       if (obstacles.length > 0) throw new ApiError('illegal_state', obstacles.join(' '))

@@ -50,7 +50,6 @@ async function voters(silent?: LocalHost): Promise<string[]> {
       contactOf: () => ({ responds: true, since: null }),
       silence,
       unknownEndpoints: [],
-      maxVoters: 5,
     })
   }
   const [observer] = hosts.filter(host => host !== silent)

@@ -30,7 +30,6 @@ const AROUND = {
   contactOf: () => ({ responds: true, since: null }),
   silence: async () => new Map(),
   unknownEndpoints: [],
-  maxVoters: 5 as const,
 }
 const reconcile = async ({ local }: LocalHost) =>
   await reconcileVoters(local, client, await memberStore(local.store).list(), AROUND)

@@ -29,8 +29,6 @@ export interface ClusterConditions {
    * was off.
    */
   unknownEndpoints: readonly Endpoint[]
-  /** Three below feature level 2, where a leader of an earlier version would remove the other two again. */
-  maxVoters: 3 | 5
 }
 
 /**
@@ -76,7 +74,7 @@ export async function reconcileVoters(
   return await lead(changesAt(own), { ...surroundings, members, store })
 }
 
-interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence' | 'maxVoters'> {
+interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence'> {
   members: readonly Member[]
   store: LocalMember['store']
 }
@@ -84,7 +82,7 @@ interface Leadership extends Pick<ClusterConditions, 'contactOf' | 'silence' | '
 /** Only the host with the etcd leader does this, so that two hosts never change the voters at once. */
 async function lead(
   changes: ReturnType<typeof voterChanges>,
-  { members, contactOf, silence, maxVoters, store }: Leadership,
+  { members, contactOf, silence, store }: Leadership,
 ): Promise<boolean> {
   const listed = await changes.list()
   const silentMs = await silence(members.filter(({ id }) => listed.some(({ hostId }) => hostId === id)))
@@ -107,7 +105,7 @@ async function lead(
   // needs a voter to find the cluster again.
   const joinedAt = (hostId: string) => members.find(({ id }) => id === hostId)?.joinedAt ?? ''
   const newestFirst = listed.toSorted((a, b) => (joinedAt(a.hostId) < joinedAt(b.hostId) ? 1 : -1))
-  const step = votersPlan([...hosts.slice(first), ...hosts.slice(0, first)], newestFirst, maxVoters)
+  const step = votersPlan([...hosts.slice(first), ...hosts.slice(0, first)], newestFirst)
   if (step !== undefined) {
     // etcd refuses a step that is too early: the next round tries again.
     await changes.take(step).catch(error => {

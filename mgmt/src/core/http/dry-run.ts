@@ -1,6 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { ApiError } from '../api/errors.ts'
-import type { Level } from '../level/level.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -16,15 +15,14 @@ export function isDryRun({ query }: Pick<FastifyRequest, 'query'>): boolean {
 }
 
 /**
- * Refuses a dry run that would be carried out: most routes ignore unknown parameters, and so does a host of level 1 that
- * the request may be forwarded to. To be registered before forwarding.
+ * Refuses a dry run that would be carried out: most routes ignore unknown parameters. To be
+ * registered before forwarding.
  */
-export function guardDryRuns(app: FastifyInstance, level: Level): void {
+export function guardDryRuns(app: FastifyInstance): void {
   app.addHook('onRequest', (request, _reply, done) => {
     if (request.method === 'GET' || request.method === 'HEAD' || request.is404 || !isDryRun(request)) return done()
     if (!request.routeOptions.config.dryRun)
       throw new ApiError('invalid_request', 'This operation does not support dryRun. Nothing was changed.')
-    level.check(2, 'A dry run')
     done()
   })
 }

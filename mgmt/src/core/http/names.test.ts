@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type ApiClient, apiClient, setLevel } from '../../testing/api-client.ts'
+import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
 import type { Vm } from '../../vms/vm.schema.ts'
 
@@ -14,7 +14,6 @@ let vm: Vm
 beforeAll(async () => {
   cluster = await testCluster(['alpha', 'bravo'])
   ;[alpha, bravo] = cluster.hosts as [TestHost, TestHost]
-  for (const host of cluster.hosts) setLevel(host, 2)
   api = apiClient(alpha, await alpha.token('administrator'))
   await api.send('POST', '/networks', { name: 'lan', config: { type: 'bridged', vlan: 7 } })
   await api.send('POST', '/folders', { name: 'Web & shop' })

@@ -19,7 +19,7 @@ const books = defineKind({
   ...common,
   name: 'books',
   noun: 'book',
-  since: 2,
+  since: 5,
   config: z.strictObject({ shelfId: z.string() }),
   references: { shelfId: { to: 'shelves', ids: config => [config.shelfId] } },
 })
@@ -85,5 +85,5 @@ it('many resources can be created at once', async () => {
 
 it('a kind is refused below its feature level', async () => {
   const { id } = await shelf(alpha)
-  await expect(book({ ...alpha, level: fixedLevel(1) }, id)).rejects.toThrow('A book requires feature level 2')
+  await expect(book({ ...alpha, level: fixedLevel(4) }, id)).rejects.toThrow('A book requires feature level 5')
 })

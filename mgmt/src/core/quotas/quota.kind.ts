@@ -13,12 +13,12 @@ const defaultQuotaRecord = defineRecord({ key: 'default-quota/', schema: QuotaLi
 export const quotaRecordOf = (projectId: string) =>
   projectId === DEFAULT_PROJECT_ID ? defaultQuotaRecord : quotaRecord
 
-/** By the id of a running VM that has more CPUs or memory than its settings say. Requires level 3. */
+/** By the id of a running VM that has more CPUs or memory than its settings say. */
 export const heldSizeRecord = defineRecord({ key: 'held-sizes/', schema: HeldSize, scope: { follows: 'vms' } })
 
 /**
  * By the id of an upload or of the file of an export, which only its host knows. That host renews the record, so those
- * of a lost host expire. Requires level 3.
+ * of a lost host expire.
  */
 export const storageClaimRecord = defineRecord({
   key: 'storage-claims/',

@@ -23,9 +23,9 @@ afterEach(async () => {
   await rm(directory, { recursive: true })
 })
 
-async function open({ level = 2, keys = 'keys' } = {}) {
+async function open({ keys = 'keys' } = {}) {
   const keyring = await openHostKeyring(join(directory, keys))
-  const store = encryptedStore(inner, keyring, async () => level)
+  const store = encryptedStore(inner, keyring)
   return { keyring, store, records: openRecords(store, record) }
 }
 async function isOnDisk(text: string): Promise<boolean> {
@@ -44,8 +44,8 @@ it('stores no secret as text, and returns it to get, list and watch after a rest
   expect((await changes.next()).value).toMatchObject({ value: LOGIN })
 })
 
-it('keeps the earlier format until the level has risen, and then leaves no trace of it', async () => {
-  const before = await open({ level: 1 })
+it('encrypts the secrets of older data, and leaves no trace of them', async () => {
+  const before = { records: openRecords(inner, record) }
   await before.records.put('a', LOGIN)
   await before.records.put('deleted', { password: 'hunter2'.repeat(2_000) })
   await before.records.delete('deleted')

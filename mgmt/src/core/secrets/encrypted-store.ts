@@ -2,16 +2,10 @@ import type { Operation, Store } from '../store/store.ts'
 import type { Keyring } from './envelope.ts'
 import { declaredSecrets, decryptFields, encryptFields } from './fields.ts'
 
-/** Versions below this feature level cannot read encrypted secrets. */
-export const ENCRYPTION_LEVEL = 2
-
 const writesSecrets = ({ op, key }: Operation) => op === 'put' && declaredSecrets(key) !== undefined
 
-/**
- * Encrypts the fields that are declared as `secrets` on their way into `inner`, and decrypts them on their way out.
- * `level` is the lowest feature level of the versions that may still open it.
- */
-export function encryptedStore<S extends Store>(inner: S, keyring: Keyring, level: () => Promise<number>): S {
+/** Encrypts the fields that are declared as `secrets` on their way into `inner`, and decrypts them on their way out. */
+export function encryptedStore<S extends Store>(inner: S, keyring: Keyring): S {
   const decrypted = <E extends { key: string; value?: unknown }>(entry: E): E =>
     entry.value === undefined || declaredSecrets(entry.key) === undefined
       ? entry
@@ -33,7 +27,7 @@ export function encryptedStore<S extends Store>(inner: S, keyring: Keyring, leve
       return { entries: entries.map(decrypted), revision }
     },
     async commit(operations, conditions) {
-      const encrypts = operations.some(writesSecrets) && (await level()) >= ENCRYPTION_LEVEL
+      const encrypts = operations.some(writesSecrets)
       return await inner.commit(encrypts ? await Promise.all(operations.map(encrypted)) : operations, conditions)
     },
     async *watch(prefix, fromRevision, signal) {

@@ -8,8 +8,8 @@ const KEEP_DAYS = 30
 export const KEEP_TASKS = 10_000
 
 /**
- * Versions of level 1 cannot list tasks when one has a target of a kind that they do not know, but they ignore unknown
- * keys. So `targets` has the kinds of the first release, `laterTargets` those of the second, and `otherTargets` the rest.
+ * The stored form, which the previous release reads too: `targets` has the kinds of the first release, `laterTargets`
+ * those of the second, and `otherTargets` the rest.
  */
 const FIRST_KINDS = ['vms', 'images', 'volumes', 'uploads', 'pools', 'networks', 'hosts', 'tasks', 'tokens', 'settings']
 const LATER_KINDS = ['snapshots', 'members', 'folders']

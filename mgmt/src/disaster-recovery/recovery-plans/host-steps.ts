@@ -23,7 +23,7 @@ export const failoverWith = (mappings: WantedMappings & PointChoice) => ({ ...ma
 export async function notesFor(context: PlanContext, standbyId: string, mappings: WantedMappings & PointChoice) {
   const standby = await findStandby(context, standbyId)
   const held = standby && (await context.standbys.get(standby)).held
-  if (!standby || !held || context.core.level.current() < 4) return undefined
+  if (!standby || !held) return undefined
   const { contents } = (await context.ports.replicas.points.choose(standby, mappings)).held
   const { notes } = await planArrival(context, standby, parseContents(contents), mappings)
   return notes.join(' ').slice(0, MAX_NOTES) || undefined

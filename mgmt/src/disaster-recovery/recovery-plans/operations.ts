@@ -49,7 +49,7 @@ export type Verdict = z.infer<typeof Verdict>
 export const MAX_CLAIMS = 2_000
 const claim = z.object({ ...Claim.shape, holder: z.enum(['sender', 'receiver', 'other']) })
 const proofs = z.array(z.string().max(50)).max(10_000)
-/** False below level 4. The claims are then null, and so they are for a VM about which the caller has no say. */
+/** False at a site of 0.2.0 that has not confirmed its update. The claims are then null, and so they are for a VM about which the caller has no say. */
 const countsEpochs = z.boolean()
 
 /** Between any two sites that have copies of a VM. */

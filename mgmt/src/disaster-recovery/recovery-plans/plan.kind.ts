@@ -13,7 +13,6 @@ export const planKind = defineKind({
   name: 'recovery-plans',
   noun: 'recovery plan',
   scope: 'shared',
-  since: 3,
   restore: { never: 'Its standby VMs are lost with its site.' },
   config: RecoveryPlanConfig,
   permissions: { read: 'backups:read', write: 'backups:write' },
@@ -69,9 +68,9 @@ const Takeover = z.strictObject({
   sourceVmId: Id,
   /** What the standby becomes; null while the failover is only prepared. */
   vm: z.strictObject({ vmId: Id, hasAgent: z.boolean(), stateTime: Timestamp }).nullable(),
-  /** Chosen before the promotion, so that a host that settles it late cannot overrule a later claim. Requires level 4. */
+  /** Chosen before the promotion, so that a host that settles it late cannot overrule a later claim. */
   claim: Claim.optional(),
-  /** For the standby that the VM becomes after an undo or a failback. Requires level 4. */
+  /** For the standby that the VM becomes after an undo or a failback. */
   settings: TargetSettings.strict().optional(),
 })
 export type Takeover = z.infer<typeof Takeover>
@@ -101,7 +100,7 @@ const StartLock = z.strictObject({
 })
 export type StartLock = z.infer<typeof StartLock>
 
-/** At the source, by the id of the VM. It stands in for a holding below level 4 (adr/0196). */
+/** At the source, by the id of the VM. Older data has it in place of a holding (adr/0196). */
 export const startLockRecord = defineRecord({
   key: 'settings/start-lock-',
   schema: StartLock,

@@ -58,7 +58,6 @@ export const RecoveryRunVm = z.strictObject({
     description: 'from the beginning of the run until its guest agent responded, or else until it was started',
   }),
   hasScreenshot: z.boolean(),
-  // Requires level 4.
   notes: z.string().optional().meta({ description: 'how it differs from its source, and what is left to do' }),
 })
 export type RecoveryRunVm = z.infer<typeof RecoveryRunVm>

@@ -8,7 +8,7 @@ import type { Claim } from './plan.kind.ts'
 /** How the failover of a standby makes this site the holder of its VM, in the order of the calls. */
 export interface HolderPort {
   lockOf(vm: StoredVm): Promise<Lock | undefined>
-  /** Throws the refusal of a site that runs the VM. Undefined below level 4, and for a VM without copies at other sites. */
+  /** Throws the refusal of a site that runs the VM. Undefined for a VM without copies at other sites. */
   prepareClaim(identity: string, standby: StoredStandby): Promise<Claim | undefined>
   /** For the VM that the standby has become. It can be repeated. */
   claim(vmId: string, claim: Claim | undefined): Promise<void>

@@ -16,7 +16,7 @@ export type VmFailovers = ReturnType<typeof createVmFailovers>
 
 /** Undo and reversal for one VM, which need not be in a plan: they run as a plan of their own, which is not stored. */
 export function createVmFailovers(context: PlanContext, holders: Holders) {
-  const { core, vms, replication } = context
+  const { vms, replication } = context
 
   const start = async (
     vmId: string,
@@ -70,7 +70,6 @@ export function createVmFailovers(context: PlanContext, holders: Holders) {
     },
 
     undo(vmId: string, wanted: VmUndoFailover, by: Starter) {
-      core.level.require(4, 'Undoing a failover')
       if (wanted.discardChanges)
         checkLoss({ losses: [dataOfVm(vms.require(vmId), 'The recent changes')], accepts: ['data'] })
       const spec = { type: 'undo', kind: 'vm.undo-failover', title: 'Undo the failover of' } as const

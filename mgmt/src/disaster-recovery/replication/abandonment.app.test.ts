@@ -1,5 +1,4 @@
 import { expect, it, vi } from 'vitest'
-import { setLevel } from '../../testing/api-client.ts'
 import { done, post, recoverySites, SOON } from '../../testing/recovery.ts'
 import { untilStatus } from '../../testing/sites.ts'
 import type { StandbyVm } from '../standby/standby.schema.ts'
@@ -138,15 +137,4 @@ it('keeps the copy of a disk that the source has removed, with an alert', async 
   expect((await standby('trimmed')).state.disks).toHaveLength(1)
   expect((await dr.api.send('GET', `/volumes/${removed?.volumeId}`)).statusCode).toBe(200)
   expect(await alertsOf('trimmed')).toContainEqual(expect.stringContaining('copy of the disk'))
-})
-
-it('keeps the standby below feature level 4 too, and stores nothing new', async () => {
-  await replicated('early')
-  setLevel(sites.dr, 3)
-  await sites.hq.api.send('PATCH', '/replications/early', { enabled: false })
-  await expect.poll(() => standby('early'), SOON).toMatchObject({ state: { status: 'source-paused' } })
-  await abandon('early')
-  const { config, state } = await standby('early')
-  expect([config.maxLagSeconds, state.expiresAt, state.disks.length]).toEqual([undefined, undefined, 1])
-  expect(await alertsOf('early', 400_000)).toEqual([expect.stringMatching(/^critical/)])
 })

@@ -10,7 +10,6 @@ export const replicationKind = defineKind({
   name: 'replications',
   noun: 'replication',
   scope: 'shared',
-  since: 3,
   restore: { never: 'It would overwrite the replica with the restored VM.' },
   config: ReplicationConfig,
   permissions: { read: 'backups:read', write: 'backups:write' },

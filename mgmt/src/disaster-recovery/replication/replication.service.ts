@@ -53,7 +53,6 @@ export function createReplicationService(context: ReplicationContext, { cycleNow
   }
 
   const createAndAttach = async ({ name, ...config }: CreateBody<ReplicationConfig>, seedVmId: string | null) => {
-    core.level.require(3, 'Replication')
     const adoptedId = seedVmId === null ? await idToAdopt(context, config) : undefined
     const id = adoptedId ?? newId()
     // A seed and an adopted standby have their pools already.

@@ -29,7 +29,7 @@ export const RecoveryPointList = z.strictObject({
 })
 export type RecoveryPointList = z.infer<typeof RecoveryPointList>
 
-/** Of tests and failovers. They require level 4. */
+/** Of tests and failovers. */
 export const pointFields = {
   at: z.iso.datetime({ offset: true }).optional().meta({
     description: 'starts from the last recovery point at or before this time, instead of the newest',

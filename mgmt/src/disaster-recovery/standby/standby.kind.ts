@@ -13,7 +13,6 @@ export const standbyKind = defineKind({
   name: 'standby-vms',
   noun: 'standby VM',
   scope: 'owner',
-  since: 2,
   restore: { never: 'Its disks are lost with its site, and its source may have changed since.' },
   config: StandbyVmConfig,
   protects: 'replica',
@@ -53,7 +52,6 @@ const Held = z.strictObject({
   networks: z.array(z.strictObject({ id: Id, name: z.string() })),
   disks: z.array(HeldDisk),
   writtenBytes: z.number(),
-  // The following fields require level 3.
   source: HeldSource.optional(),
   excludedDisks: z.array(z.string()).optional(),
 })
@@ -63,7 +61,6 @@ export type Held = z.infer<typeof Held>
 const FormerVm = z.strictObject({
   projectId: Id.optional(),
   config: VmConfig,
-  // Requires level 4.
   lists: z.array(VmListing).optional(),
 })
 export type FormerVm = z.infer<typeof FormerVm>
@@ -79,15 +76,14 @@ const StandbyState = z.strictObject({
   /** Why the last update failed. */
   error: z.string().nullable(),
   lastTest: StandbyVmTestResult.nullable(),
-  // The following fields require level 3.
   /** Volumes of a replica that no commit has yet. They stay when a transfer fails, so that the next one resumes. */
   incoming: z.array(HeldDisk).optional(),
   formerVm: FormerVm.optional(),
-  /** When the source deleted its replication. Requires level 4. */
+  /** When the source deleted its replication. */
   abandonedAt: Timestamp.optional(),
-  /** Why the cycles of a replica are refused for lack of space. Requires level 4. */
+  /** Why the cycles of a replica are refused for lack of space. */
   refusal: z.string().nullable().optional(),
-  /** The spare volumes that have keys for its logs. Requires level 4. */
+  /** The spare volumes that have keys for its logs. */
   keyVolumeIds: z.array(Id).optional(),
   /** When a failover to the newest state left it behind with its points, which end after their hours. Requires level 5. */
   failedOverAt: Timestamp.optional(),

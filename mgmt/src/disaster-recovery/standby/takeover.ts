@@ -39,7 +39,6 @@ export async function recordingTakeover(
   { vmId, attempt, held }: { vmId: string; attempt: Attempt | undefined; held: Held },
   promote: () => Promise<void>,
 ): Promise<void> {
-  if (context.core.level.current() < 3) return await promote()
   const { contents, backupTime: stateTime } = held
   // A replica with a damaged log goes back to an earlier state.
   if (attempt && stateTime < attempt.offSince)
@@ -47,7 +46,7 @@ export async function recordingTakeover(
   const parsed = parseContents(contents)
   const claim = await context.ports.recovery.prepareClaim(identityOf(parsed), standby)
   const vm = { vmId, hasAgent: parsed.hasAgent, stateTime }
-  const mayReturn = standby.config.replication?.siteId && context.core.level.current() >= 4
+  const mayReturn = standby.config.replication?.siteId
   const outcome = { vm, ...(claim && { claim }), ...(mayReturn && { settings: TargetSettings.parse(standby.config) }) }
   await takeoverStore(context.core).promote(standby, attempt?.id ?? null, outcome)
   await promote().finally(() => settleTakeover(context, standby.id))

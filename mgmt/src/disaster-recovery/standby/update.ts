@@ -154,7 +154,7 @@ export async function update(
   }: { backupId: string; time: string; sinceId: string | undefined; source: HeldSource | undefined },
   task: TaskContext,
 ): Promise<void> {
-  const { core, standbys, ports } = context
+  const { standbys, ports } = context
   const { readContents, withExport, explainUnreadable } = context.vms.backups
   const { backupTargetId: targetId, bandwidthMiBps } = standby.config
   const { held: before } = await standbys.get(standby)
@@ -211,7 +211,8 @@ export async function update(
       networks: [...networkIds].map(id => ({ id, name: contents.networks[id] ?? id })),
       disks: plans.map(({ id, volumeId, sizeBytes, overlay }) => ({ id, volumeId, sizeBytes, overlay })),
       writtenBytes,
-      ...(core.level.current() >= 3 && { source, excludedDisks: contents.excludedDisks?.map(({ name }) => name) }),
+      source,
+      excludedDisks: contents.excludedDisks?.map(({ name }) => name),
     }
     const spareVolumeIds = volumeIdsOf(before).filter(id => !volumeIdsOf(held).includes(id))
     await standbys.change(standby, { held, spareVolumeIds })

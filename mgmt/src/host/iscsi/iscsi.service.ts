@@ -6,7 +6,6 @@ import type { PoolPort } from '../../storage/storage.port.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
 import type { IscsiDriver, Session } from './iscsi.driver.ts'
-import { requireLevelFor } from './iscsi.level.ts'
 import { keepConnected } from './iscsi.reconnect.ts'
 import { connectionState, parsePortal, poolOn, portalText, usablePortals, usedText } from './iscsi.rules.ts'
 import type {
@@ -65,7 +64,7 @@ function viewOf({ id, config }: StoredTarget, sessions: readonly Session[], prob
 }
 
 export function createIscsiService(
-  core: Pick<Core, 'hostStore' | 'level' | 'tasks' | 'workers' | 'log'>,
+  core: Pick<Core, 'hostStore' | 'tasks' | 'workers' | 'log'>,
   driver: IscsiDriver,
   hosts: HostPort,
   storage: () => Pick<PoolPort, 'poolsOnDisks'>,
@@ -131,7 +130,6 @@ export function createIscsiService(
 
     async connect(hostId, { target, portals, chap }, requestor, { keep = false } = {}) {
       requireHost(hosts, hostId)
-      requireLevelFor(core.level, target, chap)
       const before = (await store.list(hostId)).find(({ config }) => config.target === target)
       const id = before?.id ?? newId()
       const config: TargetConfig = {

@@ -9,7 +9,6 @@ import type { Task } from '../../core/tasks/task.schema.ts'
 import type { TaskContext } from '../../core/tasks/task-engine.ts'
 import { whenUnlocked } from '../../core/tasks/when-unlocked.ts'
 import type { HostPort } from '../overview/host.port.ts'
-import { requireLevelFor } from './iscsi.level.ts'
 import { type ClusterIscsi, type ConnectTarget, DisconnectCheck, HostIscsi, type SharedTarget } from './iscsi.schema.ts'
 import type { IscsiService } from './iscsi.service.ts'
 import { followedStore, sharedStore } from './shared.store.ts'
@@ -38,7 +37,7 @@ async function succeeded(core: Pick<Core, 'tasks'>, { id }: Task): Promise<void>
 }
 
 export function createSharedTargets(
-  core: Pick<Core, 'store' | 'hostStore' | 'level' | 'roles' | 'tasks' | 'workers' | 'log' | 'hostId'>,
+  core: Pick<Core, 'store' | 'hostStore' | 'roles' | 'tasks' | 'workers' | 'log' | 'hostId'>,
   own: Pick<IscsiService, 'get' | 'connect' | 'disconnect' | 'whyInUse'>,
   hosts: HostPort,
   peers: () => MemberPort,
@@ -205,8 +204,7 @@ export function createSharedTargets(
     close: workers.close,
 
     async connect(wanted, requestor) {
-      const { target, chap } = wanted
-      requireLevelFor(core.level, target, chap)
+      const { target } = wanted
       // Hosts that add the same target at once then write the same record.
       const id = (await stored(target))?.id ?? idFromName(`iscsi ${target}`)
       const spec = { kind: 'cluster.connect-iscsi', title: `Connect all hosts to ${target}`, requestor: requestor.name }

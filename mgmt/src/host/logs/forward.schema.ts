@@ -28,7 +28,7 @@ export const ForwardConfig = z
       .max(65_535)
       .default(SYSLOG_TLS)
       .meta({ description: '6514 is reserved for TLS: with `tcp` and `udp`, it becomes 514' }),
-    protocol: SyslogProtocol.optional().meta({ description: '`tls` when absent; the others require level 3' }),
+    protocol: SyslogProtocol.optional().meta({ description: '`tls` when absent' }),
     priority: z
       .number()
       .int()

@@ -29,7 +29,7 @@ const invalid = (details: Record<string, string>) =>
 
 /** Forwards the journals of the hosts. */
 export function createForwardService(
-  core: Pick<Core, 'hostStore' | 'workers' | 'events' | 'log' | 'level'>,
+  core: Pick<Core, 'hostStore' | 'workers' | 'events' | 'log'>,
   logs: LogDriver,
   driver: ForwardDriver,
   hosts: HostPort,
@@ -89,7 +89,6 @@ export function createForwardService(
     async set(hostId, config, ifRevision) {
       requireHost(hosts, hostId)
       check(config)
-      if (config.protocol !== undefined) core.level.require(3, 'Syslog without TLS')
       return await inTurn(async () => {
         const { revision } = await read(hostId)
         ifRevision(revision)

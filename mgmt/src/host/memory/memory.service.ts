@@ -111,7 +111,6 @@ export function createMemoryService(
 
     get,
     async change(update, ifRevision) {
-      core.level.require(4, 'Changing the memory settings')
       const value = MemorySettings.parse({ ...(await get()).settings, ...update })
       const revision = await record.put(value, ifRevision)
       if (revision === undefined) throw changedMeanwhile()

@@ -6,7 +6,6 @@ export const nvmeSubsystemKind = defineKind({
   name: 'nvme-subsystems',
   noun: 'NVMe subsystem',
   scope: 'shared',
-  since: 2,
   restore: 'infrastructure',
   config: NvmeSubsystemConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },

@@ -8,7 +8,6 @@ import { type StoredUps, upsRecord } from './ups.kind.ts'
 import { decide, observe, type Supply } from './ups.rules.ts'
 import { type HostUps, UpsUpdate } from './ups.schema.ts'
 
-const LEVEL = 3
 const POLL_MS = { normal: 5_000, inOutage: 1_000 }
 const NONE: StoredUps = { ...UpsUpdate.parse({ devices: [] }), password: '' }
 
@@ -105,7 +104,6 @@ export function createUpsService(context: OutageContext, connect: (target: NutTa
     /** Responds with a first reading, so that a mistake shows at once. */
     async set(hostId: string, wanted: UpsUpdate, ifRevision: (revision: number) => void): Promise<HostUps> {
       const host = require(hostId)
-      core.level.require(LEVEL, 'Following a UPS')
       ifRevision(host.revision)
       const settings = toStore(wanted, host.settings)
       const revision = await records.put(hostId, settings)

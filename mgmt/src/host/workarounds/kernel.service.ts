@@ -96,7 +96,6 @@ export function createKernelService(
     set: (hostId, update, ifRevision) =>
       inTurn(async () => {
         ifRevision((await get(hostId)).revision)
-        core.level.require(3, 'Changing kernel settings')
         changes.requireNone(hostId)
         if (hosts.get(hostId).host.state.live)
           throw new ApiError(

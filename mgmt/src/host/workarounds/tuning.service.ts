@@ -87,7 +87,6 @@ export function createTuningService(
     },
 
     async change(hostId, { config, confirmWithinSeconds }, requestor) {
-      core.level.require(3, 'Tuning network interfaces')
       changes.requireNone(hostId)
       const interfaces = await present(hostId)
       for (const [index, wanted] of config.interfaces.entries()) {

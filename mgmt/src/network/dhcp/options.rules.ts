@@ -7,9 +7,6 @@ export interface DhcpOptions {
   readonly bootServer?: string | undefined
 }
 
-export const hasDhcpOptions = ({ domain, searchDomains, bootFile, bootServer }: DhcpOptions): boolean =>
-  (domain ?? searchDomains ?? bootFile ?? bootServer) !== undefined
-
 /** Guests that get a search list no longer search their own domain, so that comes first. */
 export const searchListOf = ({ domain, searchDomains = [] }: DhcpOptions): string[] => [
   ...new Set([domain ?? [], searchDomains].flat()),

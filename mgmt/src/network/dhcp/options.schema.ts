@@ -14,7 +14,7 @@ const Domain = z
   .max(MAX_DOMAIN_LENGTH)
   .regex(/^\w[\w-]{0,62}(\.\w[\w-]{0,62})*$/, 'enter a domain, such as corp.example')
 
-/** What DHCP tells guests besides their addresses. All require level 3. `mark` says who may set them. */
+/** What DHCP tells guests besides their addresses. `mark` says who may set them. */
 export const dhcpOptionFields = (mark: <T extends z.ZodType>(schema: T) => T) => ({
   domain: mark(Domain.optional()).meta({ description: 'the DNS domain of guests, sent by DHCP' }),
   searchDomains: mark(

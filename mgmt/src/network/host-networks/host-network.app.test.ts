@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Change } from '../../host/changes/change.schema.ts'
-import { type ApiClient, apiClient, setLevel } from '../../testing/api-client.ts'
+import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestHost, testCluster } from '../../testing/cluster.ts'
 import { uplinkBridgeOf } from './devices.rules.ts'
 import type { HostNetworkOverview } from './host-network.schema.ts'
@@ -65,12 +65,6 @@ describe('the host networks of a cluster', () => {
   }
   const untilBravoUses = (address: string) =>
     vi.waitFor(() => expect(bravo.deps.features.hostNetworks.service.addresses()).toContain(address), SOON)
-
-  it('need feature level 2', async () => {
-    setLevel(alpha, 1)
-    expect(await refusal(api.send('PUT', PATH, { config: configWith('10.30.0.12') }))).toContain('feature level 2')
-    setLevel(alpha, 2)
-  })
 
   it('are pending on all hosts, and block other changes, until they are confirmed', async () => {
     const id = await propose(configWith('10.30.0.12'))

@@ -32,7 +32,7 @@ export type Uplink = z.infer<typeof Uplink>
 export const HostNetworkPurpose = z.enum(['storage', 'migration', 'cluster', 'overlay'])
 export type HostNetworkPurpose = z.infer<typeof HostNetworkPurpose>
 
-/** Leads to storage behind a router. It requires level 3. */
+/** Leads to storage behind a router. */
 export const HostNetworkRoute = z.strictObject({
   destination: z
     .string()

@@ -98,9 +98,6 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
     },
 
     async change({ config, confirmWithinSeconds }, checkRevision, requestor) {
-      core.level.check(2, 'A host network')
-      const hasRoutes = config.networks.some(({ routes }) => routes !== undefined)
-      if (hasRoutes) core.level.check(3, 'A route in a host network')
       const { value, revision } = await store.get()
       if (value.trial !== undefined && value.trial.id === local.trial()?.id)
         throw new ApiError('illegal_state', 'A change of host networks is pending. Confirm or revert it first.')
@@ -122,8 +119,6 @@ export function createHostNetworkService(core: Core, driver: HostNetworkDriver, 
       )
       const issues = configIssues(config, { before: value.config, hosts: states, guestSubnets })
       if (issues.length > 0) throw invalid(issues.map(({ path, message }) => ({ path: `config.${path}`, message })))
-      core.level.require(2, 'A host network')
-      if (hasRoutes) core.level.require(3, 'A route in a host network')
       const hostIds = states.map(({ hostId }) => hostId)
       const wanted: WantedTrial = {
         trial: { id: newId(), config, hostIds, seconds: APPLY_SECONDS + confirmWithinSeconds },

@@ -7,7 +7,6 @@ export const routerKind = defineKind({
   noun: 'router',
   // A host that left with a copy would use the same external addresses as the cluster.
   scope: 'cluster',
-  since: 2,
   restore: 'on-request',
   config: RouterConfig,
   permissions: { read: 'networks:read', write: 'networks:write' },

@@ -23,13 +23,6 @@ import { checkVpnOnRouter } from './vpn/vpn.rules.ts'
 /** Each one with an uplink is a bridge on every host, and a process every two seconds on one of them. */
 const LIMIT = { max: 32, advice: 'Delete one, or connect more networks to each.' }
 
-function requireLevelFor({ uplink, floatingIps, portForwards, loadBalancers }: RouterConfig, { level }: Core): void {
-  if (uplink?.nat !== undefined) level.require(3, 'The NAT setting of an uplink')
-  if (floatingIps.some(({ targetAddress }) => targetAddress)) level.require(3, 'A floating IP for a virtual address')
-  if (portForwards.some(({ lastPort }) => lastPort !== undefined)) level.require(3, 'A forward of a range of ports')
-  if (loadBalancers.some(({ sessionAffinity }) => sessionAffinity !== undefined)) level.require(3, 'Session affinity')
-}
-
 /** The VPN follows the external address, but the peers that connect to it have the former one in their configuration. */
 function lostPeers({ id, name, config }: StoredVpn, before: RouterConfig, next: RouterConfig): Loss[] {
   const [from, to] = [before, next].map(({ uplink }) => uplink && externalAddressOf(uplink))
@@ -54,7 +47,6 @@ export function createRouterService(
     limit: LIMIT,
 
     async check(next, before) {
-      requireLevelFor(next.config, core)
       const others = (await readKind(core.store, routerKind).list()).filter(({ id }) => id !== next.id)
       const overlays = await overlay.networks()
       if (before === undefined && [...others, ...overlays].some(({ id }) => tunnelKeyOf(id) === tunnelKeyOf(next.id)))

@@ -58,8 +58,7 @@ export function createRoutingService(
   const findings = async () => ({
     networkIds: await usableNetworks(),
     healthy: monitor.healthy(),
-    // Hosts of an earlier version would ignore it, and hand a gateway back at once.
-    ...(core.level.current() >= 3 && { tunnels: networks.ovn.tunnels() }),
+    tunnels: networks.ovn.tunnels(),
   })
   const vmHostsOf = (routerId: string) =>
     (networks.ovn.routers()?.find(({ id }) => id === routerId)?.networks ?? []).flatMap(({ ports }) =>

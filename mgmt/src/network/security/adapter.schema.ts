@@ -13,7 +13,6 @@ export const AdapterAddress = z
   .overwrite(normalised)
   .refine(isAddress, 'enter an address such as 10.0.0.5 or 2001:db8::5')
 
-/** A subnet requires level 3. */
 export const DeclaredAddress = z
   .string()
   .max(64)

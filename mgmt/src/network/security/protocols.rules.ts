@@ -18,5 +18,5 @@ export const protocolNumber = (protocol: string): number =>
 
 export const hasPorts = (protocol: string): protocol is 'tcp' | 'udp' => protocol === 'tcp' || protocol === 'udp'
 
-/** The protocols that versions of feature level 2 know. */
+/** The protocols that OVN has names for. */
 export const isBasicProtocol = (protocol: string): boolean => ['any', 'tcp', 'udp', 'icmp'].includes(protocol)

@@ -6,8 +6,6 @@ export const securityGroupKind = defineKind({
   name: 'security-groups',
   noun: 'security group',
   scope: 'shared',
-  // A host of level 1 would start the members without a filter.
-  since: 2,
   restore: 'preselected',
   config: SecurityGroupConfig,
   inProjects: true,

@@ -21,7 +21,6 @@ const Cidr = z
   .overwrite(text => normalCidr(text) ?? text)
   .refine(text => normalCidr(text) !== undefined, 'enter an address or a subnet, such as 10.0.0.0/24 or 2001:db8::/32')
 
-/** Others than `any`, `tcp`, `udp` and `icmp` require level 3. */
 export const IpProtocol = z
   .string()
   .overwrite(text => normalProtocol(text) ?? text)

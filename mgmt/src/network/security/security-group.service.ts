@@ -6,7 +6,6 @@ import { vmKind } from '../../vms/vm.kind.ts'
 import { networkRecords } from '../network.store.ts'
 import { checkMandatory } from './mandatory.rules.ts'
 import { canFilter, type Group, isInGroup, trunkRefusal } from './membership.rules.ts'
-import { isBasicProtocol } from './protocols.rules.ts'
 import { securityGroupKind } from './security-group.kind.ts'
 import type { SecurityGroup, SecurityRule } from './security-group.schema.ts'
 
@@ -43,11 +42,6 @@ export function createSecurityGroupService(core: Core) {
     limit: LIMIT,
     async check(next, before) {
       checkMandatory(next, before)
-      if (next.config.mandatory) core.level.require(3, 'A mandatory security group')
-      if (next.config.rules.some(({ action, priority }) => (action ?? priority) !== undefined))
-        core.level.require(3, 'The action or priority of a rule')
-      if (!next.config.rules.every(({ protocol }) => isBasicProtocol(protocol)))
-        core.level.require(3, 'A rule for another protocol than TCP, UDP or ICMP')
       await refuseTrunks(next)
     },
     async view(groups): Promise<SecurityGroup[]> {

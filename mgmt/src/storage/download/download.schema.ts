@@ -65,7 +65,7 @@ export const DownloadSettings = z.strictObject({
     .boolean()
     .meta({ description: 'allows downloads from private networks, from this host, and from metadata services' }),
   cloudImages: Catalogue.optional().meta({
-    description: 'replaces the built-in catalogue unless it is empty; unchanged when absent. Requires level 4',
+    description: 'replaces the built-in catalogue unless it is empty; unchanged when absent',
   }),
 })
 export type DownloadSettings = z.infer<typeof DownloadSettings>

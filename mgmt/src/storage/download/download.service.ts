@@ -185,7 +185,6 @@ export function createDownloadService(
       return cloudImages.length > 0 ? cloudImages : [...CLOUD_IMAGES]
     },
     async change(wanted, revision) {
-      if (wanted.cloudImages) core.level.require(4, 'A catalogue of cloud images')
       const settings = { ...(await readSettings()).settings, ...wanted }
       if ((await stored.put(settings, revision)) === undefined) throw changedMeanwhile()
       return settings

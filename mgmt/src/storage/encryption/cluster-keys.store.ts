@@ -4,7 +4,6 @@ import { openRecords } from '../../core/kinds/record-store.ts'
 import type { Store } from '../../core/store/store.ts'
 import type { HostKeys } from './host-keys.ts'
 
-/** Since feature level 4. */
 const keyRecord = defineRecord({
   key: 'settings/pool-key-',
   schema: z.strictObject({ key: z.string() }),

@@ -179,8 +179,8 @@ export function createImageService(context: StorageContext): ImageService {
         description,
         uploadId: upload.id,
         ...found,
-        ...(label && core.level.current() >= 3 && { label }),
-        ...(sourceUrl && core.level.current() >= 4 && { sourceUrl }),
+        ...(label && { label }),
+        ...(sourceUrl && { sourceUrl }),
       }
       const record = await images.create({
         id: imageId,

@@ -1,6 +1,8 @@
-import { Readable } from 'node:stream'
+import { duplexPair } from 'node:stream'
 import { expect, it } from 'vitest'
+import { readLine } from '../../core/lib/read-line.ts'
 import { testStorage } from '../../testing/storage.ts'
+import { line, Reply, transferPath } from './transfer.rules.ts'
 
 const MIB = 1024 * 1024
 const who = { name: 'tester' }
@@ -11,29 +13,38 @@ it('accepts only volumes that are being moved to the pool, and only complete one
   const { task, volumeId } = await t.storage.volumes.create(input, who)
   await t.core.tasks.wait(task.id)
   const poolId = t.storage.pools.localId()
-  const receive = (sentBytes: number) =>
-    t.storage.transfers.receive(poolId, volumeId, MIB, Readable.from([Buffer.alloc(sentBytes)]))
-  await expect(receive(MIB)).rejects.toThrow('This volume is not being moved to this pool.')
+  /** The source host fails to fill a file that is not to stay empty. */
+  const receive = async (isEmpty = true) => {
+    const [source, target] = duplexPair()
+    t.storage.transfers.serve(target, { hostId: t.core.hostId, path: transferPath(volumeId, poolId) })
+    await readLine(source)
+    source.write(line({ sizeBytes: 8 * MIB, dataBytes: MIB, isEmpty }))
+    if (!isEmpty) source.end(await readLine(source).then(() => line({ isComplete: false })))
+    const { error, stored } = Reply.parse(JSON.parse(await readLine(source)))
+    if (error !== undefined) throw new Error(error.message)
+    return stored
+  }
+  await expect(receive()).rejects.toThrow('This volume is not being moved to this pool.')
 
   const elsewhere = { poolId: volumeId, leftIn: { poolId, next: { path: '', format: 'qcow2' as const } } }
   await t.records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, ...elsewhere } }))
   await t.pool.deleteVolume({ id: volumeId })
-  await expect(receive(MIB - 1)).rejects.toThrow('The connection between the hosts was interrupted.')
+  await expect(receive(false)).rejects.toThrow('The connection between the hosts was interrupted.')
   expect([await t.pool.listVolumeIds(), await t.pool.listUploadIds()]).toEqual([[], []])
 
-  // Cancelled after the last byte was sent, and before it is a volume here.
-  const copy = t.pool.copyToVolume
-  t.pool.copyToVolume = async (...args) => {
-    await expect(receive(MIB)).rejects.toThrow('An earlier copy')
+  // Cancelled while its file is being created here.
+  const create = t.pool.createVolume
+  t.pool.createVolume = async (...args) => {
+    await expect(receive()).rejects.toThrow('An earlier copy')
     await t.records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, leftIn: { poolId } } }))
-    await copy.apply(t.pool, args)
+    await create.apply(t.pool, args)
   }
-  await expect(receive(MIB)).rejects.toThrow('not being moved')
+  await expect(receive()).rejects.toThrow('not being moved')
   expect([await t.pool.listVolumeIds(), await t.pool.listUploadIds()]).toEqual([[], []])
 
-  t.pool.copyToVolume = copy
+  t.pool.createVolume = create
   await t.records.volumes.update(volumeId, ({ config }) => ({ config: { ...config, ...elsewhere } }))
-  expect(await receive(MIB)).toMatchObject({ sizeBytes: 8 * MIB, file: { format: 'qcow2' } })
+  expect(await receive()).toMatchObject({ sizeBytes: 8 * MIB, file: { format: 'qcow2' } })
   const ending = new AbortController()
   const watching = t.storage.moves.watchSpace(poolId, ending.signal)
   ending.abort()

@@ -4,7 +4,7 @@ import { z } from 'zod'
 export const Mirrored = z
   .literal(true)
   .optional()
-  .meta({ description: 'each pair of disks holds the same data (RAID 1); requires feature level 4' })
+  .meta({ description: 'each pair of disks holds the same data (RAID 1)' })
 
 export const PoolMirror = z.strictObject({
   status: z.enum(['healthy', 'degraded', 'rebuilding']),

@@ -7,7 +7,7 @@ import { changedMeanwhile } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
 import { refuseMismatch } from '../encryption/encryption.rules.ts'
-import { formerPoolOf, isEncrypted, isMirrored } from '../encryption/source.rules.ts'
+import { formerPoolOf } from '../encryption/source.rules.ts'
 import { refuseWithFencing } from '../fencing/fences.ts'
 import { createPoolRecovery } from '../recovery/pool.recovery.ts'
 import { refOf, refuseLocked, refuseUsed, type StorageContext } from '../storage.context.ts'
@@ -148,10 +148,7 @@ export function createPoolChanges(context: StorageContext, types: PoolTypes, pee
   }
   const announce = (input: PoolCreate): Promise<StoredPool> => {
     const { name, description, source } = input
-    if (isMirrored(source)) core.level.require(4, 'A mirrored pool')
-    if (isEncrypted(source) && typeOf(source).shared) core.level.require(4, 'An encrypted shared pool')
     refuseMismatch(source, input.passphrase, input.unlockAutomatically)
-    if (source.type === 'ceph' && source.copies === 4) core.level.check(3, 'A pool with four copies')
     const otherIds = source.type === 'ceph' ? (source.otherHosts ?? []).map(({ hostId }) => hostId) : []
     const witnessId = [core.hostId, ...otherIds].find(core.roles.isWitness)
     if (witnessId !== undefined) throw refusedOnWitness(peers?.hostName(witnessId))

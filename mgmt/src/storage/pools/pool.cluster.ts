@@ -155,7 +155,6 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
     },
 
     async raiseCopies(id, copies, requestor) {
-      if (copies === 4) core.level.check(3, 'A pool with four copies')
       const pool = await open(id)
       const { name, type, record, source } = pool
       refuseCopies(name, await type.cluster(record, source), copies)
@@ -165,7 +164,6 @@ export function createPoolClusters(context: StorageContext, types: PoolTypes, pe
     },
 
     async changeNetwork(id, wanted, requestor) {
-      core.level.require(4, 'Ceph on a storage network')
       const pool = await open(id)
       const { name, type, record, source } = pool
       const state = await type.cluster(record, source)

@@ -18,21 +18,18 @@ export const withNetwork = ({ network: _, ...source }: CephSource, network: stri
  * witness of a pool that `hasWitness`. Throws `invalid_request` with the reason.
  */
 export async function chooseNetwork(
-  { store, roles, level, hostId }: Pick<Core, 'store' | 'roles' | 'level' | 'hostId'>,
+  { store, roles, hostId }: Pick<Core, 'store' | 'roles' | 'hostId'>,
   peers: PoolPeers | undefined,
   wanted: string | null | undefined,
   hasWitness: boolean,
 ): Promise<string | null> {
-  if (wanted === null || (wanted === undefined && level.current() < 4)) return null
+  if (wanted === null) return null
   const ids = peers?.hostIds() ?? [hostId]
   const hosts = ids
     .filter(id => hasWitness || !roles.isWitness(id))
     .map(id => ({ id, name: peers?.hostName(id) ?? 'This host' }))
   const networks = await cephNetworkStore(store).lasting(ids)
-  if (wanted !== undefined) level.check(4, 'Ceph on a storage network')
-  const name = wanted === undefined ? presetNetwork(networks, hosts) : requireNetwork(networks, wanted, hosts).name
-  if (name !== null) level.require(4, 'Ceph on a storage network')
-  return name
+  return wanted === undefined ? presetNetwork(networks, hosts) : requireNetwork(networks, wanted, hosts).name
 }
 
 /** Throws `illegal_state` while a VM of any host has a volume of the pool open. */

@@ -5,10 +5,8 @@ import { transact } from '../../core/kinds/transaction.ts'
 import { inTurns } from '../../core/lib/in-turn.ts'
 import { usedBy } from '../../core/quotas/allocations.ts'
 import { quotaRecordOf, storageClaimRecord } from '../../core/quotas/quota.kind.ts'
-import { checkQuota } from '../../core/quotas/within-quota.ts'
 import type { StorageRecords } from '../storage.store.ts'
 
-const LEVEL = 3
 const GIB = 2 ** 30
 const RENEW_MS = 3_600_000
 const LIFETIME_MS = 3 * RENEW_MS
@@ -35,12 +33,8 @@ export function createStorageClaims(core: Core, uploads: StorageRecords['uploads
   const inTurn = inTurns()
   let wake = () => {}
 
-  const isRecorded = () => core.level.current() >= LEVEL
   const limitOf = async (projectId: string) =>
     (await openRecords(store, quotaRecordOf(projectId)).get(projectId))?.value.storageGiB ?? null
-  /** What `usedBy` does not know of. */
-  const unrecordedBytes = (projectId: string) =>
-    isRecorded() ? 0 : claims.values().reduce((sum, each) => sum + (each.projectId === projectId ? each.bytes : 0), 0)
   const recordOf = ({ projectId, bytes }: Claim) => {
     const expiresAt = new Date(Date.now() + LIFETIME_MS).toISOString()
     return { projectId, hostId: core.hostId, bytes, expiresAt }
@@ -49,18 +43,13 @@ export function createStorageClaims(core: Core, uploads: StorageRecords['uploads
   const commit = async (id: string, claim: Claim, addedBytes: number) => {
     const { projectId } = claim
     if ((await limitOf(projectId)) === null) return
-    if (isRecorded()) {
-      const allocations = [{ projectId, amounts: { storageGiB: addedBytes / GIB } }]
-      await transact(store, [records.putting(id, recordOf(claim)), () => ({ allocations })])
-    } else if (addedBytes > 0) {
-      await checkQuota(store, claim, { storageGiB: (unrecordedBytes(projectId) + addedBytes) / GIB })
-    }
+    const allocations = [{ projectId, amounts: { storageGiB: addedBytes / GIB } }]
+    await transact(store, [records.putting(id, recordOf(claim)), () => ({ allocations })])
   }
 
   const synchronise = async () => {
     for (const [id, { isUpload, since }] of claims)
       if (isUpload && Date.now() - since > GRACE_MS && !(await uploads.has(id))) claims.delete(id)
-    if (!isRecorded()) return
     for (const { id, value } of await records.listReadable()) {
       const isOver = value.hostId === core.hostId ? !claims.has(id) : Date.parse(value.expiresAt) < Date.now()
       if (isOver) await records.delete(id)
@@ -94,7 +83,7 @@ export function createStorageClaims(core: Core, uploads: StorageRecords['uploads
       const limitGiB = await limitOf(projectId)
       if (limitGiB === null) return undefined
       const { storageGiB } = await usedBy(store, projectId, ['storageGiB'])
-      return { limitGiB, usedGiB: storageGiB + unrecordedBytes(projectId) / GIB }
+      return { limitGiB, usedGiB: storageGiB }
     },
 
     /** Exports do not outlast the service, and a download without a length claims its bytes when it is resumed. */

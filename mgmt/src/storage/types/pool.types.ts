@@ -136,7 +136,6 @@ export type PoolTypes = { [Type in PoolSource['type']]?: PoolType<Extract<PoolSo
 
 /** The parts of the host that types of pools use. */
 export interface PoolTypeOptions extends Partial<RegistrationPort & NeighbourPort>, Pick<Core, 'roles'> {
-  level: Pick<Core['level'], 'current'>
   hostId: string
   store: Store
   log: Pick<Core['log'], 'warn'>

@@ -62,13 +62,12 @@ export function createLayerService(context: StorageContext): LayerPort {
     const { record, driver } = await open(volumeId)
     const file = base ?? driver.currentFile(record)
     const depth = (await driver.volumeInfo({ id: volumeId, config: { file } }))?.files.length ?? 0
-    const { max, belowLevel4 } = LIMITS.backingFiles
+    const max = LIMITS.backingFiles
     if (depth > max)
       throw new ApiError(
         'illegal_state',
         `A disk can have at most ${max} backing files: one for each snapshot, including those that a linked clone is based on. Delete snapshots, or create a full clone from one.`,
       )
-    if (depth > belowLevel4) core.level.require(4, `A disk with more than ${belowLevel4} backing files (snapshots)`)
   }
   return {
     sizeOf,
@@ -169,10 +168,7 @@ export function createLayerService(context: StorageContext): LayerPort {
     },
     async shrink(volumeId, file) {
       const { record, driver, layers } = await open(volumeId)
-      // Hosts of level 1 do not enlarge such a file before they rebase it.
-      if (layers.shrink === undefined || core.level.current() < 2) return
-      if (file.path === driver.currentFile(record).path) return
-      core.level.require(2, 'Shrinking a snapshot')
+      if (layers.shrink === undefined || file.path === driver.currentFile(record).path) return
       await layers.shrink(file)
     },
     clonesOf: async volumeId => builtOn(await (await open(volumeId)).layers.list(), volumeId),

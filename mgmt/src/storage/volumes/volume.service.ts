@@ -142,9 +142,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
     return image
   }
 
-  /** A host of level 1 would drop it. */
-  const originOf = (image: StoredImage | undefined) =>
-    image && core.level.current() >= 2 && { sourceImageId: shownImage(images, image.id) }
+  const originOf = (image: StoredImage | undefined) => image && { sourceImageId: shownImage(images, image.id) }
 
   /** QEMU cannot allocate space in advance for a disk that it enlarges while its VM runs. */
   const checkThickGrowth = async ({ id, name, config }: StoredVolume, sizeBytes: number) => {

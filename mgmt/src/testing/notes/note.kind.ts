@@ -5,7 +5,7 @@ export const noteKind = defineKind({
   name: 'notes',
   noun: 'note',
   scope: 'owner',
-  since: 2,
+  since: 5,
   restore: 'preselected',
   config: NoteConfig,
   permissions: { read: 'vms:read', write: 'vms:write' },

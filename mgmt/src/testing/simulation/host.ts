@@ -59,10 +59,11 @@ export interface SimulatedService {
   join(admission: Awaited<ReturnType<LocalActions['admission']>>): Promise<void>
 }
 
-export async function startService(machine: Machine, level: number): Promise<SimulatedService> {
+export async function startService(machine: Machine): Promise<SimulatedService> {
   const { id: hostId, name, address, directory } = machine
   mkdirSync(directory, { recursive: true })
   const hostStore = openSqliteStore(join(directory, 'state.db'))
+  const level = SUPPORTED_LEVEL
   if ((await levelStore(hostStore).get()) === undefined) await levelStore(hostStore).put({ ...NO_RECORD, level })
   const store = exchangeableStore(hostStore)
   const local = await openLocalMember({

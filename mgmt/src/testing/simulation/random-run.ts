@@ -16,14 +16,12 @@ const SETTLE_MS = 300_000
  */
 export async function randomRun(seed: number, directory: string, trace: (text: string) => void): Promise<void> {
   const random = randomFrom(seed)
-  // Below level 4, a forced quorum does not record where it has branched off.
-  const level = seed % 4 === 0 ? 3 : 4
   const site = createSite({
     random,
     count: 2 + random.below(3),
     directory,
     trace,
-    startService: machine => startService(machine, level),
+    startService,
     ended: (machine): void => model.ended(machine),
   })
   const { machines, services, start, end, connect, attempt } = site

@@ -7,7 +7,6 @@ import type { RepositoryPort } from '../../backups/repository.port.ts'
 import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import { keyOf } from '../../core/kinds/keys.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
-import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import { withDeadline } from '../../core/lib/deadline.ts'
 import { storageRecords } from '../../storage/storage.store.ts'
 import { arrivalRecord } from '../../vms/failover/failover.kind.ts'
@@ -30,12 +29,9 @@ export class WalkCluster {
   readonly poolIds = { nas: '', san: '' }
   readonly root: string
   readonly repositories: RepositoryPort
-  /** The feature level of the services that start from now on. */
-  level: number
 
-  private constructor(root: string, level: number) {
+  private constructor(root: string) {
     this.root = root
-    this.level = level
     this.repositories = {
       engine: createSimBackupEngine({ root: join(root, 'backups') }),
       open: async path => ({
@@ -47,8 +43,8 @@ export class WalkCluster {
     }
   }
 
-  static async start(level = SUPPORTED_LEVEL): Promise<WalkCluster> {
-    const cluster = new WalkCluster(await mkdtemp(join(tmpdir(), 'lqx-walk-')), level)
+  static async start(): Promise<WalkCluster> {
+    const cluster = new WalkCluster(await mkdtemp(join(tmpdir(), 'lqx-walk-')))
     const { core, store, hosts, poolIds } = cluster
     const pool = { config: { type: 'directory', shared: true }, phase: 'ready', hostId: hosts[0].id } as const
     for (const name of ['nas', 'san'] as const)

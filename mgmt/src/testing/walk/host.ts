@@ -8,7 +8,6 @@ import { openSqliteStore } from '../../core/store/sqlite.ts'
 import type { Worker, Workers } from '../../core/workers/workers.ts'
 import { createSimPool } from '../../storage/driver/pool.driver.sim.ts'
 import { testCore } from '../core.ts'
-import { fixedLevel } from '../level.ts'
 import { type TestVmsOptions, testVms } from '../vms.ts'
 import type { WalkCluster } from './cluster.ts'
 import { walkHypervisor } from './hypervisor.ts'
@@ -93,7 +92,7 @@ export class WalkHost {
   }
 
   async startService(): Promise<void> {
-    const { store, root, streams, repositories, level } = this.cluster
+    const { store, root, streams, repositories } = this.cluster
     this.life = new AbortController()
     this.protections = createProtections(() => {})
     const poolIn = (name: string) => this.mortal(createSimPool({ root: join(root, name) }))
@@ -106,7 +105,6 @@ export class WalkHost {
         ...core,
         workers: this.notingWorkers(core.workers),
         hostStore: this.mortal(this.hostStore),
-        level: fixedLevel(level),
         hostId: this.id,
         owns: ({ hostId }) => hostId === this.id,
       },

@@ -20,7 +20,6 @@ import { withOwnIdentity } from '../devices/identity.ts'
 import { withCurrentSettings } from '../lifecycle/current-settings.rules.ts'
 import { undoCreate } from '../lifecycle/vm.create.ts'
 import { joiningGroupsOf } from '../lifecycle/vm.groups.ts'
-import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { planClone } from '../lifecycle/vm.plan.ts'
 import { amountsOfVm } from '../lifecycle/vm.quota.ts'
 import { runAlike } from '../lifecycle/vm.steps.ts'
@@ -112,12 +111,10 @@ export async function cloneVm(
     )
   await context.checks.pool(wanted.poolId)
   const { access } = wanted
-  requireLevelFor(context.core.level, { cloudInit: access })
   const cloudInit = source.cloudInit && access && (await withAccess(context.driver, source.cloudInit, access))
   const customise = await customisationOfClones(context, original, source, wanted)
   const { name, count, windows } = wanted
   if (windows) {
-    core.level.require(3, 'Customising a Windows clone')
     // The last clone has the longest name and the highest address.
     answersFor(windows, source, { name, count, index: count - 1 })
   }

@@ -121,7 +121,7 @@ export const StoredCloudInit = Form.extend({
   changedAt: Timestamp,
   /** The guest may have run: it keeps its SSH host keys when this is applied. */
   keepHostKeys: z.boolean(),
-  /** When a failover changed its networks, which the guest applies without the rest. Requires level 4. */
+  /** When a failover changed its networks, which the guest applies without the rest. */
   readdressedAt: Timestamp.optional(),
 })
 export type StoredCloudInit = z.infer<typeof StoredCloudInit>

@@ -35,12 +35,11 @@ export const DiskRemoval = z.enum(['keep-volume', 'delete-volume'])
 /** A disk as it is stored. */
 export const VmDisk = z.strictObject({
   id: refersTo('disks', Id),
-  // Requires level 2.
   name: DeviceName.optional(),
   volumeId: readOnly(Id),
   ...StoredBus.shape,
   limits: StoredDiskLimits.optional(),
-  // Requires level 3. Only stored when an import has kept it.
+  // Only stored when an import has kept it.
   serial: Serial,
   // Requires level 5. Read it with `wasAttached`.
   attached: Attached,
@@ -139,17 +138,13 @@ const FixedAddress = AdapterAddress.meta({
 /** A network adapter as it is stored. */
 export const VmNic = z.strictObject({
   id: refersTo('nics', Id),
-  // Requires level 2.
   name: DeviceName.optional(),
   networkId: Id,
   mac: readOnly(UnicastMac),
   ...StoredModel.shape,
   connected: open(z.boolean().optional()).meta({ description: 'false when its cable is unplugged' }),
-  // Requires level 2.
   addresses: open(Addresses).optional(),
-  // Requires level 2.
   fixedAddress: open(FixedAddress).optional(),
-  // Requires level 3.
   pciSlot: PciSlot,
 })
 export type VmNic = z.infer<typeof VmNic>

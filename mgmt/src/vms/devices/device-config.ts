@@ -6,7 +6,6 @@ import { newMac } from '../context/vm.checks.ts'
 import { burstProblem } from '../hardware/hardware.rules.ts'
 import type { DiskLimits } from '../hardware/hardware.schema.ts'
 import { underCeilingOf } from '../hardware/lowest-limits.rules.ts'
-import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { VmVerb } from '../vm.rules.ts'
 import type { VmConfig, VmShownConfig } from '../vm.schema.ts'
@@ -38,17 +37,11 @@ export function refuseChanged(current: object, given: object, advice: string, pa
   }
 }
 
-/** Throws when two of `devices` have the same name, or one has a name that is new and the level does not allow it. */
-export function checkNames(
-  { core }: Pick<VmContext, 'core'>,
-  noun: Noun,
-  devices: readonly Named[],
-  before: readonly Named[] = [],
-): void {
+/** Throws when two of `devices` have the same name. */
+export function checkNames(noun: Noun, devices: readonly Named[]): void {
   const seen = new Set<string>()
   for (const { name } of devices) {
     if (!name) continue
-    if (!before.some(device => device.name === name)) core.level.require(2, `Naming a ${noun}`)
     if (seen.has(name.toLowerCase()))
       throw new ApiError('name_taken', `The VM already has a ${noun} named "${name}". Choose another name.`, {
         details: { name },
@@ -190,17 +183,8 @@ export async function checkChangedDevices(
   next: VmConfig,
 ): Promise<void> {
   const { disks, nics } = record.config
-  checkNames(context, 'disk', next.disks, disks)
-  checkNames(context, 'network adapter', next.nics, nics)
-  requireLevelFor(context.core.level, {
-    disks: next.disks.flatMap((disk, index) =>
-      disk.controller === disks[index]?.controller ? [] : { bus: busOf(disk) },
-    ),
-    nics: next.nics.flatMap((nic, index) => (nic.emulates === nics[index]?.emulates ? [] : { model: modelOf(nic) })),
-  })
-  requireLevelFor(context.core.level, {
-    nics: next.nics.map(({ addresses, fixedAddress }) => ({ addresses, fixedAddress })),
-  })
+  checkNames('disk', next.disks)
+  checkNames('network adapter', next.nics)
   if (!isDeepStrictEqual(next.disks.map(busOf), disks.map(busOf))) context.checks.disks(next, next.disks.map(busOf))
   const claimsOf = (nic?: VmNic) => [nic?.networkId, nic?.addresses, nic?.fixedAddress]
   for (const [index, nic] of next.nics.entries())

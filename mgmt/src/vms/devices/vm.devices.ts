@@ -12,12 +12,11 @@ import { startLockOf } from '../context/vm.locks.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import { poolForNewDisk } from '../lifecycle/vm.default-pool.ts'
 import { redefine } from '../lifecycle/vm.edit.ts'
-import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import { refuseOriginal } from '../lifecycle/vm.original.ts'
 import { planAddDisk, planDisk, planRemoveDisk } from '../lifecycle/vm.plan.ts'
 import { newStorageGiB } from '../lifecycle/vm.quota.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
-import { setsCeilings, withCeilings, withDiskCeiling } from '../restrictions/ceilings.ts'
+import { withCeilings, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import { volumeName } from '../vm.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -53,14 +52,13 @@ export async function addDisk(context: Context, record: StoredVm, request: NewDi
   if (record.config.disks.length >= LIMITS.disks.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.disks.max} disks.`)
   const on = isOn(context, record)
-  requireLevelFor(context.core.level, { disks: [wanted] })
   if (on) refuseHotPlug(wanted.bus)
   context.checks.disks(record.config, [...record.config.disks.map(busOf), wanted.bus])
   const { disks } = record.config
-  checkNames(context, 'disk', [...disks, wanted], disks)
+  checkNames('disk', [...disks, wanted])
   await checkNewDisk(context, wanted)
   await checkQuota(context.core.store, record, { storageGiB: newStorageGiB(wanted) })
-  const settings = setsCeilings(context.core, by) ? withDiskCeiling(wanted) : wanted
+  const settings = !by.isMember ? withDiskCeiling(wanted) : wanted
   const disk = planDisk(settings, volumeName(record.name, disks.length + 1), newId())
   const { volumeId = newId(), poolId = context.tools.storage.localPoolId() } = wanted
   const added = { ...record.config, disks: [...disks, { id: disk.diskId, volumeId, bus: 'virtio' as const }] }
@@ -122,7 +120,7 @@ export async function updateDisk(
   if (!record.config.disks.some(disk => disk.id === diskId)) throw notFound('disk', diskId)
   return await updateDevices(context, record, config => {
     const next = { ...config, disks: config.disks.map(disk => (disk.id === diskId ? changedDisk(disk, change) : disk)) }
-    return setsCeilings(context.core, by) ? withCeilings(config, next) : next
+    return !by.isMember ? withCeilings(config, next) : next
   })
 }
 
@@ -162,8 +160,7 @@ export async function addNic(context: Context, record: StoredVm, wanted: NewNic)
   if (record.config.nics.length >= LIMITS.nics.max)
     throw new ApiError('illegal_state', `A VM has at most ${LIMITS.nics.max} network adapters.`)
   if (wanted.connected !== false) refuseSuperseded(context, record)
-  requireLevelFor(context.core.level, { nics: [wanted] })
-  checkNames(context, 'network adapter', [...record.config.nics, wanted], record.config.nics)
+  checkNames('network adapter', [...record.config.nics, wanted])
   const nic = await newNic(context, { projectId: record.projectId, nics: record.config.nics }, wanted)
   return await context.edit(record.id, ['editHardware'], 'a network adapter is being added', () =>
     redefine(context, record, current => ({ config: { ...current.config, nics: [...current.config.nics, nic] } })),

@@ -1,4 +1,3 @@
-import { FORCED_QUORUM_LEVEL } from '../../cluster/membership/forced-quorum.kind.ts'
 import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import type { Core } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
@@ -11,8 +10,8 @@ const KEPT = 1_000
 const BATCH = 50
 
 /** To be called before the record of a VM is deleted. It is idempotent. */
-export async function noteDeleted({ store, level }: Pick<Core, 'store' | 'level'>, vm: StoredVm): Promise<void> {
-  if (level.current() < FORCED_QUORUM_LEVEL || (await openRecords(store, memberRecord).ids()).length < 2) return
+export async function noteDeleted({ store }: Pick<Core, 'store'>, vm: StoredVm): Promise<void> {
+  if ((await openRecords(store, memberRecord).ids()).length < 2) return
   const notes = openRecords(store, deletedRecord)
   const isFull = (await notes.ids()).length >= KEPT + BATCH
   const oldest = isFull ? (await notes.listReadable()).sort((a, b) => a.revision - b.revision).slice(0, BATCH) : []

@@ -26,10 +26,6 @@ export interface FailoverContext extends GateContext, PowerContext, Pick<VmConte
   readonly verdictOn: Obstacles['verdictOn']
 }
 
-/** Hosts of a lower feature level ignore the records in `failover.kind.ts`. */
-export const LEVEL = 2
-export const hasLevel = ({ core }: Pick<VmContext, 'core'>): boolean => core.level.current() >= LEVEL
-
 export const isUnavailable = (error: unknown): boolean => error instanceof ApiError && error.code === 'unavailable'
 
 /** The condition that a VM has not been changed, nor given to another host. */

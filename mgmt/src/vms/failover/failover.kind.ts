@@ -3,7 +3,7 @@ import { Id, Timestamp } from '../../core/api/common.schema.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
 import { ScheduleHandover } from '../schedule/schedule.schema.ts'
 
-/** What high availability stores about each VM, by its id. Only hosts of feature level 2 observe these records. */
+/** What high availability stores about each VM, by its id. */
 
 /**
  * While this record exists, the host of the VM starts it only after a commit that sets `isOn`. So `isOn: false` proves
@@ -17,7 +17,7 @@ export const powerRecord = defineRecord({ key: 'settings/failover-power-', schem
 /** This host has lost its membership, and its former cluster may be running the VM or using its volumes. */
 export const disputedRecord = defineRecord({ key: 'settings/disputed-vm-', schema: z.strictObject({}), scope: 'host' })
 
-/** Both the cluster and a host that returned after a forced quorum had changed the VM. Requires level 4. */
+/** Both the cluster and a host that returned after a forced quorum had changed the VM. */
 export const conflictRecord = defineRecord({
   key: 'settings/failover-conflict-',
   schema: z.strictObject({ hostName: z.string() }),
@@ -26,7 +26,7 @@ export const conflictRecord = defineRecord({
 
 /**
  * The VM that was created at this time has been deleted. After a forced quorum, a host that still has the VM could not
- * tell otherwise whether the others have deleted it, or have never seen it. Requires level 4.
+ * tell otherwise whether the others have deleted it, or have never seen it.
  */
 export const deletedRecord = defineRecord({
   key: 'settings/deleted-vm-',
@@ -75,7 +75,7 @@ export const leftoverRecord = defineRecord({
   schema: z.strictObject({
     vmId: Id,
     hostId: Id,
-    /** Deleted snapshots whose saved states the host still has. Requires level 3. */
+    /** Deleted snapshots whose saved states the host still has. */
     snapshotIds: z.array(Id).optional(),
   }),
   scope: 'cluster',

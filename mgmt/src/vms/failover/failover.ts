@@ -3,7 +3,7 @@ import { afterAdoption } from '../migration/migration.plan.ts'
 import { migrationStore, ownerOf } from '../migration/migration.store.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
 import { isOff } from '../power/vm.power.ts'
-import { type FailoverContext, hasLevel } from './failover.context.ts'
+import type { FailoverContext } from './failover.context.ts'
 import type { FailoverPort } from './failover.port.ts'
 import type { Leftovers } from './leftovers.ts'
 import type { Reassignment } from './reassignment.ts'
@@ -74,7 +74,7 @@ export function createFailover(
     async takeOver(vmId, failed, fence) {
       const vm = records.find(vmId)
       if (vm?.hostId !== failed.id) return undefined
-      const steps = [() => ({ conditions: [fence] }), ...(hasLevel(context) ? [leftovers.noting(vmId, failed.id)] : [])]
+      const steps = [() => ({ conditions: [fence] }), leftovers.noting(vmId, failed.id)]
       try {
         return (await reassignment.reassign(vm, { failed, start: true }, steps)).name
       } catch (error) {

@@ -6,7 +6,7 @@ import type { StartGate } from '../context/start-gate.ts'
 import { migrationStore, ownerOf } from '../migration/migration.store.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type GateContext, hasLevel, isPortable, isUnavailable, LEVEL, unchanged } from './failover.context.ts'
+import { type GateContext, isPortable, isUnavailable, unchanged } from './failover.context.ts'
 import { powerRecord } from './failover.kind.ts'
 import { createOwnership, REFUSALS } from './ownership.ts'
 import { noteStarted } from './restart.store.ts'
@@ -30,11 +30,9 @@ export function createPowerStates(context: GateContext): PowerStates {
   const beingStarted = new Set<string>()
   const started = new Set<string>()
 
-  const activeGeneration = () => (hasLevel(context) ? context.protection.activeGeneration() : undefined)
-  const putting = (vmId: string, isOn: boolean, generation: number, ifRevision?: number) => {
-    core.level.require(LEVEL, 'Recovering the VMs of a failed host')
-    return states.putting(vmId, { isOn, generation }, ifRevision)
-  }
+  const activeGeneration = () => context.protection.activeGeneration()
+  const putting = (vmId: string, isOn: boolean, generation: number, ifRevision?: number) =>
+    states.putting(vmId, { isOn, generation }, ifRevision)
 
   /** The copy of the store may lack a record whose commit was not confirmed, so eligibility counts as well. */
   const claim = async (vm: StoredVm) => {

@@ -8,7 +8,7 @@ import { toMove } from '../migration/migration.rules.ts'
 import { migrationStore, type Recorded } from '../migration/migration.store.ts'
 import type { VmConfig } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type FailoverContext, hasLevel, unchanged } from './failover.context.ts'
+import { type FailoverContext, unchanged } from './failover.context.ts'
 import { arrivalRecord } from './failover.kind.ts'
 import type { FirmwareStates } from './firmware-states.ts'
 import { predecessorsOf } from './start-order.rules.ts'
@@ -60,7 +60,7 @@ export function createReassignment(context: FailoverContext, firmware: Pick<Firm
   /** The target of a live migration may be running the VM already, and only that host can tell. */
   const targetOfMigration = async (vm: StoredVm, { targetId, copies }: Extract<Migration, { phase: 'sending' }>) => {
     const target = (await context.placement.hostStatuses()).find(({ id }) => id === targetId)
-    if (target?.state.status === 'online' && hasLevel(context) && Object.keys(copies).length === 0) return target
+    if (target?.state.status === 'online' && Object.keys(copies).length === 0) return target
     throw new ApiError(
       'illegal_state',
       `"${vm.name}" was being migrated to ${target?.name ?? 'another host'} when its host failed. It may be running there, so it was not restarted.`,

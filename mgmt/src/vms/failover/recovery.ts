@@ -9,7 +9,7 @@ import { DRIVES } from '../context/vm.media.ts'
 import { toMove } from '../migration/migration.rules.ts'
 import { inStartOrder } from '../power/vm.autostart.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type FailoverContext, LEVEL } from './failover.context.ts'
+import type { FailoverContext } from './failover.context.ts'
 import { powerRecord } from './failover.kind.ts'
 import type { RescuePort } from './failover.port.ts'
 import { mayRun, whyNoFailover, withoutAdvice } from './failover.rules.ts'
@@ -62,7 +62,6 @@ export function createVmRecovery(
     const responds = contact === failed.name ? 'is online' : `still responds to ${contact}`
     if (contact !== undefined)
       throw new ApiError('illegal_state', `${failed.name} ${responds}. Migrate its VMs instead of recovering them.`)
-    core.level.check(LEVEL, 'Recovering the VMs of a failed host')
   }
 
   /** The settings of a VM without the devices, networks and images that only single hosts have. */

@@ -1,7 +1,7 @@
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type FailoverContext, hasLevel, isPortable, isUnavailable } from './failover.context.ts'
+import { type FailoverContext, isPortable, isUnavailable } from './failover.context.ts'
 import { protectedRecord } from './failover.kind.ts'
 import type { FirmwareStates } from './firmware-states.ts'
 import type { PowerStates } from './power-states.ts'
@@ -28,7 +28,7 @@ export function createReplication(
     const isProtected = context.protection.protectionOf(vm.id)?.protected === true
     const isEligible = isActive && (isProtected || (await isPortable(context, vm)))
     // A task may replace the firmware state of a VM that is off, after it has changed its record.
-    const inputs = [generation, hasLevel(context), vm.revision, isOn, isProtected, core.tasks.isLocked(vm.id)]
+    const inputs = [generation, vm.revision, isOn, isProtected, core.tasks.isLocked(vm.id)]
     const key = JSON.stringify(isActive && [inputs, isEligible && [await context.schedules.handover(vm.id)]])
     if (power.wasStarted(vm.id)) known.delete(vm.id)
     if (known.get(vm.id) === key) {

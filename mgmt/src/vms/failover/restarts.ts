@@ -8,7 +8,7 @@ import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/start.ts'
 import { isOff } from '../power/vm.power.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type FailoverContext, hasLevel, isUnavailable, unchanged } from './failover.context.ts'
+import { type FailoverContext, isUnavailable, unchanged } from './failover.context.ts'
 import { type Restarts, restartRecord } from './failover.kind.ts'
 import { countOn, nextStep, RESTARTS_PER_HOST, recent } from './restart.rules.ts'
 import { noteStarted } from './restart.store.ts'
@@ -104,7 +104,7 @@ export function createRestarter(
     if (!isOff(observed)) return stored && (await noteStarted(core, id))
     const protection = context.protection
     const isProtected = protection.activeGeneration() !== undefined && protection.protectionOf(id)?.protected
-    if (isProtected === false || !hasLevel(context) || config.template) {
+    if (isProtected === false || config.template) {
       if (isCrashed) ignored.add(id)
       if (stored !== undefined) await records.delete(id)
       return

@@ -6,7 +6,6 @@ import { StorageNotReady } from '../../storage/not-ready.rules.ts'
 import { migrationStore } from '../migration/migration.store.ts'
 import { startVm } from '../power/start.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
-import { hasLevel } from './failover.context.ts'
 import { arrivalRecord } from './failover.kind.ts'
 import { noteRelocation } from './restart.store.ts'
 import { delayAfter, delaysBefore } from './start-order.rules.ts'
@@ -66,7 +65,7 @@ export async function startAfterFailure(context: PowerContext, vmId: string, tas
   const when = () =>
     performance.now() < (failingSince === undefined ? began + times.lockedMs : failingSince + times.failingMs)
   await retry(start, { everyMs: times.retryMs, signal: task.signal, when }).catch(async error => {
-    if (!task.signal.aborted && hasLevel(context))
+    if (!task.signal.aborted)
       await noteRelocation(context.core, context.require(vmId)).catch(() => task.log('No other host can be tried'))
     throw error
   })

@@ -2,7 +2,7 @@ import { memberRecord } from '../../cluster/membership/member.kind.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
 import { oneByOne } from '../../core/lib/together.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type FailoverContext, hasLevel, isUnavailable } from './failover.context.ts'
+import { type FailoverContext, isUnavailable } from './failover.context.ts'
 import type { FirmwareStates } from './firmware-states.ts'
 import { hasSharedDisk } from './ownership.ts'
 
@@ -23,8 +23,7 @@ export async function replicateWithoutFailover(context: FailoverContext, firmwar
     pauseMs: PAUSE_MS,
     on: ['vms'],
     mayHang: true,
-    when: () =>
-      memberIds.size > 1 && observer.known && hasLevel(context) && protection.activeGeneration() === undefined,
+    when: () => memberIds.size > 1 && observer.known && protection.activeGeneration() === undefined,
     async run({ again }) {
       const update = async (vm: StoredVm) => {
         if (!(await hasSharedDisk(core.store, vm))) return

@@ -30,9 +30,9 @@ test('a host with another version limits the features, but contributes no names'
   })
 })
 
-test('the baseline is the default from feature level 2 and two hosts on, and is explained', () => {
-  expect([cpuBaselinesOf([NEW, OLD], 1), cpuBaselinesOf([NEW, SILENT], 2)]).toEqual([[], []])
-  expect(explainCpuBaselines(cpuBaselinesOf([NEW, OLD, AMD], 2))).toMatch(
+test('the baseline is the default from two hosts on, and is explained', () => {
+  expect(cpuBaselinesOf([NEW, SILENT])).toEqual([])
+  expect(explainCpuBaselines(cpuBaselinesOf([NEW, OLD, AMD]))).toMatch(
     /^CPU baseline: EPYC on AMD; Skylake-Server on Intel, limited by bravo\. /,
   )
 })

@@ -1,6 +1,6 @@
 import type { GuestCpu } from '../../host/overview/host.schema.ts'
 
-/** A host of a cluster. It reports no CPU with an earlier version, without KVM, and in its first seconds. */
+/** A host of a cluster. It reports no CPU without KVM, and in its first seconds. */
 export interface CpuOfHost {
   readonly name: string
   readonly version: string
@@ -49,10 +49,10 @@ export interface CpuBaseline {
   limitedBy: string[]
 }
 
-/** One for each manufacturer. Empty while new VMs do not get them: earlier versions cannot read such VMs. */
-export function cpuBaselinesOf(hosts: readonly CpuOfHost[], featureLevel: number): CpuBaseline[] {
+/** One for each manufacturer. Empty for a standalone host. */
+export function cpuBaselinesOf(hosts: readonly CpuOfHost[]): CpuBaseline[] {
   const all = oldestFirst(reporting(hosts))
-  if (featureLevel < 2 || all.length < 2) return []
+  if (all.length < 2) return []
   return [...Map.groupBy(all, ({ guestCpu }) => guestCpu.vendor)].map(([vendor, group]) => {
     const fewest = group.filter(({ guestCpu }) => guestCpu.features.length === group[0]?.guestCpu.features.length)
     const limitedBy = fewest.length === group.length ? [] : fewest.map(({ name }) => name)

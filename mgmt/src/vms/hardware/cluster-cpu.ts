@@ -25,10 +25,10 @@ export type ClusterPresets = (
 
 /** The presets that depend on the other hosts. */
 export async function clusterPresets(core: Core, commonCpuLevel: number | undefined): Promise<ClusterPresets> {
-  const level = core.level.current()
-  const hasBaseline = cpuBaselinesOf(await membersOf(core), level).length > 0
+  const hasBaseline = cpuBaselinesOf(await membersOf(core)).length > 0
   return vm => ({
     ...presetCpuModel(commonCpuLevel, vm, hasBaseline),
-    ...(level >= 2 && { ...presetIo(vm), ...presetNesting(vm) }),
+    ...presetIo(vm),
+    ...presetNesting(vm),
   })
 }

@@ -34,7 +34,7 @@ export const DiskLimits = z.strictObject({
 })
 export type DiskLimits = z.infer<typeof DiskLimits>
 
-/** The ceiling is what an administrator has set last. It follows the limits to volumes and clones. Requires level 3. */
+/** The ceiling is what an administrator has set last. It follows the limits to volumes and clones. */
 export const StoredDiskLimits = DiskLimits.extend({ ceiling: DiskLimits.optional() })
 export type StoredDiskLimits = z.infer<typeof StoredDiskLimits>
 

@@ -22,11 +22,8 @@ export const LIMITS = {
   nics: { max: 16 },
   /** Per VM. Each adds a file that reads may have to search, noticeably so from `many` on. */
   snapshots: { max: 100, many: 32 },
-  /**
-   * Of a disk: one for each snapshot that it descends from, including those of the sources of a linked clone. The libvirt of
-   * versions below feature level 4 cannot run a VM with more than `belowLevel4`.
-   */
-  backingFiles: { max: 120, belowLevel4: 24 },
+  /** Of a disk: one for each snapshot that it descends from, including those of the sources of a linked clone. */
+  backingFiles: 120,
   /** Created by one request. */
   clones: 64,
   startPosition: { min: 1, max: 999 },

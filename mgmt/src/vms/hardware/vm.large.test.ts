@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest'
-import { testCore } from '../../testing/core.ts'
-import { fixedLevel } from '../../testing/level.ts'
 import { BY, testVms, wanted } from '../../testing/vms.ts'
 import type { VmSpec } from '../vm.driver.ts'
 import type { VmUpdate } from '../vm.schema.ts'
@@ -17,25 +15,6 @@ test('a new VM gets queues and threads for its size, and keeps them until they a
   expect((await update(t, id, { cpus: 32 })).config).toMatchObject({ networkQueues: 6, ioThreads: 2 })
   const reset = await update(t, id, { networkQueues: null, ioThreads: null })
   expect(reset.config).toMatchObject({ networkQueues: 8, ioThreads: 4 })
-})
-
-test('at feature level 1, new VMs have the hardware of earlier versions, and the settings are refused', async () => {
-  await using t = await testVms({ core: { ...testCore(), level: fixedLevel(1) } })
-  const id = await t.make({ cpus: 8 })
-  expect((await t.driver.get(id))?.hardware.options).toEqual({})
-  const changes: VmUpdate[] = [
-    { networkQueues: 2 },
-    { ioThreads: 2 },
-    { sockets: 2, numa: true },
-    { pinnedCpus: '0-7' },
-    { hugePages: true },
-    { nestedVirtualisation: 'on' },
-    { cpuModel: 'cluster' },
-  ]
-  for (const change of changes) {
-    await expect(update(t, id, change)).rejects.toThrow('requires feature level 2')
-    await expect(t.service.create(wanted({ name: 'other', ...change }), BY)).rejects.toThrow('requires feature level 2')
-  }
 })
 
 test('the pinning has to fit the host and the size of the VM, and waits for a restart', async () => {

@@ -23,7 +23,7 @@ export function createProxmoxBackups(context: Parameters<typeof importOpened>[0]
   async function open(sourcePoolId: string, { file, vmid }: BackupFile, by: Requestor, poolId?: string) {
     const archive = await inTurnOfUser(by.name, () => tools.storage.archives.openBackup(sourcePoolId, file, poolId))
     const request = { ...IDENTITY, networks: {} }
-    const plan = await planInSandbox(core, { descriptor: archive.descriptor, request, level: core.level.current() }, by)
+    const plan = await planInSandbox(core, { descriptor: archive.descriptor, request }, by)
     const name = plan.source.name === '' ? `vm-${vmid}` : plan.name
     const networks = [...new Set(plan.nics.map(({ source }) => source.network))]
     return { archive, name, networks, isImported: ownersIn(context).ofUuid(plan.identity.biosUuid ?? '') === name }

@@ -8,7 +8,7 @@ import { vmwareSlot } from './source.rules.ts'
 const UUID_LINE = 'ddb.uuid = "60 00 C2 9a 1b 2c 3d 4e-5f 60 71 82 93 a4 b5 c6"\n'
 const SERIAL = '6000c29a1b2c3d4e5f60718293a4b5c6'
 
-function plan(settings = {}, { level = 3, keepBiosUuid = true } = {}) {
+function plan(settings = {}, { keepBiosUuid = true } = {}) {
   const fileDetails = Object.entries(esxiDisk('web', Buffer.alloc(4096))).map(([name, content]) => ({
     name,
     sizeBytes: content.length,
@@ -18,7 +18,7 @@ function plan(settings = {}, { level = 3, keepBiosUuid = true } = {}) {
   const choices = { networks: { 'VM Network': 'lan' }, keepBiosUuid, keepMacAddresses: true }
   return parsers.run(
     importPlanParser,
-    { descriptor: { format: 'vmx', text, fileDetails }, choices, level },
+    { descriptor: { format: 'vmx', text, fileDetails }, choices },
     { caller: 'test' },
   )
 }
@@ -38,16 +38,11 @@ it('says that SATA shortens the serial number, and leaves the slots of Windows a
   expect(kept.join()).not.toContain('ens192')
 })
 
-it('keeps nothing that the guest did not see, that was not asked for, or that the feature level lacks', async () => {
-  const plans = [
-    await plan({ 'disk.EnableUUID': 'FALSE' }),
-    await plan({}, { keepBiosUuid: false }),
-    await plan({}, { level: 2 }),
-  ]
+it('keeps nothing that the guest did not see, or that was not asked for', async () => {
+  const plans = [await plan({ 'disk.EnableUUID': 'FALSE' }), await plan({}, { keepBiosUuid: false })]
   expect(plans.map(({ disks, nics }) => [disks[0]?.serial, nics[0]?.pciSlot])).toEqual([
     [undefined, 192],
     [undefined, 192],
-    [undefined, undefined],
   ])
 })
 

@@ -124,8 +124,8 @@ const Plan = Vm.extend({
 export const importPlanParser = defineParser({
   name: 'import-plan',
   group: 'documents',
-  parse: ({ descriptor, choices, level }: { descriptor: VmDescriptor; choices: ImportChoices; level: number }) =>
-    planImport(descriptor, choices, level),
+  parse: ({ descriptor, choices }: { descriptor: VmDescriptor; choices: ImportChoices }) =>
+    planImport(descriptor, choices),
   result: Plan,
 })
 

@@ -15,5 +15,5 @@ function read({ format, text }: VmDescriptor, deploymentOption: string | undefin
   })
 }
 
-export const planImport = (descriptor: VmDescriptor, choices: ImportChoices, level?: number): ImportPlan =>
-  planSource(read(descriptor, choices.deploymentOption), choices, level, descriptor)
+export const planImport = (descriptor: VmDescriptor, choices: ImportChoices): ImportPlan =>
+  planSource(read(descriptor, choices.deploymentOption), choices, descriptor)

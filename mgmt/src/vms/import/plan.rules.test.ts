@@ -129,9 +129,3 @@ it.each([
     isComplete ? { needed: present, problems: [] } : { needed: [], problems: [expect.stringContaining(`: ${name}.`)] },
   )
 })
-
-it('chooses devices that every host knows while the feature level is 1', () => {
-  const text = ovf(machine('rhel7_64Guest', 'bios', 'VirtualSCSI', 'VmxNet3'))
-  const { disks, nics } = planImport({ format: 'ovf', text, files: undefined }, { networks: { LAN: 'id' } }, 1)
-  expect([disks[0]?.bus, nics[0]?.model]).toEqual(['sata', 'e1000e'])
-})

@@ -1,6 +1,4 @@
-import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
 import type { VmDescriptor } from '../../storage/content/exported-vm.rules.ts'
-import { storedBus, storedModel } from '../devices/devices.rules.ts'
 import type { DiskBus, Identity, NicModel } from '../devices/devices.schema.ts'
 import { LIMITS } from '../hardware/limits.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -10,14 +8,7 @@ import { busesFor, modelFor } from './devices.rules.ts'
 import type { ImportChoices } from './import.schema.ts'
 import { nameFrom } from './name.rules.ts'
 import { type NamedNic, withDistinctNetworks } from './networks.rules.ts'
-import {
-  type Guest,
-  type SourceDisk,
-  type SourceFile,
-  type SourceNic,
-  type SourceVm,
-  vmwareSerial,
-} from './source.rules.ts'
+import { type Guest, type SourceDisk, type SourceFile, type SourceVm, vmwareSerial } from './source.rules.ts'
 
 /** The VM that an import creates. The preview and the import itself both follow this. */
 export interface ImportPlan extends Pick<VmConfig, 'description' | 'cpus' | 'memoryMiB' | 'firmware' | 'tags'> {
@@ -59,13 +50,11 @@ function topologyOf(source: SourceVm, cpus: number): Pick<ImportPlan, 'sockets' 
 }
 
 /**
- * `descriptor` has the files of an upload. At feature level 1, the devices that it chooses are those that every host
- * knows.
+ * `descriptor` has the files of an upload.
  */
 export function planSource(
   source: SourceVm,
   choices: ImportChoices,
-  level = SUPPORTED_LEVEL,
   descriptor: Partial<VmDescriptor> = {},
 ): ImportPlan {
   const { guestType = source.guest.type, firmware = source.firmware } = choices
@@ -74,11 +63,7 @@ export function planSource(
   const buses = busesFor(
     { ...source, guest, firmware },
     source.disks.map(({ bus }) => bus),
-  ).map(bus => (level < 2 && storedBus(bus).controller ? 'sata' : bus))
-  const modelOf = (nic: SourceNic): NicModel => {
-    const model = modelFor(nic, guest, source.isOwnExport)
-    return level < 2 ? storedModel(model).model : model
-  }
+  )
   const networks = new Map(Object.entries(choices.networks))
   const macs = new Set<string | undefined>()
   const slots = new Set<number | undefined>()
@@ -101,7 +86,7 @@ export function planSource(
       const sizeBytes = disk.sizeBytes || bytesOfChain(chain ?? [])
       const uuid = source.showsDiskUuids ? chain?.find(layer => layer.uuid)?.uuid : undefined
       const seen = disk.serial ?? vmwareSerial(uuid, disk.bus)
-      const serial = choices.keepBiosUuid && level >= 3 ? seen : undefined
+      const serial = choices.keepBiosUuid ? seen : undefined
       // VirtIO SCSI has room for the whole serial number.
       const bus = serial && buses[index] === 'virtio' && !source.isOwnExport ? 'scsi' : buses[index]
       return { source: { ...disk, sizeBytes, serial: seen }, bus: choices.diskBus ?? bus ?? 'sata', chain, serial }
@@ -112,9 +97,15 @@ export function planSource(
       const networkId = networks.get(nic.network) ?? networks.get(nic.commonName)
       const mac = choices.keepMacAddresses && networkId !== undefined && !macs.has(nic.mac) ? nic.mac : undefined
       macs.add(mac)
-      const pciSlot = guest.type === 'linux' && level >= 3 && !slots.has(nic.pciSlot) ? nic.pciSlot : undefined
+      const pciSlot = guest.type === 'linux' && !slots.has(nic.pciSlot) ? nic.pciSlot : undefined
       slots.add(pciSlot)
-      return { source: nic, model: choices.nicModel ?? modelOf(nic), networkId, mac, pciSlot }
+      return {
+        source: nic,
+        model: choices.nicModel ?? modelFor(nic, guest, source.isOwnExport),
+        networkId,
+        mac,
+        pciSlot,
+      }
     }),
     files,
   }

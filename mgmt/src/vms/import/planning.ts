@@ -12,12 +12,12 @@ export const inTurnOfUser = inTurnsByKey()
 /** Has the sandbox read a descriptor, and plan its import. */
 export async function planInSandbox(
   { parsers }: Pick<Core, 'parsers'>,
-  { descriptor, request, level }: { descriptor: VmDescriptor; request: ImportChoices; level: number },
+  { descriptor, request }: { descriptor: VmDescriptor; request: ImportChoices },
   by: Requestor,
 ): Promise<ImportPlan> {
   // Without the other fields of the request, which may repeat the descriptor.
   const choices = ImportChoices.strip().parse(request)
-  const plan = await parsers.run(importPlanParser, { descriptor, choices, level }, { caller: `user ${by.name}` })
+  const plan = await parsers.run(importPlanParser, { descriptor, choices }, { caller: `user ${by.name}` })
   // The user's access was checked for these networks only.
   const allowed = new Set<string | undefined>([undefined, ...Object.values(choices.networks)])
   if (plan.nics.every(({ networkId }) => allowed.has(networkId))) return plan

@@ -38,7 +38,7 @@ export async function previewImport(
   by: Requestor,
 ): Promise<ImportPreview> {
   const descriptor = await inTurnOfUser(by.name, () => descriptorOf(context, request))
-  const plan = await planInSandbox(context.core, { descriptor, request, level: context.core.level.current() }, by)
+  const plan = await planInSandbox(context.core, { descriptor, request }, by)
   const { source, name, description, cpus, sockets, memoryMiB, firmware, secureBoot } = plan
   const owners = ownersIn(context)
   const wasSent = (request.ovf ?? request.vmx ?? request.proxmoxConfig) !== undefined

@@ -12,7 +12,6 @@ import { newIdentity } from '../devices/identity.ts'
 import { presetGrowth, presetPlatform } from '../hardware/presets.rules.ts'
 import { buildVm, undoCreate } from '../lifecycle/vm.create.ts'
 import { poolForNewVm } from '../lifecycle/vm.default-pool.ts'
-import { requireLevelFor } from '../lifecycle/vm.level.ts'
 import type { Step } from '../lifecycle/vm.plan.ts'
 import { runSteps } from '../lifecycle/vm.steps.ts'
 import { settingsToImport } from '../ovf/settings.rules.ts'
@@ -35,11 +34,6 @@ import { refused, type SourceFile, short } from './source.rules.ts'
 
 type Context = VmBasics & Pick<VmContext, 'checks' | 'virtualisation' | 'presets' | 'forget' | 'assertCan' | 'task'>
 
-function checkLevel({ core }: Pick<Context, 'core'>, { disks, nics }: ImportPlan): void {
-  if (disks.some(disk => disk.serial) || nics.some(nic => nic.pciSlot))
-    core.level.require(3, 'Keeping the identity of disks and network adapters')
-}
-
 /** The config without disks and CDs. Throws when this host cannot create such a VM. */
 export async function configFor(context: Context, plan: ImportPlan): Promise<VmConfig> {
   const { core, checks } = context
@@ -51,9 +45,6 @@ export async function configFor(context: Context, plan: ImportPlan): Promise<VmC
     { guestType, virtualisation: context.virtualisation(core.hostId) },
   )
   const presets = (await context.presets())({ guestType, cpus, ...platform })
-  const devices = { disks: plan.disks, nics: plan.nics.filter(nic => nic.networkId) }
-  requireLevelFor(core.level, { ...plan.identity, ...devices, cpuModel: presets.cpuModel })
-  checkLevel(context, plan)
   checks.host(core.hostId)
   checks.platform({ ...platform, guestType }, core.hostId)
   checks.disks(
@@ -202,8 +193,7 @@ export async function importOpened(
   const { core, records, checks, tools } = context
   const { archives } = tools.storage
   const { projectId, poolId = await poolForNewVm(context, wanted) } = wanted
-  const level = core.level.current()
-  const plan = await planInSandbox(core, { descriptor, request: wanted, level }, by)
+  const plan = await planInSandbox(core, { descriptor, request: wanted }, by)
   checkFiles(plan)
   await checks.pool(poolId)
   const config = withoutPrivileges(await configFor(context, plan))
@@ -216,9 +206,8 @@ export async function importOpened(
     task: TaskContext,
   ) => {
     // The files of a compressed archive are only known now.
-    const whole = await planInSandbox(core, { descriptor: complete, request: wanted, level }, by)
+    const whole = await planInSandbox(core, { descriptor: complete, request: wanted }, by)
     checkFiles(whole)
-    checkLevel(context, whole)
     const { changed, actions, problems } = reportOf(whole, ownersIn(context, record.id))
     for (const line of [...problems, ...changed, ...actions]) task.log(line)
     const steps = volumeSteps(whole, files, poolId)

@@ -9,12 +9,8 @@ export const withImage = ({ cloudImage: _, ...wanted }: VmCreate, sourceImageId:
 })
 
 /** Validates `cloudImage`. It only stays in the request if it has yet to be downloaded. */
-export async function resolveCloudImage(
-  { core, tools }: Pick<VmContext, 'core' | 'tools'>,
-  wanted: VmCreate,
-): Promise<VmCreate> {
+export async function resolveCloudImage({ tools }: Pick<VmContext, 'tools'>, wanted: VmCreate): Promise<VmCreate> {
   if (wanted.cloudImage === undefined) return wanted
-  core.level.require(4, 'Creating a VM from the catalogue of cloud images')
   const [first] = wanted.disks
   if (first === undefined || first.volumeId || first.imageId || first.sourceImageId)
     throw invalidField('cloudImage', 'A cloud image needs a first disk with a size, and without a volume or an image.')

@@ -1,6 +1,5 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import type { Levels } from '../../cluster/level/levels.ts'
-import { type ApiClient, apiClient, setLevel } from '../../testing/api-client.ts'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
 import { NewDisk } from '../devices/device-config.schema.ts'
 import type { Vm } from '../vm.schema.ts'
@@ -20,7 +19,6 @@ beforeAll(async () => {
   networkId = await api.idOf('/networks', 'nat')
   imageId = await api.idOf('/images', 'debian-13-cloud')
 })
-beforeEach(() => setLevel(host, 2))
 afterAll(() => host.close())
 
 const create = (body: object = {}) => api.createVm({ name: `vm-${++count}`, ...body })
@@ -60,19 +58,6 @@ describe('names of disks and network adapters', () => {
       await api.send('POST', `/vms/${vm.id}/nics`, { name: vm.id, networkId }),
     ].map(response => response.json().code)
     expect(codes).toEqual(['name_taken', 'name_taken', 'name_taken', 'invalid_request'])
-  })
-
-  test('require level 2, while devices without a name work at level 1', async () => {
-    setLevel(host, 1)
-    const vm = await create({ disks: [{ sizeGiB: 4, imageId }], nics: [{ networkId }], protected: true })
-    for (const refused of [
-      await api.send('POST', '/vms', { name: 'early', ...named() }),
-      await api.send('POST', `/vms/${vm.id}/nics`, { name: 'back', networkId }),
-      await api.send('PATCH', `/vms/${vm.id}/disks/${vm.config.disks[0]?.id}`, { name: 'root' }),
-    ])
-      expect(refused.json()).toMatchObject({ code: 'illegal_state', details: { requiredLevel: 2 } })
-    expect(await patched(vm, { ...vm.config, cpus: 3 })).toMatchObject({ cpus: 3 })
-    expect(vm.config.disks[0]).not.toHaveProperty('sourceImageId')
   })
 })
 
@@ -317,28 +302,11 @@ describe('a dry run', () => {
     expect((await read(vm)).config).toEqual(config)
   })
 
-  test('does not record the feature level as used', async ({ onTestFinished }) => {
-    const fresh = await testApp({ host: 'bravo' })
-    onTestFinished(() => fresh.close())
-    const levels = fresh.deps.core.level as Levels
-    const client = apiClient(fresh, await fresh.token('administrator'))
-    const vm = await client.createVm({ name: 'plain', disks: [{ sizeGiB: 1 }] })
-    const wanted = { name: 'planned', serialNumber: 'S-1', disks: [{ name: 'root', sizeGiB: 1 }] }
-    const change = { disks: [{ id: vm.config.disks[0]?.id, name: 'root', bus: 'nvme' }] }
-    expect((await client.send('POST', '/vms?dryRun', wanted)).statusCode).toBe(200)
-    expect((await client.send('PATCH', `/vms/${vm.id}?dryRun`, change)).statusCode).toBe(200)
-    expect(levels.used()).toBe(1)
-    await client.createVm(wanted)
-    expect(levels.used()).toBe(2)
-  })
-
   test('is refused wherever it could be carried out', async () => {
     const vm = await create()
     expect((await api.send('POST', `/vms/${vm.id}/actions/stop?dryRun=true`)).statusCode).toBe(400)
     expect((await api.send('POST', `/vms/${vm.id}/actions/start?dryRun=true`)).statusCode).toBe(200)
     expect((await api.send('PATCH', `/vms/${vm.id}?dryRun=yes`, { cpus: 3 })).statusCode).toBe(400)
-    setLevel(host, 1)
-    expect((await api.send('PATCH', `/vms/${vm.id}?dryRun=true`, { cpus: 3 })).statusCode).toBe(409)
     expect(await read(vm)).toEqual(vm)
   })
 })

@@ -20,7 +20,7 @@ import { HardwareOptions } from '../hardware/hardware.schema.ts'
 import { withoutCeiling } from '../hardware/lowest-limits.rules.ts'
 import { type Platform, presetGrowth, presetPlatform, presetSecurity } from '../hardware/presets.rules.ts'
 import { checkStart, type StartCheckContext } from '../power/start-check.ts'
-import { setsCeilings, withCpuCeiling, withDiskCeiling } from '../restrictions/ceilings.ts'
+import { withCpuCeiling, withDiskCeiling } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmConfig, VmCreate, VmPreview } from '../vm.schema.ts'
 import type { StoredVm, VmRecords } from '../vm.store.ts'
@@ -28,7 +28,7 @@ import { shownConfig, shownVolume } from '../vm.view.ts'
 import { resolveCloudImage, withImage } from './vm.cloud-image.ts'
 import { withDefaultPools } from './vm.default-pool.ts'
 import { joiningGroupsOf } from './vm.groups.ts'
-import { forPreview, requireLevelFor } from './vm.level.ts'
+import { forPreview } from './vm.level.ts'
 import { refuseOriginal } from './vm.original.ts'
 import { planCreate, planDelete, planFinishDelete, planUndoCreate } from './vm.plan.ts'
 import { amountsOfVm, newStorageGiB } from './vm.quota.ts'
@@ -65,16 +65,14 @@ async function newConfig(context: Context, wanted: VmCreate) {
   const { core, checks } = context
   if (wanted.template && wanted.start)
     throw new ApiError('invalid_request', 'A template cannot be started.', { details: { field: 'start' } })
-  if (wanted.windows) core.level.require(3, 'An unattended installation of Windows')
-  checkNames(context, 'disk', wanted.disks)
-  checkNames(context, 'network adapter', wanted.nics)
+  checkNames('disk', wanted.disks)
+  checkNames('network adapter', wanted.nics)
   const hostId = wanted.hostId ?? core.hostId
   checks.host(hostId)
   const buses = wanted.disks.map(disk => disk.bus)
   const platform = platformFor(context, wanted, hostId, await checkMedia(context, wanted))
   const presets = (await context.presets())({ ...wanted, ...platform })
   // Earlier versions may drop the other presets: they stay in the definition.
-  requireLevelFor(core.level, { cpuModel: presets.cpuModel, ...wanted })
   checks.cpuLayout(wanted, hostId)
   checks.memory(wanted)
   checks.disks({ ...wanted, ...platform }, buses)
@@ -173,7 +171,7 @@ export async function createVm(
   // Locked too: two VMs that request one volume at the same time must not both get it.
   const spec = { kind: 'vm.create', title: `Create virtual machine ${name}`, by, volumeIds: existingVolumes(wanted) }
   const { hostId, config, answers } = await newConfig(context, wanted)
-  const hasCeilings = setsCeilings(context.core, by)
+  const hasCeilings = !by.isMember
   const disks = hasCeilings ? wanted.disks.map(withDiskCeiling) : wanted.disks
   const fields = { name, projectId, hostId, config: hasCeilings ? withCpuCeiling(config) : config }
   return await buildVm(context, fields, spec, async (vm, task) => {

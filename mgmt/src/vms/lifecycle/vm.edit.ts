@@ -15,13 +15,13 @@ import { withSettings } from '../hardware/vm.settings.ts'
 import type { MemoryOverride } from '../power/start.schema.ts'
 import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
 import { keepCounting } from '../resource-pools/held-sizes.ts'
-import { setsCeilings, withCeilings } from '../restrictions/ceilings.ts'
+import { withCeilings } from '../restrictions/ceilings.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { VmVerb } from '../vm.rules.ts'
 import type { Vm, VmConfig, VmUpdate } from '../vm.schema.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { notingChange } from './vm.defining.ts'
-import { forPreview, requireLevelFor } from './vm.level.ts'
+import { forPreview } from './vm.level.ts'
 
 type Context = VmBasics & Pick<VmContext, 'checks' | 'view' | 'presets' | 'assertCan' | 'edit'>
 type UpdateContext = Context & Pick<VmContext, 'memory'>
@@ -68,7 +68,6 @@ async function changesOf(context: Context, record: StoredVm, update: VmUpdate): 
     ...withSettings(record.config, settings, { defined, presets: await context.presets(), isWholeConfig }),
     ...changedDevices(record.config, shown, { disks, nics }),
   }
-  requireLevelFor(context.core.level, { cloudInit: cloudInit ?? undefined })
   if (customisation === null) delete config.customisation
   if (cloudInit === null) delete config.cloudInit
   else if (cloudInit !== undefined)
@@ -128,9 +127,6 @@ async function checkedChanges(context: Context, record: StoredVm, update: VmUpda
     throw new ApiError('illegal_state', 'Windows is not set up yet. Discard its answer file to change the guest OS.')
   if (['guestType', 'firmware', 'hardwareVirtualisation'].some(key => changed.has(key)))
     context.checks.platform(config, record.hostId)
-  const options = Object.entries(HardwareOptions.strip().parse(config)).filter(([key]) => changed.has(key))
-  requireLevelFor(context.core.level, Object.fromEntries(options))
-  if (changed.has('minMemoryMiB')) requireLevelFor(context.core.level, { minMemoryMiB: config.minMemoryMiB })
   if (['cpus', 'sockets', 'numa', 'pinnedCpus'].some(key => changed.has(key)))
     context.checks.cpuLayout(config, record.hostId)
   context.checks.memory(config)
@@ -188,7 +184,7 @@ export async function updateVm(
   const changes = await checkedChanges(context, record, update)
   const { name, changed } = changes
   const remote = await insertAvailable(context, record.config, changes)
-  const config = setsCeilings(context.core, by) ? withCeilings(record.config, changes.config) : changes.config
+  const config = !by.isMember ? withCeilings(record.config, changes.config) : changes.config
   const verbs = verbsFor(record.config, changes)
   const store = async () => {
     if (verbs.length === 0) return await context.records.update(record.id, { config }, revision)

@@ -13,11 +13,6 @@ import { OUTCOMES } from './switchover.rules.ts'
  * added to these formats, and the phase is derived from them.
  */
 
-/** From this feature level on, no version can come back that would resume a paused source without asking its target. */
-export const SWITCHOVER_LEVEL = 3
-/** From this level on, no version can come back that would take a copy in post-copy for a complete one. */
-export const POST_COPY_LEVEL = 4
-
 const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
 const firmware = { variables: z.string().optional(), tpm: z.string().optional() }
 
@@ -29,9 +24,9 @@ export const StoredMigration = z.strictObject({
   afterFailure: z.boolean().optional(),
   /** The target host of a live migration. */
   sentTo: Id.optional(),
-  /** That host resumes the guest as soon as it can. Requires `SWITCHOVER_LEVEL`. */
+  /** That host resumes the guest as soon as it can. */
   targetResumes: z.literal(true).optional(),
-  /** It may switch to post-copy. Requires `POST_COPY_LEVEL`. */
+  /** It may switch to post-copy. */
   postCopy: z.literal(true).optional(),
   copies: z
     .record(Id, z.looseObject({ poolId: Id, file: DiskFile, layers: z.record(z.string(), DiskFile).optional() }))
@@ -123,8 +118,8 @@ export function encode(migration: Migration): StoredMigration {
  * resume it, to discard its copy. The connection of `receive` stays open during the migration: only then are channels
  * accepted. The reply to `unlocked` comes when the task that takes the VM over has ended, and `cleanup` deletes the
  * volumes of a failed migration at once.
- * `outcome` ends the session, and tells what has become of the copy. It requires `SWITCHOVER_LEVEL`.
- * `tunnel` prepares a session for post-copy, and `rejoin` replaces that session. They require `POST_COPY_LEVEL`.
+ * `outcome` ends the session, and tells what has become of the copy.
+ * `tunnel` prepares a session for post-copy, and `rejoin` replaces that session.
  */
 const REQUESTS = [
   'images',

@@ -4,7 +4,6 @@ import { keyOf } from '../../core/kinds/keys.ts'
 import { deathAt } from '../../testing/death.ts'
 import { type TwoHosts, twoHosts } from '../../testing/two-hosts.ts'
 import { BY } from '../../testing/vms.ts'
-import type { VmDriver } from '../vm.driver.ts'
 import type { VmService } from '../vm.service.ts'
 import { incomingRecord, migrationRecord } from './compatibility.ts'
 import { ownerOf } from './migration.store.ts'
@@ -124,24 +123,6 @@ test.each([true, false])('the VM takes requests as soon as the task has ended; l
   awaited.resolve()
   expect([error, holder]).toEqual([null, undefined])
   expect((await b.ended(b.service.power(id, 'stop', BY))).error).toBeNull()
-})
-
-test('below level 3, the guest is resumed once, although the source host asks for it while the target host takes the VM over', async () => {
-  const actions: string[] = []
-  const wrapDriver = (driver: VmDriver): VmDriver => ({
-    ...driver,
-    async act(id, action) {
-      actions.push(action)
-      await expect.poll(() => b.core.tasks.holder(id)?.kind).toBe('vm.arrive')
-      await driver.act(id, action)
-    },
-  })
-  const hosts = await twoHosts('old', deathAt(), { b: { wrapDriver } })
-  await using a = hosts.a
-  await using b = hosts.b
-  vi.spyOn(a.core.level, 'current').mockReturnValue(2)
-  const { error } = await a.ended(a.service.migration.migrate(await running(hosts), { live: true }, BY))
-  expect([error, actions]).toEqual([null, ['resume']])
 })
 
 test('a target host that has lost quorum begins no further task until it is back', async () => {

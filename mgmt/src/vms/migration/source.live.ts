@@ -6,7 +6,7 @@ import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { VmBasics, VmContext } from '../vm.context.ts'
 import type { Destination, DiskCopy } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { type PeerRequest, pathOf, SWITCHOVER_LEVEL } from './compatibility.ts'
+import { type PeerRequest, pathOf } from './compatibility.ts'
 import { sendConnections } from './connections.ts'
 import { type CopiedDisks, prepareTracking, type TrackingTransfer } from './disks/tracking.ts'
 import { ask, openSession, request } from './link.ts'
@@ -65,8 +65,6 @@ export function createLiveSource(
 
     async send(vm, migration, task, { bandwidth, onCopied, ...wanted }) {
       const { id, config } = vm
-      const targetResumes = core.level.current() >= SWITCHOVER_LEVEL
-      if (targetResumes) core.level.require(SWITCHOVER_LEVEL, 'This live migration')
       using session = await openSession(peers, migration.targetId, id, task.signal)
       let copied: Promise<void> | undefined
       const connect: Destination['connect'] = async (channel, how) => {
@@ -91,10 +89,10 @@ export function createLiveSource(
       try {
         await migrationStore(core).put(id, {
           ...migration,
-          ...(targetResumes && { targetResumes }),
+          targetResumes: true,
           ...(postCopy && { postCopy }),
         })
-        const to = { ...routeOf(session, bandwidth, task.signal), connect, copies, targetResumes, postCopy }
+        const to = { ...routeOf(session, bandwidth, task.signal), connect, copies, targetResumes: true, postCopy }
         const failure = await driver.sendVm(id, to, task).catch((error: unknown) => error)
         const resolution = await resolve(id, task)
         if (resolution === 'migrated' || resolution === 'restarted') return resolution

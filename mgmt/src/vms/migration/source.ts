@@ -14,7 +14,6 @@ import { largerOf } from '../resource-pools/held-size.rules.ts'
 import type { StoredSnapshot } from '../snapshots/snapshot.store.ts'
 import type { PowerContext, VmContext } from '../vm.context.ts'
 import type { StoredVm } from '../vm.store.ts'
-import { POST_COPY_LEVEL } from './compatibility.ts'
 import { describeCopies, whySnapshotsStay } from './disks/local-disks.ts'
 import { type MoveMode, planMove } from './migration.plan.ts'
 import { runningCpuOf, toMove, volumesOf, whyNotMigratable, whyNotWhileRunning } from './migration.rules.ts'
@@ -163,7 +162,6 @@ export function createSource(
 
     async migrate(vm, wanted, by, { isEvacuation = false, isUrgent = false } = {}) {
       const { poolId, live, shutDown, start = false, reason } = wanted
-      if (wanted.postCopy) core.level.require(POST_COPY_LEVEL, 'Post-copy')
       const isRunning = context.powerOf(vm) === 'running'
       context.assertCan(verbsOf(isRunning && live ? 'live' : isRunning && shutDown ? 'restart' : 'offline', start), vm)
       refuseBound(vm)

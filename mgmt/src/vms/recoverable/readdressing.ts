@@ -53,7 +53,7 @@ export function createReaddressing(context: BackupContext) {
     },
   })
   const set = async (id: string, arrived: Arrived | undefined) => {
-    if (arrived !== undefined && core.level.current() >= 4) await records.put(id, arrived)
+    if (arrived !== undefined) await records.put(id, arrived)
     else if (await records.has(id)) await records.delete(id)
   }
   context.hooks.deletion.push(id => set(id, undefined))

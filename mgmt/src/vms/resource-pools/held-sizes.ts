@@ -13,19 +13,16 @@ import { withinMemoryLimit } from './memory-limit.ts'
 
 /** Records what running VMs hold beyond their settings, for the quotas and memory limits of all hosts (adr/0120). */
 
-const LEVEL = 3
 const RETRY_LOCKED_MS = 2_000
-
-export const recordsHeldSizes = ({ level }: Pick<Core, 'level'>): boolean => level.current() >= LEVEL
 
 /** For a locked VM, before its settings are reduced below the `size` that it has. */
 export async function keepCounting(core: Core, vmId: string, size: Size | undefined): Promise<void> {
-  if (size !== undefined && recordsHeldSizes(core)) await openRecords(core.store, heldSizeRecord).put(vmId, size)
+  if (size !== undefined) await openRecords(core.store, heldSizeRecord).put(vmId, size)
 }
 
 /** For a locked VM, before it gets a `size` above its settings. Throws when a quota or a memory limit has no room. */
 export async function claimSize(core: Core, vm: StoredVm, size: Size | undefined): Promise<void> {
-  if (size === undefined || !recordsHeldSizes(core)) return
+  if (size === undefined) return
   const records = openRecords(core.store, heldSizeRecord)
   await transact(core.store, [
     async () => {
@@ -72,7 +69,6 @@ export function followHeldSizes(core: Core, vms: OwnVms) {
         on: ['vms'],
         atOnce: true,
         pauseMs: 500,
-        when: () => recordsHeldSizes(core),
         run: async ({ again }) => (await reconcile()) && again(RETRY_LOCKED_MS),
       })
     },

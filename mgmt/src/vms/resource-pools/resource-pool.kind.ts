@@ -6,7 +6,6 @@ export const resourcePoolKind = defineKind({
   name: 'resource-pools',
   noun: 'resource pool',
   scope: 'shared',
-  since: 2,
   restore: 'preselected',
   config: ResourcePoolConfig,
   permissions: { read: 'hosts:read', write: 'settings:write' },

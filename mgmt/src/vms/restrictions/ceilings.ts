@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Core, Requestor } from '../../core/api/ports.ts'
 import type { DiskLimits, StoredDiskLimits } from '../hardware/hardware.schema.ts'
 import { lowestCpuLimit, lowestDiskLimits } from '../hardware/lowest-limits.rules.ts'
 import type { VmConfig } from '../vm.schema.ts'
@@ -8,11 +7,6 @@ import type { VmConfig } from '../vm.schema.ts'
  * A limit that an administrator sets is also stored as a ceiling, which members cannot exceed. Below it, and without
  * one, the limits are their own (adr/0119).
  */
-
-const LEVEL = 3
-
-export const setsCeilings = ({ level }: Pick<Core, 'level'>, by: Requestor): boolean =>
-  !by.isMember && level.current() >= LEVEL
 
 /** The settings of a disk whose limits an administrator has chosen. */
 export const withDiskCeiling = <D extends { limits?: DiskLimits | undefined }>(disk: D): D =>

@@ -12,7 +12,6 @@ export const vmScheduleKind = defineKind({
   name: 'schedules',
   noun: 'schedule',
   scope: 'shared',
-  since: 4,
   restore: 'on-request',
   nameSchema: VmScheduleName,
   config: Authored,

@@ -45,33 +45,39 @@ test('memory stays on its host, is refused elsewhere before anything is lost, an
   await expectTidy(cluster)
 })
 
+/** Older data has the firmware states of snapshots only on their hosts. */
+async function deleteSavedFirmware({ store }: WalkCluster): Promise<void> {
+  const stored = openRecords(store, savedFirmwareRecord)
+  for (const id of await stored.ids()) await stored.delete(id)
+}
+
 test.each([
-  [4, "the snapshot's"],
-  [3, "the VM's"],
-])('at level %i, a clone of a snapshot from a failed host gets %s UEFI variables, and no deleted ISO', async level => {
-  await using cluster = await WalkCluster.start(level)
+  ['a snapshot', "the snapshot's", false],
+  ['an older snapshot', "the VM's", true],
+])('a clone of %s from a failed host gets %s UEFI variables, and no deleted ISO', async (_, __, isOlder) => {
+  await using cluster = await WalkCluster.start()
   const vm = await WalkVm.create(cluster)
   await vm.take('base')
   await vm.write()
   await vm.deleteIso()
+  if (isOlder) await deleteSavedFirmware(cluster)
   await (await failOver(vm)).boot()
   const { id: snapshotId, state } = await vm.snapshot('base')
   expect(state.warnings).toEqual([expect.stringContaining('The CD drive is left empty')])
   const log = logOf(await vm.done(vm.service.clone(vm.id, VmClone.parse({ name: 'clone', snapshotId }), BY)))
   expect(log).toContain('The CD drive is left empty')
-  expect(log.includes('clones get the current ones of web')).toBe(level === 3)
-  const expected = { ...vm.snapshots.get('base'), ...(level === 3 && { variables: vm.content.variables }) }
+  expect(log.includes('clones get the current ones of web')).toBe(isOlder)
+  const expected = { ...vm.snapshots.get('base'), ...(isOlder && { variables: vm.content.variables }) }
   expect(await othersOf(vm)[0]?.read()).toEqual(expected)
 })
 
-test('firmware states from before the update are replicated once it is confirmed, and equal ones once', async () => {
-  await using cluster = await WalkCluster.start(3)
+test('firmware states from before the update are replicated, and equal ones once', async () => {
+  await using cluster = await WalkCluster.start()
   const stored = openRecords(cluster.store, savedFirmwareRecord)
   const vm = await WalkVm.create(cluster)
   for (const name of ['one', 'two']) await vm.take(name)
   await vm.write()
-  expect(await stored.ids()).toEqual([])
-  cluster.level = 4
+  await deleteSavedFirmware(cluster)
   for (const host of cluster.hosts) await host.restartService()
   expect(await stored.ids()).toHaveLength(1)
   await vm.deleteSnapshot('one')
@@ -112,7 +118,7 @@ describe.each(['take', 'revert'] as const)(
     }
 
     test('loses nothing when the VM is recovered from a host that still ran that version', async () => {
-      await using cluster = await WalkCluster.start(3)
+      await using cluster = await WalkCluster.start()
       const vm = await WalkVm.create(cluster)
       await vm.take('base')
       await (await leave(vm, 1))()
@@ -128,7 +134,7 @@ describe.each(['take', 'revert'] as const)(
       ['running', 'off', 'off, with a later snapshot'].map(how => [disks, how] as const),
     )
     test.each(cases)('loses nothing at the update: %i of 2 disks switched, and the VM is %s', async (disks, how) => {
-      await using cluster = await WalkCluster.start(3)
+      await using cluster = await WalkCluster.start()
       const vm = await WalkVm.create(cluster)
       await vm.take('base')
       await vm.write()

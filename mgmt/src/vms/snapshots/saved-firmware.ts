@@ -7,7 +7,7 @@ import type { StoragePort } from '../../storage/storage.port.ts'
 import { pack, unpack, writeWhole } from '../context/firmware.ts'
 import type { VmContext } from '../vm.context.ts'
 import type { FirmwareFiles } from '../vm.driver.ts'
-import { PORTABLE_LEVEL, savedFirmwareRecord } from './snapshot.kind.ts'
+import { savedFirmwareRecord } from './snapshot.kind.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
 /** A guest decides how large its state is, and must not fill the cluster store. The usual size is 10 KiB. */
@@ -51,7 +51,6 @@ export function createSavedFirmware(
     const bytes = (variables?.length ?? 0) + (tpm?.length ?? 0)
     if (bytes === 0) return
     if (bytes > MAX_BYTES) return core.log.warn({ snapshot: id }, 'its firmware state is too large to be replicated')
-    core.level.require(PORTABLE_LEVEL, 'Replicating the firmware state of a snapshot')
     const state = { ...(variables && { variables }), ...(tpm && { tpm }) }
     await records.change(`${vmId}-${hash('sha256', JSON.stringify(state)).slice(0, 32)}`, current => ({
       ...state,
@@ -65,7 +64,6 @@ export function createSavedFirmware(
 
     replicate: (vmId, taken) =>
       inTurn(vmId, async () => {
-        if (core.level.current() < PORTABLE_LEVEL) return
         const stored = await records.list(vmId)
         const all = snapshots.ofVm(vmId)
         for (const { id, value, revision } of stored) {

@@ -5,7 +5,7 @@ import type { PowerContext, VmContext, VmPorts } from '../vm.context.ts'
 import type { ObservedVm } from '../vm.driver.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { createSavedFirmware, type SavedFirmware } from './saved-firmware.ts'
-import { PORTABLE_LEVEL, type SnapshotConfig } from './snapshot.kind.ts'
+import type { SnapshotConfig } from './snapshot.kind.ts'
 import type { SnapshotRecords, StoredSnapshot } from './snapshot.store.ts'
 
 export interface SnapshotPorts extends Pick<VmPorts, 'storage' | 'networks'> {
@@ -21,8 +21,6 @@ export interface SnapshotContext extends SnapshotPorts {
   /** Changes the record of a snapshot; undefined keys are removed. */
   note(id: string, change: Partial<Record<keyof SnapshotConfig, unknown>>): Promise<StoredSnapshot>
   memoryPath(snapshot: StoredSnapshot): string
-  /** The field that names the host of a VM in a snapshot, if the feature level allows it. */
-  takenOn(vm: StoredVm): Pick<SnapshotConfig, 'takenOn'>
 }
 
 /** The task of a snapshot, or a substitute when the service completes an interrupted operation. */
@@ -57,11 +55,6 @@ export function createSnapshotContext(
       return await snapshots.update(id, ({ config }) => ({ config: { ...config, ...change } as SnapshotConfig }))
     },
     memoryPath: ({ id }) => statePath(id, 'memory'),
-    takenOn({ hostId }) {
-      if (vms.core.level.current() < PORTABLE_LEVEL) return {}
-      vms.core.level.require(PORTABLE_LEVEL, 'Recording the host of a snapshot')
-      return { takenOn: hostId }
-    },
   }
 }
 

@@ -5,9 +5,6 @@ import { HeldSize } from '../../core/quotas/quota.schema.ts'
 import { VmConfig } from '../vm.schema.ts'
 import { SnapshotName } from './snapshot.schema.ts'
 
-/** From this feature level on, snapshots record what their VM needs to use them on another host. */
-export const PORTABLE_LEVEL = 4
-
 const DiskFile = z.strictObject({ path: z.string(), format: z.enum(['qcow2', 'raw']) })
 
 /** A disk that switches from one file to another. */
@@ -21,7 +18,7 @@ const SnapshotRecord = z.strictObject({
   parentId: Id.nullable(),
   memory: z.boolean(),
   scheduled: z.boolean(),
-  /** The schedule that took it, unless that is the VM's own. Requires level 4. */
+  /** The schedule that took it, unless that is the VM's own. */
   scheduleId: Id.optional(),
   /** Taken for clones that are being created. The next start deletes it, unless one is based on it. */
   forClones: z.boolean().optional(),
@@ -30,9 +27,9 @@ const SnapshotRecord = z.strictObject({
   vmName: z.string().optional(),
   /** The VM's settings at that time. */
   vm: VmConfig,
-  /** What the guest in the saved memory has, if that is more than `vm` says. Requires level 3. */
+  /** What the guest in the saved memory has, if that is more than `vm` says. */
   heldSize: HeldSize.optional(),
-  /** The host that has its memory, or its PCI and USB devices. Requires `PORTABLE_LEVEL`. */
+  /** The host that has its memory, or its PCI and USB devices. */
   takenOn: Id.optional(),
   /** The files that contain its disks of that time. */
   disks: z.array(z.strictObject({ volumeId: Id, file: DiskFile })),
@@ -66,7 +63,7 @@ export const snapshotKind = defineKind({
 
 /**
  * A firmware state, compressed and in base64, with the snapshots that have it. The id is that of the VM, followed by a
- * hash of the state. Requires `PORTABLE_LEVEL`.
+ * hash of the state.
  */
 export const savedFirmwareRecord = defineRecord({
   key: 'settings/snapshot-firmware-',

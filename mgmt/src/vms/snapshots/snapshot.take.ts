@@ -1,7 +1,6 @@
 import { switchFiles } from '../context/vm.locks.ts'
 import { remainingDisks } from '../context/vm.spec.ts'
 import { heldSizeOf } from '../resource-pools/held-size.rules.ts'
-import { recordsHeldSizes } from '../resource-pools/held-sizes.ts'
 import { withRunningHardware } from '../restrictions/saved-memory.ts'
 import type { StoredVm } from '../vm.store.ts'
 import { devicesOf } from './saved-settings.rules.ts'
@@ -49,7 +48,7 @@ export async function takeSnapshot(
     moves.push({ volumeId, file: { path, format }, next: await storage.layers.nextFile(volumeId) })
   }
   const memory = wanted.memory && isOn(observed)
-  const heldSize = memory && recordsHeldSizes(vms.core) && heldSizeOf(vm.config, observed?.live)
+  const heldSize = memory && heldSizeOf(vm.config, observed?.live)
   try {
     using _hold = switchFiles(vms.core, vm.id)
     const snapshot = await snapshots.create({
@@ -70,7 +69,7 @@ export async function takeSnapshot(
         vmName: observed?.name ?? vm.name,
         vm: memory && observed?.live ? withRunningHardware(vm.config, observed.live) : vm.config,
         ...(heldSize && { heldSize }),
-        ...((memory || devicesOf(vm.config) > 0) && context.takenOn(vm)),
+        ...((memory || devicesOf(vm.config) > 0) && { takenOn: vm.hostId }),
         disks: moves.map(({ volumeId, file }) => ({ volumeId, file })),
         take: moves,
       },

@@ -4,7 +4,7 @@ import { allSteps } from '../../core/lib/together.ts'
 import { vmKind } from '../vm.kind.ts'
 import { devicesOf } from './saved-settings.rules.ts'
 import type { SnapshotContext } from './snapshot.context.ts'
-import { PORTABLE_LEVEL, snapshotKind } from './snapshot.kind.ts'
+import { snapshotKind } from './snapshot.kind.ts'
 
 /** A pool that is offline has an alert of its own. */
 const noneIfOffline = (error: unknown) =>
@@ -30,14 +30,13 @@ export function startUpkeep(context: SnapshotContext): void {
       if (!(await readKind(core.store, vmKind).has(id))) await firmware.replicate(id)
   }
 
-  /** For snapshots that were taken at a lower feature level, or on local storage. */
+  /** For older snapshots, and those that were taken on local storage. */
   const makePortable = async () => {
-    if (core.level.current() < PORTABLE_LEVEL) return
     for (const vm of [...vms.records.all()]) {
       if (done.has(vm) || !core.owns(vm) || core.tasks.isLocked(vm.id)) continue
       await firmware.replicate(vm.id)
       for (const { id, config } of snapshots.ofVm(vm.id))
-        if (config.takenOn === undefined && devicesOf(config.vm) > 0) await context.note(id, context.takenOn(vm))
+        if (config.takenOn === undefined && devicesOf(config.vm) > 0) await context.note(id, { takenOn: vm.hostId })
       done.add(vm)
     }
   }

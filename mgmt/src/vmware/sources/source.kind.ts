@@ -5,7 +5,6 @@ export const sourceKind = defineKind({
   name: 'vmware-sources',
   noun: 'VMware source',
   scope: 'shared',
-  since: 3,
   restore: { never: 'A source is only needed while its VMs are imported, and reports have no passwords.' },
   config: SourceConfig,
   secrets: { 'config.password': 'vmware-password' },

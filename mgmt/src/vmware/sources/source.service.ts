@@ -47,7 +47,6 @@ export function createSourceService(core: Core, driver: SourceDriver, hostName: 
   }
 
   const create: typeof plain.create = async body => {
-    core.level.check(3, 'A VMware source')
     await tryLogin(body)
     return await plain.create(body)
   }

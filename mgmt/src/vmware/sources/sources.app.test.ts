@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type ApiClient, apiClient, setLevel } from '../../testing/api-client.ts'
+import { type ApiClient, apiClient } from '../../testing/api-client.ts'
 import { type TestApp, testApp } from '../../testing/app.ts'
 import { simEstate, simFingerprint } from './source.driver.sim.ts'
 import { SourceError } from './source.errors.ts'
@@ -74,11 +74,9 @@ it('sends the stored password to no other server', async () => {
   })
 })
 
-it('is for administrators, and for feature level 3', async () => {
+it('is for administrators', async () => {
   const operator = apiClient(host, await host.token('operator'))
   for (const path of ['/vmware-sources', `/vmware-certificate?address=${address}`])
     expect((await operator.send('GET', path)).statusCode).toBe(403)
   expect((await api.send('DELETE', PATH)).statusCode).toBe(204)
-  setLevel(host, 2)
-  expect((await api.send('POST', '/vmware-sources', SOURCE)).json().message).toContain('level is 2')
 })

@@ -129,7 +129,7 @@ async function run(trial: Trial): Promise<boolean> {
   await t.send('DELETE', path)
 
   const { state: fault, wrap } = injector(trial, source)
-  const core = { ...real.core, level: fixedLevel(chosen(trial, 'level', 3) === 0 ? 3 : 4) }
+  const core = { ...real.core, level: fixedLevel(chosen(trial, 'level', 3) === 0 ? 4 : 5) }
   const startService = (): WaveContext => {
     const connection = wrap('VMware', t.vmware, /./)
     return {

@@ -1,8 +1,7 @@
 import type { Core } from '../../core/api/ports.ts'
 import { openRecords } from '../../core/kinds/record-store.ts'
-import { isSameValue } from '../../core/kinds/unknown-fields.ts'
 import type { IncomingVmPort } from '../../vms/incoming/incoming.port.ts'
-import { atLevel3, type Member, type MemberState, memberStateRecord, type Wave } from './wave.kind.ts'
+import { type Member, type MemberState, memberStateRecord, type Wave } from './wave.kind.ts'
 import { waveRef } from './wave.rules.ts'
 
 const PLANNED = {
@@ -24,13 +23,6 @@ export type MemberStates = ReturnType<typeof memberStates>
 /** How far each VM of a wave has come. */
 export function memberStates(core: Core, vms: Pick<IncomingVmPort, 'claim'>) {
   const records = openRecords(core.store, memberStateRecord)
-  /** Below feature level 4, the newer fields only last until the service restarts. */
-  const inMemory = new Map<string, MemberState>()
-
-  const completed = (key: string, stored: MemberState | undefined) => {
-    const whole = inMemory.get(key)
-    return whole && isSameValue(atLevel3(whole), stored) ? whole : stored
-  }
 
   const claim = (key: string, state: MemberState | undefined) => {
     const disks = state?.copy?.disks ?? state?.cutover?.streamed
@@ -48,22 +40,16 @@ export function memberStates(core: Core, vms: Pick<IncomingVmPort, 'claim'>) {
       records.follow((key, record) => claim(key, record?.value), { signal, log: core.log }),
 
     get: async (wave: Wave, member: Member): Promise<MemberState> =>
-      completed(keyOf(wave, member), (await records.get(keyOf(wave, member)))?.value) ?? {
-        ...PLANNED,
-        waveName: wave.name,
-      },
+      (await records.get(keyOf(wave, member)))?.value ?? { ...PLANNED, waveName: wave.name },
 
     /** Always writes, so that an earlier commit with an unknown outcome cannot take effect later. */
     async change(wave: Wave, member: Member, change: Partial<MemberState>): Promise<MemberState> {
       let next: MemberState = { ...PLANNED, waveName: wave.name }
-      const [key, storesAll] = [keyOf(wave, member), core.level.current() >= 4]
-      if (storesAll) core.level.require(4, 'The state of a cutover')
+      const key = keyOf(wave, member)
       await records.change(key, before => {
-        next = { ...PLANNED, ...completed(key, before?.value), ...change, waveName: wave.name }
-        return storesAll ? next : atLevel3(next)
+        next = { ...PLANNED, ...before?.value, ...change, waveName: wave.name }
+        return next
       })
-      if (storesAll) inMemory.delete(key)
-      else inMemory.set(key, next)
       claim(key, next)
       core.events.resource('import-waves', wave.id, 'updated')
       return next
@@ -71,7 +57,6 @@ export function memberStates(core: Core, vms: Pick<IncomingVmPort, 'claim'>) {
 
     async forget(wave: Wave, member: Member): Promise<void> {
       await records.delete(keyOf(wave, member))
-      inMemory.delete(keyOf(wave, member))
       claim(keyOf(wave, member), undefined)
     },
   }

@@ -10,7 +10,7 @@ const Member = z.strictObject({
   listedAs: z.string(),
   ref: z.string(),
   name: z.string(),
-  /** Since level 4. VMware gives the `ref` of a VM that is gone to another one. */
+  /** VMware gives the `ref` of a VM that is gone to another one. */
   instanceUuid: z.string().optional(),
   hostRef: z.string().nullable(),
   sizeBytes: z.number(),
@@ -27,7 +27,6 @@ export const waveKind = defineKind({
   name: 'import-waves',
   noun: 'import wave',
   scope: 'owner',
-  since: 3,
   restore: { never: 'Its copies are lost with its site, and its source may have changed since.' },
   config: StoredConfig,
   permissions: { read: 'settings:read', write: 'settings:write' },
@@ -120,21 +119,6 @@ const MemberState = z.strictObject({
   hasReturned: z.boolean(),
 })
 export type MemberState = z.infer<typeof MemberState>
-
-/** The state without the fields of feature level 4. Where one is absent, the code takes the cautious way. */
-export function atLevel3({ failedRequest: _, request, cutover, ...state }: MemberState): MemberState {
-  return { ...state, request: RequestAtLevel3.parse(request), cutover: CutoverAtLevel3.parse(cutover) }
-}
-const RequestAtLevel3 = Request.omit({
-  keepPowerState: true,
-  allowFullCopy: true,
-  continueOnFailure: true,
-  mayShutDown: true,
-  wasRunning: true,
-})
-  .strip()
-  .nullable()
-const CutoverAtLevel3 = Cutover.omit({ wasRunning: true, content: true }).strip().nullable()
 
 /** By the ids of the wave and the member. A VM that is only planned has none. */
 export const memberStateRecord = defineRecord({

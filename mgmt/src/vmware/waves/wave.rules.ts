@@ -24,7 +24,7 @@ export function findVm<V extends { ref: string; name: string }>(vms: readonly V[
   throw new ApiError('invalid_request', message, { details: { field: 'vms' } })
 }
 
-/** A VM that was added below feature level 4 is only known by its name. */
+/** A VM of an older wave is only known by its name. */
 export const isSameVm = (member: Member, found: Pick<Member, 'name' | 'instanceUuid'>): boolean =>
   member.instanceUuid ? member.instanceUuid === found.instanceUuid : member.name === found.name
 

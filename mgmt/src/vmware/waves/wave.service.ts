@@ -14,7 +14,6 @@ import type { ImportWave, ImportWaveConfig } from './wave.schema.ts'
 import type { WaveViews } from './wave.view.ts'
 
 const INVENTORY_MS = 120_000
-const CHOOSING_BUS = 'Choosing the disk bus of a VM in a wave'
 
 export interface WaveService extends ResourceService<WaveConfig, Wave, ImportWave, ImportWaveConfig> {
   /** Deletes its copies too. VMs that have been cut over stay, and so do all sources. */
@@ -39,8 +38,6 @@ export function createWaveService(context: WaveContext, { inTurn }: Scheduler, v
   const { core, states, sources, screenshots } = context
 
   const check = async (id: string, { vms, renames, diskBuses, vmwareSourceId }: WaveConfig) => {
-    if (diskBuses) core.level.require(4, CHOOSING_BUS)
-    if (vms.some(vm => vm.instanceUuid)) core.level.require(4, 'Identifying a VM by its instance UUID')
     for (const { vm } of [...renames, ...(diskBuses ?? [])]) findVm(vms, vm, 'the wave')
     const others: Wave[] = (await store.list()).filter(
       wave => wave.id !== id && wave.config.vmwareSourceId === vmwareSourceId,
@@ -67,7 +64,6 @@ export function createWaveService(context: WaveContext, { inTurn }: Scheduler, v
       if (member === undefined) {
         inventory ??= await (await sources.connection(sourceId)).inventory(AbortSignal.timeout(INVENTORY_MS))
         const found = newMember(inventory, listedAs)
-        if (core.level.current() < 4) delete found.instanceUuid
         member = known.find(each => each.ref === found.ref && isSameVm(each, found)) ?? found
       }
       members.push({ ...member, listedAs })
@@ -98,8 +94,6 @@ export function createWaveService(context: WaveContext, { inTurn }: Scheduler, v
   return {
     ...resources,
     async create(body, hostId) {
-      core.level.require(3, 'Creating an import wave')
-      if (body.diskBuses) core.level.check(4, CHOOSING_BUS)
       return await resources.create({ ...body, vms: await resolve(body.vmwareSourceId, body.vms, []) }, hostId)
     },
 

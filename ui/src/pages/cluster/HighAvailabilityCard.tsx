@@ -73,7 +73,7 @@ export function HighAvailabilityCard({ cluster }: { cluster: Cluster }) {
           disabled={denied !== null || cluster.readOnlyReason !== null || disable.isPending}
           onChange={on => (on ? setAsking(true) : disable.mutate())}
         />
-        {enabled && cluster.level.current >= 3 && (
+        {enabled && (
           <LostStorageField
             value={state.lostStorage ?? 'conservative'}
             disabled={denied !== null || cluster.readOnlyReason !== null}

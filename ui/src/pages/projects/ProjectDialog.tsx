@@ -32,7 +32,6 @@ const draftOf = (project: Project | undefined, usedRanges: string[]) => ({
 
 function bodyOf({ limits: texts, ...draft }: ReturnType<typeof draftOf>) {
   const { limits } = limitsFrom(texts)
-  // Without limits the field is left out, because it needs feature level 3.
   return draft.diskLimits || Object.keys(limits).length > 0 ? { ...draft, diskLimits: limits } : draft
 }
 

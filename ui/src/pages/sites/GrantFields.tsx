@@ -20,20 +20,18 @@ const ROLES = [
 
 const LIMIT = { maxBytes: { label: 'Space for replicas', empty: 'No limit', suffix: 'GiB', scale: 1024 ** 3 } }
 
-const FAILBACK_LEVEL = 4
 const MAX_POOLS = 100
 export const NOTHING: Grant = { role: null, replicas: null }
 
 /** It allows failover and failback. Without a role, a compromised site cannot delete its replicas. */
 export function usePreset(): Grant | undefined {
   const { data: pools, isPending } = useQuery(queries.pools())
-  const level = useQuery(queries.cluster()).data?.level.current ?? FAILBACK_LEVEL
   if (isPending) return undefined
   // A VM fails back into the pools that it has left.
   const usable = (pools ?? []).filter(({ state }) => state.content.includes('volumes'))
   const poolIds = usable.slice(0, MAX_POOLS).map(({ id }) => id)
   if (poolIds.length === 0) return NOTHING
-  return { role: null, replicas: { poolIds, maxBytes: null, failback: level >= FAILBACK_LEVEL } }
+  return { role: null, replicas: { poolIds, maxBytes: null, failback: true } }
 }
 
 export const grantDraft = ({ role, replicas }: Grant) => ({

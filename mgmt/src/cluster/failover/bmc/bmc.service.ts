@@ -36,7 +36,7 @@ function viewOf(hostId: string, hostName: string, bmc: StoredBmc): Bmc {
 }
 
 export function createBmcService(
-  core: Pick<Core, 'hostId' | 'level' | 'roles' | 'store'>,
+  core: Pick<Core, 'hostId' | 'roles' | 'store'>,
   { driver, peers, cluster }: { driver: BmcDriver; peers(): MemberPort; cluster(): Promise<Cluster> },
 ): BmcService {
   const { bmcs, powerOns } = bmcStore(core.store)
@@ -111,7 +111,6 @@ export function createBmcService(
 
   const test: BmcService['test'] = async (hostId, settings) => {
     const name = await nameOf(hostId)
-    core.level.check(2, 'Fencing through a BMC')
     if (core.roles.isWitness(hostId))
       throw new ApiError('illegal_state', `${name} is a witness: it has no VMs, and is never fenced.`)
     // Before the test is passed on, which would lose the details of the error.
@@ -154,7 +153,6 @@ export function createBmcService(
           throw new ApiError('in_use', `This BMC is already configured for ${name}. Each host needs its own.`)
         return { reads: [bmcs.condition(id, other?.revision ?? 0)] }
       })
-      core.level.require(2, 'Fencing through a BMC')
       await transact(core.store, [bmcs.putting(hostId, bmc), ...isUnique])
       return viewOf(hostId, name, bmc)
     },

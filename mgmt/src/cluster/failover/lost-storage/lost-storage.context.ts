@@ -19,7 +19,7 @@ export interface LostStorageParts {
   readonly protections: Pick<Protections, 'of'>
   readonly storage: Pick<FencedStorage, 'disksOf'> & PoolAccessPort
   vms(): FailoverPort & LostStoragePort & TakeOverPreviewPort
-  /** Also `disabled` without high availability, and below feature level 3. */
+  /** Also `disabled` without high availability. */
   response(): LostStorageResponse
   generation(): number
   members(): readonly Member[]

@@ -18,7 +18,7 @@ const StorageLoss = z.strictObject({
 })
 export type StorageLoss = z.infer<typeof StorageLoss>
 
-/** By host. Requires feature level 3, as does the next one. */
+/** By host. */
 export const lossRecord = defineRecord({ key: 'storage-losses/', schema: StorageLoss, scope: 'cluster' })
 
 /** By host: the VMs in the losses of others whose pools it reaches, and for which it finds a host. */

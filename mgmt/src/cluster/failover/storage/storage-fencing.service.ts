@@ -19,7 +19,7 @@ export interface StorageFencingService {
 }
 
 export function createStorageFencingService(
-  core: Pick<Core, 'hostId' | 'level' | 'roles' | 'store'>,
+  core: Pick<Core, 'hostId' | 'roles' | 'store'>,
   storage: PoolFencePort,
 ): StorageFencingService {
   const { settings, registrations, leases } = storageFencingStore(core.store)
@@ -49,11 +49,9 @@ export function createStorageFencingService(
     if ((await members.list()).length === 0) throw new ApiError('illegal_state', 'This host is not in a cluster yet.')
     if (core.roles.isWitness(core.hostId))
       throw new ApiError('illegal_state', 'A witness cannot test the storage. Enable this on another host.')
-    core.level.check(2, 'Storage fencing')
     await fence.check().catch(cause => {
       throw new ApiError('illegal_state', messageOf(cause), { cause })
     })
-    core.level.require(2, 'Storage fencing')
     const steps = [pools.unchanged(id, revision), settings.putting(id, {})]
     if ((await transact(core.store, steps)) === undefined) throw changedMeanwhile()
   }

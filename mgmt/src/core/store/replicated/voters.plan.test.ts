@@ -13,10 +13,10 @@ function carryOut(members: readonly Voter[], step: VoterStep): Voter[] {
 }
 
 /** All steps until there is nothing left to do. */
-function steps(hosts: readonly ClusterHost[], members: readonly Voter[], atMost?: 3 | 5) {
+function steps(hosts: readonly ClusterHost[], members: readonly Voter[]) {
   const taken: string[] = []
   let now = [...members]
-  for (let step = votersPlan(hosts, now, atMost); step !== undefined; step = votersPlan(hosts, now, atMost)) {
+  for (let step = votersPlan(hosts, now); step !== undefined; step = votersPlan(hosts, now)) {
     taken.push(`${step.do} ${step.hostId}`)
     now = carryOut(now, step)
     if (taken.length > 100) throw new Error(`no end: ${taken.slice(-6).join(', ')}`)
@@ -25,9 +25,8 @@ function steps(hosts: readonly ClusterHost[], members: readonly Voter[], atMost?
 }
 
 describe('the plan for the voters', () => {
-  it('has one for one or two hosts, three from the third host on, and five from the fifth where allowed', () => {
-    expect([1, 2, 3, 4, 5, 64].map(count => votersWanted(count))).toEqual([1, 1, 3, 3, 3, 3])
-    expect([1, 2, 3, 4, 5, 64].map(count => votersWanted(count, 5))).toEqual([1, 1, 3, 3, 5, 5])
+  it('has one for one or two hosts, three from the third host on, and five from the fifth', () => {
+    expect([1, 2, 3, 4, 5, 64].map(count => votersWanted(count))).toEqual([1, 1, 3, 3, 5, 5])
     expect(steps([host('a'), host('b')], [voter('a')]).taken).toEqual([])
     expect(steps([host('a'), host('b'), host('c')], [voter('a')]).taken).toEqual([
       'add b',
@@ -74,15 +73,12 @@ describe('the plan for the voters', () => {
 
   it('grows from three voters to five and shrinks again, one at a time', () => {
     const hosts = [...'abcde'].map(id => host(id))
-    const grown = steps(hosts, [...'abc'].map(voter), 5)
+    const grown = steps(hosts, [...'abc'].map(voter))
     expect(grown.taken).toEqual(['add d', 'promote d', 'add e', 'promote e'])
     const fewer = hosts.with(4, host('e', { isLeaving: true }))
-    expect(steps(fewer, grown.members, 5).taken).toEqual(['remove e', 'remove a'])
+    expect(steps(fewer, grown.members).taken).toEqual(['remove e', 'remove a'])
     // The voter that is down goes, not one of those that the quorum of three needs.
-    expect(steps(fewer.with(2, host('c', { isAlive: false })), grown.members, 5).taken).toEqual([
-      'remove e',
-      'remove c',
-    ])
+    expect(steps(fewer.with(2, host('c', { isAlive: false })), grown.members).taken).toEqual(['remove e', 'remove c'])
   })
 
   it('gives a witness one of several votes, but not the only one', () => {
@@ -113,7 +109,7 @@ describe('the plan for the voters', () => {
       rooms.map(each => (lost.test(each.hostId) ? { ...each, isAlive: false, isLost: true } : each))
 
     it('passes the third vote of a zone to the other one', () => {
-      expect(steps(rooms, ['a1', 'a2', 'a3', 'b1', 'w'].map(voter), 5).taken).toEqual([
+      expect(steps(rooms, ['a1', 'a2', 'a3', 'b1', 'w'].map(voter)).taken).toEqual([
         'add b2',
         'promote b2',
         'remove a1',
@@ -121,15 +117,15 @@ describe('the plan for the voters', () => {
     })
 
     it('replaces a lost voter within its zone, and keeps the seats of a lost zone or witness', () => {
-      expect(steps(without(/b1/), fair, 5).taken).toEqual(['remove b1', 'add b3', 'promote b3'])
-      expect(steps(without(/b/), fair, 5).taken).toEqual([])
-      expect(steps(without(/w/), fair, 5).taken).toEqual([])
+      expect(steps(without(/b1/), fair).taken).toEqual(['remove b1', 'add b3', 'promote b3'])
+      expect(steps(without(/b/), fair).taken).toEqual([])
+      expect(steps(without(/w/), fair).taken).toEqual([])
     })
 
     it('has three votes where five would give a zone the majority', () => {
       const hosts = inZones('a1', 'a2', 'a3', 'b1')
       const all = hosts.map(({ hostId }) => voter(hostId))
-      expect(steps(hosts, all, 5).members).toEqual(['a3', 'b1', 'w'].map(voter))
+      expect(steps(hosts, all).members).toEqual(['a3', 'b1', 'w'].map(voter))
     })
   })
 
@@ -171,7 +167,6 @@ describe('the plan for the voters', () => {
       if (spare !== undefined && oneIn(4)) members.push(learner(spare))
       // One whose host was taken out already.
       if (oneIn(10)) members.push(voter('gone'))
-      const atMost = oneIn(3) ? 3 : 5
       const isAlive = (id: string) =>
         hosts.some(({ hostId, isAlive, isSilent }) => hostId === id && isAlive && !isSilent)
       const hasMajority = () => {
@@ -180,7 +175,7 @@ describe('the plan for the voters', () => {
       }
       const had = hasMajority()
       for (let count = 0; ; count++) {
-        const step = votersPlan(hosts, members, atMost)
+        const step = votersPlan(hosts, members)
         if (step === undefined) break
         expect(had, about).toBe(true)
         members = carryOut(members, step)
@@ -193,12 +188,12 @@ describe('the plan for the voters', () => {
       hosts = hosts.map(({ hostId, isLeaving = false, isWitness = false, zone }) =>
         host(hostId, { isLeaving, isWitness, zone }),
       )
-      const end = steps(hosts, members, atMost).members
+      const end = steps(hosts, members).members
       const staying = hosts.filter(({ isLeaving }) => !isLeaving)
       if (staying.length === 0) continue
       const zones = [...Map.groupBy(staying, each => each.zone ?? each).values()]
       const isLopsided = zones.length === 3 && zones.filter(({ length }) => length === 1).length === 2
-      expect(end.length, about).toBe(isLopsided ? 3 : votersWanted(staying.length, atMost))
+      expect(end.length, about).toBe(isLopsided ? 3 : votersWanted(staying.length))
       expect(
         end.every(({ hostId }) => staying.some(each => each.hostId === hostId)),
         about,

@@ -35,9 +35,9 @@ export type VoterStep =
   | { do: 'remove'; hostId: string }
 
 /** The number of voters for a number of hosts. Of two hosts only one votes: with two voters, quorum would need both. */
-export function votersWanted(hosts: number, atMost: 3 | 5 = 3): number {
+export function votersWanted(hosts: number): number {
   if (hosts < 3) return 1
-  return hosts < 5 ? 3 : atMost
+  return hosts < 5 ? 3 : 5
 }
 
 const majorityOf = (count: number): number => Math.floor(count / 2) + 1
@@ -46,14 +46,14 @@ const majorityOf = (count: number): number => Math.floor(count / 2) + 1
  * The number of votes, and how many of them one zone may hold: a minority if the other hosts allow that. Lost hosts
  * count, so that a zone finds its seats free when it returns.
  */
-function seatsOf(hosts: readonly ClusterHost[], atMost?: 3 | 5): { wanted: number; perZone: number } {
+function seatsOf(hosts: readonly ClusterHost[]): { wanted: number; perZone: number } {
   const sizes = [...Map.groupBy(hosts, host => host.zone ?? host).values()].map(({ length }) => length)
   const spread = (wanted: number) => {
     let perZone = Math.max(1, majorityOf(wanted) - 1)
     while (perZone < wanted && sizes.reduce((sum, size) => sum + Math.min(size, perZone), 0) < wanted) perZone++
     return { wanted, perZone }
   }
-  const most = spread(votersWanted(hosts.length, atMost))
+  const most = spread(votersWanted(hosts.length))
   // Three votes that survive the loss of any zone are better than five that do not.
   return most.wanted === 5 && most.perZone > 2 && spread(3).perZone === 1 ? spread(3) : most
 }
@@ -62,11 +62,7 @@ function seatsOf(hosts: readonly ClusterHost[], atMost?: 3 | 5): { wanted: numbe
  * The next step towards the right voters, or undefined when nothing has to be done, or can be done. Each step preserves
  * quorum, and is idempotent. Call it again after the step. Of the eligible hosts, the first is added.
  */
-export function votersPlan(
-  hosts: readonly ClusterHost[],
-  members: readonly Voter[],
-  atMost?: 3 | 5,
-): VoterStep | undefined {
+export function votersPlan(hosts: readonly ClusterHost[], members: readonly Voter[]): VoterStep | undefined {
   const current = new Map(hosts.flatMap(host => (host.isLeaving ? [] : [[host.hostId, host]])))
   const alive = new Set(hosts.flatMap(host => (host.isAlive ? [host.hostId] : [])))
   const working = new Set(hosts.flatMap(host => (host.isAlive && !host.isSilent ? [host.hostId] : [])))
@@ -77,7 +73,7 @@ export function votersPlan(
 
   const isSound = (id: string) => current.has(id) && current.get(id)?.isLost !== true
   const sound = voters.filter(isSound)
-  const { wanted, perZone } = seatsOf([...current.values()], atMost)
+  const { wanted, perZone } = seatsOf([...current.values()])
   const learner = members.find(({ isLearner }) => isLearner)?.hostId
   const isMember = (id: string) => members.some(({ hostId }) => hostId === id)
   // Several voters should include a witness. A single one should not be a witness, whose failure would then end quorum.

@@ -66,9 +66,8 @@ export function trackCopies(context: PlanContext, store: HolderStore) {
   const noter = workers.add('replica-holders', {
     title: 'Noting which sites have copies of VMs',
     everyMs: NOTE_MS,
-    when: store.countsEpochs,
     async run() {
-      // Writing a holding that was derived from the records of level 3 converts it.
+      // Writing a holding that was derived from older records converts it.
       if (!isConverted) for (const identity of (await store.all()).keys()) await store.change(identity, same => same)
       isConverted = true
       await noteSent()
@@ -112,7 +111,7 @@ export function trackCopies(context: PlanContext, store: HolderStore) {
     async introduce(holdings: readonly Holding[], timeoutMs: number): Promise<void> {
       const connectedIds = sites.list().flatMap(({ id, state }) => (state.status === 'connected' ? id : []))
       const strays = holdings.flatMap(({ copies }) => copies.filter(copy => !connectedIds.includes(copy.siteId)))
-      if (strays.length === 0 || !store.countsEpochs()) return
+      if (strays.length === 0) return
       const ask = async (siteId: string) => {
         const proofOf = await proverFor(siteId)
         const proofs = strays.slice(-MAX_PROOFS).map(copy => proofOf(copy, copy.isHere))

@@ -64,7 +64,7 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
 
   /** Returns what this site tells the other from then on; null if that site has no say. */
   const hear = async (identity: string, told: ToldClaim | null, siteId: string): Promise<ToldClaim | null> => {
-    const before = store.countsEpochs() ? await store.get(identity) : undefined
+    const before = await store.get(identity)
     if (before === undefined || !siteIdsOf(before).includes(siteId)) return null
     if (told === null || (!outranks(told, before.claim) && merged(before, told, null, new Date()) === before))
       return tell(before, siteId)
@@ -123,7 +123,7 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
 
   const exchangeWith = async (siteId: string, holdings: [string, Holding][]) => {
     const claims = holdings.map(([identity, holding]) => ({ identity, claim: tell(holding, siteId) }))
-    const response = store.countsEpochs() ? await ask(siteId, HOLDER.exchange, { claims }) : null
+    const response = await ask(siteId, HOLDER.exchange, { claims })
     if (response === undefined) return
     const { countsEpochs, claims: told } = response ?? UNCOUNTED
     for (const [at, [identity]] of holdings.entries()) await hear(identity, told[at] ?? null, siteId)
@@ -157,7 +157,7 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
   sites.handle(HOLDER.exchange, async ({ claims }, { siteId }) => {
     const told: (ToldClaim | null)[] = []
     for (const { identity, claim } of claims) told.push(siteId === null ? null : await hear(identity, claim, siteId))
-    return { countsEpochs: store.countsEpochs(), claims: told }
+    return { countsEpochs: true, claims: told }
   })
 
   sites.handle(
@@ -166,9 +166,9 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
       const siteId = caller.siteId ?? ''
       const site = sites.find(siteId)
       const [vm] = store.vmsOf(identity).filter(({ phase }) => phase === 'ready')
-      const isCounted = told !== null && store.countsEpochs()
+      const isCounted = told !== null
       if (vm !== undefined && isCounted) await copies.noteSent(vm.id)
-      // A replication that was deleted before level 4 has left no trace here.
+      // A replication that was deleted before holdings were recorded has left no trace here.
       if (vm !== undefined && isCounted && standbyId !== null && mayDisplace(undefined, site))
         await store.change(identity, now => {
           if (now !== undefined && siteIdsOf(now).includes(siteId)) return undefined
@@ -184,7 +184,7 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
       if (holding?.siteId) await withDeadline(enforcer.run(identity), ENFORCE_MS, 'It is busy.').catch(() => {})
       const isKnown = holding !== undefined && siteIdsOf(holding).includes(siteId)
       return {
-        countsEpochs: store.countsEpochs(),
+        countsEpochs: true,
         claim,
         vmId: (isKnown && vm?.id) || null,
         isLive: await isAnyLive(identity),
@@ -213,12 +213,12 @@ export function createExchange(context: PlanContext, store: HolderStore, copies:
       const holding = await store.get(identity)
       if (holding === undefined) return []
       const withSite = async (siteId: string) => {
-        const claim = store.countsEpochs() ? tell(holding, siteId) : null
+        const claim = tell(holding, siteId)
         const isItsCopy = holding.copies.some(copy => copy.id === standbyId && copy.siteId === siteId)
         const response = await ask(siteId, HOLDER.settle, { identity, claim, standbyId: isItsCopy ? standbyId : null })
         if (response === undefined) return []
         const answer = response ?? UNCOUNTED
-        const isCounted = claim !== null && answer.countsEpochs
+        const isCounted = answer.countsEpochs
         await hear(identity, answer.claim, siteId)
         const pending = await askVerdicts(siteId, [[identity, holding]], isCounted, abandon)
         return [{ ...answer, siteId, isCounted, isTakingOver: pending.length > 0 }]

@@ -37,6 +37,6 @@ export type Holding = z.infer<typeof Holding>
 
 /**
  * Which site may run a VM (adr/0196), by its BIOS UUID, because its id can change. It outlives the VM, its replications
- * and their sites. Requires level 4.
+ * and their sites.
  */
 export const holdingRecord = defineRecord({ key: 'settings/holder-', schema: Holding, scope: 'shared' })

@@ -117,7 +117,7 @@ export const mayDisplace = (holding: Holding | undefined, site: Site | undefined
   site !== undefined &&
   (['administrator', 'operator'].includes(site.config.accepts.role ?? '') || (!!holding && hasSent(holding, site.id)))
 
-/** A start lock is how level 3 stores the holding of a source. It has no epoch, and only one copy. */
+/** A start lock is how older data has the holding of a source. It has no epoch, and only one copy. */
 export function fromStartLock(lock: StartLock, shutdownMs: number): Holding {
   const { status, siteId, standbyId, attemptId, wasRunning, settings, nicIds, since } = lock
   const isSuperseded = status === 'superseded'
@@ -130,24 +130,6 @@ export function fromStartLock(lock: StartLock, shutdownMs: number): Holding {
     settings,
     nicIds,
     since,
-  }
-}
-
-export function toStartLock(holding: Holding, shutdownMs: number): StartLock | undefined {
-  const { handover, startUntil, settings, nicIds, since } = holding
-  const status = lockOf(holding) ?? ((startUntil !== null || nicIds.length > 0) && 'lifted')
-  const sent = holding.copies.filter(({ isHere }) => !isHere)
-  const copy = sent.find(({ id, isSpent }) => (handover ? id === handover.standbyId : isSpent)) ?? sent.at(-1)
-  if (!status || copy === undefined || settings === null) return undefined
-  return {
-    status,
-    siteId: copy.siteId,
-    standbyId: copy.id,
-    attemptId: handover?.attemptId ?? null,
-    wasRunning: handover?.wasRunning ?? startUntil !== null,
-    since: startUntil === null ? since : new Date(Date.parse(startUntil) - shutdownMs).toISOString(),
-    settings,
-    nicIds,
   }
 }
 

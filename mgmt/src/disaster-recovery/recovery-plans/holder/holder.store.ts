@@ -11,17 +11,7 @@ import {
 import type { StandbyContext } from '../../standby/standby.context.ts'
 import { startLockRecord, takeoverRecord } from '../plan.kind.ts'
 import { type Holding, holdingRecord } from './holder.kind.ts'
-import {
-  afterCopy,
-  firstHolding,
-  fromStartLock,
-  identityOf,
-  settingsOf,
-  toStartLock,
-  withCopy,
-} from './holder.rules.ts'
-
-export const HOLDER_LEVEL = 4
+import { afterCopy, firstHolding, fromStartLock, identityOf, settingsOf, withCopy } from './holder.rules.ts'
 
 export type HolderStore = ReturnType<typeof holderStore>
 
@@ -37,17 +27,13 @@ export function withReplication(holding: Holding | undefined, { id, config }: St
   return noted === holding ? noted : { ...noted, settings: null }
 }
 
-/**
- * The holdings of this site. Below level 4 they are derived from the records of that level and written as start locks,
- * so that hosts of the previous version enforce them too. The first write at level 4 converts them.
- */
+/** The holdings of this site. Older data has start locks instead, from which they are derived until the first write. */
 export function holderStore({ core, vms }: Pick<StandbyContext, 'core' | 'vms'>) {
   const records = openRecords(core.store, holdingRecord)
   const locks = openRecords(core.store, startLockRecord)
   const progress = openRecords(core.store, replicationProgressRecord)
   const { shutdownMs } = vms.control
 
-  const countsEpochs = () => core.level.current() >= HOLDER_LEVEL
   const vmsOf = (identity: string) => [...vms.all()].filter(vm => identityOf(vm) === identity)
   const replications = async () =>
     (await readKind(core.store, replicationKind).list()).filter(each => each.config.siteId)
@@ -87,22 +73,14 @@ export function holderStore({ core, vms }: Pick<StandbyContext, 'core' | 'vms'>)
   /** False when another write has come first. */
   const write = async (identity: string, before: Awaited<ReturnType<typeof read>>, next: Holding) => {
     const { holding, revision, earlier } = before
-    if (revision > 0 || countsEpochs()) {
-      if (revision > 0 && isSameValue(next, holding)) return true
-      core.level.require(HOLDER_LEVEL, 'Recording which site holds a VM')
-      const converted = earlier ? [locks.deleting(earlier.vmId, earlier.lockRevision)] : []
-      return (await transact(core.store, [records.putting(identity, next, revision), ...converted])) !== undefined
-    }
-    const lock = toStartLock(next, shutdownMs)
-    if (earlier === undefined || isSameValue(next, holding)) return true
-    if (lock !== undefined) return (await locks.put(earlier.vmId, lock, earlier.lockRevision)) !== undefined
-    return earlier.lockRevision === 0 || (await locks.delete(earlier.vmId, earlier.lockRevision))
+    if (revision > 0 && isSameValue(next, holding)) return true
+    const converted = earlier ? [locks.deleting(earlier.vmId, earlier.lockRevision)] : []
+    return (await transact(core.store, [records.putting(identity, next, revision), ...converted])) !== undefined
   }
 
   return {
     records,
     locks,
-    countsEpochs,
     vmsOf,
     replications,
     isAttached,

@@ -1,8 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ApiError } from '../../../core/api/errors.ts'
-import { openRecords } from '../../../core/kinds/record-store.ts'
 import { newId } from '../../../core/lib/id.ts'
-import { setLevel } from '../../../testing/api-client.ts'
 import {
   atStep,
   done,
@@ -17,9 +15,6 @@ import {
 import { isLive, linkOf } from '../../../testing/sequences/actions.ts'
 import { pairSites, testSite, untilStatus } from '../../../testing/sites.ts'
 import { HOLDER } from '../operations.ts'
-import { startLockRecord } from '../plan.kind.ts'
-import { takeoverStore } from '../takeover.store.ts'
-import { holdingRecord } from './holder.kind.ts'
 import { claimOf } from './holder.rules.ts'
 
 vi.setConfig({ testTimeout: 180_000 })
@@ -205,31 +200,6 @@ describe('undoing a failover', () => {
     await done(hq, action('oops', 'fail-over'), { type: 'planned' })
     expect(statesOf('oops')).toEqual(['running', 'off superseded'])
   })
-})
-
-it('level 3 stores only its own records, and level 4 goes on from them', async () => {
-  const { hq, dr } = sites
-  const holdingsOf = (id: string) =>
-    Promise.all([hq, dr].map(({ deps }) => openRecords(deps.core.store, holdingRecord).has(id)))
-  for (const site of [hq, dr]) setLevel(site, 3)
-  await protect('early', 'early')
-  const { id } = await hq.api.get('/vms/early')
-  const lock = async () => (await openRecords(hq.deps.core.store, startLockRecord).get(id))?.value
-  await failOver('early')
-  expect(liveAt('early')).toEqual(['dr'])
-  expect(await lock()).toMatchObject({ status: 'superseded', nicIds: [expect.any(String)] })
-  expect(await refusal(hq, '/vms/early/actions/allow-starts')).toContain('still running at dr')
-  expect(await refusal(dr, action('early', 'undo-failover'), {})).toContain('requires feature level 4')
-  expect(await holdingsOf(id)).toEqual([false, false])
-  const takeover = await takeoverStore(dr.deps.core).ofVm(id)
-  expect([takeover?.status, takeover?.settings]).toEqual(['done', undefined])
-
-  setLevel(dr, 4)
-  expect((await ended(dr, action('early', 'undo-failover'), {})).error?.message).toContain('Update hq first')
-  setLevel(hq, 4)
-  expect(await hq.api.get('/vms/early/site-failover')).toMatchObject({ status: 'superseded', isContested: false })
-  await done(dr, action('early', 'undo-failover'), DISCARD)
-  expect([liveAt('early'), await statusIn('early'), await lock()]).toEqual([['hq'], 'ready', undefined])
 })
 
 // Last, because it replaces the link.

@@ -14,7 +14,6 @@ import { type Answer, createExchange } from './exchange.ts'
 import type { Holding } from './holder.kind.ts'
 import {
   claimOf,
-  hasSent,
   heldBy,
   holderProblem,
   identityOf,
@@ -74,8 +73,7 @@ export function createHolders(context: PlanContext) {
     // A VM that a target has restored from a backup has the same identity, but no right to keep this one off.
     const isSourceOf = (siteId: string) => holding.copies.some(copy => copy.isHere && copy.siteId === siteId)
     const rival = answers.find(({ isLive, vmId, siteId }) => isLive && (vmId !== null || isSourceOf(siteId)))
-    const isAwaited = (siteId: string) =>
-      sites.find(siteId) && !exchange.hasHeard(siteId) && (store.countsEpochs() || hasSent(holding, siteId))
+    const isAwaited = (siteId: string) => sites.find(siteId) && !exchange.hasHeard(siteId)
     const isEarly = performance.now() - started.at <= TARGET_WAIT_MS && holding.since < started.time
     return lockOf(holding) ?? rival ?? (isEarly && siteIdsOf(holding).some(isAwaited) ? 'unknown' : 'free')
   }
@@ -100,7 +98,7 @@ export function createHolders(context: PlanContext) {
     async prepareClaim(identity: string, { id, config }: StoredStandby): Promise<Claim | undefined> {
       const siteId = config.replication?.siteId
       // Any other standby becomes a copy, or replaces a VM of this site, if its identity is in use here.
-      if (!store.countsEpochs() || (!siteId && store.vmsOf(identity).length > 0)) return undefined
+      if (!siteId && store.vmsOf(identity).length > 0) return undefined
       await change(identity, holding => {
         const noted = siteId ? withReceived(holding, id, siteId) : holding
         return noted && { ...noted, ...UNTOUCHED }

@@ -88,7 +88,6 @@ export function serveUndo(context: PlanContext, holders: Holders): void {
   sites.handle(
     HOST.giveBack,
     withinCluster(async ({ vmId, discardChanges }, signal) => {
-      core.level.require(4, 'Undoing a failover')
       const { siteId, site, source } = await formerVmOf(vmId)
       if (discardChanges) await vms.control.refuseOriginal(vms.require(vmId))
       const claim = await holders.giveBack(vmId, siteId, { isDiscarded: discardChanges })

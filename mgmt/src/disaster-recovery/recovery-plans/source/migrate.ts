@@ -32,7 +32,6 @@ export function createSiteMigration(context: PlanContext, locks: Holders) {
 
   const checkSource = async (vm: StoredVm, siteId: string) => {
     const { id, name, config } = vm
-    core.level.require(3, 'Migration to another site')
     vms.control.assertCan(verbsOf(vm), vm)
     if (vms.control.hasStartLock(id))
       throw new ApiError('illegal_state', `"${name}" has already failed over to another site.`)

@@ -77,8 +77,7 @@ export function createAbandonment(
       // The source hears of a commit before the record shows it, so only the engine can tell that there is none.
       const hasNothing = !isOwn && held === null && formerVm === undefined && (await states.publish(standby)) === null
       if ((isOwn || hasNothing) && (await removeUnlessInUse(standby))) return
-      // Below this level, it stays without a date, and raises the alert of an old replica.
-      if (abandonedAt !== undefined || core.level.current() < 4) return
+      if (abandonedAt !== undefined) return
       await standbys.change(standby, { abandonedAt: new Date().toISOString() })
       worker.wake()
     },

@@ -15,7 +15,7 @@ const isoOf = (ms: number) => new Date(ms).toISOString()
 
 /** Lists the recovery points of replicas, and brings disks to them (adr/0198). */
 export function recoveryPoints(context: ReplicationContext, states: ReplicaStates): PointPort {
-  const { core, engine, standbys } = context
+  const { engine, standbys } = context
   const { storage } = context.ports
 
   const list: PointPort['list'] = async standby => {
@@ -91,7 +91,6 @@ export function recoveryPoints(context: ReplicationContext, states: ReplicaState
       const keepsPoints =
         keepPoints ?? (at !== undefined || !standby.config.enabled || (await list(standby)).items.length > 1)
       if (at === undefined && !keepsPoints) return { held: newest, isNewest: true, keepsPoints: false }
-      core.level.require(4, 'Choosing a recovery point')
       const timeMs = at === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(at)
       if (!standby.config.replication) {
         if (Date.parse(newest.backupTime) > timeMs) throw await tooEarly(standby)

@@ -5,7 +5,6 @@ import { openRecords } from '../../../core/kinds/record-store.ts'
 import type { Store } from '../../../core/store/store.ts'
 import type { Holder } from './virtual.rules.ts'
 
-/** Requires level 3. */
 const holderRecord = defineRecord({
   key: 'virtual-addresses/',
   schema: z.strictObject({ format: z.literal(1), networkId: Id, address: z.ipv4(), adapterId: Id }),

@@ -10,7 +10,7 @@ const ASK_EVERY_MS = 5_000
 const PAUSE_MS = 1_000
 
 /** Records it when a guest on this host takes over a virtual address. Returns a function that takes the routed networks. */
-export function watchTakeovers(core: Pick<Core, 'store' | 'workers' | 'owns' | 'level'>, driver: AnnouncementDriver) {
+export function watchTakeovers(core: Pick<Core, 'store' | 'workers' | 'owns'>, driver: AnnouncementDriver) {
   const holders = holderStore(core.store)
   let standbys: readonly Standby[] = []
   let askedAt = Number.NEGATIVE_INFINITY
@@ -23,7 +23,6 @@ export function watchTakeovers(core: Pick<Core, 'store' | 'workers' | 'owns' | '
     async run({ again }) {
       if (standbys.length === 0) return
       again(PAUSE_MS)
-      if (core.level.current() < 3) return
       if (performance.now() - askedAt >= ASK_EVERY_MS) {
         askedAt = performance.now()
         await driver.askFor(standbys)

@@ -43,7 +43,7 @@ export interface Election {
   readonly isStarting: boolean
 }
 
-/** `reaches` for what these hosts report. One that reports no tunnels, below feature level 3, is trusted. */
+/** `reaches` for what these hosts report. One that reports no tunnels is trusted. */
 export function reachOf(reports: readonly { id: string; value: { tunnels?: Record<string, boolean> | undefined } }[]) {
   const tunnelsOf = (hostId: string) => reports.find(({ id }) => id === hostId)?.value.tunnels
   return (hostId: string, otherId: string): boolean | undefined => {

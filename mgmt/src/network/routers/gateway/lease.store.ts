@@ -14,7 +14,7 @@ const Report = z.strictObject({
   routerIds: z.array(Id),
   /** The backends of the host that pass their checks, by `backendKey`. */
   healthy: z.array(z.string()),
-  /** By host id, whether its tunnel to that host works, as far as it has tested that. Requires level 3. */
+  /** By host id, whether its tunnel to that host works, as far as it has tested that. */
   tunnels: z.record(Id, z.boolean()).optional(),
 })
 export type Report = z.infer<typeof Report>

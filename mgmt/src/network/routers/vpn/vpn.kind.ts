@@ -7,7 +7,6 @@ const Stored = VpnConfig.extend({
   keys: z.strictObject({
     privateKey: z.string(),
     publicKey: z.string(),
-    // Requires level 3.
     preshared: z.string().optional(),
   }),
 })
@@ -18,7 +17,6 @@ export const vpnKind = defineKind({
   name: 'vpns',
   noun: 'VPN',
   scope: 'cluster',
-  since: 2,
   restore: 'on-request',
   config: Stored,
   secrets: { 'config.keys.privateKey': 'vpn-private-key', 'config.keys.preshared': 'vpn-preshared-keys' },
@@ -32,7 +30,7 @@ const Report = z.strictObject({
   isRunning: z.boolean(),
   /** By public key, in seconds since 1970. */
   handshakes: z.record(z.string(), z.number()),
-  /** The host names of endpoints that cannot be resolved. Such endpoints require level 3. */
+  /** The host names of endpoints that cannot be resolved. */
   unresolved: z.array(z.string()).optional(),
 })
 export type VpnReport = z.infer<typeof Report>

@@ -12,7 +12,7 @@ import type { VpnCreate } from './request.schema.ts'
 import { viewOf } from './state.rules.ts'
 import type { VpnDriver } from './vpn.driver.ts'
 import { type StoredVpn, vpnKind, vpnReportRecord } from './vpn.kind.ts'
-import { checkVpn, checkVpnOnRouter, hostNameOf, withAddresses } from './vpn.rules.ts'
+import { checkVpn, checkVpnOnRouter, withAddresses } from './vpn.rules.ts'
 import type { Vpn } from './vpn.schema.ts'
 
 /** The records of VPNs. The active host of each router applies them. */
@@ -31,9 +31,6 @@ export function createVpnService(
       if (rival) throw inUse('routerId', `"${router.name}" already has the VPN "${rival.name}". Add peers to that one.`)
       checkVpnOnRouter(next, router.config, await overlayStore(core.store).overlays())
       checkVpn(next.config)
-      if (next.config.keys.preshared !== undefined) core.level.require(3, 'A preshared key')
-      if (next.config.peers.some(({ endpoint }) => hostNameOf(endpoint)))
-        core.level.require(3, 'A host name as endpoint')
       return others
     },
 

@@ -21,16 +21,15 @@ export const memberNamed = ({ hostIds }: Pick<Members, 'hostIds'>, name: string 
 /** Zones share their names in CRUSH with hosts and its root. */
 const bucketOf = (zone: string | undefined) => zone && `zone-${zone}`
 
-export function cephTopology(options: Pick<PoolTypeOptions, 'hostId' | 'peers' | 'roles' | 'level'>): Topology {
-  const { hostId, peers, roles, level } = options
+export function cephTopology(options: Pick<PoolTypeOptions, 'hostId' | 'peers' | 'roles'>): Topology {
+  const { hostId, peers, roles } = options
   const members: Members = {
     hostIds: () => peers.hostIds(),
     responds: async id => id === hostId || (await peers.responds(id)),
   }
   return {
     ...members,
-    // A witness that was rolled back would delete its monitor.
-    witnesses: () => (level.current() < 3 ? [] : peers.hostIds().filter(roles.isWitness).map(nameOfHost).sort()),
+    witnesses: () => peers.hostIds().filter(roles.isWitness).map(nameOfHost).sort(),
     withZones: disks =>
       disks.map(disk => {
         const id = memberNamed(members, disk.host)

@@ -14,9 +14,9 @@ const Access = z.strictObject({
   pool: z.string(),
   /** Set for a cluster that was created here. */
   own: z.strictObject({ fsid: z.string(), adminKey: z.string(), monitorKey: z.string() }).optional(),
-  /** The hosts of the two sides that a witness decides between, by their names in Ceph. Since feature level 3. */
+  /** The hosts of the two sides that a witness decides between, by their names in Ceph. */
   sides: z.array(z.array(z.string())).optional(),
-  /** During a change of the network: the hosts whose turn has not come, and where they are. Since feature level 4. */
+  /** During a change of the network: the hosts whose turn has not come, and where they are. */
   staying: z.array(z.strictObject({ id: z.string(), network: z.string().nullable() })).optional(),
   /** The cluster was removed: its hosts erase their part when they see this. */
   isRemoved: z.boolean().optional(),

@@ -75,7 +75,7 @@ vi.mock('../../../system/ceph/ceph.ts', () => ({
 const kept: string[][] = []
 const own = { fsid: 'f', adminKey: 'a', monitorKey: 'm' }
 const accessTo = (...monitors: string[]) => ({ monitors, user: 'u', key: 'k', pool: 'p', own })
-const upkeep = (mayResize = true) =>
+const upkeep = () =>
   cephUpkeep({
     hostId: 'host-a',
     placesOf: async () => host.addresses.map(address => ({ address })),
@@ -85,7 +85,6 @@ const upkeep = (mayResize = true) =>
       witnesses: () => host.witnesses,
       withZones: disks => [...disks],
     },
-    mayResize: () => mayResize,
     publish: async (_pool, { monitors }) => void kept.push(monitors),
   })
 
@@ -198,11 +197,9 @@ it('a host with a monitor checks the placement of the copies, but not at each ca
   expect(host.repairs).toBe(1)
 })
 
-it('placement groups stay as they are until an update is confirmed', async () => {
+it('placement groups follow the disks', async () => {
   host.resizes = 0
-  await upkeep(false)('p', accessTo('192.0.2.1'))
-  expect(host.resizes).toBe(0)
-  await upkeep(true)('p', accessTo('192.0.2.1'))
+  await upkeep()('p', accessTo('192.0.2.1'))
   expect(host.resizes).toBe(1)
 })
 

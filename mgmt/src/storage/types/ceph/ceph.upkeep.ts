@@ -32,12 +32,10 @@ interface UpkeepOptions {
   placesOf(poolId: string): Promise<readonly Place[]>
   topology: Topology
   publish: CephStore['publish']
-  /** False until an update is confirmed: a rolling update or a rollback would wait for the data that moves. */
-  mayResize(): boolean
 }
 
 /** Periodic maintenance of this host's Ceph daemons. The returned function is never called concurrently. */
-export function cephUpkeep({ hostId, placesOf, topology, publish, mayResize }: UpkeepOptions) {
+export function cephUpkeep({ hostId, placesOf, topology, publish }: UpkeepOptions) {
   /** Other hosts may have removed this one while it was offline. Its daemons then keep exiting. */
   let isKnownThere = false
   const leaveIfRemoved = async (poolId: string) => {
@@ -92,7 +90,7 @@ export function cephUpkeep({ hostId, placesOf, topology, publish, mayResize }: U
     if (Date.now() - repairedAt < REPAIR_MS) return
     repairedAt = Date.now()
     await repairPlacement(topology)
-    if (mayResize()) await resizeGroups({ configFile: daemons.CONFIG }, access.pool)
+    await resizeGroups({ configFile: daemons.CONFIG }, access.pool)
   }
   const followMemory = memoryUpkeep()
 

@@ -154,7 +154,6 @@ function typeOn(values = new Map<string, unknown>(), peers: Partial<PoolPeers> =
     hostId: HOST,
     log: console,
     roles: NO_WITNESSES,
-    level: { current: () => 3 },
     store,
     extensions,
     addresses,

@@ -113,13 +113,11 @@ export function cephType(options: PoolTypeOptions): PoolType<CephSource> {
       await removeDisks(pool, { ids, copies: rules.copiesOf(source), acceptLoss: only?.acceptLoss }, task)
       if ((await localOsdIds(pool)).length === 0) await leaveHost(hostId, monitors => keepMonitors(pool.id, monitors))
     })
-  const mayResize = () => options.level.current() >= 4
   const keepUp = cephUpkeep({
     hostId,
     placesOf: networks.placesOf,
     topology: members,
     publish: keys.publish,
-    mayResize,
   })
   const witness = cephWitness({ ...options, keys, topology: members, networks })
   const reconcileHere = async () => {

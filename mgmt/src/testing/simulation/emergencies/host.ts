@@ -1,6 +1,5 @@
 import { ApiError } from '../../../core/api/errors.ts'
 import { openKind } from '../../../core/kinds/kind-store.ts'
-import { SUPPORTED_LEVEL } from '../../../core/level/level.rules.ts'
 import { oneByOne } from '../../../core/lib/together.ts'
 import { poolKind, volumeKind } from '../../../storage/storage.kind.ts'
 import { noteDeleted } from '../../../vms/failover/deleted-vms.ts'
@@ -35,7 +34,7 @@ export interface HostOptions {
  * hypervisor, the choice of hosts, and the loop that asks the gate are stand-ins.
  */
 export async function startHost(machine: Machine, { hasFailover, hypervisor, starting }: HostOptions) {
-  const service = await startService(machine, SUPPORTED_LEVEL)
+  const service = await startService(machine)
   const { core, cluster } = service
   const { running } = hypervisor
   const records = vmRecords(core)

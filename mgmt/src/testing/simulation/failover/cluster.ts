@@ -44,7 +44,7 @@ export interface ClusterOptions {
 function votersOf(computers: readonly Computer[]): Computer[] {
   const hosts = computers.map(({ id, zone, isWitness }) => ({ hostId: id, zone, isWitness, isAlive: true }))
   let voters: Voter[] = hosts.slice(0, 1).map(({ hostId }) => ({ hostId, isLearner: false }))
-  for (let step = votersPlan(hosts, voters, 5); step !== undefined; step = votersPlan(hosts, voters, 5)) {
+  for (let step = votersPlan(hosts, voters); step !== undefined; step = votersPlan(hosts, voters)) {
     const { hostId } = step
     voters = voters.filter(each => each.hostId !== hostId)
     if (step.do !== 'remove') voters.push({ hostId, isLearner: step.do === 'add' })
@@ -110,7 +110,6 @@ export function createCluster(options: ClusterOptions) {
     vmIds,
     bmcs,
     pool,
-    level: isMixed ? 1 : 3,
     witnessId: computers.find(({ isWitness }) => isWitness)?.id,
     copy: copies.get(computer) ?? { entries: new Map(), revision: 1 },
     say: text => say(`${computer.name}: ${text}`),

@@ -33,7 +33,6 @@ export interface Setting {
   /** By address. */
   readonly bmcs: ReadonlyMap<string, SimulatedBmc>
   readonly pool: SimulatedPool | undefined
-  readonly level: number
   readonly witnessId: string | undefined
   say(text: string): void
 }
@@ -133,7 +132,6 @@ export async function runService(setting: Setting): Promise<void> {
     log,
     owns: (record: { hostId: string }) => record.hostId === hostId,
     roles: { isWitness: (id: string) => id === setting.witnessId },
-    level: { current: () => setting.level },
     tasks: simulatedTasks(say),
     events,
     workers: createWorkers(events, log),

@@ -18,7 +18,7 @@ export type Answers = z.infer<typeof Answers>
 /** It has answers until Setup has ended, and then a problem if that has failed. */
 const StoredSetup = z.strictObject({ answers: Answers.optional(), problem: z.string().optional() })
 
-/** By VM. It is not part of the config, which snapshots, clones and backups copy. Requires level 3. */
+/** By VM. It is not part of the config, which snapshots, clones and backups copy. */
 const setupRecord = defineRecord({
   key: 'settings/windows-setup-',
   schema: StoredSetup,

@@ -119,7 +119,7 @@ function emailOf(draft: Draft, before: Config['email'] | undefined) {
   }
 }
 
-/** Leaves out what was never set, because these fields require feature level 3. */
+/** Leaves out what was never set. */
 function webhookOf({ format, body, hasHeaders, headers }: Draft, channel: NotificationChannel | undefined) {
   const template = format === 'standard' ? null : { format, body }
   const changesHeaders = hasHeaders ? headers.trim() !== '' : channel?.state.hasHeaders
