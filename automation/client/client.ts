@@ -191,8 +191,6 @@ export class Client {
       const task = await this.get<Task>(`/tasks/${encodeURIComponent(id)}`, { query, signal, silenceMs: 40_000 })
       onProgress?.(task)
       if (task.endedAt !== null) return task
-      // Earlier releases ignore `wait`.
-      await pause(100, undefined, { signal })
     }
   }
 

@@ -5,7 +5,7 @@ import type { Task } from '../core/tasks/task.schema.ts'
 import type { VmAtRisk } from '../vms/failover/failover.port.ts'
 import type { Problem } from './problems.rules.ts'
 
-/** Problems of high availability. Their kinds are ones that earlier versions can read. Pure. */
+/** Problems of high availability. Pure. */
 
 const ofVm = ({ id, name }: { id: string; name: string }) => ({
   resource: { kind: 'vms' as const, id, name },

@@ -3,7 +3,7 @@ import type { DamagedFile } from '../core/state/files.rules.ts'
 import { describeLargest, FREE_UP, type Shortage } from '../core/state/space.rules.ts'
 import type { Problem } from './problems.rules.ts'
 
-/** Problems with what a host stores about itself. Their kinds are ones that earlier versions can read. Pure. */
+/** Problems with what a host stores about itself. Pure. */
 
 type Named = Pick<ResourceRef, 'id' | 'name'>
 

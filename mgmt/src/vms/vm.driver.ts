@@ -193,7 +193,7 @@ export interface Route {
 export interface Destination extends Route {
   /** The migration may switch to post-copy. The target has opened its tunnel. */
   postCopy?: boolean | undefined
-  /** The one that `expectVm` returned. Hosts with an earlier version return none, and the VM keeps its own. */
+  /** The one that `expectVm` returned. */
   name?: string | undefined
   /** By disk id: files of the same size on the target, to which the disks are copied. */
   copies: ReadonlyMap<string, DiskCopy>

@@ -90,7 +90,6 @@ const GenerationId = readOnly(z.guid().optional()).meta({
 /** The settings that users choose; the only part that is stored permanently. The API shows it as `VmShownConfig`. */
 export const VmConfig = z.strictObject({
   description: Description,
-  // Earlier versions did not have it, and drop it when they change a VM.
   guestType: GuestType.default('other'),
   cpus: Cpus,
   memoryMiB: MemoryMiB,
@@ -103,27 +102,19 @@ export const VmConfig = z.strictObject({
   autostart: z.boolean(),
   bootOrder: z.array(BootDevice).min(1).max(3),
   cdromImageId: Id.nullable(),
-  // Earlier versions drop it when they change a VM; the drive stays in its definition.
   driversImageId: DriversImageId,
   disks: z.array(VmDisk).max(LIMITS.disks.max),
   nics: z.array(VmNic).max(LIMITS.nics.max),
   tags: Tags,
-  // Earlier versions drop it when they change a VM. The originals of clones are safe from them all the same.
   template: z.boolean().optional().meta({ description: 'cannot be started, only cloned' }),
-  // Earlier versions drop both when they change a VM.
   protected: z.boolean().optional().meta({ description: 'cannot be deleted' }),
   startOrder: adminOnly(StartOrder).nullable().optional(),
-  // Earlier versions drop it when they change a VM, which other hosts then start.
   restartElsewhere: RestartElsewhere,
-  // Earlier versions drop it when they change a VM, which is then at the top.
   folderId: FolderId,
   resourcePoolId: ResourcePoolId,
-  // Earlier versions drop it when they change a VM; its guest was set up by then.
   cloudInit: StoredCloudInit.optional(),
-  // Earlier versions drop it when they change a VM: the clone then keeps the identity of its original.
   customisation: StoredCustomisation.optional(),
   ...Identity.shape,
-  // Earlier versions drop it when they change a VM; it stays in its definition.
   generationId: GenerationId,
 })
 export type VmConfig = z.infer<typeof VmConfig>

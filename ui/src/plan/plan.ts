@@ -51,7 +51,7 @@ export function byReason(findings: readonly Finding[]): Reason[] {
   return [...reasons.values()].sort((a, b) => b.obstacles.length - a.obstacles.length)
 }
 
-/** A reason that has no remedy, such as a full host, or that comes from a host with an earlier version. */
+/** A reason that has no remedy, such as a full host. */
 export const plainObstacle = (message: string, effect: Obstacle['effect'] = 'blocks'): Obstacle => ({
   code: 'other',
   effect,

@@ -5,7 +5,7 @@ export interface GossipHost {
   isAlive: boolean
   /** The current addresses of the host. */
   addresses: readonly string[]
-  /** Port of etcd. Earlier versions do not report it. */
+  /** Port of etcd. */
   storePort?: number | undefined
 }
 export type GossipHosts = ReadonlyMap<string, GossipHost>

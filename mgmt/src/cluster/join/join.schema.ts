@@ -50,8 +50,7 @@ export const JoinInventory = z.object({
     }),
   ),
   /**
-   * The resources of single hosts, by `vms/<id>`, with the pool of a volume and the VM that uses it. Earlier versions do
-   * not send them.
+   * The resources of single hosts, by `vms/<id>`, with the pool of a volume and the VM that uses it.
    */
   resources: z
     .record(z.string(), z.object({ name: z.string(), poolId: z.string().optional(), usedBy: z.string().optional() }))

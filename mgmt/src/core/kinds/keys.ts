@@ -32,6 +32,6 @@ export const nameKey = (kind: string, name: string, projectId?: string): string 
 /**
  * A commit can only require that single keys are unchanged, not a range. So whatever adds a name of a kind, or a
  * reference to one of its resources, also writes this key, and whatever relies on having seen all of them requires it to
- * be unchanged. It is among the names, where earlier versions ignore it.
+ * be unchanged.
  */
 export const guardKey = (what: 'names' | 'references' | 'quotas', kind: string): string => `${NAMES}.${what}/${kind}`

@@ -20,7 +20,7 @@ export interface MemoryAccount extends Omit<Charge, 'memoryMiB'> {
   /** All that the host has. */
   readonly memoryMiB: number
   readonly givenMemoryMiB: number
-  /** What the host keeps for itself and for Ceph. Hosts of earlier versions do not report it. */
+  /** What the host keeps for itself and for Ceph. */
   readonly reservedMiB?: number | undefined
   /** Null without a limit. */
   readonly limitPercent?: number | null | undefined

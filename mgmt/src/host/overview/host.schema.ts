@@ -48,7 +48,6 @@ export const Host = z.strictObject({
     maintenance: Maintenance.meta({
       description: 'on: no VM runs there, and none is created or started; entering: they are being shut down',
     }),
-    /** Hosts of earlier versions do not report it. They all run VMs. */
     role: HostRole.optional(),
     version: z.string(),
     kernel: z.string(),
@@ -71,7 +70,6 @@ export const Host = z.strictObject({
       nodes: z.array(z.string()).optional().meta({ description: 'CPUs of each NUMA node, such as `0-15,32-47`' }),
     }),
     memoryBytes: z.number(),
-    /** Hosts of earlier versions do not report it. */
     memory: HostMemory.optional(),
     disks: z.array(HostDiskSummary),
     nics: z.array(HostNic),

@@ -106,7 +106,7 @@ export const ManagementUplink = z.strictObject({
   bondMode: UplinkBondMode.nullable(),
   vlan: z.number().int().nullable(),
   addresses: z.array(z.string()).meta({ description: 'IPv4, with prefix length' }),
-  status: HostLinkState.shape.status.optional().meta({ description: 'absent for a host with an earlier version' }),
+  status: HostLinkState.shape.status.optional(),
   problem: HostLinkState.shape.problem.optional(),
 })
 export type ManagementUplink = z.infer<typeof ManagementUplink>

@@ -2,8 +2,7 @@ import { oneByOne } from '../../core/lib/together.ts'
 import type { StorageContext } from '../storage.context.ts'
 
 /**
- * Adds the boot firmware to image records without it: earlier versions did not store it, and remove it when they change
- * a record. Images also work without it.
+ * Adds the boot firmware to image records without it: earlier versions did not store it. Images also work without it.
  */
 export async function noteBootFirmware(context: StorageContext, signal: AbortSignal): Promise<void> {
   const { core, pools, records } = context

@@ -9,7 +9,7 @@ import type { CephSource } from '../types/ceph/source.schema.ts'
 import type { PoolPeers } from './pool.peers.ts'
 import { POOL_HOLD_LEVEL, poolHoldRecord } from './pool-hold.kind.ts'
 
-/** The same source in another network. The management network is stored as no field, which earlier versions read. */
+/** The same source in another network. The management network is stored as no field. */
 export const withNetwork = ({ network: _, ...source }: CephSource, network: string | null): CephSource =>
   network === null ? source : { ...source, network }
 

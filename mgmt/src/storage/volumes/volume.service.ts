@@ -347,7 +347,7 @@ export function createVolumeService(context: StorageContext, bringImage: Storage
       const record = localVolume(context, await volumes.require(volumeId))
       if (record.phase !== 'ready') throw notReady(record.name)
       const driver = driverOf(record)
-      // Earlier versions drop the file from a record that they change: then only the link names it.
+      // An older record can lack the file: then only the link names it.
       const { limits, provisioning } = record.config
       const { path, format } = await driver.layers.behind(driver.currentFile(record))
       return {

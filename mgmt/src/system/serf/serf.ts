@@ -43,7 +43,7 @@ export interface GossipNode {
   hostId: string
   isAlive: boolean
   addresses: string[]
-  /** Port of etcd there. Earlier versions do not announce it. */
+  /** Port of etcd there. */
   storePort?: number | undefined
 }
 

@@ -61,7 +61,6 @@ const Form = z.strictObject({
   sshKeys: z.array(z.string()),
   hostName: z.string().max(253).regex(HOST_NAME, 'use letters, digits, "-" and dots between names'),
   network: GuestNetwork.nullable().meta({ description: 'of the first adapter; null for DHCP' }),
-  // Earlier versions drop it when they change a VM, whose guest keeps its addresses.
   otherNetworks: z
     .array(GuestNetwork.nullable())
     .max(LIMITS.otherNetworks)

@@ -43,7 +43,6 @@ export const VmDisk = z.strictObject({
   serial: Serial,
   // Requires level 5. Read it with `wasAttached`.
   attached: Attached,
-  // Earlier versions drop it when they change a VM: the disk is then an ordinary one.
   temporary: readOnly(z.boolean().optional()).meta({
     description: 'added to prepare the switch to VirtIO, which deletes it',
   }),

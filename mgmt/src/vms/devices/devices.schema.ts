@@ -48,7 +48,7 @@ export const SerialNumber = z
   .max(64)
   .regex(/^[\x20-\x7e]*$/, 'use printable ASCII characters only')
 
-/** What a guest reads from SMBIOS, and licences are often bound to. Earlier versions drop both when they change a VM. */
+/** What a guest reads from SMBIOS, and licences are often bound to. */
 export const Identity = z.strictObject({
   biosUuid: open(BiosUuid)
     .optional()

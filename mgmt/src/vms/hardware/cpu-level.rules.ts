@@ -22,7 +22,7 @@ export const whyCpuUnsuitable = (needed: number, level: number | undefined): str
     ? `has a processor with ${levelName(level)}, ${levelName(needed)} is needed`
     : undefined
 
-/** A host of a cluster. Earlier versions do not report the level. */
+/** A host of a cluster. */
 export interface HostCpu {
   readonly name: string
   readonly cpuLevel?: number | undefined

@@ -40,8 +40,7 @@ export type StoredDiskLimits = z.infer<typeof StoredDiskLimits>
 
 /**
  * Hardware options that most VMs leave at their presets (`hardware.rules.ts`). When absent, a VM keeps what its
- * definition contains: those of earlier versions stay as they are. Earlier versions drop these fields when they change
- * a VM.
+ * definition contains: those of earlier versions stay as they are.
  */
 export const HardwareOptions = z.strictObject({
   maxCpus: open(Cpus).optional().meta({ description: 'CPUs that it can have without a restart' }),

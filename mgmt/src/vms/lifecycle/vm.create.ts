@@ -72,7 +72,6 @@ async function newConfig(context: Context, wanted: VmCreate) {
   const buses = wanted.disks.map(disk => disk.bus)
   const platform = platformFor(context, wanted, hostId, await checkMedia(context, wanted))
   const presets = (await context.presets())({ ...wanted, ...platform })
-  // Earlier versions may drop the other presets: they stay in the definition.
   checks.cpuLayout(wanted, hostId)
   checks.memory(wanted)
   checks.disks({ ...wanted, ...platform }, buses)

@@ -62,7 +62,6 @@ export function createResolve(
       const vm = records.find(vmId)
       // The last commit has succeeded, whatever the response was.
       if (migration?.phase !== 'sending' || vm === undefined || !core.owns(migration)) return
-      // Not one after the other: an earlier version waits for its overlay ports, which it only binds as the owner.
       const resuming = resume()
       try {
         const { sourceName, hostState, revision, copies } = migration

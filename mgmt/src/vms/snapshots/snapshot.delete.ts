@@ -44,7 +44,7 @@ async function release(
   task: Work,
 ): Promise<void> {
   const { storage, vms, snapshots } = context
-  // An earlier version, which does not know snapshots, deletes volumes that are part of one.
+  // An earlier version may have deleted volumes that are part of one.
   const layers = await storage.layers.list(volumeId).catch(emptyIfNotFound)
   if (layers.length === 0) return
   const own = layers.find(layer => sameFile(layer, file))

@@ -49,7 +49,7 @@ export function summaryOf(hosts: readonly HostEntry[], list: 'uplinks' | 'networ
   return LINK_VIEWS.active
 }
 
-/** The same for the management uplink. Hosts of an earlier version report its links, but no `problem`. */
+/** The same for the management uplink. */
 export function managementSummaryOf(hosts: readonly HostEntry[]) {
   const affected = hosts.filter(
     ({ state }) =>
