@@ -1634,14 +1634,14 @@ export type DiskSource = {
   fileSystem?: string | undefined
   /** its disks are encrypted with LUKS2; requires `passphrase` */
   encrypted?: true | undefined
-  /** each pair of disks holds the same data (RAID 1); requires feature level 4 */
+  /** each pair of disks holds the same data (RAID 1) */
   mirrored?: true | undefined
 }
 
 export type DownloadSettings = {
   /** allows downloads from private networks, from this host, and from metadata services */
   allowPrivateAddresses: boolean
-  /** replaces the built-in catalogue unless it is empty; unchanged when absent. Requires level 4 */
+  /** replaces the built-in catalogue unless it is empty; unchanged when absent */
   cloudImages?: Array<{
     /** suggested for the image */
     name: string
@@ -2015,7 +2015,7 @@ export type ForwardConfig = {
   server: string
   /** 6514 is reserved for TLS: with `tcp` and `udp`, it becomes 514 */
   port: number
-  /** `tls` when absent; the others require level 3 */
+  /** `tls` when absent */
   protocol?: SyslogProtocol | undefined
   /** Entries of this severity and above are sent */
   priority: number
@@ -2029,7 +2029,7 @@ export type ForwardConfigInput = {
   server: string
   /** 6514 is reserved for TLS: with `tcp` and `udp`, it becomes 514 */
   port?: number | undefined
-  /** `tls` when absent; the others require level 3 */
+  /** `tls` when absent */
   protocol?: SyslogProtocol | undefined
   /** Entries of this severity and above are sent */
   priority?: number | undefined
@@ -3784,7 +3784,7 @@ export type LvmThinSource = {
   thinPool?: string | undefined
   /** its disks are encrypted with LUKS2; requires `passphrase` */
   encrypted?: true | undefined
-  /** each pair of disks holds the same data (RAID 1); requires feature level 4 */
+  /** each pair of disks holds the same data (RAID 1) */
   mirrored?: true | undefined
   /** an existing encrypted or mirrored pool on the disks, to reuse it with its contents */
   formerPool?: string | undefined
@@ -3891,7 +3891,7 @@ export type ManagementUplink = {
   vlan: number | null
   /** IPv4, with prefix length */
   addresses: string[]
-  /** absent for a host with an earlier version */
+  /** down: no link. failed: the settings cannot be applied. unconfigured: it has no entry for this host */
   status?: 'active' | 'degraded' | 'down' | 'failed' | 'unconfigured' | undefined
   problem?: string | null | undefined
 }
@@ -4412,7 +4412,7 @@ export type NotificationChannelCreate = {
   template?: WebhookTemplate | null | undefined
   /** the ID of a Telegram chat */
   chat?: string | undefined
-  /** additional headers of a webhook, one "Name: value" on each line; requires level 3 */
+  /** additional headers of a webhook, one "Name: value" on each line */
   headers?: string | undefined
   /** required for all types except `email`, `pagerduty` and `telegram` */
   url?: string | null | undefined
@@ -4450,7 +4450,7 @@ export type NotificationChannelUpdate = {
   url?: string | null | undefined
   /** SMTP password or client secret, signing secret of a webhook, or the key or token of the provider */
   secret?: string | undefined
-  /** additional headers of a webhook, one "Name: value" on each line; requires level 3 */
+  /** additional headers of a webhook, one "Name: value" on each line */
   headers?: string | undefined
 }
 
@@ -6535,7 +6535,7 @@ export type SettingsRestore = {
     item: string
     url?: string | undefined
     secret?: string | undefined
-    /** additional headers of a webhook, one "Name: value" on each line; requires level 3 */
+    /** additional headers of a webhook, one "Name: value" on each line */
     headers?: string | undefined
     mutualSecret?: string | undefined
   }> | undefined
@@ -7445,7 +7445,7 @@ export type TimelineGap = {
   /** Resource identifier (UUID) */
   hostId: string
   hostName: string
-  reason: 'not-responding' | 'older-version'
+  reason: 'not-responding'
   /** its newest record on other hosts; null without copies */
   copiedUntil: string | null
   /** set when older records were not copied, or were removed */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { ApiClient } from '../lib/api.ts'
 import type { OpenApi } from '../lib/openapi.ts'
+import { INTENDED_BREAKS } from '../repo/intended-breaks.ts'
 import { listOf } from './site.ts'
 
 /** What the API shows of stored data, by the path of each resource or setting. */
@@ -87,7 +88,10 @@ async function read(api: ApiClient, path: string): Promise<unknown> {
 export async function inventoryOf(api: ApiClient, offered: OpenApi): Promise<Inventory> {
   const has = (path: string) => offered.paths[`/api/v1${path}`]?.get !== undefined
   const inventory: Inventory = {}
-  for (const path of SETTINGS.filter(has)) inventory[path] = await read(api, path)
+  for (const path of SETTINGS.filter(has)) {
+    const isKept = ([key]: [string, unknown]) => !INTENDED_BREAKS.includes(`GET /api/v1${path} response.${key}: gone`)
+    inventory[path] = Object.fromEntries(Object.entries(Object(await read(api, path))).filter(isKept))
+  }
   for (const [list, parts] of Object.entries(LISTS).filter(([path]) => has(path))) {
     for (const item of await listOf<{ id?: string; name?: string; requestId?: string; endedAt?: unknown }>(api, list)) {
       // A task that still runs will change.
