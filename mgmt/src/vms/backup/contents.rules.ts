@@ -2,7 +2,6 @@ import { z } from 'zod'
 import { Id, Name } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { parseStored } from '../../core/lib/parse-stored.ts'
-import type { StoredPool } from '../../storage/storage.store.ts'
 import { Provisioning } from '../../storage/volumes/provisioning.schema.ts'
 import { FolderName } from '../folders/folder.schema.ts'
 import { Layout } from '../layout/layout.schema.ts'
@@ -17,6 +16,11 @@ const SavedPool = z.strictObject({
   isShared: z.boolean(),
 })
 export type SavedPool = z.infer<typeof SavedPool>
+
+type StoredPool = {
+  name: string
+  config: { source?: Record<string, unknown> | undefined; shared?: boolean | undefined }
+}
 
 export const savedPoolOf = ({ name, config: { source, shared } }: StoredPool): SavedPool => ({
   name,

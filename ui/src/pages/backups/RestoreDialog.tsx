@@ -46,8 +46,9 @@ const IDENTITIES = [
 export function RestoreDialog(props: Props) {
   const details = useQuery(backupQueries.details(props.backup))
   const vms = useQuery(queries.vms()).data
-  const allHosts = useComputeHosts()
-  if (details.data && vms && allHosts) return <RestoreForm {...props} saved={details.data.vm} vms={vms} />
+  // The preset identity depends on the hosts, which members of projects do not see.
+  const { isLoading } = useQuery(queries.hosts())
+  if (details.data && vms && !isLoading) return <RestoreForm {...props} saved={details.data.vm} vms={vms} />
   return (
     <Modal open title={`Restore ${props.backup.vmName}`} onClose={props.onClose}>
       {details.isError ? <QueryError query={details} what="the backup" /> : <p role="status">Reading the backup…</p>}
@@ -127,7 +128,7 @@ function RestoreForm({ backup, onlyHostId, onClose, saved, vms }: Props & { save
   const noIdentity = identity === null ? 'Choose a copy or a takeover first' : null
   const noDisk = isPartial && diskIds.length === 0 ? 'Select a disk first' : null
   const reason = noIdentity ?? nameIssue ?? noDisk ?? noNetwork
-  const poolOptions = poolsOfHosts(pools, [replaced?.state.hostId ?? hostId ?? '']).map(poolOption)
+  const poolOptions = poolsOfHosts(pools, [replaced?.state.hostId ?? hostId ?? []].flat()).map(poolOption)
 
   return (
     <FormDialog

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import { formatSize } from '../../../core/lib/size.ts'
 import type { VmDisk, VmNic } from '../../devices/device-config.schema.ts'
 import { busOf, modelOf } from '../../devices/devices.rules.ts'
@@ -28,6 +27,10 @@ const LABELS: Readonly<Record<string, string>> = {
 }
 /** They contain passwords and user data. */
 const SECRET = { cloudInit: 'cloud-init settings', customisation: 'guest customisation' } as const
+
+/** Whatever the order of its fields. */
+const contentOf = (settings: object = {}) =>
+  JSON.stringify(Object.entries(settings).sort(([a], [b]) => a.localeCompare(b)))
 
 const labelOf = (key: string) =>
   LABELS[key] ?? key.replace(/Id$/, '').replace(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)
@@ -91,7 +94,9 @@ function deviceChanges<D extends { id: string }>(before: D[], after: D[], names:
 
 /** Lines for a preview and a log. Devices are matched by id. `withoutDisk` says what happens to a disk that `after` lacks. */
 export function differencesOf(before: VmConfig, after: VmConfig, names: Names, withoutDisk: string): string[] {
-  const secrets = (['cloudInit', 'customisation'] as const).filter(key => !isDeepStrictEqual(before[key], after[key]))
+  const secrets = (['cloudInit', 'customisation'] as const).filter(
+    key => contentOf(before[key]) !== contentOf(after[key]),
+  )
   return [
     ...changesOf(settingsOf(before), settingsOf(after), names),
     ...secrets.map(key => `The VM gets ${after[key] ? 'other' : 'no'} ${SECRET[key]}`),
