@@ -65,6 +65,12 @@ describe('programs are started in one place', () => {
     expect(users).toEqual(['mgmt/src/system/exec.ts'])
   })
 
+  it('only system/systemd/transient-unit.ts starts transient units', () => {
+    expect(sources.filter(path => textOf(path).includes('systemd-run'))).toEqual([
+      `${SRC}system/systemd/transient-unit.ts`,
+    ])
+  })
+
   it('never through a shell', () => {
     // In cloud-init, `shell` is the login shell of a guest's user.
     const others = sources.filter(path => !isIn('vms/cloud-init')(path))

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import { exec, start } from '../exec.ts'
+import { exec, type start } from '../exec.ts'
 import { isUnderWay } from './systemctl.ts'
+import { EXECUTABLE, startConnected, startDetached, stopTransient, type TransientUnit } from './transient-unit.ts'
 
 /** Transient units for the processes that write and read backups and replicas, each with access to its own target only. */
 
@@ -20,12 +21,8 @@ export interface WorkerLauncher {
   stopExport(id: string): Promise<void>
 }
 
-export const EXECUTABLE = '/usr/lib/limiquantix/limiquantixd'
 /** A host that has never seen a large repository loads its index first. */
 const EXPORT_START_SECONDS = 3600
-
-/** By default, systemd-run exits when systemd has not replied for 25 s. That closes the worker's input, and cancels it. */
-const PATIENT = { SYSTEMD_BUS_TIMEOUT: '120s' }
 
 const CONFINEMENT = [
   // The sockets of a backup belong to QEMU's user, and the files of a target may belong to anybody.
@@ -53,46 +50,31 @@ const CONFINEMENT = [
 /** VMs come first. */
 const IN_BACKGROUND = ['Nice=10', 'CPUWeight=50', 'OOMScoreAdjust=500', 'LogLevelMax=notice']
 
-function unitArgs(
-  unit: string,
+const workerUnit = (
+  name: string,
   { writablePaths, network, env }: WorkerRights,
   more: string[],
-  worker = 'backup-worker',
-): string[] {
-  const properties = [
+  args: string[],
+): TransientUnit => ({
+  name,
+  properties: [
     ...CONFINEMENT,
     ...writablePaths.map(path => `ReadWritePaths="-${path.replace(/["\\]/g, '\\$&')}"`),
     `RestrictAddressFamilies=AF_UNIX${network ? ' AF_INET AF_INET6 AF_NETLINK' : ''}`,
     ...more,
-  ]
-  return [
-    ...['--collect', '--quiet', `--unit=${unit}`],
-    ...properties.map(each => `--property=${each}`),
-    ...Object.entries(env).map(([name, value]) => `--setenv=${name}=${value}`),
-    ...['--', EXECUTABLE, worker],
-  ]
-}
-
-export async function stopTransient(unit: string): Promise<void> {
-  try {
-    await exec('systemctl', ['stop', unit], { timeoutMs: 60_000 })
-  } catch (error) {
-    // systemd forgets a transient unit that has ended.
-    if (await isUnderWay(unit)) throw error
-  }
-}
+  ],
+  command: [EXECUTABLE, ...args],
+  env,
+})
 
 const exportUnit = (id: string) => `limiquantix-backup-export-${id}.service`
 
 export const backupUnits: WorkerLauncher = {
   start(rights) {
-    const unit = `limiquantix-backup-${randomUUID()}.service`
+    const name = `limiquantix-backup-${randomUUID()}.service`
     const client = new AbortController()
-    const args = ['--pipe', '--wait', ...unitArgs(unit, rights, [...IN_BACKGROUND, 'Slice=backups.slice'])]
-    return {
-      child: start('systemd-run', args, { signal: client.signal, env: PATIENT }),
-      kill: () => stopTransient(unit).finally(() => client.abort()),
-    }
+    const unit = workerUnit(name, rights, [...IN_BACKGROUND, 'Slice=backups.slice'], ['backup-worker'])
+    return { child: startConnected(unit, client.signal), kill: () => stopTransient(name).finally(() => client.abort()) }
   },
   async startExport(id, directory, rights, signal) {
     const properties = [
@@ -106,13 +88,8 @@ export const backupUnits: WorkerLauncher = {
       'StartLimitIntervalSec=0',
       'Before=libvirt-guests.service',
     ]
-    const args = [...unitArgs(exportUnit(id), rights, properties), directory]
-    await exec('systemd-run', args, {
-      signal,
-      env: PATIENT,
-      timeoutMs: EXPORT_START_SECONDS * 1000,
-      shownAs: exportUnit(id),
-    })
+    const unit = workerUnit(exportUnit(id), rights, properties, ['backup-worker', directory])
+    await startDetached(unit, { signal, timeoutMs: EXPORT_START_SECONDS * 1000 })
   },
   exportRuns: id => isUnderWay(exportUnit(id)),
   stopExport: id => stopTransient(exportUnit(id)),
@@ -120,11 +97,11 @@ export const backupUnits: WorkerLauncher = {
 
 /** Starts the worker for all replications of this host. Its unit has a fixed name, so that no two use the same logs. */
 export async function startReplicationUnit(directory: string): Promise<ReturnType<typeof start>> {
-  const unit = 'limiquantix-replication.service'
-  await stopTransient(unit)
+  const name = 'limiquantix-replication.service'
+  await stopTransient(name)
   const rights = { writablePaths: [directory], network: false, env: {} }
-  const args = ['--pipe', '--wait', ...unitArgs(unit, rights, IN_BACKGROUND, 'replication-worker'), directory]
-  return start('systemd-run', args, { signal: new AbortController().signal, env: PATIENT })
+  const unit = workerUnit(name, rights, IN_BACKGROUND, ['replication-worker', directory])
+  return startConnected(unit, new AbortController().signal)
 }
 
 /** Whether a worker or an export has access to anything below `path`. */

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { type Duplex, duplexPair } from 'node:stream'
-import { exec, start } from '../exec.ts'
+import { exec } from '../exec.ts'
 import { listNames, readText } from '../files/files.ts'
-import { CLIENT_ENV, stopUnit, unitArgs } from './run-outside.ts'
+import { mainPidOf, STOPPED_MS, STOPS_SOON, startConnected, stopTransient } from './transient-unit.ts'
 
 export interface Shell {
   /** Destroying it ends the shell, and every process that was started in it. */
@@ -22,12 +22,12 @@ const PROPERTIES = [
   'SuccessExitStatus=1 143',
   'IgnoreSIGPIPE=no',
   'StopPropagatedFrom=limiquantixd.service',
+  STOPS_SOON,
 ]
 
 /** The kernel lists the number of a pseudoterminal with the descriptor of its master. */
 async function terminalOf(unit: string): Promise<string> {
-  const { stdout } = await exec('systemctl', ['show', '--property=MainPID', '--value', unit])
-  const directory = `/proc/${Number(stdout)}/fdinfo`
+  const directory = `/proc/${await mainPidOf(unit)}/fdinfo`
   for (const descriptor of await listNames(directory)) {
     const index = /^tty-index:\s*(\d+)/m.exec((await readText(`${directory}/${descriptor}`)) ?? '')?.[1]
     if (index !== undefined) return `/dev/pts/${index}`
@@ -39,8 +39,8 @@ async function terminalOf(unit: string): Promise<string> {
 export function openRootShell(): Shell {
   const unit = `limiquantix-terminal-${randomUUID()}.service`
   const closed = new AbortController()
-  const args = unitArgs(unit, PROPERTIES, COMMAND, { TERM: 'xterm-256color' })
-  const child = start('systemd-run', args, { signal: closed.signal, env: CLIENT_ENV })
+  const env = { TERM: 'xterm-256color' }
+  const child = startConnected({ name: unit, properties: PROPERTIES, command: COMMAND, env }, closed.signal)
   child.stderr.resume()
   const [stream, ours] = duplexPair()
   child.stdout.pipe(ours).pipe(child.stdin)
@@ -50,7 +50,7 @@ export function openRootShell(): Shell {
     // Also ends a shell whose unit was not registered in time to be stopped.
     child.stdin.destroy()
     child.stdout.destroy()
-    void stopUnit(unit).then(() => closed.abort())
+    void Promise.allSettled([stopTransient(unit, STOPPED_MS)]).then(() => closed.abort())
   })
   return {
     stream,

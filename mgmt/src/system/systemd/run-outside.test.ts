@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, vi } from 'vitest'
 import { ExecError, exec } from '../exec.ts'
-import { CLIENT_ENV, type OutsideOptions, runOutside } from './run-outside.ts'
+import { type OutsideOptions, runOutside } from './run-outside.ts'
 
 vi.mock('../exec.ts', async original => ({ ...(await original<typeof import('../exec.ts')>()), exec: vi.fn() }))
 const run = vi.mocked(exec)
@@ -37,7 +37,7 @@ it('passes options and the result on, and names the tool in errors', async () =>
     input: 'secret',
     workerPid: expect.any(Function),
     signal,
-    env: CLIENT_ENV,
+    env: { SYSTEMD_BUS_TIMEOUT: '120s' },
     shownAs: 'vgs --all',
   })
 })

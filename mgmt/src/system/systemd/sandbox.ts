@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import { chmod } from 'node:fs/promises'
 import { type ExecOptions, type ExecResult, exec, start } from '../exec.ts'
-import { CLIENT_ENV, runUnit, stopUnit, unitArgs } from './run-outside.ts'
+import { runTransient, STOPS_SOON, startConnected, stopTransient } from './transient-unit.ts'
 
 /**
  * Runs programs that parse what users have sent, each in a transient unit with a user of its own. It sees `/usr` and
@@ -45,7 +45,7 @@ const CONFINEMENT = [
   'LockPersonality=yes',
   'SystemCallArchitectures=native',
   'SystemCallFilter=@system-service',
-  // systemd-run does not accept `RestrictAddressFamilies=none`. io_uring, a part of @aio, can create sockets too.
+  // A transient unit cannot have `RestrictAddressFamilies=none`. io_uring, a part of @aio, can create sockets too.
   'SystemCallFilter=~socket socketpair @aio @keyring @privileged',
   'SystemCallErrorNumber=EPERM',
   // A host in a container has no cgroup controllers, so each of these has a resource limit too.
@@ -68,7 +68,7 @@ function plain(path: string): string {
   return path
 }
 
-const sandboxProperties = ({ files = [], socket }: SandboxAccess = {}): string[] => [
+const sandboxProperties = ({ files = [], socket }: SandboxAccess): string[] => [
   ...CONFINEMENT,
   ...files.map(file => `BindReadOnlyPaths=${plain(file)}`),
   ...(socket === undefined ? [] : [`OpenFile=${plain(socket)}`]),
@@ -90,7 +90,7 @@ export async function runInSandbox(
   // Some NFS servers refuse that, and map all users to one. The program reports a file that it cannot read.
   for (const file of files) await chmod(file, 0o644).catch(() => {})
   const properties = sandboxProperties({ files, ...(socket !== undefined && { socket }) })
-  return await runUnit(prepareUnit(), properties, [command, ...args], options)
+  return await runTransient({ name: prepareUnit(), properties, command: [command, ...args] }, options)
 }
 
 /** Like `start`, for a program that has nothing but its standard streams. */
@@ -100,15 +100,12 @@ export function startInSandbox(
   signal: AbortSignal,
 ): ReturnType<typeof start> {
   if (!isSandboxOn()) return start(command, args, { signal })
-  const unit = prepareUnit()
-  const child = start('systemd-run', unitArgs(unit, sandboxProperties(), [command, ...args]), {
-    signal,
-    env: CLIENT_ENV,
-  })
+  const name = prepareUnit()
+  const child = startConnected({ name, properties: [...CONFINEMENT, STOPS_SOON], command: [command, ...args] }, signal)
   const stop = () => {
     // Ends a program whose unit was not registered in time to be stopped.
     child.stdin.destroy()
-    void stopUnit(unit)
+    stopTransient(name).catch(() => {})
   }
   signal.addEventListener('abort', stop, { once: true })
   child.once('close', () => signal.removeEventListener('abort', stop))

@@ -77,7 +77,7 @@ export function instanceRuns(unit: string): boolean {
   return isPopulated(`system-${template}.slice/${unit}`)
 }
 
-/** The same for a unit that is not an instance. */
+/** True while a process of a unit runs that is not an instance of a template. */
 export const unitRuns = (unit: string): boolean => isPopulated(unit)
 
 const isPopulated = (group: string): boolean =>
@@ -102,11 +102,4 @@ export async function failedUnits(): Promise<string[]> {
     .split('\n')
     .flatMap(line => line.trim().split(/\s+/, 1))
     .filter(Boolean)
-}
-
-/** Makes systemd run a program after some seconds, independently of this process. */
-export async function startTimer(name: string, seconds: number, command: readonly string[]): Promise<void> {
-  await stopUnit(`${name}.timer`).catch(() => {})
-  const timer = [`--on-active=${seconds}`, '--timer-property=AccuracySec=1s', '--collect']
-  await exec('systemd-run', ['--quiet', `--unit=${name}`, ...timer, '--', ...command])
 }

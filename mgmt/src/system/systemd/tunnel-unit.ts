@@ -1,6 +1,4 @@
-import { exec } from '../exec.ts'
-import { EXECUTABLE, stopTransient } from './backup-unit.ts'
-import { CLIENT_ENV } from './run-outside.ts'
+import { EXECUTABLE, startDetached, stopTransient } from './transient-unit.ts'
 
 /** The transient unit of a migration's tunnel, which outlives the service (ADR 209). */
 
@@ -32,13 +30,10 @@ const PROPERTIES = [
 const unitOf = (vmId: string) => `limiquantix-tunnel-${vmId}.service`
 
 /** Resolves when it listens. */
-export async function startTunnelUnit(vmId: string, side: 'source' | 'target'): Promise<void> {
-  const unit = ['--collect', '--quiet', `--unit=${unitOf(vmId)}`, ...PROPERTIES.map(each => `--property=${each}`)]
-  await exec('systemd-run', [...unit, '--', EXECUTABLE, 'tunnel', side, vmId], {
-    env: CLIENT_ENV,
-    timeoutMs: START_SECONDS * 1000,
-    shownAs: unitOf(vmId),
-  })
-}
+export const startTunnelUnit = (vmId: string, side: 'source' | 'target'): Promise<void> =>
+  startDetached(
+    { name: unitOf(vmId), properties: PROPERTIES, command: [EXECUTABLE, 'tunnel', side, vmId] },
+    { timeoutMs: START_SECONDS * 1000 },
+  )
 
 export const stopTunnelUnit = (vmId: string): Promise<void> => stopTransient(unitOf(vmId))
