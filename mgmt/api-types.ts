@@ -13602,16 +13602,6 @@ export interface Operations {
       }
       response: ImportPreview
     }
-    '/vms/actions/read-ovf': {
-      request: {
-        query?: {
-          acceptLoss?: string | undefined
-        }
-        body: ImportPreviewRequest
-        idempotencyKey?: string
-      }
-      response: ImportPreview
-    }
     '/vms/{id}/actions/allow-starts': {
       request: {
         params: {

@@ -3,6 +3,8 @@
  * users, and its upgrade step in the changelog. Empty this list after a release.
  */
 export const INTENDED_BREAKS: readonly string[] = [
+  // The former name of `preview-import`.
+  'POST /api/v1/vms/actions/read-ovf: gone',
   // Every transfer is strict.
   'GET /api/v1/settings/security response.strictTransfers: gone',
   'PUT /api/v1/settings/security request.strictTransfers: gone',

@@ -105,7 +105,7 @@ describe('a kind that only its declaration knows', () => {
   })
   const create = Config.extend({ name: Name })
   const item = z.strictObject({ id: Id, name: Name, config: Config, createdAt: Timestamp, updatedAt: Timestamp })
-  const spec = { item, create, update: create.partial(), view: asStored }
+  const spec = { item, create, update: create.partial(), sites: 'open' as const, view: asStored }
   let t: Awaited<ReturnType<typeof appWithRoutes>>
   beforeAll(async () => {
     t = await appWithRoutes({ features: ({ core }) => ({ policies: resourceFeature(core, kind, spec) }) })

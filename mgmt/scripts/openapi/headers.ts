@@ -1,3 +1,4 @@
+import { TaskAccepted } from '../../src/core/api/common.schema.ts'
 import { acceptsIdempotencyKey } from '../../src/core/http/idempotency.ts'
 import type { Route } from '../../src/testing/route-table.ts'
 import type { Parameter } from './model.ts'
@@ -23,27 +24,21 @@ const header = (name: string, required: boolean, description: string): Parameter
   schema: { type: 'string' },
 })
 
-/**
- * The headers of a route, read from the source of its handler, so that no route has to list them a second time. What a
- * function that the handler calls does with the request or reply is not seen, except for the helpers named here.
- * `tests/repo/openapi-served.test.ts` compares the result with real responses.
- */
+/** The headers of an operation, as it declares them. `tests/repo/openapi-served.test.ts` compares real responses. */
 export function headersOf({ options }: Route): { request: Parameter[]; response: string[] } {
-  const source = options.handler.toString()
-  // Test runners rewrite a call of an imported function to `(0, module.name)(…)`.
-  const calls = (helper: string) => new RegExp(`\\b${helper}\\)?\\(`).test(source)
-  const sets = (name: string) => new RegExp(`\\.header\\(\\s*['"]${name}['"]`, 'i').test(source)
+  const { ifMatch, sets = [] } = options.config ?? {}
   const isIdempotent = acceptsIdempotencyKey(options)
-  const implied: Record<string, boolean> = { Location: calls('accepted'), 'Idempotency-Replayed': isIdempotent }
+  const startsTask = Object.values(options.schema?.response ?? {}).includes(TaskAccepted)
+  const names: unknown[] = [...sets, startsTask && 'Location', isIdempotent && 'Idempotency-Replayed']
   return {
     request: [
-      calls('requireIfMatch') && header('If-Match', true, 'ETag of the version that was read, or `*` for any version'),
-      calls('honourIfMatch') && header('If-Match', false, 'ETag of the version that was read; by default any version'),
+      ifMatch === 'required' && header('If-Match', true, 'ETag of the version that was read, or `*` for any version'),
+      ifMatch === 'optional' && header('If-Match', false, 'ETag of the version that was read; by default any version'),
       isIdempotent &&
         header('Idempotency-Key', false, 'Makes it safe to repeat the request within 24 hours; 1 to 128 characters'),
-      /\bheaders\.range\b/.test(source) && header('Range', false, 'One range of bytes, for example `bytes=1024-`'),
+      sets.includes('Accept-Ranges') && header('Range', false, 'One range of bytes, for example `bytes=1024-`'),
     ].filter(each => each !== false),
-    response: Object.keys(RESPONSE_HEADERS).filter(name => implied[name] || sets(name)),
+    response: Object.keys(RESPONSE_HEADERS).filter(name => names.includes(name)),
   }
 }
 

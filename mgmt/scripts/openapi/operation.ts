@@ -78,9 +78,9 @@ function resultsOf({ options }: Route, components: Components, name: string): Re
   }))
 }
 
-/** Describes a route by its schemas, its configuration and its handler. */
+/** Describes an operation by its declaration. */
 export function operationOf(route: Route, components: Components): Operation {
-  const { schema: { operationId, summary, description, tags, deprecated } = {}, config, websocket } = route.options
+  const { schema: { operationId, summary, description, tags } = {}, config, websocket } = route.options
   if (operationId === undefined) throw new Error(`${route.name} has no operationId`)
   const name = capitalised(operationId)
   const headers = headersOf(route)
@@ -115,7 +115,6 @@ export function operationOf(route: Route, components: Components): Operation {
     summary,
     description,
     tags,
-    ...(deprecated && { deprecated }),
     ...(isPublic && { security: [] }),
     'x-permission': config?.permission,
     ...(websocket && { 'x-websocket': true }),

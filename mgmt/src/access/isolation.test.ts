@@ -5,8 +5,10 @@ import { newId } from '../core/lib/id.ts'
 import { type ApiClient, apiClient } from '../testing/api-client.ts'
 import type { TestHost } from '../testing/cluster.ts'
 import { clusterWithPool, SOON } from '../testing/cluster-with-pool.ts'
+import { operationsOfMembers } from '../testing/route-table.ts'
 import { created, type Tenant, tenant } from '../testing/tenants.ts'
-import { OPERATIONS } from './guard/operations.ts'
+
+const OF_MEMBERS = await operationsOfMembers()
 
 /** Two projects on two hosts. The administrator of `acme` must learn nothing of `zenith`, nor of the hosts. */
 
@@ -61,11 +63,6 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-it('lists only operations that exist', () => {
-  const known = new Set(routes.map(({ operationId }) => operationId))
-  expect([...OPERATIONS.keys()].filter(id => !known.has(id))).toEqual([])
-})
-
 it('no route shows a foreign id or name, through either host', async () => {
   const fill = (path: string, ids: Record<string, string>) => {
     const known: Record<string, string | undefined> = {
@@ -88,7 +85,7 @@ it('no route shows a foreign id or name, through either host', async () => {
         const payload = method === 'GET' || method === 'DELETE' || operationId === 'appendUpload' ? undefined : {}
         const { statusCode, body } = await host.send(method, url, { ...acme.credentials, 'if-match': '*' }, payload)
         const isForeign = Object.values(zenith.ids).some(id => url.includes(id))
-        const expected = !OPERATIONS.has(operationId) && permission !== 'self' ? 403 : isForeign ? 404 : statusCode
+        const expected = !OF_MEMBERS.has(operationId) && permission !== 'self' ? 403 : isForeign ? 404 : statusCode
         if (statusCode !== expected || statusCode >= 500) problems.push(`${operationId}: ${statusCode} ${body}`)
         for (const secret of leaksIn(body, url)) problems.push(`${operationId} shows ${secret}: ${body}`)
         if (statusCode === 200) served.add(operationId)

@@ -1,5 +1,6 @@
 import { ApiError } from '../core/api/errors.ts'
 import type { Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { pagesOfOtherHosts } from '../core/api/other-hosts.ts'
 import { decodePageToken, encodePageToken } from '../core/api/page.ts'
 import type { AuditStore } from './audit.ts'
@@ -29,6 +30,8 @@ const newestFirst = (a: Recorded, b: Recorded): number => {
 export const auditRoutes =
   (audit: AuditStore, hostId: string): Routes =>
   api => {
+    const { route } = operationsOf(api, 'auth')
+
     const listOwn = (limit: number, until: Position | undefined): Recorded[] => {
       const listed = () => {
         if (until === undefined) return audit.list(Number.MAX_SAFE_INTEGER, limit)
@@ -38,20 +41,15 @@ export const auditRoutes =
       return listed().map(record => ({ ...record, hostId }))
     }
 
-    api.get(
-      '/audit',
-      {
-        config: { permission: 'audit:read' },
-        schema: {
-          operationId: 'listAuditRecords',
-          summary: 'List audit records, newest first',
-          tags: ['auth'],
-          querystring: AuditQuery,
-          response: { 200: AuditList },
-        },
-      },
-      async request => {
-        const { limit, pageToken } = request.query
+    route('GET /audit', {
+      operationId: 'listAuditRecords',
+      summary: 'List audit records, newest first',
+      query: AuditQuery,
+      response: AuditList,
+      permission: 'audit:read',
+      sites: 'open',
+      run: async ({ query, request }) => {
+        const { limit, pageToken } = query
         const until = pageToken === undefined ? undefined : positionOf(pageToken)
         const next = pageToken === undefined ? '' : `&pageToken=${pageToken}`
         const others = await pagesOfOtherHosts<Recorded>(request, `audit?limit=${limit}${next}`)
@@ -64,5 +62,5 @@ export const auditRoutes =
         if (last === undefined || !isMore) return { items, total }
         return { items, total, nextPage: encodePageToken(`${last.at} ${last.hostId} ${last.id}`) }
       },
-    )
+    })
   }

@@ -1,6 +1,6 @@
-import { z } from 'zod'
-import { digestOf, etagOf, honourIfMatch } from '../core/api/etag.ts'
+import { digestOf } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { PUBLIC_BODY } from '../core/api/public-body.ts'
 import {
   AccountSshKeys,
@@ -14,147 +14,135 @@ import {
 import { type AuthService, ENDED_COOKIE } from './auth.service.ts'
 import { clientOf, noteLogin, tokenOf, userOf } from './caller.ts'
 
-const tags = ['auth']
-
 export const sessionRoutes =
   (auth: AuthService): Routes =>
   api => {
-    api.get(
-      '/setup',
-      {
-        config: { permission: 'public' },
-        schema: {
-          operationId: 'getSetupStatus',
-          summary: 'Get whether this host needs to be set up',
-          tags,
-          response: { 200: SetupStatus },
-        },
-      },
-      () => auth.setupStatus(),
-    )
+    const { route } = operationsOf(api, 'auth')
 
-    api.post(
-      '/setup',
-      {
-        ...PUBLIC_BODY,
-        config: { permission: 'public', audit: 'setup', idempotent: false },
-        schema: {
-          operationId: 'setUpHost',
-          summary: 'Set up this host and log in',
-          tags,
-          body: SetupRequest,
-          response: { 200: Session },
-        },
-      },
-      async (request, reply) => {
-        const { session, cookie } = await auth.setup(request.body, clientOf(request))
+    route('GET /setup', {
+      operationId: 'getSetupStatus',
+      summary: 'Get whether this host needs to be set up',
+      response: SetupStatus,
+      permission: 'public',
+      sites: 'open',
+      customerPort: true,
+      run: () => auth.setupStatus(),
+    })
+
+    route('POST /setup', {
+      operationId: 'setUpHost',
+      summary: 'Set up this host and log in',
+      body: SetupRequest,
+      response: Session,
+      sets: ['Set-Cookie'],
+      permission: 'public',
+      sites: 'closed',
+      audit: 'setup',
+      idempotent: false,
+      ...PUBLIC_BODY,
+      run: async ({ body, request, reply }) => {
+        const { session, cookie } = await auth.setup(body, clientOf(request))
         reply.header('set-cookie', cookie)
         return session
       },
-    )
+    })
 
-    api.post(
-      '/session',
-      {
-        ...PUBLIC_BODY,
-        config: { permission: 'public', audit: 'session.create', idempotent: false },
-        schema: {
-          operationId: 'logIn',
-          summary: 'Log in',
-          description:
-            'If the user has a second factor, the error `second_factor_required` asks for the same request with `code` or `passkey`.',
-          tags,
-          body: LoginRequest,
-          response: { 200: Session },
-        },
-      },
-      async (request, reply) => {
-        const { session, cookie } = await auth.login(request.body, clientOf(request))
+    route('POST /session', {
+      operationId: 'logIn',
+      summary: 'Log in',
+      description:
+        'If the user has a second factor, the error `second_factor_required` asks for the same request with `code` or `passkey`.',
+      body: LoginRequest,
+      response: Session,
+      sets: ['Set-Cookie'],
+      permission: 'public',
+      sites: 'closed',
+      customerPort: true,
+      audit: 'session.create',
+      idempotent: false,
+      ...PUBLIC_BODY,
+      run: async ({ body, request, reply }) => {
+        const { session, cookie } = await auth.login(body, clientOf(request))
         noteLogin(request, session)
         reply.header('set-cookie', cookie)
         return session
       },
-    )
+    })
 
-    api.get(
-      '/session',
-      {
-        config: { permission: 'self', beforeEnrolment: true },
-        schema: { operationId: 'getSession', summary: 'Get the current session', tags, response: { 200: Session } },
-      },
-      request => {
+    route('GET /session', {
+      operationId: 'getSession',
+      summary: 'Get the current session',
+      response: Session,
+      permission: 'self',
+      sites: 'closed',
+      beforeEnrolment: true,
+      run: ({ request }) => {
         userOf(request)
         return auth.session(tokenOf(request))
       },
-    )
+    })
 
-    api.delete(
-      '/session',
-      {
-        config: { permission: 'self', audit: 'session.delete', beforeEnrolment: true },
-        schema: { operationId: 'logOut', summary: 'Log out', tags, response: { 204: z.undefined() } },
-      },
-      (request, reply) => {
+    route('DELETE /session', {
+      operationId: 'logOut',
+      summary: 'Log out',
+      sets: ['Set-Cookie'],
+      permission: 'self',
+      sites: 'closed',
+      audit: 'session.delete',
+      beforeEnrolment: true,
+      run: ({ request, reply }) => {
         userOf(request)
         auth.logout(tokenOf(request))
         return reply.header('set-cookie', ENDED_COOKIE).code(204).send()
       },
-    )
+    })
 
-    api.get(
-      '/account/ssh-keys',
-      {
-        config: { permission: 'self' },
-        schema: {
-          operationId: 'getSshKeys',
-          summary: 'Get the stored public SSH keys for new guests',
-          tags,
-          response: { 200: AccountSshKeys },
-        },
-      },
-      async (request, reply) => {
+    route('GET /account/ssh-keys', {
+      operationId: 'getSshKeys',
+      summary: 'Get the stored public SSH keys for new guests',
+      response: AccountSshKeys,
+      sets: ['ETag'],
+      permission: 'self',
+      sites: 'closed',
+      run: async ({ etag, request }) => {
         const sshKeys = await auth.sshKeys(userOf(request))
-        reply.header('etag', etagOf(digestOf(sshKeys)))
+        etag(digestOf(sshKeys))
         return { sshKeys }
       },
-    )
+    })
 
-    api.put(
-      '/account/ssh-keys',
-      {
-        config: { permission: 'self', audit: 'account.set-ssh-keys' },
-        schema: {
-          operationId: 'setSshKeys',
-          summary: 'Store public SSH keys for new guests',
-          tags,
-          body: AccountSshKeysUpdate,
-          response: { 200: AccountSshKeys },
-        },
-      },
-      async (request, reply) => {
+    route('PUT /account/ssh-keys', {
+      operationId: 'setSshKeys',
+      summary: 'Store public SSH keys for new guests',
+      body: AccountSshKeysUpdate,
+      response: AccountSshKeys,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'self',
+      sites: 'closed',
+      audit: 'account.set-ssh-keys',
+      run: async ({ body, honourIfMatch, etag, request }) => {
         const revision = async () => digestOf(await auth.sshKeys(userOf(request)))
-        await honourIfMatch(request, revision, () => auth.rememberSshKeys(userOf(request), request.body.sshKeys))
-        reply.header('etag', etagOf(await revision()))
-        return request.body
+        await honourIfMatch(revision, () => auth.rememberSshKeys(userOf(request), body.sshKeys))
+        etag(await revision())
+        return body
       },
-    )
+    })
 
-    api.post(
-      '/account/actions/change-password',
-      {
-        config: { permission: 'self', audit: 'account.change-password', idempotent: false },
-        schema: {
-          operationId: 'changePassword',
-          summary: 'Change your password; ends all other sessions',
-          tags,
-          body: ChangePasswordRequest,
-          response: { 200: Session },
-        },
-      },
-      async (request, reply) => {
-        const { session, cookie } = await auth.changePassword(userOf(request), request.body, clientOf(request))
+    route('POST /account/actions/change-password', {
+      operationId: 'changePassword',
+      summary: 'Change your password; ends all other sessions',
+      body: ChangePasswordRequest,
+      response: Session,
+      sets: ['Set-Cookie'],
+      permission: 'self',
+      sites: 'closed',
+      audit: 'account.change-password',
+      idempotent: false,
+      run: async ({ body, request, reply }) => {
+        const { session, cookie } = await auth.changePassword(userOf(request), body, clientOf(request))
         reply.header('set-cookie', cookie)
         return session
       },
-    )
+    })
   }

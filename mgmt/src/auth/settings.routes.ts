@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
-import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Api } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 
 interface SettingsRoutes<Settings, Update> {
   /** Below `/settings/`, and in the audit log. */
@@ -18,36 +18,41 @@ interface SettingsRoutes<Settings, Update> {
 
 /** Reads and replaces the settings of one way to log in. */
 export function settingsRoutes<Settings, Update>(api: Api, options: SettingsRoutes<Settings, Update>): void {
+  const { route } = operationsOf(api, 'settings')
+
   const { path, operation, summaries, service } = options
   const schemas: { settings: z.ZodType; update: z.ZodType } = options.schemas
-  const common = { tags: ['settings'], response: { 200: schemas.settings } }
 
-  api.get(
-    `/settings/${path}`,
-    {
-      config: { permission: 'settings:read' },
-      schema: { operationId: `get${operation}`, summary: summaries.get, ...common },
-    },
-    async (_, reply) => {
+  route(`GET /settings/${path}`, {
+    operationId: `get${operation}`,
+    summary: summaries.get,
+    response: schemas.settings,
+    sets: ['ETag'],
+    permission: 'settings:read',
+    sites: 'open',
+    run: async ({ etag }) => {
       const { settings, revision } = await service.settings()
-      reply.header('etag', etagOf(revision))
+      etag(revision)
       return settings
     },
-  )
+  })
 
-  api.put(
-    `/settings/${path}`,
-    {
-      config: { permission: 'settings:write', audit: `settings.${path}` },
-      schema: { operationId: `set${operation}`, summary: summaries.put, body: schemas.update, ...common },
-    },
-    async (request, reply) => {
+  route(`PUT /settings/${path}`, {
+    operationId: `set${operation}`,
+    summary: summaries.put,
+    body: schemas.update,
+    response: schemas.settings,
+    sets: ['ETag'],
+    ifMatch: 'required',
+    permission: 'settings:write',
+    sites: 'closed',
+    audit: `settings.${path}`,
+    run: async ({ body, ifMatch, etag, request }) => {
       const { revision } = await service.settings()
-      requireIfMatch(request, revision)
-      // fastify cannot derive the type of the body from a generic schema.
-      const changed = await service.change(request.body as Update, revision, request)
-      reply.header('etag', etagOf((await service.settings()).revision))
+      ifMatch(revision)
+      const changed = await service.change(body as Update, revision, request)
+      etag((await service.settings()).revision)
       return changed
     },
-  )
+  })
 }

@@ -1,7 +1,7 @@
-import { z } from 'zod'
-import { IdParams, NamedListQuery } from '../core/api/common.schema.ts'
+import { NamedListQuery } from '../core/api/common.schema.ts'
 import { ApiError } from '../core/api/errors.ts'
 import type { Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { paginate } from '../core/api/page.ts'
 import type { EventHub } from '../core/events/event-hub.ts'
 import type { Level } from '../core/level/level.ts'
@@ -14,8 +14,6 @@ import type { SecurityService } from './security/security.service.ts'
 import type { TokenStore } from './tokens.ts'
 import { ADMINISTRATOR } from './user.rules.ts'
 
-const tags = ['auth']
-
 export const tokenRoutes =
   (
     tokens: TokenStore,
@@ -26,36 +24,30 @@ export const tokenRoutes =
     security: SecurityService,
   ): Routes =>
   api => {
-    api.get(
-      '/tokens',
-      {
-        config: { permission: 'settings:read' },
-        schema: {
-          operationId: 'listTokens',
-          summary: 'List API tokens',
-          tags,
-          querystring: NamedListQuery,
-          response: { 200: ApiTokenList },
-        },
-      },
-      ({ query }) => paginate(tokens.list(), query, token => token.id),
-    )
+    const { route } = operationsOf(api, 'auth')
 
-    api.post(
-      '/tokens',
-      {
-        // The response contains the secret, so it must not be stored for repeated requests.
-        config: { permission: 'settings:write', audit: 'token.create', idempotent: false },
-        schema: {
-          operationId: 'createToken',
-          summary: 'Create an API token',
-          tags,
-          body: ApiTokenCreate,
-          response: { 201: ApiTokenCreated },
-        },
-      },
-      async (request, reply) => {
-        const { principal, body } = request
+    route('GET /tokens', {
+      operationId: 'listTokens',
+      summary: 'List API tokens',
+      query: NamedListQuery,
+      response: ApiTokenList,
+      permission: 'settings:read',
+      sites: 'open',
+      run: ({ query }) => paginate(tokens.list(), query, token => token.id),
+    })
+
+    route('POST /tokens', {
+      operationId: 'createToken',
+      summary: 'Create an API token',
+      body: ApiTokenCreate,
+      response: { 201: ApiTokenCreated },
+      // The response contains the secret, so it must not be stored for repeated requests.
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'token.create',
+      idempotent: false,
+      run: async ({ body, request, reply }) => {
+        const { principal } = request
         requireLevelFor(level, body.role)
         if (principal?.via === 'session') await auth.confirmForToken(principal.name, body.password, clientOf(request))
         // Its successor would survive the reset that revokes it.
@@ -71,26 +63,19 @@ export const tokenRoutes =
         if (owner !== ADMINISTRATOR) level.require(2, 'A token of another owner than admin')
         const created = await tokens.create(body, owner === ADMINISTRATOR ? {} : { owner })
         events.resource('tokens', created.token.id, 'created')
-        return reply.code(201).send(created)
+        return reply.send(created)
       },
-    )
+    })
 
-    api.delete(
-      '/tokens/:id',
-      {
-        config: { permission: 'settings:write', audit: 'token.delete' },
-        schema: {
-          operationId: 'deleteToken',
-          summary: 'Delete an API token',
-          tags,
-          params: IdParams,
-          response: { 204: z.undefined() },
-        },
+    route('DELETE /tokens/:id', {
+      operationId: 'deleteToken',
+      summary: 'Delete an API token',
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'token.delete',
+      run: async ({ id }) => {
+        await tokens.delete(id)
+        events.resource('tokens', id, 'deleted')
       },
-      async (request, reply) => {
-        await tokens.delete(request.params.id)
-        events.resource('tokens', request.params.id, 'deleted')
-        return reply.code(204).send()
-      },
-    )
+    })
   }

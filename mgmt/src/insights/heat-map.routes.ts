@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { pagesOfOtherHosts } from '../core/api/other-hosts.ts'
 import { highestRows } from './heat-map.rules.ts'
 import { HeatMap, type HeatMapQuery, type HeatMapRow, HostHeatMapQuery, VmHeatMapQuery } from './heat-map.schema.ts'
@@ -8,6 +9,8 @@ import type { HeatMaps } from './heat-map.service.ts'
 export const heatMapRoutes =
   (heatMaps: HeatMaps): Routes =>
   api => {
+    const { route } = operationsOf(api, 'hosts')
+
     const ofAllHosts = async (request: FastifyRequest, target: 'hosts' | 'vms', query: HeatMapQuery) => {
       // With the same end, all hosts use the same steps.
       const { metric, seconds, limit, end = Math.ceil(Date.now() / 1000) } = query
@@ -24,33 +27,26 @@ export const heatMapRoutes =
       return { ...own, items, total: all.reduce((sum, page) => sum + page.total, 0) }
     }
 
-    api.get(
-      '/monitoring/heat-maps/hosts',
-      {
-        schema: {
-          operationId: 'getHostHeatMap',
-          tags: ['hosts'],
-          summary: 'Get one metric of all hosts over time',
-          querystring: HostHeatMapQuery,
-          response: { 200: HeatMap },
-        },
-        config: { permission: 'hosts:read', servedBy: 'any' },
-      },
-      async request => await ofAllHosts(request, 'hosts', request.query),
-    )
+    route('GET /monitoring/heat-maps/hosts', {
+      operationId: 'getHostHeatMap',
+      summary: 'Get one metric of all hosts over time',
+      query: HostHeatMapQuery,
+      response: HeatMap,
+      permission: 'hosts:read',
+      sites: 'open',
+      servedBy: 'any',
+      run: ({ query, request }) => ofAllHosts(request, 'hosts', query),
+    })
 
-    api.get(
-      '/monitoring/heat-maps/vms',
-      {
-        schema: {
-          operationId: 'getVmHeatMap',
-          tags: ['vms'],
-          summary: 'Get one metric over time, for the VMs with the highest averages',
-          querystring: VmHeatMapQuery,
-          response: { 200: HeatMap },
-        },
-        config: { permission: 'vms:read', servedBy: 'any' },
-      },
-      async request => await ofAllHosts(request, 'vms', request.query),
-    )
+    route('GET /monitoring/heat-maps/vms', {
+      operationId: 'getVmHeatMap',
+      tags: ['vms'],
+      summary: 'Get one metric over time, for the VMs with the highest averages',
+      query: VmHeatMapQuery,
+      response: HeatMap,
+      permission: 'vms:read',
+      sites: 'open',
+      servedBy: 'any',
+      run: ({ query, request }) => ofAllHosts(request, 'vms', query),
+    })
   }

@@ -1,8 +1,7 @@
-import { z } from 'zod'
 import { listedFor } from '../core/api/access.ts'
-import { IdParams, ListQuery, ProjectListQuery } from '../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../core/api/etag.ts'
+import { ListQuery, ProjectListQuery } from '../core/api/common.schema.ts'
 import type { Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginate, paginateAll } from '../core/api/page.ts'
 import { withOtherHosts } from './network.rules.ts'
@@ -10,133 +9,110 @@ import { LeaseList, Network, NetworkCreate, NetworkList, NetworkUpdate } from '.
 import type { NetworkService } from './network.service.ts'
 import { isTunnelled } from './type.rules.ts'
 
-const tags = ['networks']
-
 /** `/networks`: networks for the adapters of VMs. */
 export function networkRoutes(networks: NetworkService): Routes {
   return api => {
-    api.get(
-      '/networks',
-      {
-        schema: {
-          operationId: 'listNetworks',
-          tags,
-          summary: 'List networks',
-          querystring: ProjectListQuery,
-          response: { 200: NetworkList },
-        },
-        config: { permission: 'networks:read' },
-      },
-      async request => {
+    const { route } = operationsOf(api, 'networks')
+
+    route('GET /networks', {
+      operationId: 'listNetworks',
+      summary: 'List networks',
+      query: ProjectListQuery,
+      response: NetworkList,
+      permission: 'networks:read',
+      sites: 'open',
+      members: 'any',
+      shows: 'networks',
+      run: async ({ query, request }) => {
         const others = await fromOtherHosts<Network>(request, 'networks')
         const isListed = listedFor(request)
-        return await paginateAll(
-          (await networks.list()).filter(isListed),
-          others.filter(isListed),
-          request.query,
-          record => withOtherHosts(networks.view(record), others),
+        return await paginateAll((await networks.list()).filter(isListed), others.filter(isListed), query, record =>
+          withOtherHosts(networks.view(record), others),
         )
       },
-    )
+    })
 
-    api.post(
-      '/networks',
-      {
-        schema: {
-          operationId: 'createNetwork',
-          tags,
-          summary: 'Create a network',
-          body: NetworkCreate,
-          response: { 201: Network },
-        },
-        config: { permission: 'networks:write', audit: 'network.create' },
-      },
-      async (request, reply) => {
-        const record = await networks.create(request.body)
-        reply.code(201).header('location', `/api/v1/networks/${record.id}`).header('etag', etagOf(record.revision))
+    route('POST /networks', {
+      operationId: 'createNetwork',
+      summary: 'Create a network',
+      body: NetworkCreate,
+      response: { 201: Network },
+      sets: ['ETag', 'Location'],
+      permission: 'networks:write',
+      sites: 'open',
+      members: 'new',
+      shows: 'networks',
+      audit: 'network.create',
+      run: async ({ body, etag, reply }) => {
+        const record = await networks.create(body)
+        reply.header('location', `/api/v1/networks/${record.id}`)
+        etag(record.revision)
         return networks.view(record)
       },
-    )
+    })
 
-    api.get(
-      '/networks/:id',
-      {
-        schema: {
-          operationId: 'getNetwork',
-          tags,
-          summary: 'Get a network',
-          params: IdParams,
-          response: { 200: Network },
-        },
-        config: { permission: 'networks:read' },
-      },
-      async (request, reply) => {
-        const record = await networks.get(request.params.id)
-        reply.header('etag', etagOf(record.revision))
+    route('GET /networks/:id', {
+      operationId: 'getNetwork',
+      summary: 'Get a network',
+      response: Network,
+      sets: ['ETag'],
+      permission: 'networks:read',
+      sites: 'open',
+      members: 'visible',
+      shows: 'networks',
+      run: async ({ id, etag, request }) => {
+        const record = await networks.get(id)
+        etag(record.revision)
         const isShared = isTunnelled(record.config.network)
         const others = isShared ? await fromOtherHosts<Network>(request, 'networks') : []
         return withOtherHosts(networks.view(record), others)
       },
-    )
+    })
 
-    api.patch(
-      '/networks/:id',
-      {
-        schema: {
-          operationId: 'updateNetwork',
-          tags,
-          summary: 'Rename or change a network',
-          params: IdParams,
-          body: NetworkUpdate,
-          response: { 200: Network },
-        },
-        config: { permission: 'networks:write', audit: 'network.update' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    route('PATCH /networks/:id', {
+      operationId: 'updateNetwork',
+      summary: 'Rename or change a network',
+      body: NetworkUpdate,
+      response: Network,
+      ifMatch: 'required',
+      sets: ['ETag'],
+      permission: 'networks:write',
+      sites: 'open',
+      members: 'resource',
+      shows: 'networks',
+      audit: 'network.update',
+      run: async ({ id, body, ifMatch, etag }) => {
         const { revision } = await networks.get(id)
-        requireIfMatch(request, revision)
-        const record = await networks.update(id, request.body, revision)
-        reply.header('etag', etagOf(record.revision))
+        ifMatch(revision)
+        const record = await networks.update(id, body, revision)
+        etag(record.revision)
         return networks.view(record)
       },
-    )
+    })
 
-    api.delete(
-      '/networks/:id',
-      {
-        schema: {
-          operationId: 'deleteNetwork',
-          tags,
-          summary: 'Delete a network',
-          params: IdParams,
-          response: { 204: z.null() },
-        },
-        config: { permission: 'networks:write', audit: 'network.delete' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    route('DELETE /networks/:id', {
+      operationId: 'deleteNetwork',
+      summary: 'Delete a network',
+      ifMatch: 'required',
+      permission: 'networks:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'network.delete',
+      run: async ({ id, ifMatch }) => {
         const { revision } = await networks.get(id)
-        requireIfMatch(request, revision)
+        ifMatch(revision)
         await networks.remove(id, revision)
-        return reply.code(204).send(null)
       },
-    )
+    })
 
-    api.get(
-      '/networks/:id/leases',
-      {
-        schema: {
-          operationId: 'listNetworkLeases',
-          tags,
-          summary: 'List DHCP leases',
-          params: IdParams,
-          querystring: ListQuery,
-          response: { 200: LeaseList },
-        },
-        config: { permission: 'networks:read' },
-      },
-      async request => paginate(await networks.leases(request.params.id), request.query, lease => lease.mac),
-    )
+    route('GET /networks/:id/leases', {
+      operationId: 'listNetworkLeases',
+      summary: 'List DHCP leases',
+      query: ListQuery,
+      response: LeaseList,
+      permission: 'networks:read',
+      sites: 'open',
+      run: async ({ id, query }) => paginate(await networks.leases(id), query, lease => lease.mac),
+    })
   }
 }

@@ -42,9 +42,16 @@ export function notificationsFeature(
         item: NotificationChannel,
         create: NotificationChannelCreate,
         update: NotificationChannelUpdate,
+        sites: 'open',
       }),
       channelTestRoutes(async id => await sender.test(await channels.store.require(id))),
-      resourceRoutes(createSilenceService(core), { tag, item: Silence, create: SilenceCreate, update: SilenceUpdate }),
+      resourceRoutes(createSilenceService(core), {
+        tag,
+        item: Silence,
+        create: SilenceCreate,
+        update: SilenceUpdate,
+        sites: 'open',
+      }),
     ],
     background: { notifications: sender },
   }

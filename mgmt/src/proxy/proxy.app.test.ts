@@ -82,7 +82,7 @@ it('HTTPS passes through a tunnel, and the certificate of the server is verified
 
 it('the description of an OVA and an update are requested through it', async () => {
   await useProxy()
-  await t.send('POST', '/api/v1/vms/actions/read-ovf', headers, { url: `${plain.url}/vm.ova` })
+  await t.send('POST', '/api/v1/vms/actions/preview-import', headers, { url: `${plain.url}/vm.ova` })
   expect(await proxy.requests()).toContain(`GET ${plain.url}/vm.ova`)
   const { proxied } = await run(`hosts/${t.deps.core.hostId}/update/actions/fetch`, { url: `${plain.url}/update` })
   expect(proxied).toEqual([`GET ${plain.url}/update`])

@@ -7,7 +7,7 @@ export function proxyRoutes(proxy: ProxyService): Routes {
   return api => {
     addSettingsRoutes(api, proxy, {
       path: '/settings/proxy',
-      tags: ['settings'],
+      tag: 'settings',
       response: ProxySettings,
       body: ProxyUpdate,
       get: { operationId: 'getProxySettings', summary: 'Get the HTTP proxy for downloads' },
@@ -16,6 +16,7 @@ export function proxyRoutes(proxy: ProxyService): Routes {
         summary: 'Change the HTTP proxy for downloads',
         description: 'All hosts of a cluster use it for images, OVAs, checksum lists, updates and notifications.',
       },
+      sites: 'open',
       audit: 'settings.proxy',
     })
   }

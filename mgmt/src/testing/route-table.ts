@@ -32,3 +32,19 @@ export async function appWithRoutes(options?: TestAppOptions): Promise<TestApp &
     unsubscribe('fastify.initialization', listen)
   }
 }
+
+/** What each operation declares, with its path as the OpenAPI document writes it. */
+export async function declaredOperations() {
+  const { routes, close } = await appWithRoutes()
+  await close()
+  return routes.map(({ method, url, options: { schema, config } }) => ({
+    ...schema,
+    ...config,
+    method,
+    path: url.replaceAll(/:(\w+)/g, '{$1}'),
+  }))
+}
+
+/** The ids of the operations that members of projects can call. */
+export const operationsOfMembers = async () =>
+  new Set((await declaredOperations()).flatMap(({ members, operationId = '' }) => (members ? operationId : [])))

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { ApiError } from '../core/api/errors.ts'
 import type { Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { forwardedBy } from '../core/http/forwarded.ts'
 import { PEER_PATH } from './ask-host.ts'
 import {
@@ -13,7 +14,6 @@ import {
   HeldRecords,
 } from './chain.schema.ts'
 
-const tags = ['timeline']
 const description = 'Only for other hosts of the cluster.'
 const config = { permission: 'audit:read' } as const
 const MAX_COPY_BYTES = 16 * 1024 * 1024
@@ -36,73 +36,61 @@ function senderOf({ raw }: FastifyRequest): string {
 export const chainRoutes =
   (chains: ChainPort): Routes =>
   api => {
+    const { route } = operationsOf(api, 'timeline')
+
     api.addHook('preParsing', async request => void senderOf(request))
 
-    api.get(
-      `${PEER_PATH}/records`,
-      {
-        config,
-        schema: {
-          operationId: 'listHeldRecords',
-          tags,
-          summary: 'List the records and copies that this host has',
-          description,
-          querystring: HeldQuery,
-          response: { 200: HeldRecords },
-        },
-      },
-      ({ query }) => chains.held(query),
-    )
+    route(`GET ${PEER_PATH}/records`, {
+      operationId: 'listHeldRecords',
+      summary: 'List the records and copies that this host has',
+      description,
+      query: HeldQuery,
+      response: HeldRecords,
+      ...config,
+      sites: 'closed',
+      run: ({ query }) => chains.held(query),
+    })
 
-    api.post(
-      `${PEER_PATH}/copies`,
-      {
-        bodyLimit: MAX_COPY_BYTES,
-        config: { ...config, audit: 'timeline.copy', idempotent: false },
-        schema: {
-          operationId: 'copyRecords',
-          tags,
-          summary: "Append records to this host's copy of a chain",
-          description,
-          body: ChainCopy,
-          response: { 200: ChainHead },
-        },
-      },
-      request => {
-        const head = chains.keep(senderOf(request), request.body)
+    route(`POST ${PEER_PATH}/copies`, {
+      operationId: 'copyRecords',
+      summary: "Append records to this host's copy of a chain",
+      description,
+      body: ChainCopy,
+      response: ChainHead,
+      ...config,
+      sites: 'closed',
+      audit: 'timeline.copy',
+      idempotent: false,
+      bodyLimit: MAX_COPY_BYTES,
+      run: ({ body, request }) => {
+        const head = chains.keep(senderOf(request), body)
         if (head === undefined) throw new ApiError('illegal_state', 'This chain belongs to another host.')
         return head
       },
-    )
+    })
 
-    api.get(
-      `${PEER_PATH}/report`,
-      {
-        config,
-        schema: {
-          operationId: 'checkChains',
-          tags,
-          summary: 'Recompute the hashes of the records and copies that this host has',
-          description,
-          response: { 200: ChainReport },
-        },
-      },
-      async () => await chains.check(),
-    )
+    route(`GET ${PEER_PATH}/report`, {
+      operationId: 'checkChains',
+      summary: 'Recompute the hashes of the records and copies that this host has',
+      description,
+      response: ChainReport,
+      ...config,
+      sites: 'closed',
+      run: () => chains.check(),
+    })
 
-    api.get(
-      `${PEER_PATH}/verdict`,
-      {
-        config,
-        schema: {
-          operationId: 'compareChain',
-          tags,
-          summary: "Compare the last record of a copy with this host's chain",
-          description,
-          querystring: ChainComparison,
-          response: { 200: ChainVerdict },
+    route(`GET ${PEER_PATH}/verdict`, {
+      operationId: 'compareChain',
+      summary: "Compare the last record of a copy with this host's chain",
+      description,
+      query: ChainComparison,
+      response: ChainVerdict,
+      ...config,
+      sites: 'closed',
+      run: ({
+        request: {
+          query: { id, ...head },
         },
-      },
-      ({ query: { id, ...head } }) => ({ verdict: chains.compare(id, head) }),
-    )
+      }) => ({ verdict: chains.compare(id, head) }),
+    })
   }

@@ -1,97 +1,94 @@
-import { IdParams } from '../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../core/api/etag.ts'
 import type { Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { toCsv } from './usage.rules.ts'
 import { Prices, UsageQuery, UsageReport } from './usage.schema.ts'
 import type { UsageService } from './usage.service.ts'
 
-const tags = ['projects']
-const json = { tags, querystring: UsageQuery, response: { 200: UsageReport } }
-const csv = { tags, querystring: UsageQuery, produces: ['text/csv'] }
+const json = { query: UsageQuery, response: { 200: UsageReport } }
+const csv = { query: UsageQuery, produces: ['text/csv'] }
 const CSV_TYPE = 'text/csv; charset=utf-8'
 const ATTACHMENT = 'attachment; filename="usage.csv"'
 
 export const usageRoutes =
   (service: UsageService): Routes =>
   api => {
-    api.get(
-      '/usage',
-      {
-        config: { permission: 'settings:read', servedBy: 'any' },
-        schema: { ...json, operationId: 'getUsage', summary: 'Get the usage and cost of all projects by month' },
-      },
-      async ({ query }) => ({ items: await service.report(query) }),
-    )
-    api.get(
-      '/usage/export',
-      {
-        config: { permission: 'settings:read', servedBy: 'any' },
-        schema: { ...csv, operationId: 'exportUsage', summary: 'Download the usage and cost of all projects as CSV' },
-      },
-      async ({ query }, reply) => {
+    const { route } = operationsOf(api, 'projects')
+
+    route('GET /usage', {
+      ...json,
+      operationId: 'getUsage',
+      summary: 'Get the usage and cost of all projects by month',
+      permission: 'settings:read',
+      sites: 'open',
+      servedBy: 'any',
+      run: async ({ query }) => ({ items: await service.report(query) }),
+    })
+    route('GET /usage/export', {
+      ...csv,
+      operationId: 'exportUsage',
+      summary: 'Download the usage and cost of all projects as CSV',
+      sets: ['Content-Disposition'],
+      permission: 'settings:read',
+      sites: 'open',
+      servedBy: 'any',
+      run: async ({ query, reply }) => {
         const rows = await service.report(query)
         return reply.header('content-type', CSV_TYPE).header('content-disposition', ATTACHMENT).send(toCsv(rows))
       },
-    )
-    api.get(
-      '/projects/:id/usage',
-      {
-        config: { permission: 'projects:read' },
-        schema: {
-          ...json,
-          params: IdParams,
-          operationId: 'getProjectUsage',
-          summary: 'Get the usage and cost of a project by month',
-        },
-      },
-      async ({ query, params }) => ({ items: await service.report(query, params.id) }),
-    )
-    api.get(
-      '/projects/:id/usage/export',
-      {
-        config: { permission: 'projects:read' },
-        schema: {
-          ...csv,
-          params: IdParams,
-          operationId: 'exportProjectUsage',
-          summary: 'Download the usage and cost of a project as CSV',
-        },
-      },
-      async ({ query, params }, reply) => {
-        const rows = await service.report(query, params.id)
+    })
+    route('GET /projects/:id/usage', {
+      ...json,
+      operationId: 'getProjectUsage',
+      summary: 'Get the usage and cost of a project by month',
+      permission: 'projects:read',
+      sites: 'open',
+      members: 'resource',
+      run: async ({ id, query }) => ({ items: await service.report(query, id) }),
+    })
+    route('GET /projects/:id/usage/export', {
+      ...csv,
+      operationId: 'exportProjectUsage',
+      summary: 'Download the usage and cost of a project as CSV',
+      sets: ['Content-Disposition'],
+      permission: 'projects:read',
+      sites: 'open',
+      members: 'resource',
+      run: async ({ id, query, reply }) => {
+        const rows = await service.report(query, id)
         return reply.header('content-type', CSV_TYPE).header('content-disposition', ATTACHMENT).send(toCsv(rows))
       },
-    )
+    })
 
-    api.get(
-      '/prices',
-      {
-        config: { permission: 'settings:read', servedBy: 'any' },
-        schema: { tags, operationId: 'getPrices', summary: 'Get the current prices', response: { 200: Prices } },
-      },
-      async (_request, reply) => {
+    route('GET /prices', {
+      operationId: 'getPrices',
+      summary: 'Get the current prices',
+      response: Prices,
+      sets: ['ETag'],
+      permission: 'settings:read',
+      sites: 'open',
+      servedBy: 'any',
+      run: async ({ etag }) => {
         const { value, revision } = await service.prices()
-        reply.header('etag', etagOf(revision))
+        etag(revision)
         return value
       },
-    )
-    api.put(
-      '/prices',
-      {
-        config: { permission: 'settings:write', audit: 'settings.prices', servedBy: 'any' },
-        schema: {
-          tags,
-          operationId: 'setPrices',
-          summary: 'Set the prices for the current month and later ones',
-          body: Prices,
-          response: { 200: Prices },
-        },
-      },
-      async (request, reply) => {
+    })
+    route('PUT /prices', {
+      operationId: 'setPrices',
+      summary: 'Set the prices for the current month and later ones',
+      body: Prices,
+      response: Prices,
+      ifMatch: 'required',
+      sets: ['ETag'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'settings.prices',
+      servedBy: 'any',
+      run: async ({ body, ifMatch, etag }) => {
         const before = await service.prices()
-        requireIfMatch(request, before.revision)
-        reply.header('etag', etagOf(await service.setPrices(request.body, before)))
-        return request.body
+        ifMatch(before.revision)
+        etag(await service.setPrices(body, before))
+        return body
       },
-    )
+    })
   }

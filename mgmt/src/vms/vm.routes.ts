@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { accepted } from '../core/api/accepted.ts'
-import { holderOf, listedFor, requestorOf } from '../core/api/access.ts'
-import { DryRunQuery, Id, IdParams, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
-import { etagOf, honourIfMatch, requireIfMatch } from '../core/api/etag.ts'
+import { holderOf, listedFor } from '../core/api/access.ts'
+import { DryRunQuery, Id, Metrics, MetricsQuery, TaskAccepted } from '../core/api/common.schema.ts'
 import type { Api, Routes } from '../core/api/http.ts'
+import { operationsOf } from '../core/api/operations.ts'
 import { fromOtherHosts } from '../core/api/other-hosts.ts'
 import { paginateAll } from '../core/api/page.ts'
 import { isDryRun } from '../core/http/dry-run.ts'
@@ -50,20 +50,18 @@ const ACTION_TEXT: Record<VmAction, string> = {
 /** `/vms`: virtual machines, their power, devices and consoles. */
 export function vmRoutes(service: VmService, relations: RelationService): Routes {
   return async api => {
-    api.get(
-      '/vms',
-      {
-        schema: {
-          operationId: 'listVms',
-          tags: ['vms'],
-          summary: 'List VMs',
-          querystring: VmListQuery,
-          response: { 200: VmList },
-        },
-        config: { permission: 'vms:read' },
-      },
-      async request => {
-        const { query } = request
+    const { route, task } = operationsOf(api, 'vms')
+
+    route('GET /vms', {
+      operationId: 'listVms',
+      summary: 'List VMs',
+      query: VmListQuery,
+      response: VmList,
+      permission: 'vms:read',
+      sites: 'open',
+      members: 'any',
+      shows: 'vms',
+      run: async ({ query, request }) => {
         const isListed = listedFor(request)
         const part = query.name?.toLowerCase()
         const folders = query.folderId === undefined ? undefined : await service.folders.withDescendants(query.folderId)
@@ -84,276 +82,223 @@ export function vmRoutes(service: VmService, relations: RelationService): Routes
           .filter(record => query.power === undefined || service.powerOf(record) === query.power)
         return await paginateAll(own, others, query, service.view)
       },
-    )
+    })
 
-    api.post(
-      '/vms',
-      {
-        schema: {
-          operationId: 'createVm',
-          tags: ['vms'],
-          summary: 'Create a VM',
-          description:
-            'A dry run responds with status 200 and the VM that would be created. With `start`, it also fails if the VM could not start.',
-          querystring: DryRunQuery,
-          body: VmCreate,
-          response: { 200: VmPreview, 202: TaskAccepted },
-        },
-        config: { permission: 'vms:write', audit: 'vm.create', dryRun: true },
-      },
-      async (request, reply) => {
-        if (isDryRun(request)) return await service.previewCreate(request.body)
-        const { task, vmId } = await service.create(request.body, {
-          ...requestorOf(request),
+    route('POST /vms', {
+      operationId: 'createVm',
+      summary: 'Create a VM',
+      description:
+        'A dry run responds with status 200 and the VM that would be created. With `start`, it also fails if the VM could not start.',
+      query: DryRunQuery,
+      body: VmCreate,
+      response: { 200: VmPreview, 202: TaskAccepted },
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'new',
+      audit: 'vm.create',
+      dryRun: true,
+      run: async ({ body, by, request, reply }) => {
+        if (isDryRun(request)) return await service.previewCreate(body)
+        const { task, vmId } = await service.create(body, {
+          ...by,
           because: request.placedBecause,
         })
         return accepted(reply, task, vmId)
       },
-    )
+    })
 
-    api.get(
-      '/vms/:id',
-      {
-        schema: { operationId: 'getVm', tags: ['vms'], summary: 'Get a VM', params: IdParams, response: { 200: Vm } },
-        config: { permission: 'vms:read' },
-      },
-      async (request, reply) => {
-        const { vm, revision } = service.get(request.params.id)
-        reply.header('etag', etagOf(revision))
+    route('GET /vms/:id', {
+      operationId: 'getVm',
+      summary: 'Get a VM',
+      response: Vm,
+      sets: ['ETag'],
+      permission: 'vms:read',
+      sites: 'open',
+      members: 'resource',
+      run: ({ id, etag }) => {
+        const { vm, revision } = service.get(id)
+        etag(revision)
         return vm
       },
-    )
+    })
 
-    api.get(
-      '/vms/:id/cloud-init/user-data',
-      {
-        schema: {
-          operationId: 'getVmUserData',
-          tags: ['vms'],
-          summary: 'Get the own cloud-config of a VM, which may hold secrets',
-          params: IdParams,
-          response: { 200: UserData },
-        },
-        config: { permission: 'vms:write' },
-      },
-      async request => ({ userData: service.userData(request.params.id) }),
-    )
+    route('GET /vms/:id/cloud-init/user-data', {
+      operationId: 'getVmUserData',
+      summary: 'Get the own cloud-config of a VM, which may hold secrets',
+      response: UserData,
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      run: ({ id }) => ({ userData: service.userData(id) }),
+    })
 
-    api.delete(
-      '/vms/:id',
-      {
-        schema: {
-          operationId: 'deleteVm',
-          tags: ['vms'],
-          summary: 'Delete a VM',
-          description: 'A dry run responds with status 200 and what depends on the VM, or fails as the deletion would.',
-          params: IdParams,
-          querystring: VmDeleteQuery,
-          response: { 200: VmRelations, 202: TaskAccepted },
-        },
-        config: { permission: 'vms:write', audit: 'vm.delete', dryRun: true },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        requireIfMatch(request, service.get(id).revision)
-        if (isDryRun(request)) return await relations.previewDeletion(id, request.query.deleteVolumes === 'true')
-        const task = await service.remove(id, request.query.deleteVolumes === 'true', requestorOf(request))
+    route('DELETE /vms/:id', {
+      operationId: 'deleteVm',
+      summary: 'Delete a VM',
+      description: 'A dry run responds with status 200 and what depends on the VM, or fails as the deletion would.',
+      query: VmDeleteQuery,
+      response: { 200: VmRelations, 202: TaskAccepted },
+      ifMatch: 'required',
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.delete',
+      dryRun: true,
+      run: async ({ id, query, by, ifMatch, request, reply }) => {
+        ifMatch(service.get(id).revision)
+        if (isDryRun(request)) return await relations.previewDeletion(id, query.deleteVolumes === 'true')
+        const task = await service.remove(id, query.deleteVolumes === 'true', by)
         return accepted(reply, task, id)
       },
-    )
+    })
 
-    api.get(
-      '/vms/:id/move-options',
-      {
-        schema: {
-          operationId: 'getVmMigrationOptions',
-          tags: ['vms'],
-          summary: 'Get the hosts that a VM can move to, and what stands against the others',
-          params: IdParams,
-          response: { 200: VmMoveOptions },
-        },
-        config: { permission: 'vms:read' },
-      },
-      async request => await service.migration.options(request.params.id),
-    )
+    route('GET /vms/:id/move-options', {
+      operationId: 'getVmMigrationOptions',
+      summary: 'Get the hosts that a VM can move to, and what stands against the others',
+      response: VmMoveOptions,
+      permission: 'vms:read',
+      sites: 'open',
+      run: ({ id }) => service.migration.options(id),
+    })
 
-    api.post(
-      '/vms/:id/actions/migrate',
-      {
-        schema: {
-          operationId: 'migrateVm',
-          tags: ['vms'],
-          summary: 'Move a VM to another host; disks in shared pools stay where they are',
-          params: IdParams,
-          body: VmMigrate,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'vms:write', audit: 'vm.migrate' },
+    task('POST /vms/:id/actions/migrate', {
+      operationId: 'migrateVm',
+      summary: 'Move a VM to another host; disks in shared pools stay where they are',
+      body: VmMigrate,
+      permission: 'vms:write',
+      sites: 'open',
+      audit: 'vm.migrate',
+      about: 'id',
+      run: async ({ id, body, by }) => {
+        const { live = !body.shutDown, ...others } = body
+        return await service.migration.migrate(id, { ...others, live }, by)
       },
-      async (request, reply) => {
-        const { id } = request.params
-        const { live = !request.body.shutDown, ...others } = request.body
-        return accepted(reply, await service.migration.migrate(id, { ...others, live }, requestorOf(request)), id)
-      },
-    )
+    })
 
-    api.post(
-      '/vms/:id/actions/clone',
-      {
-        schema: {
-          operationId: 'cloneVm',
-          tags: ['vms'],
-          summary: 'Clone a VM, once or several times',
-          params: IdParams,
-          body: VmClone,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'vms:write', audit: 'vm.clone' },
+    task('POST /vms/:id/actions/clone', {
+      operationId: 'cloneVm',
+      summary: 'Clone a VM, once or several times',
+      body: VmClone,
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'container',
+      audit: 'vm.clone',
+      run: async ({ id, body, by }) => {
+        const { task, vmId } = await service.clone(id, body, by)
+        return { task, resourceId: vmId }
       },
-      async (request, reply) => {
-        const { task, vmId } = await service.clone(request.params.id, request.body, requestorOf(request))
-        return accepted(reply, task, vmId)
-      },
-    )
+    })
 
-    api.post(
-      '/vms/:id/actions/start',
-      {
-        schema: {
-          operationId: 'startVm',
-          tags: ['vms'],
-          summary: ACTION_TEXT.start,
-          description: 'A dry run responds with status 200, or with the error that the start or its task would have.',
-          params: IdParams,
-          querystring: MemoryLimitQuery,
-          response: { 200: VmStartPreview, 202: TaskAccepted },
-        },
-        config: { permission: 'vms:power', audit: 'vm.start', dryRun: true },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    route('POST /vms/:id/actions/start', {
+      operationId: 'startVm',
+      summary: ACTION_TEXT.start,
+      description: 'A dry run responds with status 200, or with the error that the start or its task would have.',
+      query: MemoryLimitQuery,
+      response: { 200: VmStartPreview, 202: TaskAccepted },
+      permission: 'vms:power',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.start',
+      dryRun: true,
+      run: async ({ id, by, request, reply }) => {
         const override = overrideOf(request)
         if (isDryRun(request)) return await service.previewStart(id, override)
-        return accepted(reply, await service.power(id, 'start', { ...requestorOf(request), ...override }), id)
+        return accepted(reply, await service.power(id, 'start', { ...by, ...override }), id)
       },
-    )
+    })
 
     for (const action of VmAction.exclude(['start']).options) {
-      api.post(
-        `/vms/:id/actions/${action}`,
-        {
-          schema: {
-            operationId: `${action}Vm`,
-            tags: ['vms'],
-            summary: ACTION_TEXT[action],
-            params: IdParams,
-            response: { 202: TaskAccepted },
-          },
-          config: { permission: 'vms:power', audit: `vm.${action}` },
-        },
-        async (request, reply) => {
-          const { id } = request.params
-          return accepted(reply, await service.power(id, action, requestorOf(request)), id)
-        },
-      )
+      task(`POST /vms/:id/actions/${action}`, {
+        operationId: `${action}Vm`,
+        summary: ACTION_TEXT[action],
+        permission: 'vms:power',
+        sites: 'open',
+        members: 'resource',
+        audit: `vm.${action}`,
+        about: 'id',
+        run: ({ id, by }) => service.power(id, action, by),
+      })
     }
 
-    api.post(
-      '/vms/:id/nics',
-      {
-        schema: {
-          operationId: 'addVmNic',
-          tags: ['vms'],
-          summary: 'Add a network adapter',
-          params: IdParams,
-          body: NewNic,
-          response: { 200: Vm },
-        },
-        config: { permission: 'vms:write', audit: 'vm.add-nic' },
-      },
-      async (request, reply) => {
-        const { vm, revision } = await service.addNic(request.params.id, request.body)
-        reply.header('etag', etagOf(revision))
+    route('POST /vms/:id/nics', {
+      operationId: 'addVmNic',
+      summary: 'Add a network adapter',
+      body: NewNic,
+      response: Vm,
+      sets: ['ETag'],
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.add-nic',
+      run: async ({ id, body, etag }) => {
+        const { vm, revision } = await service.addNic(id, body)
+        etag(revision)
         return vm
       },
-    )
+    })
 
-    api.patch(
-      '/vms/:id/nics/:nicId',
-      {
-        schema: {
-          operationId: 'updateVmNic',
-          tags: ['vms'],
-          summary: 'Change the name, network, link state or model of a network adapter',
-          params: NicParams,
-          body: VmNicUpdate,
-          response: { 200: Vm },
-        },
-        config: { permission: 'vms:write', audit: 'vm.update-nic' },
-      },
-      async (request, reply) => {
-        const { id, nicId } = request.params
-        const update = () => service.updateNic(id, nicId, request.body)
-        const { vm, revision } = await honourIfMatch(request, () => service.get(id).revision, update)
-        reply.header('etag', etagOf(revision))
+    route('PATCH /vms/:id/nics/:nicId', {
+      operationId: 'updateVmNic',
+      summary: 'Change the name, network, link state or model of a network adapter',
+      params: NicParams,
+      body: VmNicUpdate,
+      response: Vm,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.update-nic',
+      run: async ({ id, nicId, body, honourIfMatch, etag }) => {
+        const update = () => service.updateNic(id, nicId, body)
+        const { vm, revision } = await honourIfMatch(() => service.get(id).revision, update)
+        etag(revision)
         return vm
       },
-    )
+    })
 
-    api.delete(
-      '/vms/:id/nics/:nicId',
-      {
-        schema: {
-          operationId: 'removeVmNic',
-          tags: ['vms'],
-          summary: 'Remove a network adapter',
-          params: NicParams,
-          response: { 200: Vm },
-        },
-        config: { permission: 'vms:write', audit: 'vm.remove-nic' },
-      },
-      async (request, reply) => {
-        const { id, nicId } = request.params
+    route('DELETE /vms/:id/nics/:nicId', {
+      operationId: 'removeVmNic',
+      summary: 'Remove a network adapter',
+      params: NicParams,
+      response: Vm,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.remove-nic',
+      run: async ({ id, nicId, honourIfMatch, etag }) => {
         const remove = () => service.removeNic(id, nicId)
-        const { vm, revision } = await honourIfMatch(request, () => service.get(id).revision, remove)
-        reply.header('etag', etagOf(revision))
+        const { vm, revision } = await honourIfMatch(() => service.get(id).revision, remove)
+        etag(revision)
         return vm
       },
-    )
+    })
 
-    api.get(
-      '/vms/:id/metrics',
-      {
-        schema: {
-          operationId: 'getVmMetrics',
-          tags: ['vms'],
-          summary: 'Get the metrics of a VM',
-          params: IdParams,
-          querystring: MetricsQuery,
-          response: { 200: Metrics },
-        },
-        config: { permission: 'vms:read' },
-      },
-      async request => service.metrics(request.params.id, request.query.seconds, request.query.end),
-    )
+    route('GET /vms/:id/metrics', {
+      operationId: 'getVmMetrics',
+      summary: 'Get the metrics of a VM',
+      query: MetricsQuery,
+      response: Metrics,
+      permission: 'vms:read',
+      sites: 'open',
+      members: 'resource',
+      run: ({ id, query }) => service.metrics(id, query.seconds, query.end),
+    })
 
-    api.get(
-      '/vms/:id/screenshot',
-      {
-        schema: {
-          operationId: 'getVmScreenshot',
-          tags: ['vms'],
-          summary: 'Get a screenshot of a VM as PNG',
-          params: IdParams,
-          produces: ['image/png'],
-        },
-        config: { permission: 'vms:console' },
-      },
-      async (request, reply) => {
-        const png = await service.screenshot(request.params.id, holderOf(request))
+    route('GET /vms/:id/screenshot', {
+      operationId: 'getVmScreenshot',
+      summary: 'Get a screenshot of a VM as PNG',
+      produces: ['image/png'],
+      permission: 'vms:console',
+      sites: 'open',
+      members: 'resource',
+      run: async ({ id, request, reply }) => {
+        const png = await service.screenshot(id, holderOf(request))
         return reply.type('image/png').send(png)
       },
-    )
+    })
 
     // In a scope of its own, because only this route accepts merge patches.
     await api.register(async (scope: Api) => await updateRoutes(service)(scope))

@@ -7,8 +7,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type ApiClient, apiClient, setLevel } from '../../testing/api-client.ts'
 import { TEST_PASSWORD, type TestApp, testApp } from '../../testing/app.ts'
 import { freePort } from '../../testing/ports.ts'
+import { operationsOfMembers } from '../../testing/route-table.ts'
 import { created, tokenWith } from '../../testing/tenants.ts'
-import { OPERATIONS } from '../guard/operations.ts'
+
+const OF_MEMBERS = await operationsOfMembers()
 
 /** The tests build on each other. */
 
@@ -76,7 +78,7 @@ it('has no other routes than those of members and their login', async () => {
       const stream = session.request({ ':method': method.toUpperCase(), ':path': path.replaceAll(/\{\w+\}/g, 'x') })
       const [headers] = await once(stream.end(), 'response')
       stream.close()
-      if (headers[':status'] !== 404 && !OPERATIONS.has(operationId)) found.push(path.replace('/api/v1', ''))
+      if (headers[':status'] !== 404 && !OF_MEMBERS.has(operationId)) found.push(path.replace('/api/v1', ''))
     }
   session.close()
   expect(found.filter(path => !/^\/(account|sessions?)(\/|$)/.test(path)).sort()).toEqual([

@@ -1,50 +1,43 @@
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { CustomerPortSettings } from './customer-port.schema.ts'
 import type { CustomerPortService } from './customer-port.service.ts'
 
-const tags = ['settings']
 const path = '/settings/customer-port'
 
 export const customerPortRoutes =
   (service: Pick<CustomerPortService, 'get' | 'change'>): Routes =>
   api => {
-    api.get(
-      path,
-      {
-        schema: {
-          operationId: 'getCustomerPortSettings',
-          tags,
-          summary: 'Get the port for customers',
-          response: { 200: CustomerPortSettings },
-        },
-        config: { permission: 'settings:read' },
-      },
-      async (_request, reply) => {
+    const { route } = operationsOf(api, 'settings')
+
+    route(`GET ${path}`, {
+      operationId: 'getCustomerPortSettings',
+      summary: 'Get the port for customers',
+      response: CustomerPortSettings,
+      sets: ['ETag'],
+      permission: 'settings:read',
+      sites: 'open',
+      run: async ({ etag }) => {
         const { settings, revision } = await service.get()
-        reply.header('etag', etagOf(revision))
+        etag(revision)
         return settings
       },
-    )
+    })
 
-    api.put(
-      path,
-      {
-        schema: {
-          operationId: 'setCustomerPortSettings',
-          tags,
-          summary: 'Change the port for customers',
-          description:
-            'It serves the UI and the API only to users and tokens that have nothing but grants in projects.',
-          body: CustomerPortSettings,
-          response: { 200: CustomerPortSettings },
-        },
-        config: { permission: 'settings:write', audit: 'settings.customer-port' },
-      },
-      async request => {
+    route(`PUT ${path}`, {
+      operationId: 'setCustomerPortSettings',
+      summary: 'Change the port for customers',
+      description: 'It serves the UI and the API only to users and tokens that have nothing but grants in projects.',
+      body: CustomerPortSettings,
+      response: CustomerPortSettings,
+      ifMatch: 'required',
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'settings.customer-port',
+      run: async ({ body, ifMatch }) => {
         const { revision } = await service.get()
-        requireIfMatch(request, revision)
-        return await service.change(request.body, revision)
+        ifMatch(revision)
+        return await service.change(body, revision)
       },
-    )
+    })
   }

@@ -2,21 +2,13 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Customers } from '../../core/api/access.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import { forwardedBy } from '../../core/http/forwarded.ts'
-import { OPERATIONS } from '../guard/operations.ts'
 import type { CustomerPortService } from './customer-port.service.ts'
 import { listenBeside } from './listener.ts'
 
-/** A new public route is closed on the customer port until it is listed here. */
-const PUBLIC_OPERATIONS = new Set([
-  ...['getApiInfo', 'getOpenApiDocument', 'getHealth', 'getSetupStatus', 'logIn'],
-  ...['startSingleSignOn', 'completeSingleSignOn', 'startSamlLogin', 'receiveSamlResponse', 'completeSamlLogin'],
-])
 const UI = '/*'
 
-function isForCustomers({ routeOptions: { url, config, schema } }: FastifyRequest): boolean {
-  const id = schema?.operationId ?? ''
-  return url === UI || config.permission === 'self' || OPERATIONS.has(id) || PUBLIC_OPERATIONS.has(id)
-}
+const isForCustomers = ({ routeOptions: { url, config } }: FastifyRequest): boolean =>
+  url === UI || config.permission === 'self' || config.members !== undefined || config.customerPort === true
 
 /** Opens the customer port with the application, and hides all other routes there. It precedes the guard. */
 export function serveCustomerPort(app: FastifyInstance, service: CustomerPortService, customers: Customers): void {

@@ -1,5 +1,6 @@
 import type { z } from 'zod'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import type { CreateBody } from '../../core/kinds/resource.service.ts'
@@ -28,38 +29,31 @@ const tag = 'permissions'
 const effectiveRoutes =
   (effective: EffectiveService): Routes =>
   api => {
-    api.get(
-      '/effective-access',
-      {
-        config: { permission: 'settings:read', servedBy: 'any' },
-        schema: {
-          operationId: 'listEffectiveAccess',
-          summary: 'List who can do what on the installation, a project, a folder or a VM, and why',
-          tags: [tag],
-          querystring: EffectiveAccessQuery,
-          response: { 200: EffectiveAccessList },
-        },
-      },
-      async ({ query }) =>
-        paginate(await effective.on(scopeIdOf(query)), query, ({ subject }) => `${subject.name} ${subject.kind}`),
-    )
+    const { route } = operationsOf(api, 'permissions')
 
-    api.get(
-      '/account/permissions',
-      {
-        config: { permission: 'self' },
-        schema: {
-          operationId: 'getOwnPermissions',
-          summary: 'Get your permissions on a resource',
-          tags: [tag],
-          querystring: OwnPermissionsQuery,
-          response: { 200: OwnPermissions },
-        },
-      },
-      async ({ principal, query }) => ({
+    route('GET /effective-access', {
+      operationId: 'listEffectiveAccess',
+      summary: 'List who can do what on the installation, a project, a folder or a VM, and why',
+      query: EffectiveAccessQuery,
+      response: EffectiveAccessList,
+      permission: 'settings:read',
+      sites: 'open',
+      servedBy: 'any',
+      run: async ({ query }) =>
+        paginate(await effective.on(scopeIdOf(query)), query, ({ subject }) => `${subject.name} ${subject.kind}`),
+    })
+
+    route('GET /account/permissions', {
+      operationId: 'getOwnPermissions',
+      summary: 'Get your permissions on a resource',
+      query: OwnPermissionsQuery,
+      response: OwnPermissions,
+      permission: 'self',
+      sites: 'open',
+      run: async ({ request: { principal }, query }) => ({
         permissions: principal ? await effective.ofCaller(principal, query.resourceId) : [],
       }),
-    )
+    })
   }
 
 export const grantRoutes = (
@@ -71,15 +65,23 @@ export const grantRoutes = (
     item: AccessRole,
     create: AccessRoleCreate,
     update: AccessRoleUpdate,
+    sites: 'read-only',
     checkDeletion: revokeOrphans,
   }),
-  resourceRoutes(groups, { tag, item: UserGroup, create: UserGroupCreate, update: UserGroupUpdate }),
+  resourceRoutes(groups, {
+    tag,
+    item: UserGroup,
+    create: UserGroupCreate,
+    update: UserGroupUpdate,
+    sites: 'read-only',
+  }),
   resourceRoutes(grants, {
     tag,
     item: Grant,
     // The service generates a missing name.
     create: GrantCreate as z.ZodType<CreateBody<GrantConfig>>,
     update: GrantUpdate,
+    sites: 'read-only',
     summaries: { create: 'Grant a role to a user, group or token', delete: 'Revoke a grant' },
   }),
   effectiveRoutes(effective),

@@ -10,7 +10,7 @@ import { callerWith } from '../caller.ts'
 import type { Holders } from '../holders.ts'
 import type { Inventory } from '../inventory.ts'
 import type { Policy } from '../policy.ts'
-import { OPERATIONS } from './operations.ts'
+import { SHOWN } from './shown.ts'
 
 /** What has no record in the shared store. The lookups throw `not_found`. */
 export interface HeldResources {
@@ -34,9 +34,9 @@ export type Call = ReturnType<typeof callOf>
 /** Who calls which operation, with the rights of this moment. */
 export function callOf({ policy, inventory }: GuardContext, request: FastifyRequest) {
   const { principal, routeOptions } = request
-  const declared = routeOptions.config.permission
+  const { permission: declared, members, shows } = routeOptions.config
   if (principal === undefined || declared === undefined) throw new Error(`${routeOptions.url} has no caller`)
-  const operation = OPERATIONS.get(routeOptions.schema?.operationId ?? '')
+  const operation = members && { on: members, ...(shows && SHOWN[shows]) }
   const rights = policy.rightsOf(principal)
   const caller = callerWith(rights, inventory, policy)
   const permission = operation?.permission ?? declared

@@ -6,7 +6,6 @@ import { collectionOfField } from '../../core/api/references.ts'
 import { allCollections } from '../../core/kinds/registry.ts'
 import { appWithRoutes } from '../../testing/route-table.ts'
 import { fieldsSetBy, hasMarksInside, needsAdministrator, PARTS, referencesIn } from './fields.rules.ts'
-import { OPERATIONS } from './operations.ts'
 
 function problemsIn({ shapes }: Field, path: string): string[] {
   const collections = new Set([...allCollections().map(({ name }) => name), ...PARTS])
@@ -31,10 +30,8 @@ beforeAll(async () => {
 afterAll(() => app.close())
 
 it('every field of an operation that members can call has a mark', () => {
-  const schemas = app.routes
-    .flatMap(({ options }) => options.schema ?? [])
-    .filter(({ operationId = '' }) => OPERATIONS.has(operationId))
-  expect(schemas).toHaveLength(OPERATIONS.size)
+  const schemas = app.routes.flatMap(({ options }) => (options.config?.members && options.schema) || [])
+  expect(schemas.length).toBeGreaterThan(90)
   const problems = schemas.flatMap(({ operationId, body, querystring }) =>
     Object.entries({ body, query: querystring }).flatMap(([place, schema]) =>
       schema instanceof z.ZodType ? problemsIn(fieldOf(schema), `${operationId}: ${place}`) : [],

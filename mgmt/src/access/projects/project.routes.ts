@@ -1,6 +1,5 @@
-import { z } from 'zod'
-import { IdParams } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { Project, ProjectCreate, ProjectTransfer, ProjectUpdate } from './project.schema.ts'
 import type { ProjectService } from './project.service.ts'
@@ -16,25 +15,18 @@ const TRANSFERS = [
 const transferRoutes =
   (transfer: TransferService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'projects')
+
     for (const [collection, operationId, what] of TRANSFERS) {
-      api.post(
-        `/${collection}/:id/actions/transfer`,
-        {
-          config: { permission: 'settings:write', audit: `${collection.slice(0, -1)}.transfer` },
-          schema: {
-            operationId,
-            summary: `Transfer ${what} to another project`,
-            tags: ['projects'],
-            params: IdParams,
-            body: ProjectTransfer,
-            response: { 204: z.null() },
-          },
-        },
-        async ({ params, body }, reply) => {
-          await transfer(collection, params.id, body)
-          return reply.code(204).send(null)
-        },
-      )
+      route(`POST /${collection}/:id/actions/transfer`, {
+        operationId,
+        summary: `Transfer ${what} to another project`,
+        body: ProjectTransfer,
+        permission: 'settings:write',
+        sites: 'open',
+        audit: `${collection.slice(0, -1)}.transfer`,
+        run: ({ id, body }) => transfer(collection, id, body),
+      })
     }
   }
 
@@ -47,6 +39,8 @@ export const projectRoutes = (
     item: Project,
     create: ProjectCreate,
     update: ProjectUpdate,
+    sites: 'open',
+    members: { list: 'any', get: 'visible', shows: 'projects' },
     checkDeletion: revokeOrphans,
     summaries: { delete: 'Delete an empty project' },
   }),

@@ -13,6 +13,7 @@ export const alertRulesFeature = (core: ResourceCore) =>
     item: AlertRule,
     create: AlertRuleCreate,
     update: AlertRuleUpdate,
+    sites: 'open',
     view: asStored,
     restore: { adapt: adaptAlertRule },
     limit: { max: 100, advice: 'Select VMs by tag instead of individually.' },

@@ -1,4 +1,5 @@
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { settingsRoutes } from '../settings.routes.ts'
 import { LdapLookupQuery, LdapSettings, LdapUpdate, LdapUser } from './ldap.schema.ts'
 import type { LdapService } from './ldap.service.ts'
@@ -6,6 +7,8 @@ import type { LdapService } from './ldap.service.ts'
 export const ldapRoutes =
   (ldap: LdapService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'settings')
+
     settingsRoutes(api, {
       path: 'ldap',
       operation: 'LdapSettings',
@@ -17,18 +20,13 @@ export const ldapRoutes =
       service: ldap,
     })
 
-    api.get(
-      '/settings/ldap/user',
-      {
-        config: { permission: 'settings:read' },
-        schema: {
-          operationId: 'lookUpLdapUser',
-          summary: 'Look up the groups and the role of a user of the directory',
-          tags: ['settings'],
-          querystring: LdapLookupQuery,
-          response: { 200: LdapUser },
-        },
-      },
-      ({ query }) => ldap.lookUp(query.username),
-    )
+    route('GET /settings/ldap/user', {
+      operationId: 'lookUpLdapUser',
+      summary: 'Look up the groups and the role of a user of the directory',
+      query: LdapLookupQuery,
+      response: LdapUser,
+      permission: 'settings:read',
+      sites: 'open',
+      run: ({ query }) => ldap.lookUp(query.username),
+    })
   }

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { PUBLIC_BODY, publicBody } from '../../core/api/public-body.ts'
 import { Session } from '../auth.schema.ts'
 import type { AuthService } from '../auth.service.ts'
@@ -17,7 +18,6 @@ const MAX_AGE_S = 900
 /** Enough for several hundred groups. */
 const MAX_RESPONSE_BYTES = 96 * 1024
 const FORM = 'application/x-www-form-urlencoded'
-const tags = ['auth']
 
 /** It has to accompany the form that the provider's page posts. */
 const cookie = (value: string, maxAge: number) =>
@@ -27,81 +27,74 @@ const secretOf = ({ headers }: FastifyRequest) => cookieOf(headers.cookie, COOKI
 export const samlRoutes =
   (saml: SamlService, auth: AuthService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'auth')
+
     api.addContentTypeParser(FORM, { parseAs: 'string' }, (_request, body, done) => done(null, body))
 
-    api.get(
-      '/session/saml',
-      {
-        config: { permission: 'public' },
-        schema: {
-          operationId: 'startSamlLogin',
-          summary: 'Get the login page of the SAML provider',
-          tags,
-          response: { 200: SsoRedirect },
-        },
-      },
-      async (request, reply) => {
+    route('GET /session/saml', {
+      operationId: 'startSamlLogin',
+      summary: 'Get the login page of the SAML provider',
+      response: SsoRedirect,
+      sets: ['Set-Cookie'],
+      permission: 'public',
+      sites: 'closed',
+      customerPort: true,
+      run: async ({ request, reply }) => {
         const { url, secret } = await saml.begin(originOf(request))
         reply.header('set-cookie', cookie(secret, MAX_AGE_S))
         return { url }
       },
-    )
+    })
 
-    api.post(
-      '/session/saml/acs',
-      {
-        ...publicBody(MAX_RESPONSE_BYTES),
-        config: { permission: 'public', crossSite: true, audit: 'session.saml-response', idempotent: false },
-        schema: {
-          operationId: 'receiveSamlResponse',
-          summary: 'Receive the response of the SAML provider, and redirect to the login page',
-          tags,
-          consumes: [FORM],
-          response: { 303: z.undefined() },
-        },
-      },
-      async (request, reply) => {
-        const response = typeof request.body === 'string' && new URLSearchParams(request.body).get('SAMLResponse')
+    route('POST /session/saml/acs', {
+      operationId: 'receiveSamlResponse',
+      summary: 'Receive the response of the SAML provider, and redirect to the login page',
+      consumes: [FORM],
+      response: { 303: z.undefined() },
+      permission: 'public',
+      sites: 'closed',
+      customerPort: true,
+      crossSite: true,
+      audit: 'session.saml-response',
+      idempotent: false,
+      ...publicBody(MAX_RESPONSE_BYTES),
+      run: async ({ body, request, reply }) => {
+        const response = typeof body === 'string' && new URLSearchParams(body).get('SAMLResponse')
         const secret = secretOf(request)
         if (response && secret !== '') await saml.receive(response, secret, clientOf(request))
         return reply.redirect('/login?from=saml', 303)
       },
-    )
+    })
 
-    api.post(
-      '/session/saml',
-      {
-        ...PUBLIC_BODY,
-        config: { permission: 'public', audit: 'session.create', idempotent: false },
-        schema: {
-          operationId: 'completeSamlLogin',
-          summary: 'Complete a login after the response of the SAML provider',
-          tags,
-          response: { 200: Session },
-        },
-      },
-      async (request, reply) => {
+    route('POST /session/saml', {
+      operationId: 'completeSamlLogin',
+      summary: 'Complete a login after the response of the SAML provider',
+      response: Session,
+      sets: ['Set-Cookie'],
+      permission: 'public',
+      sites: 'closed',
+      customerPort: true,
+      audit: 'session.create',
+      idempotent: false,
+      ...PUBLIC_BODY,
+      run: async ({ request, reply }) => {
         const user = await saml.complete(secretOf(request))
         const login = auth.begin(user.name, clientOf(request), user.login)
         noteLogin(request, login.session)
         reply.header('set-cookie', [login.cookie, cookie('', 0)])
         return login.session
       },
-    )
+    })
 
-    api.get(
-      '/settings/saml/status',
-      {
-        config: { permission: 'settings:read' },
-        schema: {
-          operationId: 'getSamlStatus',
-          summary: 'Get the signing certificates of the SAML provider, and when its metadata was loaded',
-          tags: ['settings'],
-          response: { 200: SamlStatus },
-        },
-      },
-      () => saml.status(),
-    )
+    route('GET /settings/saml/status', {
+      operationId: 'getSamlStatus',
+      tags: ['settings'],
+      summary: 'Get the signing certificates of the SAML provider, and when its metadata was loaded',
+      response: SamlStatus,
+      permission: 'settings:read',
+      sites: 'open',
+      run: () => saml.status(),
+    })
 
     settingsRoutes(api, {
       path: 'saml',

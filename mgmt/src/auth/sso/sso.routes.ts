@@ -1,4 +1,5 @@
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { PUBLIC_BODY } from '../../core/api/public-body.ts'
 import { Session } from '../auth.schema.ts'
 import type { AuthService } from '../auth.service.ts'
@@ -18,48 +19,46 @@ const cookie = (value: string, maxAge: number) =>
 export const ssoRoutes =
   (sso: SsoService, auth: AuthService): Routes =>
   api => {
-    api.get(
-      '/session/single-sign-on',
-      {
-        config: { permission: 'public' },
-        schema: {
-          operationId: 'startSingleSignOn',
-          summary: 'Get the login page of the single sign-on provider',
-          description: 'The provider sends the browser back to `/login` on this host.',
-          tags: ['auth'],
-          response: { 200: SsoRedirect },
-        },
-      },
-      async (request, reply) => {
+    const { route } = operationsOf(api, 'auth')
+
+    route('GET /session/single-sign-on', {
+      operationId: 'startSingleSignOn',
+      summary: 'Get the login page of the single sign-on provider',
+      description: 'The provider sends the browser back to `/login` on this host.',
+      response: SsoRedirect,
+      sets: ['Set-Cookie'],
+      permission: 'public',
+      sites: 'closed',
+      customerPort: true,
+      run: async ({ request, reply }) => {
         const { url, secret } = await sso.begin(originOf(request))
         reply.header('set-cookie', cookie(secret, MAX_AGE_S))
         return { url }
       },
-    )
+    })
 
-    api.post(
-      '/session/single-sign-on',
-      {
-        ...PUBLIC_BODY,
-        config: { permission: 'public', audit: 'session.create', idempotent: false },
-        schema: {
-          operationId: 'completeSingleSignOn',
-          summary: 'Complete a login after the redirect from the single sign-on provider',
-          tags: ['auth'],
-          body: SsoCallback,
-          response: { 200: Session },
-        },
-      },
-      async (request, reply) => {
+    route('POST /session/single-sign-on', {
+      operationId: 'completeSingleSignOn',
+      summary: 'Complete a login after the redirect from the single sign-on provider',
+      body: SsoCallback,
+      response: Session,
+      sets: ['Set-Cookie'],
+      permission: 'public',
+      sites: 'closed',
+      customerPort: true,
+      audit: 'session.create',
+      idempotent: false,
+      ...PUBLIC_BODY,
+      run: async ({ body, request, reply }) => {
         const secret = cookieOf(request.headers.cookie, COOKIE)
-        const { query } = request.body
+        const { query } = body
         const user = await sso.complete({ query, secret, origin: originOf(request) }, request.clientAddress)
         const login = auth.begin(user.name, clientOf(request), user.login)
         noteLogin(request, login.session)
         reply.header('set-cookie', [login.cookie, cookie('', 0)])
         return login.session
       },
-    )
+    })
 
     settingsRoutes(api, {
       path: 'single-sign-on',

@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { z } from 'zod'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import type { AuthService } from '../auth.service.ts'
 import { clientOf, originOf, sessionIdIn, tokenOf, userOf } from '../caller.ts'
 import { settingsRoutes } from '../settings.routes.ts'
@@ -18,8 +18,6 @@ import {
   TwoFactorStatus,
 } from './two-factor.schema.ts'
 
-const tags = ['auth']
-
 /** Requests and responses contain secrets, so they must not be stored for repeated requests. */
 const configOf = (action: string) =>
   ({ permission: 'self', beforeEnrolment: true, audit: `account.${action}`, idempotent: false }) as const
@@ -27,6 +25,8 @@ const configOf = (action: string) =>
 export const twoFactorRoutes =
   (enrolment: EnrolmentService, auth: AuthService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'auth')
+
     /** An unattended browser must not be enough to change how its user logs in. */
     const confirmedUser = async (request: FastifyRequest & { body: { password: string } }) => {
       await auth.confirmPassword(userOf(request), request.body.password, clientOf(request))
@@ -40,113 +40,80 @@ export const twoFactorRoutes =
       return { session, recoveryCodes }
     }
 
-    api.get(
-      '/account/two-factor',
-      {
-        config: { permission: 'self', beforeEnrolment: true },
-        schema: {
-          operationId: 'getTwoFactorStatus',
-          summary: 'Get your second factors',
-          tags,
-          response: { 200: TwoFactorStatus },
-        },
-      },
-      request => enrolment.status(userOf(request)),
-    )
+    route('GET /account/two-factor', {
+      operationId: 'getTwoFactorStatus',
+      summary: 'Get your second factors',
+      response: TwoFactorStatus,
+      permission: 'self',
+      sites: 'closed',
+      beforeEnrolment: true,
+      run: ({ request }) => enrolment.status(userOf(request)),
+    })
 
-    api.post(
-      '/account/two-factor/actions/begin-totp',
-      {
-        config: configOf('begin-totp'),
-        schema: {
-          operationId: 'beginTotp',
-          summary: 'Get a new secret for an authenticator app',
-          tags,
-          body: PasswordConfirmation,
-          response: { 200: TotpEnrolment },
-        },
-      },
-      async request => enrolment.beginTotp(await confirmedUser(request), sessionIdIn(request)),
-    )
+    route('POST /account/two-factor/actions/begin-totp', {
+      operationId: 'beginTotp',
+      summary: 'Get a new secret for an authenticator app',
+      body: PasswordConfirmation,
+      response: TotpEnrolment,
+      ...configOf('begin-totp'),
+      sites: 'closed',
+      run: async ({ request }) => enrolment.beginTotp(await confirmedUser(request), sessionIdIn(request)),
+    })
 
-    api.post(
-      '/account/two-factor/actions/add-totp',
-      {
-        config: configOf('add-totp'),
-        schema: {
-          operationId: 'addTotp',
-          summary: 'Add the authenticator app with its first code; a first factor ends all other sessions',
-          tags,
-          body: TotpConfirmation,
-          response: { 200: FactorAdded },
-        },
-      },
-      async (request, reply) =>
-        added(request, reply, await enrolment.confirmTotp(userOf(request), sessionIdIn(request), request.body.code)),
-    )
+    route('POST /account/two-factor/actions/add-totp', {
+      operationId: 'addTotp',
+      summary: 'Add the authenticator app with its first code; a first factor ends all other sessions',
+      body: TotpConfirmation,
+      response: FactorAdded,
+      ...configOf('add-totp'),
+      sites: 'closed',
+      run: async ({ body, request, reply }) =>
+        added(request, reply, await enrolment.confirmTotp(userOf(request), sessionIdIn(request), body.code)),
+    })
 
-    api.post(
-      '/account/two-factor/actions/begin-passkey',
-      {
-        config: configOf('begin-passkey'),
-        schema: {
-          operationId: 'beginPasskey',
-          summary: 'Get the options with which a browser creates a passkey',
-          tags,
-          body: PasswordConfirmation,
-          response: { 200: PasskeyEnrolment },
-        },
-      },
-      async request => ({ options: await enrolment.beginPasskey(await confirmedUser(request), originOf(request)) }),
-    )
+    route('POST /account/two-factor/actions/begin-passkey', {
+      operationId: 'beginPasskey',
+      summary: 'Get the options with which a browser creates a passkey',
+      body: PasswordConfirmation,
+      response: PasskeyEnrolment,
+      ...configOf('begin-passkey'),
+      sites: 'closed',
+      run: async ({ request }) => ({
+        options: await enrolment.beginPasskey(await confirmedUser(request), originOf(request)),
+      }),
+    })
 
-    api.post(
-      '/account/two-factor/actions/add-passkey',
-      {
-        config: configOf('add-passkey'),
-        schema: {
-          operationId: 'addPasskey',
-          summary: 'Add the passkey; a first factor ends all other sessions',
-          tags,
-          body: PasskeyConfirmation,
-          response: { 200: FactorAdded },
-        },
-      },
-      async (request, reply) => added(request, reply, await enrolment.confirmPasskey(userOf(request), request.body)),
-    )
+    route('POST /account/two-factor/actions/add-passkey', {
+      operationId: 'addPasskey',
+      summary: 'Add the passkey; a first factor ends all other sessions',
+      body: PasskeyConfirmation,
+      response: FactorAdded,
+      ...configOf('add-passkey'),
+      sites: 'closed',
+      run: async ({ body, request, reply }) =>
+        added(request, reply, await enrolment.confirmPasskey(userOf(request), body)),
+    })
 
-    api.post(
-      '/account/two-factor/actions/remove-factor',
-      {
-        config: configOf('remove-factor'),
-        schema: {
-          operationId: 'removeSecondFactor',
-          summary: 'Remove your authenticator app or a passkey',
-          tags,
-          body: FactorRemoval,
-          response: { 204: z.undefined() },
-        },
-      },
-      async (request, reply) => {
-        await enrolment.remove(await confirmedUser(request), request.body.factor)
-        return reply.code(204).send()
-      },
-    )
+    route('POST /account/two-factor/actions/remove-factor', {
+      operationId: 'removeSecondFactor',
+      summary: 'Remove your authenticator app or a passkey',
+      body: FactorRemoval,
+      ...configOf('remove-factor'),
+      sites: 'closed',
+      run: async ({ body, request }) => await enrolment.remove(await confirmedUser(request), body.factor),
+    })
 
-    api.post(
-      '/account/two-factor/actions/replace-recovery-codes',
-      {
-        config: configOf('replace-recovery-codes'),
-        schema: {
-          operationId: 'replaceRecoveryCodes',
-          summary: 'Replace your recovery codes',
-          tags,
-          body: PasswordConfirmation,
-          response: { 200: RecoveryCodes },
-        },
-      },
-      async request => ({ recoveryCodes: await enrolment.replaceRecoveryCodes(await confirmedUser(request)) }),
-    )
+    route('POST /account/two-factor/actions/replace-recovery-codes', {
+      operationId: 'replaceRecoveryCodes',
+      summary: 'Replace your recovery codes',
+      body: PasswordConfirmation,
+      response: RecoveryCodes,
+      ...configOf('replace-recovery-codes'),
+      sites: 'closed',
+      run: async ({ request }) => ({
+        recoveryCodes: await enrolment.replaceRecoveryCodes(await confirmedUser(request)),
+      }),
+    })
 
     settingsRoutes(api, {
       path: 'two-factor',

@@ -1,11 +1,11 @@
 import type { FastifyRequest } from 'fastify'
-import { accepted } from '../../core/api/accepted.ts'
-import { HostChoice, TaskAccepted } from '../../core/api/common.schema.ts'
+import { HostChoice } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { BACKUP_PATH, refOf } from '../catalog/backup.routes.ts'
 import { BackupBootTestStart, BackupParams } from '../catalog/backup.schema.ts'
 import type { BackupService } from '../catalog/backup.service.ts'
-import { nearTarget, requestorOf, tags } from '../targets/target.routes.ts'
+import { nearTarget } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import type { BootTestService } from './boot-test.service.ts'
 
@@ -15,43 +15,40 @@ export function bootTestRoutes(bootTests: BootTestService, backups: BackupServic
     return params && (await bootTests.hostOfScreenshot(refOf(params)))
   }
   return api => {
-    api.post(
-      `${BACKUP_PATH}/actions/boot-test`,
-      {
-        schema: {
-          operationId: 'bootTestBackup',
-          tags,
-          summary: 'Start a temporary VM from a backup, without network, to see whether it boots',
-          params: BackupParams,
-          querystring: HostChoice,
-          body: BackupBootTestStart,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'backups:write', audit: 'backup.boot-test', ...nearTarget(targets), servedBy: 'chosen' },
-      },
-      async (request, reply) => {
-        const ref = refOf(request.params)
-        const { vmId } = await backups.require(ref)
-        return accepted(reply, (await bootTests.start(ref, vmId, request.body, requestorOf(request))).task)
-      },
-    )
+    const { route, task } = operationsOf(api, 'backups')
 
-    api.get(
-      `${BACKUP_PATH}/screenshot`,
-      {
-        schema: {
-          operationId: 'getBootTestScreenshot',
-          tags,
-          summary: 'Get the screen at the end of the boot test of a backup',
-          params: BackupParams,
-          produces: ['image/png'],
-        },
-        config: { permission: 'vms:console', servedBy: 'compute', hostOf: hostOfScreenshot },
+    task(`POST ${BACKUP_PATH}/actions/boot-test`, {
+      operationId: 'bootTestBackup',
+      summary: 'Start a temporary VM from a backup, without network, to see whether it boots',
+      params: BackupParams,
+      query: HostChoice,
+      body: BackupBootTestStart,
+      permission: 'backups:write',
+      ...nearTarget(targets),
+      sites: 'open',
+      audit: 'backup.boot-test',
+      servedBy: 'chosen',
+      run: async ({ params, body, by }) => {
+        const ref = refOf(params)
+        const { vmId } = await backups.require(ref)
+        return (await bootTests.start(ref, vmId, body, by)).task
       },
-      async (request, reply) => {
-        const png = await bootTests.screenshot(refOf(request.params))
+    })
+
+    route(`GET ${BACKUP_PATH}/screenshot`, {
+      operationId: 'getBootTestScreenshot',
+      summary: 'Get the screen at the end of the boot test of a backup',
+      params: BackupParams,
+      produces: ['image/png'],
+      permission: 'vms:console',
+      sites: 'open',
+      members: 'backup',
+      servedBy: 'compute',
+      hostOf: hostOfScreenshot,
+      run: async ({ params, reply }) => {
+        const png = await bootTests.screenshot(refOf(params))
         return reply.type('image/png').send(png)
       },
-    )
+    })
   }
 }

@@ -1,12 +1,13 @@
 import type { FastifyRequest } from 'fastify'
 import { accepted } from '../../core/api/accepted.ts'
 import { listedFor } from '../../core/api/access.ts'
-import { DryRunQuery, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import { DryRunQuery, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import { isDryRun } from '../../core/http/dry-run.ts'
 import { VmRestore, VmRestorePreview } from '../../vms/backup/restore.schema.ts'
-import { nearTarget, requestorOf, tags } from '../targets/target.routes.ts'
+import { nearTarget } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import {
   type Backup,
@@ -33,103 +34,81 @@ export function backupRoutes(backups: BackupService, targets: TargetService): Ro
   }
 
   return api => {
-    api.get(
-      '/backups',
-      {
-        schema: {
-          operationId: 'listBackups',
-          tags,
-          summary: 'List backups, newest first',
-          querystring: BackupQuery,
-          response: { 200: BackupList },
-        },
-        config: reads,
-      },
-      async request => {
-        const { query } = request
+    const { route, task } = operationsOf(api, 'backups')
+
+    route('GET /backups', {
+      operationId: 'listBackups',
+      summary: 'List backups, newest first',
+      query: BackupQuery,
+      response: BackupList,
+      ...reads,
+      sites: 'open',
+      members: 'any',
+      shows: 'backups',
+      run: async ({ query, request }) => {
         const found = await backups.list(query)
         const listed = found.backups.filter(listedFor(request))
         return { ...paginate(listed, query, byTime, 'descending'), problems: found.problems }
       },
-    )
+    })
 
-    api.get(
-      '/backups/coverage',
-      {
-        schema: {
-          operationId: 'listBackupCoverage',
-          tags,
-          summary: 'List VMs with their backup status and their backups by day',
-          querystring: BackupCoverageQuery,
-          response: { 200: BackupCoverageList },
-        },
-        config: reads,
-      },
-      async ({ query }) => {
+    route('GET /backups/coverage', {
+      operationId: 'listBackupCoverage',
+      summary: 'List VMs with their backup status and their backups by day',
+      query: BackupCoverageQuery,
+      response: BackupCoverageList,
+      ...reads,
+      sites: 'open',
+      run: async ({ query }) => {
         const { rows, problems } = await backups.coverage(query)
         return { ...paginate(rows, query, ({ id }) => id), problems }
       },
-    )
+    })
 
-    api.get(
-      BACKUP_PATH,
-      {
-        schema: {
-          operationId: 'getBackup',
-          tags,
-          summary: 'Get a backup with the VM that it contains',
-          params: BackupParams,
-          response: { 200: BackupDetails },
-        },
-        config: { ...reads, ...near },
-      },
-      async ({ params }) => await backups.describe(refOf(params)),
-    )
+    route(`GET ${BACKUP_PATH}`, {
+      operationId: 'getBackup',
+      summary: 'Get a backup with the VM that it contains',
+      params: BackupParams,
+      response: BackupDetails,
+      ...reads,
+      ...near,
+      sites: 'open',
+      members: 'backup',
+      shows: 'backups',
+      run: ({ params }) => backups.describe(refOf(params)),
+    })
 
-    api.post(
-      `${BACKUP_PATH}/actions/restore`,
-      {
-        schema: {
-          operationId: 'restoreBackup',
-          tags,
-          summary: 'Restore a backup, in place or as a new VM',
-          description: 'A dry run responds with status 200, and with everything that would differ.',
-          params: BackupParams,
-          querystring: DryRunQuery,
-          body: VmRestore,
-          response: { 200: VmRestorePreview, 202: TaskAccepted },
-        },
-        config: {
-          permission: 'backups:restore',
-          audit: 'backup.restore',
-          servedBy: 'chosen',
-          hostOf: hostOfRestore,
-          dryRun: true,
-        },
-      },
-      async (request, reply) => {
-        const restore = [refOf(request.params), request.body, requestorOf(request)] as const
+    route(`POST ${BACKUP_PATH}/actions/restore`, {
+      operationId: 'restoreBackup',
+      summary: 'Restore a backup, in place or as a new VM',
+      description: 'A dry run responds with status 200, and with everything that would differ.',
+      params: BackupParams,
+      query: DryRunQuery,
+      body: VmRestore,
+      response: { 200: VmRestorePreview, 202: TaskAccepted },
+      permission: 'backups:restore',
+      sites: 'open',
+      members: 'backup',
+      audit: 'backup.restore',
+      servedBy: 'chosen',
+      hostOf: hostOfRestore,
+      dryRun: true,
+      run: async ({ params, body, by, request, reply }) => {
+        const restore = [refOf(params), body, by] as const
         if (isDryRun(request)) return await backups.previewRestore(...restore)
         const { task, vmId } = await backups.restore(...restore)
         return accepted(reply, task, vmId)
       },
-    )
+    })
 
-    api.post(
-      '/vms/:id/actions/back-up',
-      {
-        schema: {
-          operationId: 'backUpVm',
-          tags,
-          summary: 'Back up a VM now; the backup is kept until it is deleted',
-          params: IdParams,
-          body: VmBackUp,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'backups:write', audit: 'vm.back-up' },
-      },
-      async (request, reply) =>
-        accepted(reply, await backups.backUpNow(request.params.id, request.body, requestorOf(request))),
-    )
+    task('POST /vms/:id/actions/back-up', {
+      operationId: 'backUpVm',
+      summary: 'Back up a VM now; the backup is kept until it is deleted',
+      body: VmBackUp,
+      permission: 'backups:write',
+      sites: 'open',
+      audit: 'vm.back-up',
+      run: ({ id, body, by }) => backups.backUpNow(id, body, by),
+    })
   }
 }

@@ -1,12 +1,11 @@
-import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
-import { HostChoice, IdParams, ListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
+import { HostChoice, IdParams, ListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import { BACKUP_PATH, refOf } from '../catalog/backup.routes.ts'
 import { BackupParams } from '../catalog/backup.schema.ts'
 import type { BackupService } from '../catalog/backup.service.ts'
-import { nearTarget, requestorOf, tags } from '../targets/target.routes.ts'
+import { nearTarget } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import { BackupContentQuery, BackupFileList, BackupFileQuery, FileRestore, FileRestoreList } from './file.schema.ts'
 import type { FileService } from './file.service.ts'
@@ -18,114 +17,88 @@ const permission = 'backups:write'
 
 export function fileRoutes(files: FileService, backups: BackupService, targets: TargetService): Routes {
   return api => {
-    api.post(
-      `${BACKUP_PATH}/actions/browse`,
-      {
-        schema: {
-          operationId: 'browseBackup',
-          tags,
-          summary: 'Open a backup as a file restore, which ends after ten idle minutes',
-          params: BackupParams,
-          querystring: HostChoice,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission, audit: 'backup.browse', ...nearTarget(targets), servedBy: 'chosen' },
-      },
-      async (request, reply) => {
-        const { id, task } = await files.open(await backups.require(refOf(request.params)), requestorOf(request))
-        return accepted(reply, task, id)
-      },
-    )
+    const { route, task } = operationsOf(api, 'backups')
 
-    api.get(
-      '/file-restores',
-      {
-        schema: {
-          operationId: 'listFileRestores',
-          tags,
-          summary: 'List the backups that are open on a host',
-          querystring: ListQuery.extend(HostChoice.shape),
-          response: { 200: FileRestoreList },
-        },
-        config: { permission, servedBy: 'chosen' },
+    task(`POST ${BACKUP_PATH}/actions/browse`, {
+      operationId: 'browseBackup',
+      summary: 'Open a backup as a file restore, which ends after ten idle minutes',
+      params: BackupParams,
+      query: HostChoice,
+      permission,
+      ...nearTarget(targets),
+      sites: 'open',
+      audit: 'backup.browse',
+      servedBy: 'chosen',
+      run: async ({ params, by }) => {
+        const { id, task } = await files.open(await backups.require(refOf(params)), by)
+        return { task, resourceId: id }
       },
-      async ({ query }) => paginate(files.ids().map(files.get), query, ({ id }) => id),
-    )
+    })
 
-    api.get(
-      PATH,
-      {
-        schema: {
-          operationId: 'getFileRestore',
-          tags,
-          summary: 'Get an open backup with its file systems',
-          params: IdParams,
-          response: { 200: FileRestore },
-        },
-        config: { permission },
-      },
-      async ({ params }) => files.get(params.id),
-    )
+    route('GET /file-restores', {
+      operationId: 'listFileRestores',
+      summary: 'List the backups that are open on a host',
+      query: ListQuery.extend(HostChoice.shape),
+      response: FileRestoreList,
+      permission,
+      sites: 'open',
+      servedBy: 'chosen',
+      run: ({ query }) => paginate(files.ids().map(files.get), query, ({ id }) => id),
+    })
 
-    api.get(
-      `${PATH}/files`,
-      {
-        schema: {
-          operationId: 'listBackupFiles',
-          tags,
-          summary: 'List a folder of an open backup, folders first',
-          params: IdParams,
-          querystring: BackupFileQuery,
-          response: { 200: BackupFileList },
-        },
-        config: { permission },
-      },
-      async ({ params, query }) => {
-        const { files: found, truncated } = await files.list(params.id, query)
+    route(`GET ${PATH}`, {
+      operationId: 'getFileRestore',
+      summary: 'Get an open backup with its file systems',
+      params: IdParams,
+      response: FileRestore,
+      permission,
+      sites: 'open',
+      run: ({ id }) => files.get(id),
+    })
+
+    route(`GET ${PATH}/files`, {
+      operationId: 'listBackupFiles',
+      summary: 'List a folder of an open backup, folders first',
+      params: IdParams,
+      query: BackupFileQuery,
+      response: BackupFileList,
+      permission,
+      sites: 'open',
+      run: async ({ id, query }) => {
+        const { files: found, truncated } = await files.list(id, query)
         // A backup never changes, so positions are stable. Names can be too long for a token.
         const page = paginate([...found.entries()], query, ([at]) => String(at).padStart(6, '0'))
         return { ...page, items: page.items.map(([, file]) => file), truncated }
       },
-    )
+    })
 
-    api.get(
-      `${PATH}/content`,
-      {
-        // A HEAD request would read the whole file needlessly.
-        exposeHeadRoute: false,
-        schema: {
-          operationId: 'downloadBackupFile',
-          tags,
-          summary: 'Download a file of an open backup, or a folder as an archive',
-          params: IdParams,
-          querystring: BackupContentQuery,
-          produces: ['application/octet-stream'],
-        },
-        config: { permission, audit: 'backup.download-file' },
-      },
-      async ({ params, query }, reply) => {
-        const { name, sizeBytes, content } = await files.download(params.id, query)
+    route(`GET ${PATH}/content`, {
+      operationId: 'downloadBackupFile',
+      summary: 'Download a file of an open backup, or a folder as an archive',
+      params: IdParams,
+      query: BackupContentQuery,
+      produces: ['application/octet-stream'],
+      sets: ['Content-Disposition'],
+      permission,
+      sites: 'open',
+      audit: 'backup.download-file',
+      // A HEAD request would read the whole file needlessly.
+      exposeHeadRoute: false,
+      run: async ({ id, query, reply }) => {
+        const { name, sizeBytes, content } = await files.download(id, query)
         if (sizeBytes !== undefined) reply.header('content-length', String(sizeBytes))
         return reply.type('application/octet-stream').header('content-disposition', attachment(name)).send(content)
       },
-    )
+    })
 
-    api.delete(
-      PATH,
-      {
-        schema: {
-          operationId: 'closeFileRestore',
-          tags,
-          summary: 'Close an open backup; running downloads finish first',
-          params: IdParams,
-          response: { 204: z.null() },
-        },
-        config: { permission, audit: 'backup.close' },
-      },
-      async ({ params }, reply) => {
-        await files.close(params.id)
-        return reply.code(204).send(null)
-      },
-    )
+    route(`DELETE ${PATH}`, {
+      operationId: 'closeFileRestore',
+      summary: 'Close an open backup; running downloads finish first',
+      params: IdParams,
+      permission,
+      sites: 'open',
+      audit: 'backup.close',
+      run: ({ id }) => files.close(id),
+    })
   }
 }

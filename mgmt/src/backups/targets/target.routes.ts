@@ -1,10 +1,9 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
 import { requestorOf } from '../../core/api/access.ts'
-import { IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
+import { NamedListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import { BackupsCopy, BackupsDelete } from '../catalog/backup.schema.ts'
 import { UsbBackupLocation } from '../usb/drive.schema.ts'
@@ -51,155 +50,116 @@ export function targetRoutes(targets: TargetService, maintenance: MaintenanceSer
   }
 
   return api => {
-    api.get(
-      path,
-      {
-        schema: {
-          operationId: 'listBackupTargets',
-          tags,
-          summary: 'List backup targets',
-          querystring: NamedListQuery,
-          response: { 200: BackupTargetList },
-        },
-        config: reads,
-      },
-      async request => paginate(await targets.list(), request.query, ({ id }) => id),
-    )
+    const { route, task } = operationsOf(api, 'backups')
 
-    api.post(
-      path,
-      {
-        schema: {
-          operationId: 'createBackupTarget',
-          tags,
-          summary: 'Test a location, and create or connect the repository there',
-          body: BackupTargetCreate,
-          response: { 202: TaskAccepted },
-        },
-        config: { ...writes('create'), servedBy: 'chosen', hostOf },
-      },
-      async (request, reply) => {
-        const { task, id } = await targets.create(request.body, requestorOf(request))
-        return accepted(reply, task, id)
-      },
-    )
+    route(`GET ${path}`, {
+      operationId: 'listBackupTargets',
+      summary: 'List backup targets',
+      query: NamedListQuery,
+      response: BackupTargetList,
+      ...reads,
+      sites: 'open',
+      run: async ({ query }) => paginate(await targets.list(), query, ({ id }) => id),
+    })
 
-    api.get(
-      `${path}/:id`,
-      {
-        schema: {
-          operationId: 'getBackupTarget',
-          tags,
-          summary: 'Get a backup target',
-          params: IdParams,
-          response: { 200: BackupTarget },
-        },
-        config: reads,
+    task(`POST ${path}`, {
+      operationId: 'createBackupTarget',
+      summary: 'Test a location, and create or connect the repository there',
+      body: BackupTargetCreate,
+      ...writes('create'),
+      sites: 'open',
+      servedBy: 'chosen',
+      hostOf,
+      run: async ({ body, by }) => {
+        const { task, id } = await targets.create(body, by)
+        return { task, resourceId: id }
       },
-      async (request, reply) => {
-        const target = await targets.require(request.params.id)
-        reply.header('etag', etagOf(target.revision))
+    })
+
+    route(`GET ${path}/:id`, {
+      operationId: 'getBackupTarget',
+      summary: 'Get a backup target',
+      response: BackupTarget,
+      sets: ['ETag'],
+      ...reads,
+      sites: 'open',
+      run: async ({ id, etag }) => {
+        const target = await targets.require(id)
+        etag(target.revision)
         return await targets.view(target)
       },
-    )
+    })
 
-    api.patch(
-      `${path}/:id`,
-      {
-        schema: {
-          operationId: 'updateBackupTarget',
-          tags,
-          summary: 'Change a backup target',
-          params: IdParams,
-          body: BackupTargetUpdate,
-          response: { 200: BackupTarget },
-        },
-        config: { ...writes('update'), servedBy: 'chosen', hostOf },
-      },
-      async (request, reply) => {
-        const before = await targets.require(request.params.id)
-        requireIfMatch(request, before.revision)
-        const changed = await targets.update(before, request.body)
-        reply.header('etag', etagOf(changed.revision))
+    route(`PATCH ${path}/:id`, {
+      operationId: 'updateBackupTarget',
+      summary: 'Change a backup target',
+      body: BackupTargetUpdate,
+      response: BackupTarget,
+      ifMatch: 'required',
+      sets: ['ETag'],
+      ...writes('update'),
+      sites: 'open',
+      servedBy: 'chosen',
+      hostOf,
+      run: async ({ id, body, ifMatch, etag }) => {
+        const before = await targets.require(id)
+        ifMatch(before.revision)
+        const changed = await targets.update(before, body)
+        etag(changed.revision)
         return await targets.view(changed)
       },
-    )
+    })
 
-    api.delete(
-      `${path}/:id`,
-      {
-        schema: {
-          operationId: 'deleteBackupTarget',
-          tags,
-          summary: 'Remove a backup target; its repository is kept',
-          params: IdParams,
-          response: { 204: z.null() },
-        },
-        config: writes('delete'),
-      },
-      async (request, reply) => {
-        const target = await targets.require(request.params.id)
-        requireIfMatch(request, target.revision)
+    route(`DELETE ${path}/:id`, {
+      operationId: 'deleteBackupTarget',
+      summary: 'Remove a backup target; its repository is kept',
+      ifMatch: 'required',
+      ...writes('delete'),
+      sites: 'open',
+      run: async ({ id, ifMatch }) => {
+        const target = await targets.require(id)
+        ifMatch(target.revision)
         await targets.delete(target)
-        return reply.code(204).send(null)
       },
-    )
+    })
 
     for (const [verb, summary] of ACTIONS) {
-      api.post(
-        `${path}/:id/actions/${verb}`,
-        {
-          schema: {
-            operationId: `${verb}BackupTarget`,
-            tags,
-            summary,
-            params: IdParams,
-            response: { 202: TaskAccepted },
-          },
-          config: { ...writes(verb), ...nearTarget(targets) },
-        },
-        async (request, reply) =>
-          accepted(reply, await maintenance[verb](await targets.require(request.params.id), requestorOf(request))),
-      )
+      task(`POST ${path}/:id/actions/${verb}`, {
+        operationId: `${verb}BackupTarget`,
+        summary,
+        ...writes(verb),
+        sites: 'open',
+        ...nearTarget(targets),
+        run: async ({ id, by }) => await maintenance[verb](await targets.require(id), by),
+      })
     }
 
-    api.post(
-      `${path}/:id/actions/copy`,
-      {
-        schema: {
-          operationId: 'copyBackups',
-          tags,
-          summary: 'Copy all backups that another target lacks',
-          params: IdParams,
-          body: BackupsCopy,
-          response: { 202: TaskAccepted },
-        },
-        config: { ...writes('copy'), servedBy: 'chosen', hostOf: hostOfCopy },
+    task(`POST ${path}/:id/actions/copy`, {
+      operationId: 'copyBackups',
+      summary: 'Copy all backups that another target lacks',
+      body: BackupsCopy,
+      ...writes('copy'),
+      sites: 'open',
+      servedBy: 'chosen',
+      hostOf: hostOfCopy,
+      run: async ({ id, body, by }) => {
+        const source = await targets.require(id)
+        const destination = await targets.require(body.backupTargetId)
+        return await maintenance.copy(source, destination, by)
       },
-      async (request, reply) => {
-        const source = await targets.require(request.params.id)
-        const destination = await targets.require(request.body.backupTargetId)
-        return accepted(reply, await maintenance.copy(source, destination, requestorOf(request)))
-      },
-    )
+    })
 
-    api.post(
-      `${path}/:id/actions/delete-backups`,
-      {
-        schema: {
-          operationId: 'deleteBackups',
-          tags,
-          summary: 'Delete backups; the next maintenance frees their space',
-          params: IdParams,
-          body: BackupsDelete,
-          response: { 202: TaskAccepted },
-        },
-        config: { ...writes('delete-backups'), ...nearTarget(targets) },
+    task(`POST ${path}/:id/actions/delete-backups`, {
+      operationId: 'deleteBackups',
+      summary: 'Delete backups; the next maintenance frees their space',
+      body: BackupsDelete,
+      ...writes('delete-backups'),
+      ...nearTarget(targets),
+      sites: 'open',
+      run: async ({ id, body, by }) => {
+        const target = await targets.require(id)
+        return await maintenance.deleteBackups(target, body.backupIds, by)
       },
-      async (request, reply) => {
-        const target = await targets.require(request.params.id)
-        return accepted(reply, await maintenance.deleteBackups(target, request.body.backupIds, requestorOf(request)))
-      },
-    )
+    })
   }
 }

@@ -1,9 +1,7 @@
-import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { DiskParams, WipeDisk } from '../../host/disks/disk.schema.ts'
-import { nearTarget, requestorOf, tags } from '../targets/target.routes.ts'
+import { nearTarget } from '../targets/target.routes.ts'
 import type { TargetService } from '../targets/target.service.ts'
 import { BackupDrive, BackupDriveParams, UsbDiskList } from './drive.schema.ts'
 import type { DriveService } from './drive.service.ts'
@@ -13,90 +11,55 @@ export function driveRoutes(drives: DriveService, targets: TargetService): Route
     ({ permission: 'backups:write', audit: `backup-target.${verb}`, ...nearTarget(targets) }) as const
 
   return api => {
-    api.get(
-      '/hosts/:id/usb-drives',
-      {
-        schema: {
-          operationId: 'listUsbDrives',
-          tags,
-          summary: 'List the USB drives that are connected to a host',
-          params: IdParams,
-          response: { 200: UsbDiskList },
-        },
-        config: { permission: 'backups:read' },
-      },
-      async ({ params }) => ({ items: await drives.list(params.id) }),
-    )
+    const { route, task } = operationsOf(api, 'backups')
 
-    api.post(
-      '/hosts/:id/usb-drives/:disk/actions/format',
-      {
-        schema: {
-          operationId: 'formatUsbDrive',
-          tags,
-          summary: 'Erase a USB drive and format it for backups; `resourceId` is its id in a target',
-          params: DiskParams,
-          body: WipeDisk,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'storage:write', audit: 'host.format-usb-drive' },
-      },
-      async (request, reply) => {
-        const { id, disk } = request.params
-        const { task, drive } = await drives.format(id, disk, request.body.confirm, requestorOf(request))
-        return accepted(reply, task, drive)
-      },
-    )
+    route('GET /hosts/:id/usb-drives', {
+      operationId: 'listUsbDrives',
+      summary: 'List the USB drives that are connected to a host',
+      response: UsbDiskList,
+      permission: 'backups:read',
+      sites: 'open',
+      run: async ({ id }) => ({ items: await drives.list(id) }),
+    })
 
-    api.post(
-      '/backup-targets/:id/drives',
-      {
-        schema: {
-          operationId: 'addBackupDrive',
-          tags,
-          summary: 'Add a formatted USB drive to the rotation of a target',
-          params: IdParams,
-          body: BackupDrive,
-          response: { 202: TaskAccepted },
-        },
-        config: writes('add-drive'),
+    task('POST /hosts/:id/usb-drives/:disk/actions/format', {
+      operationId: 'formatUsbDrive',
+      summary: 'Erase a USB drive and format it for backups; `resourceId` is its id in a target',
+      params: DiskParams,
+      body: WipeDisk,
+      permission: 'storage:write',
+      sites: 'open',
+      audit: 'host.format-usb-drive',
+      run: async ({ id, disk, body, by }) => {
+        const { task, drive } = await drives.format(id, disk, body.confirm, by)
+        return { task, resourceId: drive }
       },
-      async (request, reply) =>
-        accepted(reply, await drives.add(await targets.require(request.params.id), request.body, requestorOf(request))),
-    )
+    })
 
-    api.delete(
-      '/backup-targets/:id/drives/:drive',
-      {
-        schema: {
-          operationId: 'removeBackupDrive',
-          tags,
-          summary: 'Remove a USB drive from the rotation of a target; its backups are kept',
-          params: BackupDriveParams,
-          response: { 204: z.null() },
-        },
-        config: writes('remove-drive'),
-      },
-      async ({ params }, reply) => {
-        await drives.remove(await targets.require(params.id), params.drive)
-        return reply.code(204).send(null)
-      },
-    )
+    task('POST /backup-targets/:id/drives', {
+      operationId: 'addBackupDrive',
+      summary: 'Add a formatted USB drive to the rotation of a target',
+      body: BackupDrive,
+      ...writes('add-drive'),
+      sites: 'open',
+      run: async ({ id, body, by }) => await drives.add(await targets.require(id), body, by),
+    })
 
-    api.post(
-      '/backup-targets/:id/actions/eject',
-      {
-        schema: {
-          operationId: 'ejectBackupDrive',
-          tags,
-          summary: 'Eject the USB drive that a target uses, so that it can be unplugged',
-          params: IdParams,
-          response: { 202: TaskAccepted },
-        },
-        config: writes('eject'),
-      },
-      async (request, reply) =>
-        accepted(reply, await drives.eject(await targets.require(request.params.id), requestorOf(request))),
-    )
+    route('DELETE /backup-targets/:id/drives/:drive', {
+      operationId: 'removeBackupDrive',
+      summary: 'Remove a USB drive from the rotation of a target; its backups are kept',
+      params: BackupDriveParams,
+      ...writes('remove-drive'),
+      sites: 'open',
+      run: async ({ id, drive }) => await drives.remove(await targets.require(id), drive),
+    })
+
+    task('POST /backup-targets/:id/actions/eject', {
+      operationId: 'ejectBackupDrive',
+      summary: 'Eject the USB drive that a target uses, so that it can be unplugged',
+      ...writes('eject'),
+      sites: 'open',
+      run: async ({ id, by }) => await drives.eject(await targets.require(id), by),
+    })
   }
 }

@@ -11,5 +11,6 @@ export const affinityRoutes = (service: AffinityService): Routes =>
     item: PlacementRule,
     create: PlacementRuleCreate,
     update: PlacementRuleUpdate,
+    sites: 'open',
     summaries: { list: 'List affinity rules and their violations' },
   })

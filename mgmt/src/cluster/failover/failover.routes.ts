@@ -1,50 +1,46 @@
-import { digestOf, etagOf, honourIfMatch } from '../../core/api/etag.ts'
+import { digestOf } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { FailoverSettings, FailoverState } from './failover.schema.ts'
 import type { FailoverService } from './failover.service.ts'
 
-const tags = ['cluster']
 const revisionOf = ({ enabled, lostStorage }: FailoverSettings) => digestOf([enabled, lostStorage])
 
 /** `/cluster/high-availability`: whether VMs of failed hosts start on others. */
 export const failoverRoutes =
   (service: FailoverService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'cluster')
+
     const path = '/cluster/high-availability'
-    api.get(
-      path,
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHighAvailability',
-          tags,
-          summary: 'Get the high availability status',
-          response: { 200: FailoverState },
-        },
-      },
-      async (_, reply) => {
+    route(`GET ${path}`, {
+      operationId: 'getHighAvailability',
+      summary: 'Get the high availability status',
+      response: FailoverState,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ etag }) => {
         const state = await service.get()
-        reply.header('etag', etagOf(revisionOf(state)))
+        etag(revisionOf(state))
         return state
       },
-    )
-    api.patch(
-      path,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.high-availability' },
-        schema: {
-          operationId: 'updateHighAvailability',
-          tags,
-          summary: 'Enable or disable high availability',
-          body: FailoverSettings,
-          response: { 200: FailoverState },
-        },
-      },
-      async (request, reply) => {
+    })
+    route(`PATCH ${path}`, {
+      operationId: 'updateHighAvailability',
+      summary: 'Enable or disable high availability',
+      body: FailoverSettings,
+      response: FailoverState,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.high-availability',
+      run: async ({ body, honourIfMatch, etag }) => {
         const revision = async () => revisionOf(await service.get())
-        const state = await honourIfMatch(request, revision, () => service.set(request.body))
-        reply.header('etag', etagOf(revisionOf(state)))
+        const state = await honourIfMatch(revision, () => service.set(body))
+        etag(revisionOf(state))
         return state
       },
-    )
+    })
   }

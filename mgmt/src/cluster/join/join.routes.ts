@@ -1,89 +1,72 @@
-import { accepted } from '../../core/api/accepted.ts'
-import { TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { JoinCode, JoinPlan, JoinPlanRequest, JoinRequest } from '../cluster.schema.ts'
 import type { JoinService } from './join.service.ts'
-
-const tags = ['cluster']
-const by = ({ principal }: { principal?: { name: string } }) => ({ name: principal?.name ?? '' })
 
 /** Routes for operators who add hosts. */
 export const joinRoutes =
   (service: JoinService): Routes =>
   api => {
-    api.get(
-      '/cluster/code',
-      {
-        config: { permission: 'settings:write' },
-        schema: {
-          operationId: 'getJoinCode',
-          summary: 'Get the join code of this host',
-          tags,
-          response: { 200: JoinCode.nullable() },
-        },
-      },
-      () => service.code() ?? null,
-    )
+    const { route, task } = operationsOf(api, 'cluster')
 
-    api.post(
-      '/cluster/code',
-      {
-        config: { permission: 'settings:write', audit: 'cluster.code', idempotent: false },
-        schema: {
-          operationId: 'createJoinCode',
-          summary: 'Create a join code, valid for half an hour',
-          tags,
-          response: { 200: JoinCode },
-        },
-      },
-      () => service.newCode(),
-    )
+    route('GET /cluster/code', {
+      operationId: 'getJoinCode',
+      summary: 'Get the join code of this host',
+      response: JoinCode.nullable(),
+      permission: 'settings:write',
+      sites: 'closed',
+      run: () => service.code() ?? null,
+    })
 
-    api.post(
-      '/cluster/plans',
-      {
-        config: { permission: 'settings:write', audit: 'cluster.plan', idempotent: false },
-        schema: {
-          operationId: 'previewJoin',
-          summary: 'Preview what changes when a host joins',
-          tags,
-          body: JoinPlanRequest,
-          response: { 200: JoinPlan },
-        },
-      },
-      ({ body: { joins, ...access } }) => service.plan(access, joins ? 'we' : 'they'),
-    )
+    route('POST /cluster/code', {
+      operationId: 'createJoinCode',
+      summary: 'Create a join code, valid for half an hour',
+      response: JoinCode,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'cluster.code',
+      idempotent: false,
+      run: () => service.newCode(),
+    })
 
-    api.post(
-      '/cluster/members',
-      {
-        config: { permission: 'settings:write', audit: 'cluster.add', idempotent: false },
-        schema: {
-          operationId: 'addClusterMember',
-          summary: 'Add a host to the cluster, creating the cluster if necessary',
-          tags,
-          body: JoinRequest,
-          response: { 202: TaskAccepted },
+    route('POST /cluster/plans', {
+      operationId: 'previewJoin',
+      summary: 'Preview what changes when a host joins',
+      body: JoinPlanRequest,
+      response: JoinPlan,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'cluster.plan',
+      idempotent: false,
+      run: ({
+        request: {
+          body: { joins, ...access },
         },
-      },
-      async (request, reply) => {
-        const task = await service.add(request.body, by(request))
-        return accepted(reply, task, task.targets[0]?.id)
-      },
-    )
+      }) => service.plan(access, joins ? 'we' : 'they'),
+    })
 
-    api.post(
-      '/cluster/actions/join',
-      {
-        config: { permission: 'settings:write', audit: 'cluster.join', idempotent: false },
-        schema: {
-          operationId: 'joinCluster',
-          summary: 'Join the cluster of another host, with its join code',
-          tags,
-          body: JoinRequest,
-          response: { 202: TaskAccepted },
-        },
+    task('POST /cluster/members', {
+      operationId: 'addClusterMember',
+      summary: 'Add a host to the cluster, creating the cluster if necessary',
+      body: JoinRequest,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'cluster.add',
+      idempotent: false,
+      run: async ({ body, by }) => {
+        const task = await service.add(body, by)
+        return { task, resourceId: task.targets[0]?.id }
       },
-      async (request, reply) => accepted(reply, await service.join(request.body, by(request))),
-    )
+    })
+
+    task('POST /cluster/actions/join', {
+      operationId: 'joinCluster',
+      summary: 'Join the cluster of another host, with its join code',
+      body: JoinRequest,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'cluster.join',
+      idempotent: false,
+      run: ({ body, by }) => service.join(body, by),
+    })
   }

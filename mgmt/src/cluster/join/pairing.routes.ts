@@ -1,4 +1,5 @@
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { PUBLIC_BODY } from '../../core/api/public-body.ts'
 import { JoinPlan, SetupByJoining } from '../cluster.schema.ts'
 import {
@@ -11,8 +12,6 @@ import {
 } from './join.schema.ts'
 import type { JoinService } from './join.service.ts'
 
-const tags = ['cluster']
-
 /**
  * Messages between hosts before they have a common certificate authority. Knowing the code gives a host a token, which
  * authenticates each message.
@@ -20,102 +19,81 @@ const tags = ['cluster']
 export const pairingRoutes =
   (service: JoinService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'cluster')
+
     const { partner } = service
     const config = { permission: 'public', idempotent: false } as const
 
-    api.post(
-      '/setup/actions/join',
-      {
-        ...PUBLIC_BODY,
-        config: { ...config, audit: 'setup.join' },
-        schema: {
-          operationId: 'setUpHostByJoining',
-          summary: 'Set up this host by joining a cluster; responds when it has joined',
-          tags: ['auth'],
-          body: SetupByJoining,
-          response: { 200: JoinedHost },
-        },
-      },
-      request => service.setUp(request.body, request.clientAddress),
-    )
+    route('POST /setup/actions/join', {
+      operationId: 'setUpHostByJoining',
+      tags: ['auth'],
+      summary: 'Set up this host by joining a cluster; responds when it has joined',
+      body: SetupByJoining,
+      response: JoinedHost,
+      ...config,
+      sites: 'closed',
+      audit: 'setup.join',
+      ...PUBLIC_BODY,
+      run: ({ body, request }) => service.setUp(body, request.clientAddress),
+    })
 
-    api.post(
-      '/cluster/pairing',
-      {
-        ...PUBLIC_BODY,
-        config: { ...config, audit: 'cluster.pair' },
-        schema: {
-          operationId: 'startPairing',
-          summary: 'Used by other hosts: prove knowledge of the code',
-          tags,
-          body: PairingRequest,
-          response: { 200: PairingResponse },
-        },
-      },
-      request => partner.pair(request.body, request.clientAddress),
-    )
+    route('POST /cluster/pairing', {
+      operationId: 'startPairing',
+      summary: 'Used by other hosts: prove knowledge of the code',
+      body: PairingRequest,
+      response: PairingResponse,
+      ...config,
+      sites: 'closed',
+      audit: 'cluster.pair',
+      ...PUBLIC_BODY,
+      run: ({ body, request }) => partner.pair(body, request.clientAddress),
+    })
 
-    api.post(
-      '/cluster/pairing/overview',
-      {
-        ...PUBLIC_BODY,
-        config: { ...config, audit: 'cluster.compare' },
-        schema: {
-          operationId: 'getPairingOverview',
-          summary: 'Used by other hosts: get the names and addresses that must be unique',
-          tags,
-          body: PairingToken,
-          response: { 200: JoinOverview },
-        },
-      },
-      ({ body }) => partner.overview(body.token),
-    )
+    route('POST /cluster/pairing/overview', {
+      operationId: 'getPairingOverview',
+      summary: 'Used by other hosts: get the names and addresses that must be unique',
+      body: PairingToken,
+      response: JoinOverview,
+      ...config,
+      sites: 'closed',
+      audit: 'cluster.compare',
+      ...PUBLIC_BODY,
+      run: ({ body }) => partner.overview(body.token),
+    })
 
-    api.post(
-      '/cluster/pairing/admission',
-      {
-        ...PUBLIC_BODY,
-        config: { ...config, audit: 'cluster.admit' },
-        schema: {
-          operationId: 'getPairingAdmission',
-          summary: 'Used by other hosts: get what a new member needs',
-          tags,
-          body: PairingToken,
-          response: { 200: JoinAdmission },
-        },
-      },
-      ({ body }) => partner.admit(body.token),
-    )
+    route('POST /cluster/pairing/admission', {
+      operationId: 'getPairingAdmission',
+      summary: 'Used by other hosts: get what a new member needs',
+      body: PairingToken,
+      response: JoinAdmission,
+      ...config,
+      sites: 'closed',
+      audit: 'cluster.admit',
+      ...PUBLIC_BODY,
+      run: ({ body }) => partner.admit(body.token),
+    })
 
-    api.post(
-      '/cluster/pairing/plan',
-      {
-        ...PUBLIC_BODY,
-        config: { ...config, audit: 'cluster.plan' },
-        schema: {
-          operationId: 'getPairingPlan',
-          summary: 'Used by other hosts: preview the changes to this host',
-          tags,
-          body: PairingToken,
-          response: { 200: JoinPlan },
-        },
-      },
-      ({ body }) => partner.plan(body.token),
-    )
+    route('POST /cluster/pairing/plan', {
+      operationId: 'getPairingPlan',
+      summary: 'Used by other hosts: preview the changes to this host',
+      body: PairingToken,
+      response: JoinPlan,
+      ...config,
+      sites: 'closed',
+      audit: 'cluster.plan',
+      ...PUBLIC_BODY,
+      run: ({ body }) => partner.plan(body.token),
+    })
 
-    api.post(
-      '/cluster/pairing/join',
-      {
-        ...PUBLIC_BODY,
-        config: { ...config, audit: 'cluster.join' },
-        schema: {
-          operationId: 'joinPairedCluster',
-          summary: 'Used by other hosts: make this host join',
-          tags,
-          body: PairingToken,
-          response: { 200: JoinedHost },
-        },
-      },
-      ({ body }) => partner.join(body.token),
-    )
+    route('POST /cluster/pairing/join', {
+      operationId: 'joinPairedCluster',
+      summary: 'Used by other hosts: make this host join',
+      body: PairingToken,
+      response: JoinedHost,
+      ...config,
+      sites: 'closed',
+      audit: 'cluster.join',
+      ...PUBLIC_BODY,
+      run: ({ body }) => partner.join(body.token),
+    })
   }

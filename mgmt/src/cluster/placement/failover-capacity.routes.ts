@@ -1,51 +1,45 @@
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { FailoverCapacity, FailoverCapacityUpdate } from './failover-capacity.schema.ts'
 import type { FailoverCapacityService } from './failover-capacity.ts'
-
-const tags = ['cluster']
 
 /** `/cluster/failover-capacity`: reserved memory and admission control. */
 export const failoverCapacityRoutes =
   (service: FailoverCapacityService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'cluster')
+
     const path = '/cluster/failover-capacity'
-    api.get(
-      path,
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getFailoverCapacity',
-          tags,
-          summary: 'Get the memory that is reserved for host failures',
-          response: { 200: FailoverCapacity },
-        },
-      },
-      async (_request, reply) => {
+    route(`GET ${path}`, {
+      operationId: 'getFailoverCapacity',
+      summary: 'Get the memory that is reserved for host failures',
+      response: FailoverCapacity,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ etag }) => {
         const { capacity, revision } = await service.get()
-        reply.header('etag', etagOf(revision))
+        etag(revision)
         return capacity
       },
-    )
-    api.patch(
-      path,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.failover-capacity' },
-        schema: {
-          operationId: 'updateFailoverCapacity',
-          tags,
-          summary: 'Change the number of host failures to tolerate, or admission control',
-          body: FailoverCapacityUpdate,
-          response: { 200: FailoverCapacity },
-        },
-      },
-      async (request, reply) => {
+    })
+    route(`PATCH ${path}`, {
+      operationId: 'updateFailoverCapacity',
+      summary: 'Change the number of host failures to tolerate, or admission control',
+      body: FailoverCapacityUpdate,
+      response: FailoverCapacity,
+      ifMatch: 'required',
+      sets: ['ETag'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.failover-capacity',
+      run: async ({ body, ifMatch, etag }) => {
         const before = await service.get()
-        requireIfMatch(request, before.revision)
-        await service.update(request.body, before.revision)
+        ifMatch(before.revision)
+        await service.update(body, before.revision)
         const { capacity, revision } = await service.get()
-        reply.header('etag', etagOf(revision))
+        etag(revision)
         return capacity
       },
-    )
+    })
   }

@@ -10,6 +10,36 @@ import { projectIdOf } from './project-id.ts'
 /** How often streams and consoles check `stillAllowed`. */
 export const ACCESS_CHECK_MS = 1_000
 
+/**
+ * Where a member of a project needs the permission of an operation.
+ * - `resource`: on the one in the path
+ * - `visible`: the same, but it is enough that the resource is shared with the caller's project
+ * - `container`: on the project or folder of the resource in the path, where its clone is created
+ * - `new`: on the project or folder in the body
+ * - `task`, `export`, `backup`: on the resource that it is of
+ * - `any`: anywhere; the response is filtered, or the same for everyone
+ */
+export type MemberScope = 'resource' | 'visible' | 'container' | 'new' | 'task' | 'export' | 'backup' | 'any'
+
+/** The collections for which `access/guard/shown.ts` says what a member sees. */
+export type Shown =
+  | 'alerts'
+  | 'backups'
+  | 'exports'
+  | 'folders'
+  | 'images'
+  | 'network-adapters'
+  | 'networks'
+  | 'pools'
+  | 'projects'
+  | 'security-groups'
+  | 'snapshots'
+  | 'tasks'
+  | 'uploads'
+  | 'vm-loads'
+  | 'vms'
+  | 'volumes'
+
 /** What the caller's grants add to their role, as the feature `access` tells routes and hooks. It is always current. */
 export interface CallerAccess {
   /** In the whole installation. */

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { FeatureLevel } from '../level/level.schema.ts'
 import type { Level } from '../level/level.ts'
 import type { Routes } from './http.ts'
+import { operationsOf } from './operations.ts'
 
 /**
  * Features that were added since the second release, with the feature level that they require. Clients look for names
@@ -153,21 +154,19 @@ const ApiInfo = z
 export const featureRoutes =
   (version: string, level: Pick<Level, 'current'>): Routes =>
   api => {
-    api.get(
-      '/',
-      {
-        config: { permission: 'public' },
-        schema: {
-          operationId: 'getApiInfo',
-          summary: 'Get version and features',
-          tags: ['service'],
-          response: { 200: ApiInfo },
-        },
-      },
-      () => {
+    const { route } = operationsOf(api, 'service')
+
+    route('GET /', {
+      operationId: 'getApiInfo',
+      summary: 'Get version and features',
+      response: ApiInfo,
+      permission: 'public',
+      sites: 'open',
+      customerPort: true,
+      run: () => {
         const current = level.current()
         const features = Object.entries(FEATURES).flatMap(([name, since]) => (since <= current ? name : []))
         return { version, api: 'v1' as const, level: current, features }
       },
-    )
+    })
   }

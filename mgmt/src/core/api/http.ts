@@ -1,28 +1,56 @@
 import type { ZodTypeProvider } from '@fastify/type-provider-zod'
 import type { FastifyInstance, FastifyPluginAsync, RawServerDefault } from 'fastify'
 import type { z } from 'zod'
+import type { MemberScope, Shown } from './access.ts'
 import type { Permission, Role } from './permissions.ts'
 import type { ServedBy } from './serving.rules.ts'
 
+/** For the OpenAPI document (adr/0052). */
+export interface OperationDocs {
+  /** Unique and never changed: verb and noun, such as `listVms`. Clients name their methods after it. */
+  operationId: string
+  summary: string
+  description?: string
+  /** For an operation that belongs to another section than its file. */
+  tags?: readonly string[]
+  /** Content types of a request body, if there are others than JSON. */
+  consumes?: readonly string[]
+  /** Content types of a response that is not JSON. */
+  produces?: readonly string[]
+  /** The `data` of each event in a response of the type `text/event-stream`. */
+  eventData?: z.ZodType
+}
+
+/** The response headers that matter to a client. */
+export type ResponseHeader =
+  | 'ETag'
+  | 'Location'
+  | 'Upload-Offset'
+  | 'Content-Disposition'
+  | 'Accept-Ranges'
+  | 'Content-Range'
+  | 'Set-Cookie'
+
 declare module 'fastify' {
-  /** For the OpenAPI document (adr/0052). */
-  interface FastifySchema {
-    /** Required, unique and never changed: verb and noun, such as `listVms`. Clients name their methods after it. */
-    operationId?: string
-    summary?: string
-    description?: string
-    tags?: readonly string[]
-    deprecated?: boolean
-    /** Content types of a request body, if there are others than JSON. */
-    consumes?: readonly string[]
-    /** Content types of a response that is not JSON. */
-    produces?: readonly string[]
-    /** The `data` of each event in a response of the type `text/event-stream`. */
-    eventData?: z.ZodType
-  }
+  interface FastifySchema extends Partial<OperationDocs> {}
   interface FastifyContextConfig {
     /** Required on every route; a test checks it. Verified before the body is read. */
     permission?: Permission
+    /**
+     * Whether the users of another site can call it, as far as their role allows (adr/0202). Close what only hosts call,
+     * what concerns a login, and what gives access that outlasts the link: accounts, keys, and new hosts.
+     */
+    sites?: 'open' | 'closed'
+    /** Opens it to members of projects. Without it, the permission is needed on the whole installation. */
+    members?: MemberScope
+    /** What the response or its items are, if members see only some of them, or only a part of each. */
+    shows?: Shown
+    /** A public operation that the customer port serves too. */
+    customerPort?: true
+    /** Whether a change needs the ETag that its caller has read, or only checks one that is sent. */
+    ifMatch?: 'required' | 'optional' | undefined
+    /** The headers of its response, apart from the `Location` of a task. */
+    sets?: readonly ResponseHeader[] | undefined
     /** Open to a user who has yet to set up the second factor that is required. */
     beforeEnrolment?: true
     /** A public route to which pages of other sites post forms. */

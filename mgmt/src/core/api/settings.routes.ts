@@ -1,15 +1,15 @@
 import type { z } from 'zod'
 import { IdParams } from './common.schema.ts'
-import { etagOf, requireIfMatch } from './etag.ts'
 import type { Api } from './http.ts'
+import { operationsOf, type SiteAccess, sitesThatChange } from './operations.ts'
 import type { Permission } from './permissions.ts'
 
 type Revision = number | string
 type Operation = { operationId: string; summary: string; description?: string }
 
 interface Readable<Settings> {
-  path: string
-  tags: readonly string[]
+  path: `/${string}`
+  tag: string
   response: z.ZodType<Settings>
   /** For reading; by default `settings:read`, or `hosts:read` for the settings of a host. */
   permission?: Permission
@@ -20,12 +20,27 @@ interface Readable<Settings> {
 interface Replaceable<Settings, Update> extends Readable<Settings> {
   body: z.ZodType<Update>
   put: Operation
+  sites: SiteAccess
   audit: string
 }
 
 interface HostSettings<Settings> {
   get(hostId: string): Promise<{ settings: Settings; revision: Revision }>
 }
+
+const reading = ({ get, response }: Readable<unknown>, permission: Permission) =>
+  ({ ...get, response, sets: ['ETag'], permission, sites: 'open' }) as const
+
+const replacing = <Update>({ put, body, response, sites, audit }: Replaceable<unknown, Update>) =>
+  ({
+    ...put,
+    body,
+    response,
+    ifMatch: 'required',
+    permission: 'settings:write',
+    sites: sitesThatChange(sites),
+    audit,
+  }) as const
 
 /** GET and PUT for settings of the installation. */
 export function addSettingsRoutes<Settings, Update>(
@@ -36,18 +51,22 @@ export function addSettingsRoutes<Settings, Update>(
   },
   spec: Replaceable<Settings, Update>,
 ): void {
-  const { path, tags, body, audit, permission = 'settings:read' } = spec
-  const common = { tags, response: { 200: spec.response as z.ZodType } }
-  api.get(path, { config: { permission }, schema: { ...spec.get, ...common } }, async (_, reply) => {
-    const { settings, revision } = await service.get()
-    reply.header('etag', etagOf(revision))
-    return settings
+  const { route } = operationsOf(api, spec.tag)
+  route(`GET ${spec.path}`, {
+    ...reading(spec, spec.permission ?? 'settings:read'),
+    run: async ({ etag }) => {
+      const { settings, revision } = await service.get()
+      etag(revision)
+      return settings
+    },
   })
-  const schema = { ...spec.put, ...common, body }
-  api.put(path, { config: { permission: 'settings:write', audit }, schema }, async request => {
-    const { revision } = await service.get()
-    requireIfMatch(request, revision)
-    return await service.change(request.body as Update, revision)
+  route(`PUT ${spec.path}`, {
+    ...replacing(spec),
+    run: async ({ body, ifMatch }) => {
+      const { revision } = await service.get()
+      ifMatch(revision)
+      return await service.change(body, revision)
+    },
   })
 }
 
@@ -55,13 +74,16 @@ export function addSettingsRoutes<Settings, Update>(
 export function addHostSettingsGet<Settings>(
   api: Api,
   service: HostSettings<Settings>,
-  { path, tags, response, get, permission = 'hosts:read' }: Readable<Settings>,
+  spec: Readable<Settings>,
 ): void {
-  const schema = { ...get, tags, params: IdParams, response: { 200: response as z.ZodType } }
-  api.get(path, { config: { permission }, schema }, async (request, reply) => {
-    const { settings, revision } = await service.get(request.params.id)
-    reply.header('etag', etagOf(revision))
-    return settings
+  operationsOf(api, spec.tag).route(`GET ${spec.path}`, {
+    ...reading(spec, spec.permission ?? 'hosts:read'),
+    params: IdParams,
+    run: async ({ id, etag }) => {
+      const { settings, revision } = await service.get(id)
+      etag(revision)
+      return settings
+    },
   })
 }
 
@@ -74,9 +96,9 @@ export function addHostSettingsRoutes<Settings, Update>(
   spec: Replaceable<Settings, Update>,
 ): void {
   addHostSettingsGet(api, service, spec)
-  const { path, tags, body, audit } = spec
-  const schema = { ...spec.put, tags, params: IdParams, body, response: { 200: spec.response as z.ZodType } }
-  api.put(path, { config: { permission: 'settings:write', audit }, schema }, request =>
-    service.set(request.params.id, request.body as Update, revision => requireIfMatch(request, revision)),
-  )
+  operationsOf(api, spec.tag).route(`PUT ${spec.path}`, {
+    ...replacing(spec),
+    params: IdParams,
+    run: ({ id, body, ifMatch }) => service.set(id, body, ifMatch),
+  })
 }

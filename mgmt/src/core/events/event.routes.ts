@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { holderOf } from '../api/access.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
+import { operationsOf } from '../api/operations.ts'
 import { forwardedBy } from '../http/forwarded.ts'
 import { createShares } from '../shares/shares.ts'
 import { ApiEvent } from './event.schema.ts'
@@ -31,6 +32,8 @@ export const eventRoutes =
     } = {},
   ): Routes =>
   api => {
+    const { route } = operationsOf(api, 'events')
+
     /** Open streams with their callers. */
     const open = new Map<{ destroy(): unknown }, string | undefined>()
     const shares = createShares(limits)
@@ -39,31 +42,27 @@ export const eventRoutes =
       for (const stream of open.keys()) stream.destroy()
     })
 
-    api.get(
-      '/events',
-      {
-        // A HEAD request would open a stream that is never read or closed.
-        exposeHeadRoute: false,
-        config: { permission: 'events:read' },
-        schema: {
-          operationId: 'followEvents',
-          summary: 'Follow what changes (Server-Sent Events)',
-          description:
-            'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again. `ready` has `unchangedMs`, the time since the last change: responses that were requested within that time are still current.',
-          tags: ['events'],
-          produces: ['text/event-stream'],
-          eventData: ApiEvent,
-          headers: Headers,
-        },
-      },
-      (request, reply) => {
+    route('GET /events', {
+      operationId: 'followEvents',
+      summary: 'Follow what changes (Server-Sent Events)',
+      description:
+        'The first event is `ready`, or `lost` when the events after `Last-Event-ID` are gone: then fetch everything again. `ready` has `unchangedMs`, the time since the last change: responses that were requested within that time are still current.',
+      produces: ['text/event-stream'],
+      eventData: ApiEvent,
+      headers: Headers,
+      permission: 'events:read',
+      sites: 'open',
+      members: 'any',
+      // A HEAD request would open a stream that is never read or closed.
+      exposeHeadRoute: false,
+      run: ({ headers, request, reply }) => {
         const caller = request.principal?.id
         const own = [...open.values()].filter(each => each === caller).length
         const releaseShare = own < maxPerCaller ? shares.take(holderOf(request)) : undefined
         if (releaseShare === undefined) {
           throw new ApiError('unavailable', 'Too many event streams are open. Close some, then try again.')
         }
-        const lastId = request.headers['last-event-id']
+        const lastId = headers['last-event-id']
         // Members report changes on themselves to each other, and have to detect a lost connection soon.
         const isMember = forwardedBy(request.raw) !== undefined
         const stream = eventStream(hub, {
@@ -92,5 +91,5 @@ export const eventRoutes =
             .send(stream)
         )
       },
-    )
+    })
   }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Routes } from '../api/http.ts'
+import { operationsOf } from '../api/operations.ts'
 
 const Health = z.strictObject({ status: z.enum(['ok', 'degraded']), version: z.string() }).meta({ title: 'Health' })
 
@@ -7,20 +8,18 @@ const Health = z.strictObject({ status: z.enum(['ok', 'degraded']), version: z.s
 export const healthRoutes =
   (summary: () => Promise<z.infer<typeof Health>>): Routes =>
   api => {
-    api.get(
-      '/healthz',
-      {
-        config: { permission: 'public' },
-        schema: {
-          operationId: 'getHealth',
-          summary: 'Get the health of the service',
-          tags: ['service'],
-          response: { 200: Health, 503: Health },
-        },
-      },
-      async (_request, reply) => {
+    const { route } = operationsOf(api, 'service')
+
+    route('GET /healthz', {
+      operationId: 'getHealth',
+      summary: 'Get the health of the service',
+      response: { 200: Health, 503: Health },
+      permission: 'public',
+      sites: 'closed',
+      customerPort: true,
+      run: async ({ reply }) => {
         const health = await summary()
         return reply.code(health.status === 'ok' ? 200 : 503).send(health)
       },
-    )
+    })
   }

@@ -1,9 +1,9 @@
 import type { FastifyRequest } from 'fastify'
-import { z } from 'zod'
-import { listedFor } from '../api/access.ts'
-import { HostChoice, IdParams, listOf, NamedListQuery, ProjectListQuery } from '../api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../api/etag.ts'
+import type { z } from 'zod'
+import { listedFor, type MemberScope, type Shown } from '../api/access.ts'
+import { HostChoice, listOf, NamedListQuery, ProjectListQuery } from '../api/common.schema.ts'
 import type { Routes } from '../api/http.ts'
+import { operationsOf, type SiteAccess, sitesThatChange } from '../api/operations.ts'
 import { fromOtherHosts } from '../api/other-hosts.ts'
 import { paginate } from '../api/page.ts'
 import type { Resource } from './declarations.ts'
@@ -21,6 +21,10 @@ export interface ResourceApi<C, Item, Input = C> {
   item: z.ZodType<Item>
   create: z.ZodType<CreateBody<Input>>
   update: z.ZodType<UpdateBody<Input>>
+  /** What the users of another site can do with it. */
+  sites: SiteAccess
+  /** Opens these operations to members of projects, whose list shows `shows`. */
+  members?: Partial<Record<Operation, MemberScope>> & { shows: Shown }
   /** Throws `in_use` for a use that no reference records. */
   checkDeletion?(resource: Resource<C>): Promise<void>
   /** Replaces the deletion of the record, for a resource that has more to delete. */
@@ -47,97 +51,94 @@ export function resourceRoutes<C, R extends Resource<C>, Item extends { id: stri
   const describe = (operation: Operation, summary: string) => ({
     operationId: `${operation}${pascalCase(operation === 'list' ? kind.name : singular)}`,
     summary: spec.summaries?.[operation] ?? summary,
-    tags: [tag],
+    ...(spec.members?.[operation] && { members: spec.members[operation] }),
   })
-  const querystring: typeof NamedListQuery = kind.inProjects ? ProjectListQuery : NamedListQuery
+  const listQuery: typeof NamedListQuery = kind.inProjects ? ProjectListQuery : NamedListQuery
+  const reads = { permission: read, sites: 'open' } as const
+  const writes = (verb: string) => ({
+    permission: write,
+    sites: sitesThatChange(spec.sites),
+    audit: `${singular}.${verb}`,
+  })
   const one = withArticle(kind.noun)
   const view = async (resource: R) => (await service.view([resource]))[0]
 
   return api => {
-    api.get(
-      path,
-      {
-        schema: { ...describe('list', `List ${kind.noun}s`), querystring, response: { 200: List } },
-        config: { permission: read, servedBy: 'any' },
-      },
-      async request => {
+    const { route } = operationsOf(api, tag)
+
+    route(`GET ${path}`, {
+      ...describe('list', `List ${kind.noun}s`),
+      query: listQuery,
+      response: List,
+      ...reads,
+      ...(spec.members && { shows: spec.members.shows }),
+      servedBy: 'any',
+      run: async ({ query, request }) => {
         const own = await service.view(await service.list())
         const others = kind.isOwned ? await fromOtherHosts<Item>(request, kind.name) : []
         const all = new Map([...others, ...own].map(each => [each.id, each]))
-        return paginate([...all.values()].filter(listedFor(request)), request.query, ({ id }) => id)
+        return paginate([...all.values()].filter(listedFor(request)), query, ({ id }) => id)
       },
-    )
+    })
 
-    api.post(
-      path,
-      {
-        schema: {
-          ...describe('create', `Create ${one}`),
-          ...(kind.isOwned && { querystring: HostChoice }),
-          body: spec.create,
-          response: { 201: item },
-        },
-        config: { permission: write, audit: `${singular}.create`, servedBy: kind.isOwned ? 'named' : 'any' },
-      },
-      async (request, reply) => {
-        const { hostId } = kind.isOwned ? HostChoice.parse(request.query) : {}
-        const created = await service.create(request.body as CreateBody<Input>, hostId, request.principal)
-        reply.code(201).header('location', `/api/v1${path}/${created.id}`).header('etag', etagOf(created.revision))
+    route(`POST ${path}`, {
+      ...describe('create', `Create ${one}`),
+      query: kind.isOwned ? HostChoice : undefined,
+      body: spec.create,
+      response: { 201: item },
+      sets: ['ETag', 'Location'],
+      ...writes('create'),
+      servedBy: kind.isOwned ? 'named' : 'any',
+      run: async ({ query, body, etag, request, reply }) => {
+        const created = await service.create(body, kind.isOwned ? query?.hostId : undefined, request.principal)
+        reply.header('location', `/api/v1${path}/${created.id}`)
+        etag(created.revision)
         return await view(created)
       },
-    )
+    })
 
-    api.get(
-      `${path}/:id`,
-      {
-        schema: { ...describe('get', `Get ${one}`), params: IdParams, response: { 200: item } },
-        config: { permission: read, servedBy },
-      },
-      async (request, reply) => {
-        const resource = await store.require(request.params.id)
-        reply.header('etag', etagOf(resource.revision))
+    route(`GET ${path}/:id`, {
+      ...describe('get', `Get ${one}`),
+      response: item,
+      sets: ['ETag'],
+      ...reads,
+      servedBy,
+      run: async ({ id, etag }) => {
+        const resource = await store.require(id)
+        etag(resource.revision)
         return await view(resource)
       },
-    )
+    })
 
-    api.patch(
-      `${path}/:id`,
-      {
-        schema: {
-          ...describe('update', `Change ${one}`),
-          params: IdParams,
-          body: spec.update,
-          response: { 200: item },
-        },
-        config: { permission: write, audit: `${singular}.update`, servedBy },
-      },
-      async (request, reply) => {
-        const before = await store.require(request.params.id)
-        requireIfMatch(request, before.revision)
-        const changed = await service.update(before, request.body as UpdateBody<Input>, request.principal)
-        reply.header('etag', etagOf(changed.revision))
+    route(`PATCH ${path}/:id`, {
+      ...describe('update', `Change ${one}`),
+      body: spec.update,
+      response: item,
+      ifMatch: 'required',
+      sets: ['ETag'],
+      ...writes('update'),
+      servedBy,
+      run: async ({ id, body, ifMatch, etag, request }) => {
+        const before = await store.require(id)
+        ifMatch(before.revision)
+        const changed = await service.update(before, body, request.principal)
+        etag(changed.revision)
         return await view(changed)
       },
-    )
+    })
 
-    api.delete(
-      `${path}/:id`,
-      {
-        schema: {
-          ...describe('delete', `Delete ${one}`),
-          params: IdParams,
-          ...(spec.deleteQuery && { querystring: spec.deleteQuery }),
-          response: { 204: z.null() },
-        },
-        config: { permission: write, audit: `${singular}.delete`, servedBy },
-      },
-      async (request, reply) => {
-        const resource = await store.require(request.params.id)
-        requireIfMatch(request, resource.revision)
+    route(`DELETE ${path}/:id`, {
+      ...describe('delete', `Delete ${one}`),
+      query: spec.deleteQuery,
+      ifMatch: 'required',
+      ...writes('delete'),
+      servedBy,
+      run: async ({ id, ifMatch, request }) => {
+        const resource = await store.require(id)
+        ifMatch(resource.revision)
         await spec.checkDeletion?.(resource)
         await (spec.remove ? spec.remove(resource.id, request) : store.delete(resource.id, resource.revision))
-        return reply.code(204).send(null)
       },
-    )
+    })
   }
 }

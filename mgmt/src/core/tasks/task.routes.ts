@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { callerMay, listedFor } from '../api/access.ts'
-import { IdParams } from '../api/common.schema.ts'
 import { ApiError } from '../api/errors.ts'
 import type { Routes } from '../api/http.ts'
+import { operationsOf } from '../api/operations.ts'
 import { fromOtherHosts } from '../api/other-hosts.ts'
 import { decodePageToken, encodePageToken } from '../api/page.ts'
 import { Task, TaskList, TaskListQuery, TaskQuery } from './task.schema.ts'
@@ -11,20 +11,19 @@ import type { TaskRunner } from './task-runner.ts'
 export const taskRoutes =
   (tasks: TaskRunner): Routes =>
   api => {
-    api.get(
-      '/tasks',
-      {
-        config: { permission: 'tasks:read' },
-        schema: {
-          operationId: 'listTasks',
-          summary: 'List tasks, newest first',
-          tags: ['tasks'],
-          querystring: TaskListQuery,
-          response: { 200: TaskList },
-        },
-      },
-      async request => {
-        const { limit, pageToken, status, target } = request.query
+    const { route } = operationsOf(api, 'tasks')
+
+    route('GET /tasks', {
+      operationId: 'listTasks',
+      summary: 'List tasks, newest first',
+      query: TaskListQuery,
+      response: TaskList,
+      permission: 'tasks:read',
+      sites: 'open',
+      members: 'any',
+      shows: 'tasks',
+      run: async ({ query, request }) => {
+        const { limit, pageToken, status, target } = query
         const before = pageToken === undefined ? undefined : decodePageToken(pageToken)
         const own = tasks.list({ status, target, subjects: request.access?.resourceIds(), before, limit: limit + 1 })
         const others = (await fromOtherHosts<Task>(request, 'tasks'))
@@ -44,22 +43,25 @@ export const taskRoutes =
         if (last === undefined || items.length <= limit) return { items: page, total }
         return { items: page, total, nextPage: encodePageToken(last.id) }
       },
-    )
+    })
 
-    api.get(
-      '/tasks/:id',
-      {
-        config: { permission: 'tasks:read' },
-        schema: {
-          operationId: 'getTask',
-          summary: 'Get a task',
-          tags: ['tasks'],
-          params: IdParams,
-          querystring: TaskQuery,
-          response: { 200: Task },
+    route('GET /tasks/:id', {
+      operationId: 'getTask',
+      summary: 'Get a task',
+      query: TaskQuery,
+      response: Task,
+      permission: 'tasks:read',
+      sites: 'open',
+      members: 'task',
+      shows: 'tasks',
+      run: async ({
+        request: {
+          params: { id },
         },
-      },
-      async ({ params: { id }, query: { wait } }) => {
+        request: {
+          query: { wait },
+        },
+      }) => {
         if (wait === 0) return tasks.get(id)
         const timer = new AbortController()
         try {
@@ -69,27 +71,23 @@ export const taskRoutes =
         }
         return tasks.get(id)
       },
-    )
+    })
 
-    api.post(
-      '/tasks/:id/actions/cancel',
-      {
-        config: { permission: 'tasks:write', audit: 'task.cancel' },
-        schema: {
-          operationId: 'cancelTask',
-          summary: 'Cancel a task',
-          tags: ['tasks'],
-          params: IdParams,
-          response: { 200: Task },
-        },
-      },
-      request => {
-        const { params, principal } = request
+    route('POST /tasks/:id/actions/cancel', {
+      operationId: 'cancelTask',
+      summary: 'Cancel a task',
+      response: Task,
+      permission: 'tasks:write',
+      sites: 'open',
+      members: 'task',
+      shows: 'tasks',
+      audit: 'task.cancel',
+      run: ({ id, by, request }) => {
         // Operators may manage VMs, but not cancel an update or an installation.
-        if (!callerMay(request, 'settings:write') && tasks.get(params.id).requestor !== principal?.name) {
+        if (!callerMay(request, 'settings:write') && tasks.get(id).requestor !== by.name) {
           throw new ApiError('forbidden', 'Only administrators can cancel tasks of other users.')
         }
-        return tasks.cancel(params.id)
+        return tasks.cancel(id)
       },
-    )
+    })
   }

@@ -1,8 +1,7 @@
 import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
-import { requestorOf } from '../../core/api/access.ts'
-import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import { Id } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import { Replication, ReplicationCreate, ReplicationTargets, ReplicationUpdate } from './replication.schema.ts'
 import type { ReplicationService } from './replication.service.ts'
@@ -13,6 +12,7 @@ export function replicationRoutes(replications: ReplicationService): Routes {
     item: Replication,
     create: ReplicationCreate,
     update: ReplicationUpdate,
+    sites: 'open',
     remove: id => replications.remove(id),
     summaries: {
       create: 'Replicate a VM to another host or site',
@@ -21,35 +21,28 @@ export function replicationRoutes(replications: ReplicationService): Routes {
   })
 
   return async api => {
-    await resources(api)
-    api.get(
-      '/replication-targets',
-      {
-        schema: {
-          operationId: 'listReplicationTargets',
-          summary: 'List the pools that can take replicas',
-          tags: ['backups'],
-          querystring: z.strictObject({ siteId: Id.optional().meta({ description: 'this cluster when absent' }) }),
-          response: { 200: ReplicationTargets },
-        },
-        config: { permission: 'backups:read', servedBy: 'any' },
-      },
-      async request => await replications.targets(request.query.siteId ?? null),
-    )
+    const { route, task } = operationsOf(api, 'backups')
 
-    api.post(
-      '/replications/:id/actions/run',
-      {
-        schema: {
-          operationId: 'runReplication',
-          summary: 'Bring the replica up to date now',
-          tags: ['backups'],
-          params: IdParams,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'backups:write', audit: 'replication.run', servedBy: 'any' },
-      },
-      async (request, reply) => accepted(reply, await replications.run(request.params.id, requestorOf(request))),
-    )
+    await resources(api)
+    route('GET /replication-targets', {
+      operationId: 'listReplicationTargets',
+      summary: 'List the pools that can take replicas',
+      query: z.strictObject({ siteId: Id.optional().meta({ description: 'this cluster when absent' }) }),
+      response: ReplicationTargets,
+      permission: 'backups:read',
+      sites: 'open',
+      servedBy: 'any',
+      run: ({ query }) => replications.targets(query.siteId ?? null),
+    })
+
+    task('POST /replications/:id/actions/run', {
+      operationId: 'runReplication',
+      summary: 'Bring the replica up to date now',
+      permission: 'backups:write',
+      sites: 'open',
+      audit: 'replication.run',
+      servedBy: 'any',
+      run: ({ id, by }) => replications.run(id, by),
+    })
   }
 }

@@ -9,7 +9,7 @@ export const guestShutdownRoutes =
   api => {
     addHostSettingsRoutes(api, service, {
       path: '/hosts/:id/guest-shutdown',
-      tags: ['hosts'],
+      tag: 'hosts',
       response: GuestShutdown,
       body: GuestShutdown,
       get: {
@@ -20,6 +20,7 @@ export const guestShutdownRoutes =
         operationId: 'setHostGuestShutdown',
         summary: 'Set the shutdown timeout of the virtual machines of a host',
       },
+      sites: 'open',
       audit: 'host.set-guest-shutdown',
     })
   }

@@ -1,6 +1,6 @@
-import { IdParams } from '../../core/api/common.schema.ts'
-import { digestOf, etagOf, honourIfMatch } from '../../core/api/etag.ts'
+import { digestOf } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { ComponentHealth } from './component-health.schema.ts'
 import type { ReadComponentHealth } from './component-health.service.ts'
 import type { FunctionsService } from './functions.service.ts'
@@ -16,60 +16,47 @@ const revisionOf = ({ pci }: Inventory) =>
 export const inventoryRoutes =
   (service: InventoryService, functions: FunctionsService, components: ReadComponentHealth): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/hardware',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostHardware',
-          tags: ['hosts'],
-          summary: 'List the hardware of a host, with firmware and health',
-          params: IdParams,
-          response: { 200: Inventory },
-        },
-      },
-      async (request, reply) => {
-        const inventory = await service.get(request.params.id)
-        reply.header('etag', etagOf(revisionOf(inventory)))
+    const { route } = operationsOf(api, 'hosts')
+
+    route('GET /hosts/:id/hardware', {
+      operationId: 'getHostHardware',
+      summary: 'List the hardware of a host, with firmware and health',
+      response: Inventory,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ id, etag }) => {
+        const inventory = await service.get(id)
+        etag(revisionOf(inventory))
         return inventory
       },
-    )
+    })
 
-    api.get(
-      '/hosts/:id/hardware/health',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostHardwareHealth',
-          tags: ['hosts'],
-          summary: 'Get the BMC sensors, memory errors and RAID disks of a host',
-          params: IdParams,
-          response: { 200: ComponentHealth },
-        },
-      },
-      async request => await components(request.params.id),
-    )
+    route('GET /hosts/:id/hardware/health', {
+      operationId: 'getHostHardwareHealth',
+      summary: 'Get the BMC sensors, memory errors and RAID disks of a host',
+      response: ComponentHealth,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id }) => components(id),
+    })
 
-    api.put(
-      '/hosts/:id/hardware/virtual-functions',
-      {
-        config: { permission: 'settings:write', audit: 'host.virtual-functions' },
-        schema: {
-          operationId: 'setHostVirtualFunctions',
-          tags: ['hosts'],
-          summary: 'Set the number of virtual functions (SR-IOV) of a PCI device',
-          params: IdParams,
-          body: VirtualFunctions,
-          response: { 200: VirtualFunctions },
-        },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    route('PUT /hosts/:id/hardware/virtual-functions', {
+      operationId: 'setHostVirtualFunctions',
+      summary: 'Set the number of virtual functions (SR-IOV) of a PCI device',
+      body: VirtualFunctions,
+      response: VirtualFunctions,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.virtual-functions',
+      run: async ({ id, body, honourIfMatch, etag }) => {
         const revision = async () => revisionOf(await service.get(id))
-        const set = () => functions.set(id, request.body).finally(() => service.forget(id))
-        const current = await honourIfMatch(request, revision, set)
-        reply.header('etag', etagOf(await revision()))
+        const set = () => functions.set(id, body).finally(() => service.forget(id))
+        const current = await honourIfMatch(revision, set)
+        etag(await revision())
         return current
       },
-    )
+    })
   }

@@ -1,6 +1,6 @@
-import { accepted } from '../../core/api/accepted.ts'
-import { HostChoice, TaskAccepted } from '../../core/api/common.schema.ts'
+import { HostChoice } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import {
   Installation,
   InstallationAnswers,
@@ -10,75 +10,59 @@ import {
 } from './installation.schema.ts'
 import type { InstallationService } from './installation.service.ts'
 
-const tags = ['installation']
-
 /** `/installation`: installs the live system on a disk. */
 export const installationRoutes =
   (service: InstallationService): Routes =>
   api => {
-    api.get(
-      '/installation',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getInstallation',
-          tags,
-          summary: 'Get the disks of this machine, and the progress of an installation',
-          querystring: HostChoice,
-          response: { 200: Installation },
-        },
-      },
-      async () => await service.get(),
-    )
+    const { route, task } = operationsOf(api, 'installation')
 
-    api.post(
-      '/installation/plan',
-      {
-        config: { permission: 'settings:write', audit: 'installation.plan', idempotent: false },
-        schema: {
-          operationId: 'planInstallation',
-          tags,
-          summary: 'Create an installation plan, or list what prevents it; writes nothing',
-          body: InstallationAnswers,
-          querystring: HostChoice,
-          response: { 200: InstallationPlan },
-        },
-      },
-      async request => await service.plan(request.body),
-    )
+    route('GET /installation', {
+      operationId: 'getInstallation',
+      summary: 'Get the disks of this machine, and the progress of an installation',
+      query: HostChoice,
+      response: Installation,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: () => service.get(),
+    })
 
-    api.post(
-      '/installation',
-      {
-        config: { permission: 'settings:write', audit: 'installation.start', idempotent: false },
-        schema: {
-          operationId: 'startInstallation',
-          tags,
-          summary: 'Execute a plan; restart the host afterwards',
-          body: InstallationRequest,
-          querystring: HostChoice,
-          response: { 202: TaskAccepted },
-        },
-      },
-      async (request, reply) =>
-        accepted(reply, await service.install(request.body, { name: request.principal?.name ?? 'unknown' })),
-    )
+    route('POST /installation/plan', {
+      operationId: 'planInstallation',
+      summary: 'Create an installation plan, or list what prevents it; writes nothing',
+      body: InstallationAnswers,
+      query: HostChoice,
+      response: InstallationPlan,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'installation.plan',
+      idempotent: false,
+      run: ({ body }) => service.plan(body),
+    })
 
-    api.post(
-      '/installation/actions/take-recovery-key',
-      {
-        config: { permission: 'settings:write', audit: 'installation.take-recovery-key', idempotent: false },
-        schema: {
-          operationId: 'takeInstallationRecoveryKey',
-          tags,
-          summary: 'Get the recovery key of the new installation, once',
-          querystring: HostChoice,
-          response: { 200: InstallationRecoveryKey },
-        },
-      },
-      async (_request, reply) => {
+    task('POST /installation', {
+      operationId: 'startInstallation',
+      summary: 'Execute a plan; restart the host afterwards',
+      body: InstallationRequest,
+      query: HostChoice,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'installation.start',
+      idempotent: false,
+      run: ({ body, by }) => service.install(body, by),
+    })
+
+    route('POST /installation/actions/take-recovery-key', {
+      operationId: 'takeInstallationRecoveryKey',
+      summary: 'Get the recovery key of the new installation, once',
+      query: HostChoice,
+      response: InstallationRecoveryKey,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'installation.take-recovery-key',
+      idempotent: false,
+      run: async ({ reply }) => {
         reply.header('cache-control', 'no-store')
         return await service.takeRecoveryKey()
       },
-    )
+    })
   }

@@ -1,113 +1,79 @@
 import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
-import { Id, IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
+import { Id } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { ConnectTarget, DisconnectCheck, DiscoverTargets, FoundTargets, HostIscsi } from './iscsi.schema.ts'
 import type { IscsiService } from './iscsi.service.ts'
 
-const tags = ['hosts']
 const TargetParams = z.strictObject({ id: Id, targetId: Id })
-const by = (request: { principal?: { name: string } | undefined }) => ({ name: request.principal?.name ?? 'unknown' })
 
 /** `/hosts/{id}/iscsi`: disks of storage systems that a host is connected to. */
 export const iscsiRoutes =
   (service: IscsiService): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/iscsi',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostIscsi',
-          tags,
-          summary: 'Get the iSCSI targets of a host',
-          params: IdParams,
-          response: { 200: HostIscsi },
-        },
-      },
-      async request => await service.get(request.params.id),
-    )
+    const { route, task } = operationsOf(api, 'hosts')
 
-    api.post(
-      '/hosts/:id/iscsi/actions/discover',
-      {
-        config: { permission: 'settings:write', audit: 'host.discover-iscsi', idempotent: false },
-        schema: {
-          operationId: 'discoverHostIscsiTargets',
-          tags,
-          summary: 'List the targets that a storage system offers a host',
-          params: IdParams,
-          body: DiscoverTargets,
-          response: { 200: FoundTargets },
-        },
-      },
-      async request => await service.discover(request.params.id, request.body),
-    )
+    route('GET /hosts/:id/iscsi', {
+      operationId: 'getHostIscsi',
+      summary: 'Get the iSCSI targets of a host',
+      response: HostIscsi,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id }) => service.get(id),
+    })
 
-    api.post(
-      '/hosts/:id/iscsi/actions/rescan',
-      {
-        config: { permission: 'settings:write', audit: 'host.rescan-iscsi' },
-        schema: {
-          operationId: 'rescanHostIscsi',
-          tags,
-          summary: 'Rescan the iSCSI targets of a host for new disks and sizes',
-          params: IdParams,
-          response: { 200: HostIscsi },
-        },
-      },
-      async request => await service.rescan(request.params.id),
-    )
+    route('POST /hosts/:id/iscsi/actions/discover', {
+      operationId: 'discoverHostIscsiTargets',
+      summary: 'List the targets that a storage system offers a host',
+      body: DiscoverTargets,
+      response: FoundTargets,
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.discover-iscsi',
+      idempotent: false,
+      run: ({ id, body }) => service.discover(id, body),
+    })
 
-    api.post(
-      '/hosts/:id/iscsi/targets',
-      {
-        config: { permission: 'settings:write', audit: 'host.connect-iscsi' },
-        schema: {
-          operationId: 'addHostIscsiTarget',
-          tags,
-          summary: 'Connect a host to an iSCSI target, or add a path to it',
-          params: IdParams,
-          body: ConnectTarget,
-          response: { 202: TaskAccepted },
-        },
-      },
-      async (request, reply) => {
-        const { id, task } = await service.connect(request.params.id, request.body, by(request))
-        return accepted(reply, task, id)
-      },
-    )
+    route('POST /hosts/:id/iscsi/actions/rescan', {
+      operationId: 'rescanHostIscsi',
+      summary: 'Rescan the iSCSI targets of a host for new disks and sizes',
+      response: HostIscsi,
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.rescan-iscsi',
+      run: ({ id }) => service.rescan(id),
+    })
 
-    api.get(
-      '/hosts/:id/iscsi/targets/:targetId/disconnect-check',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'checkHostIscsiTargetRemoval',
-          tags,
-          summary: 'Check whether a host can be disconnected from an iSCSI target',
-          params: TargetParams,
-          response: { 200: DisconnectCheck },
-        },
+    task('POST /hosts/:id/iscsi/targets', {
+      operationId: 'addHostIscsiTarget',
+      summary: 'Connect a host to an iSCSI target, or add a path to it',
+      body: ConnectTarget,
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.connect-iscsi',
+      run: async ({ params, body, by }) => {
+        const { id, task } = await service.connect(params.id, body, by)
+        return { task, resourceId: id }
       },
-      async ({ params }) => ({ reason: (await service.whyInUse(params.id, params.targetId)) ?? null }),
-    )
+    })
 
-    api.delete(
-      '/hosts/:id/iscsi/targets/:targetId',
-      {
-        config: { permission: 'settings:write', audit: 'host.disconnect-iscsi' },
-        schema: {
-          operationId: 'removeHostIscsiTarget',
-          tags,
-          summary: 'Disconnect a host from an iSCSI target whose disks are not in use',
-          params: TargetParams,
-          response: { 202: TaskAccepted },
-        },
-      },
-      async (request, reply) => {
-        const { id, targetId } = request.params
-        return accepted(reply, await service.disconnect(id, targetId, by(request)))
-      },
-    )
+    route('GET /hosts/:id/iscsi/targets/:targetId/disconnect-check', {
+      operationId: 'checkHostIscsiTargetRemoval',
+      summary: 'Check whether a host can be disconnected from an iSCSI target',
+      params: TargetParams,
+      response: DisconnectCheck,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ id, targetId }) => ({ reason: (await service.whyInUse(id, targetId)) ?? null }),
+    })
+
+    task('DELETE /hosts/:id/iscsi/targets/:targetId', {
+      operationId: 'removeHostIscsiTarget',
+      summary: 'Disconnect a host from an iSCSI target whose disks are not in use',
+      params: TargetParams,
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.disconnect-iscsi',
+      run: ({ id, targetId, by }) => service.disconnect(id, targetId, by),
+    })
   }

@@ -9,11 +9,12 @@ export const keyboardRoutes =
   api => {
     addHostSettingsRoutes(api, service, {
       path: '/hosts/:id/keyboard',
-      tags: ['hosts'],
+      tag: 'hosts',
       response: HostKeyboard,
       body: KeyboardConfig,
       get: { operationId: 'getHostKeyboard', summary: "Get the keyboard layout of a host's console" },
       put: { operationId: 'setHostKeyboard', summary: "Set the keyboard layout of a host's console" },
+      sites: 'open',
       audit: 'host.set-keyboard',
     })
   }

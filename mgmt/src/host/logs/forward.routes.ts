@@ -9,7 +9,7 @@ export const forwardRoutes =
   api => {
     addHostSettingsRoutes(api, service, {
       path: '/hosts/:id/log-forwarding',
-      tags: ['logs'],
+      tag: 'logs',
       response: Forward,
       body: ForwardConfig,
       get: { operationId: 'getLogForwarding', summary: 'Get the log forwarding of a host' },
@@ -18,6 +18,7 @@ export const forwardRoutes =
         operationId: 'setLogForwarding',
         summary: 'Forward the journal of a host to a syslog server',
       },
+      sites: 'open',
       audit: 'host.forward-logs',
     })
   }

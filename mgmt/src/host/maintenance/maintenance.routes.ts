@@ -1,7 +1,6 @@
 import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { FORCE } from '../guest-shutdown/guest-shutdown.schema.ts'
 import { HostMaintenancePreview } from './maintenance.schema.ts'
 import type { MaintenanceService } from './maintenance.service.ts'
@@ -39,67 +38,49 @@ const ExitQuery = z.object({
 export const maintenanceRoutes =
   (service: MaintenanceService): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/maintenance',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'previewHostMaintenance',
-          tags: ['hosts'],
-          summary: 'Preview which VMs can be migrated for maintenance mode, or list those shut down for it',
-          params: IdParams,
-          querystring: PreviewQuery,
-          response: { 200: HostMaintenancePreview },
-        },
-      },
-      async request => await service.preview(request.params.id, { copyDisks: request.query.copyDisks === 'true' }),
-    )
+    const { route, task } = operationsOf(api, 'hosts')
 
-    api.post(
-      '/hosts/:id/actions/enter-maintenance',
-      {
-        config: { permission: 'hosts:power', audit: 'host.enter-maintenance' },
-        schema: {
-          operationId: 'enterHostMaintenance',
-          tags: ['hosts'],
-          summary:
-            'Enter maintenance mode: migrate or shut down the VMs of a host, and prevent creating or starting VMs ' +
-            'there',
-          params: IdParams,
-          querystring: EnterQuery,
-          response: { 202: TaskAccepted },
-        },
-      },
-      async (request, reply) => {
-        const requestor = { name: request.principal?.name ?? 'unknown' }
-        const { moveVms, copyDisks, maxShutdowns, force } = request.query
+    route('GET /hosts/:id/maintenance', {
+      operationId: 'previewHostMaintenance',
+      summary: 'Preview which VMs can be migrated for maintenance mode, or list those shut down for it',
+      query: PreviewQuery,
+      response: HostMaintenancePreview,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id, query }) => service.preview(id, { copyDisks: query.copyDisks === 'true' }),
+    })
+
+    task('POST /hosts/:id/actions/enter-maintenance', {
+      operationId: 'enterHostMaintenance',
+      summary:
+        'Enter maintenance mode: migrate or shut down the VMs of a host, and prevent creating or starting VMs ' +
+        'there',
+      query: EnterQuery,
+      permission: 'hosts:power',
+      sites: 'open',
+      audit: 'host.enter-maintenance',
+      run: async ({ id, query, by }) => {
+        const { moveVms, copyDisks, maxShutdowns, force } = query
         const options = {
           moveVms: moveVms === 'true',
           copyDisks: copyDisks === 'true',
           maxShutdowns,
           force: force === 'true',
         }
-        return accepted(reply, await service.enter(request.params.id, requestor, options))
+        return await service.enter(id, by, options)
       },
-    )
+    })
 
-    api.post(
-      '/hosts/:id/actions/exit-maintenance',
-      {
-        config: { permission: 'hosts:power', audit: 'host.exit-maintenance' },
-        schema: {
-          operationId: 'exitHostMaintenance',
-          tags: ['hosts'],
-          summary: 'Exit maintenance mode, and start the VMs that were shut down for it',
-          params: IdParams,
-          querystring: ExitQuery,
-          response: { 202: TaskAccepted },
-        },
+    task('POST /hosts/:id/actions/exit-maintenance', {
+      operationId: 'exitHostMaintenance',
+      summary: 'Exit maintenance mode, and start the VMs that were shut down for it',
+      query: ExitQuery,
+      permission: 'hosts:power',
+      sites: 'open',
+      audit: 'host.exit-maintenance',
+      run: async ({ id, query, by }) => {
+        const options = { returnVms: query.returnVms === 'true' }
+        return await service.exit(id, by, options)
       },
-      async (request, reply) => {
-        const requestor = { name: request.principal?.name ?? 'unknown' }
-        const options = { returnVms: request.query.returnVms === 'true' }
-        return accepted(reply, await service.exit(request.params.id, requestor, options))
-      },
-    )
+    })
   }

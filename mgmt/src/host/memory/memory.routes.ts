@@ -9,7 +9,7 @@ export const memoryRoutes =
   api =>
     addSettingsRoutes(api, service, {
       path: '/settings/memory',
-      tags: ['settings'],
+      tag: 'settings',
       permission: 'hosts:read',
       response: MemorySettings,
       body: MemorySettingsUpdate,
@@ -19,5 +19,6 @@ export const memoryRoutes =
         summary: 'Change the memory limit, or the use of KSM and ballooning',
         description: 'Settings that the request omits are kept. A lower limit stops no VM.',
       },
+      sites: 'open',
       audit: 'settings.memory',
     })

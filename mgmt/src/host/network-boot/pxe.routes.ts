@@ -1,6 +1,6 @@
-import { z } from 'zod'
-import { IdParams, ListQuery } from '../../core/api/common.schema.ts'
+import { ListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import { addHostSettingsRoutes } from '../../core/api/settings.routes.ts'
 import {
@@ -13,15 +13,15 @@ import {
 } from './pxe.schema.ts'
 import type { PxeService } from './pxe.service.ts'
 
-const tags = ['network-boot']
-
 /** `/hosts/{id}/network-boot`: installs other machines over the network. */
 export const pxeRoutes =
   (service: PxeService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'network-boot')
+
     addHostSettingsRoutes(api, service, {
       path: '/hosts/:id/network-boot',
-      tags,
+      tag: 'network-boot',
       response: NetworkBoot,
       body: PxeConfig,
       get: { operationId: 'getNetworkBoot', summary: 'Get the network boot service of a host' },
@@ -29,56 +29,38 @@ export const pxeRoutes =
         operationId: 'setNetworkBoot',
         summary: 'Start or stop serving network boot (DHCP, TFTP and HTTP) on the uplink of a host',
       },
+      sites: 'read-only',
       audit: 'host.set-network-boot',
     })
 
-    api.get(
-      '/hosts/:id/network-boot/machines',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'listNetworkBootMachines',
-          tags,
-          summary: 'List machines that booted from this host, or have an answer file assigned',
-          params: IdParams,
-          querystring: ListQuery,
-          response: { 200: MachineList },
-        },
-      },
-      async request => paginate(await service.machines(request.params.id), request.query, ({ mac }) => mac),
-    )
+    route('GET /hosts/:id/network-boot/machines', {
+      operationId: 'listNetworkBootMachines',
+      summary: 'List machines that booted from this host, or have an answer file assigned',
+      query: ListQuery,
+      response: MachineList,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ id, query }) => paginate(await service.machines(id), query, ({ mac }) => mac),
+    })
 
-    api.post(
-      '/hosts/:id/network-boot/actions/assign',
-      {
-        config: { permission: 'settings:write', audit: 'network-boot.assign' },
-        schema: {
-          operationId: 'assignAnswerFile',
-          tags,
-          summary: 'Assign an answer file to machines: each is installed with it when it boots from the network',
-          params: IdParams,
-          body: AnswerFileAssignment,
-          response: { 200: AssignedMachines },
-        },
-      },
-      async request => ({ items: await service.assign(request.params.id, request.body) }),
-    )
+    route('POST /hosts/:id/network-boot/actions/assign', {
+      operationId: 'assignAnswerFile',
+      summary: 'Assign an answer file to machines: each is installed with it when it boots from the network',
+      body: AnswerFileAssignment,
+      response: AssignedMachines,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'network-boot.assign',
+      run: async ({ id, body }) => ({ items: await service.assign(id, body) }),
+    })
 
-    api.delete(
-      '/hosts/:id/network-boot/machines/:mac',
-      {
-        config: { permission: 'settings:write', audit: 'network-boot.forget' },
-        schema: {
-          operationId: 'deleteNetworkBootMachine',
-          tags,
-          summary: 'Remove a machine, and delete its answer file',
-          params: MachineParams,
-          response: { 204: z.null() },
-        },
-      },
-      async (request, reply) => {
-        await service.forget(request.params.id, request.params.mac)
-        return reply.code(204).send(null)
-      },
-    )
+    route('DELETE /hosts/:id/network-boot/machines/:mac', {
+      operationId: 'deleteNetworkBootMachine',
+      summary: 'Remove a machine, and delete its answer file',
+      params: MachineParams,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'network-boot.forget',
+      run: ({ id, mac }) => service.forget(id, mac),
+    })
   }

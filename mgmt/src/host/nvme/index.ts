@@ -25,6 +25,7 @@ export function nvmeFeature({ core, sim }: FeatureContext, ports: Ports): Featur
     item: NvmeSubsystem,
     create: NvmeSubsystemCreate,
     update: NvmeSubsystemUpdate,
+    sites: 'open',
     view: service.view,
     limit: { max: 64, advice: 'Add namespaces to an existing subsystem instead.' },
     async check({ id, config }, before) {

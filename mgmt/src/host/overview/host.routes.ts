@@ -1,7 +1,6 @@
-import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, Metrics, MetricsQuery, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
+import { Metrics, MetricsQuery, NamedListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginate } from '../../core/api/page.ts'
 import type { ChangePort } from '../changes/change.port.ts'
@@ -18,110 +17,76 @@ const ACTION_TEXT: Record<HostAction, string> = {
 /** `/hosts`: the hosts with their load and power actions. */
 export function hostRoutes(service: HostService, ports: { readonly changes: ChangePort }): Routes {
   return api => {
-    api.get(
-      '/hosts',
-      {
-        schema: {
-          operationId: 'listHosts',
-          tags: ['hosts'],
-          summary: 'List hosts',
-          querystring: NamedListQuery,
-          response: { 200: HostList },
-        },
-        config: { permission: 'hosts:read' },
-      },
-      async request => {
-        const all = [...service.list(), ...(await fromOtherHosts<Host>(request, 'hosts'))]
-        return paginate(all, request.query, host => host.name)
-      },
-    )
+    const { route, task } = operationsOf(api, 'hosts')
 
-    api.get(
-      '/hosts/:id',
-      {
-        schema: {
-          operationId: 'getHost',
-          tags: ['hosts'],
-          summary: 'Get a host',
-          params: IdParams,
-          response: { 200: Host },
-        },
-        config: { permission: 'hosts:read' },
+    route('GET /hosts', {
+      operationId: 'listHosts',
+      summary: 'List hosts',
+      query: NamedListQuery,
+      response: HostList,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ query, request }) => {
+        const all = [...service.list(), ...(await fromOtherHosts<Host>(request, 'hosts'))]
+        return paginate(all, query, host => host.name)
       },
-      async (request, reply) => {
-        const { host, revision } = service.get(request.params.id)
-        reply.header('etag', etagOf(revision))
+    })
+
+    route('GET /hosts/:id', {
+      operationId: 'getHost',
+      summary: 'Get a host',
+      response: Host,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id, etag }) => {
+        const { host, revision } = service.get(id)
+        etag(revision)
         return host
       },
-    )
+    })
 
-    api.patch(
-      '/hosts/:id',
-      {
-        schema: {
-          operationId: 'updateHost',
-          tags: ['hosts'],
-          summary: 'Rename a host; the old name is restored automatically unless the change is confirmed',
-          params: IdParams,
-          body: HostRename,
-          response: { 202: Change },
-        },
-        config: { permission: 'settings:write', audit: 'host.rename' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        requireIfMatch(request, service.get(id).revision)
-        const change = await renameHost(service, ports.changes, id, request.body, {
-          name: request.principal?.name ?? 'unknown',
-        })
+    route('PATCH /hosts/:id', {
+      operationId: 'updateHost',
+      summary: 'Rename a host; the old name is restored automatically unless the change is confirmed',
+      body: HostRename,
+      response: { 202: Change },
+      ifMatch: 'required',
+      sets: ['Location'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.rename',
+      run: async ({ id, body, by, ifMatch, reply }) => {
+        ifMatch(service.get(id).revision)
+        const change = await renameHost(service, ports.changes, id, body, by)
         reply.code(202)
         reply.header('location', `/api/v1/changes/${change.id}`)
         return change
       },
-    )
+    })
 
-    api.get(
-      '/hosts/:id/metrics',
-      {
-        schema: {
-          operationId: 'getHostMetrics',
-          tags: ['hosts'],
-          summary: 'Get the metrics of a host',
-          params: IdParams,
-          querystring: MetricsQuery,
-          response: { 200: Metrics },
-        },
-        config: { permission: 'hosts:read' },
-      },
-      async request => service.metrics(request.params.id, request.query.seconds, request.query.end),
-    )
+    route('GET /hosts/:id/metrics', {
+      operationId: 'getHostMetrics',
+      summary: 'Get the metrics of a host',
+      query: MetricsQuery,
+      response: Metrics,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id, query }) => service.metrics(id, query.seconds, query.end),
+    })
 
     for (const action of HostAction.options) {
-      api.post(
-        `/hosts/:id/actions/${action}`,
-        {
-          schema: {
-            tags: ['hosts'],
-            operationId: action === 'reboot' ? 'rebootHost' : 'powerOffHost',
-            summary: ACTION_TEXT[action],
-            params: IdParams,
-            body: HostActionRequest,
-            response: { 202: TaskAccepted },
-          },
-          config: { permission: 'hosts:power', audit: `host.${action}` },
+      task(`POST /hosts/:id/actions/${action}`, {
+        operationId: action === 'reboot' ? 'rebootHost' : 'powerOffHost',
+        summary: ACTION_TEXT[action],
+        body: HostActionRequest,
+        permission: 'hosts:power',
+        sites: 'open',
+        audit: `host.${action}`,
+        run: async ({ id, body, by }) => {
+          return await service.act(id, action, body.confirmName, by, body.force)
         },
-        async (request, reply) => {
-          const requestor = { name: request.principal?.name ?? 'unknown' }
-          const task = await service.act(
-            request.params.id,
-            action,
-            request.body.confirmName,
-            requestor,
-            request.body.force,
-          )
-          return accepted(reply, task)
-        },
-      )
+      })
     }
   }
 }

@@ -1,5 +1,5 @@
-import { IdParams } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import {
   BindTpm,
   ConfirmRecoveryKey,
@@ -10,91 +10,69 @@ import {
 } from './security.schema.ts'
 import type { SecurityService } from './security.service.ts'
 
-const tags = ['hosts']
-
 /** `/hosts/{id}/security`: Secure Boot, TPM, and the encryption with its keys. */
 export const securityRoutes =
   (service: SecurityService): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/security',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostSecurity',
-          tags,
-          summary: 'Get Secure Boot, TPM and encryption of a host',
-          params: IdParams,
-          response: { 200: HostSecurity },
-        },
-      },
-      async request => await service.get(request.params.id),
-    )
+    const { route } = operationsOf(api, 'hosts')
 
-    api.post(
-      '/hosts/:id/security/actions/bind-tpm',
-      {
-        config: { permission: 'settings:write', audit: 'host.bind-tpm', idempotent: false },
-        schema: {
-          operationId: 'bindHostTpm',
-          tags,
-          summary: 'Bind the encryption of a host to its TPM',
-          params: IdParams,
-          body: BindTpm,
-          response: { 200: HostSecurity },
-        },
-      },
-      async request => await service.bindTpm(request.params.id, request.body.secret),
-    )
+    route('GET /hosts/:id/security', {
+      operationId: 'getHostSecurity',
+      summary: 'Get Secure Boot, TPM and encryption of a host',
+      response: HostSecurity,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id }) => service.get(id),
+    })
 
-    api.post(
-      '/hosts/:id/security/actions/renew-recovery-key',
-      {
-        config: { permission: 'settings:write', audit: 'host.renew-recovery-key', idempotent: false },
-        schema: {
-          operationId: 'renewRecoveryKey',
-          tags,
-          summary: 'Create a new recovery key; the previous one stays valid until the new one is confirmed',
-          params: IdParams,
-          body: RenewRecoveryKey,
-          response: { 200: RecoveryKey },
-        },
-      },
-      async (request, reply) => {
+    route('POST /hosts/:id/security/actions/bind-tpm', {
+      operationId: 'bindHostTpm',
+      summary: 'Bind the encryption of a host to its TPM',
+      body: BindTpm,
+      response: HostSecurity,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'host.bind-tpm',
+      idempotent: false,
+      run: ({ id, body }) => service.bindTpm(id, body.secret),
+    })
+
+    route('POST /hosts/:id/security/actions/renew-recovery-key', {
+      operationId: 'renewRecoveryKey',
+      summary: 'Create a new recovery key; the previous one stays valid until the new one is confirmed',
+      body: RenewRecoveryKey,
+      response: RecoveryKey,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'host.renew-recovery-key',
+      idempotent: false,
+      run: async ({ id, body, reply }) => {
         reply.header('cache-control', 'no-store')
-        return await service.renewRecoveryKey(request.params.id, request.body.secret)
+        return await service.renewRecoveryKey(id, body.secret)
       },
-    )
+    })
 
-    api.post(
-      '/hosts/:id/security/actions/confirm-recovery-key',
-      {
-        config: { permission: 'settings:write', audit: 'host.confirm-recovery-key', idempotent: false },
-        schema: {
-          operationId: 'confirmRecoveryKey',
-          tags,
-          summary: 'Confirm that a recovery key was written down; removes all others',
-          params: IdParams,
-          body: ConfirmRecoveryKey,
-          response: { 200: HostSecurity },
-        },
-      },
-      async request => await service.confirmRecoveryKey(request.params.id, request.body.recoveryKey),
-    )
+    route('POST /hosts/:id/security/actions/confirm-recovery-key', {
+      operationId: 'confirmRecoveryKey',
+      summary: 'Confirm that a recovery key was written down; removes all others',
+      body: ConfirmRecoveryKey,
+      response: HostSecurity,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'host.confirm-recovery-key',
+      idempotent: false,
+      run: ({ id, body }) => service.confirmRecoveryKey(id, body.recoveryKey),
+    })
 
-    api.post(
-      '/hosts/:id/security/actions/enrol-keys',
-      {
-        config: { permission: 'settings:write', audit: 'host.enrol-keys', idempotent: false },
-        schema: {
-          operationId: 'enrollSecureBootKeys',
-          tags,
-          summary: 'Enroll the keys of this system in the firmware, for Secure Boot',
-          params: IdParams,
-          body: EnrolKeys,
-          response: { 200: HostSecurity },
-        },
-      },
-      async request => await service.enrolKeys(request.params.id, request.body.confirmName),
-    )
+    route('POST /hosts/:id/security/actions/enrol-keys', {
+      operationId: 'enrollSecureBootKeys',
+      summary: 'Enroll the keys of this system in the firmware, for Secure Boot',
+      body: EnrolKeys,
+      response: HostSecurity,
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'host.enrol-keys',
+      idempotent: false,
+      run: ({ id, body }) => service.enrolKeys(id, body.confirmName),
+    })
   }

@@ -1,5 +1,5 @@
-import { IdParams } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { HealthReport } from '../health/health.schema.ts'
 import type { HostPort } from '../overview/host.port.ts'
 import { requireHost } from '../overview/host.rules.ts'
@@ -8,21 +8,17 @@ import { requireHost } from '../overview/host.rules.ts'
 export const hostHealthRoutes =
   (hosts: HostPort, report: () => Promise<HealthReport>): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/health',
-      {
-        config: { permission: 'logs:read' },
-        schema: {
-          operationId: 'getHostHealth',
-          tags: ['support'],
-          summary: 'Get the health checks and the background work of a host',
-          params: IdParams,
-          response: { 200: HealthReport },
-        },
-      },
-      async ({ params }) => {
-        requireHost(hosts, params.id)
+    const { route } = operationsOf(api, 'support')
+
+    route('GET /hosts/:id/health', {
+      operationId: 'getHostHealth',
+      summary: 'Get the health checks and the background work of a host',
+      response: HealthReport,
+      permission: 'logs:read',
+      sites: 'open',
+      run: async ({ id }) => {
+        requireHost(hosts, id)
         return await report()
       },
-    )
+    })
   }

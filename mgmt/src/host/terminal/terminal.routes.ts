@@ -5,12 +5,12 @@ import type { AccountsPort } from '../../auth/accounts.port.ts'
 import { IdParams } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { outcomeOf } from '../../core/http/audit-hook.ts'
 import { closeWithError, pump } from '../../core/http/pump.ts'
 import { HostTerminal, TerminalMessage } from './terminal.schema.ts'
 import type { TerminalService } from './terminal.service.ts'
 
-const tags = ['hosts']
 const FIRST_MESSAGE_MS = 30_000
 
 /** The parser's own error would quote the password. */
@@ -71,36 +71,26 @@ export function terminalRoutes(service: TerminalService, accounts: () => Account
   }
 
   return api => {
-    api.get(
-      '/hosts/:id/terminal',
-      {
-        schema: {
-          operationId: 'getHostTerminal',
-          tags,
-          summary: 'Get whether the terminal of a host is enabled',
-          params: IdParams,
-          response: { 200: HostTerminal },
-        },
-        config: { permission: 'settings:read' },
-      },
-      request => ({ enabled: service.isEnabled(request.params.id) }),
-    )
+    const { route, socket } = operationsOf(api, 'hosts')
 
-    api.get(
-      '/hosts/:id/terminal/shell',
-      {
-        websocket: true,
-        schema: {
-          operationId: 'openHostTerminal',
-          tags,
-          summary: 'Root shell of a host over a WebSocket, for the session of an administrator',
-          description:
-            'Binary frames carry input and output. A text frame sets the size, as in `{"columns":80,"rows":24}`; the first one also has the `password` of the user.',
-          params: IdParams,
-        },
-        config: { permission: 'settings:write', audit: 'host.terminal.connect' },
-      },
-      (socket: WebSocket, request: FastifyRequest) => void connect(socket, request),
-    )
+    route('GET /hosts/:id/terminal', {
+      operationId: 'getHostTerminal',
+      summary: 'Get whether the terminal of a host is enabled',
+      response: HostTerminal,
+      permission: 'settings:read',
+      sites: 'closed',
+      run: ({ id }) => ({ enabled: service.isEnabled(id) }),
+    })
+
+    socket('GET /hosts/:id/terminal/shell', {
+      operationId: 'openHostTerminal',
+      summary: 'Root shell of a host over a WebSocket, for the session of an administrator',
+      description:
+        'Binary frames carry input and output. A text frame sets the size, as in `{"columns":80,"rows":24}`; the first one also has the `password` of the user.',
+      permission: 'settings:write',
+      sites: 'closed',
+      audit: 'host.terminal.connect',
+      run: (socket: WebSocket, request: FastifyRequest) => void connect(socket, request),
+    })
   }
 }

@@ -1,7 +1,6 @@
 import { pino } from 'pino'
 import { afterEach, expect, it, vi } from 'vitest'
 import { visitorOf } from '../../sites/proxy/access.rules.ts'
-import { CLOSED_TO_SITES } from '../../sites/proxy/declared.rules.ts'
 import { openSimulatedShell } from './terminal.driver.sim.ts'
 import { createTerminalService } from './terminal.service.ts'
 
@@ -19,7 +18,6 @@ it('refuses the administrators of another site, and users who only have grants',
   const visitor = visitorOf({ id: 'hq', name: 'hq' }, 'admin', 'administrator')
   for (const caller of [visitor, { id: 'ada', name: 'ada', role: 'none', via: 'session' } as const])
     expect(() => enabled().admit('alpha', caller)).toThrow('Only administrators')
-  expect(CLOSED_TO_SITES).toContain('openHostTerminal')
 })
 
 it('closes idle terminals, which makes way for others', async () => {

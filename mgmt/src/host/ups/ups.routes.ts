@@ -9,11 +9,12 @@ export const upsRoutes =
   api => {
     addHostSettingsRoutes(api, service, {
       path: '/hosts/:id/ups',
-      tags: ['hosts'],
+      tag: 'hosts',
       response: HostUps,
       body: UpsUpdate,
       get: { operationId: 'getHostUps', summary: 'Get the UPS settings of a host, and the status of each UPS' },
       put: { operationId: 'setHostUps', summary: 'Set the UPS of a host, and when its VMs shut down' },
+      sites: 'open',
       audit: 'host.set-ups',
     })
   }

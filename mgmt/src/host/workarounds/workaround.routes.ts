@@ -1,6 +1,6 @@
 import { IdParams } from '../../core/api/common.schema.ts'
-import { requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { addHostSettingsGet, addHostSettingsRoutes } from '../../core/api/settings.routes.ts'
 import { Change } from '../changes/change.schema.ts'
 import { CONFIRM_MINUTES } from './kernel.rules.ts'
@@ -9,16 +9,15 @@ import type { KernelService } from './kernel.service.ts'
 import { InterfaceTuning, TuningUpdate } from './tuning.schema.ts'
 import type { TuningService } from './tuning.service.ts'
 
-const tags = ['hosts']
-
 export const kernelRoutes =
   (service: KernelService): Routes =>
   api =>
     addHostSettingsRoutes(api, service, {
       path: '/hosts/:id/kernel',
-      tags,
+      tag: 'hosts',
       response: KernelSettings,
       body: KernelUpdate,
+      sites: 'open',
       audit: 'host.change-kernel',
       get: {
         operationId: 'getHostKernel',
@@ -34,10 +33,12 @@ export const kernelRoutes =
 export const tuningRoutes =
   (service: TuningService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'hosts')
+
     const path = '/hosts/:id/interface-tuning'
     addHostSettingsGet(api, service, {
       path,
-      tags,
+      tag: 'hosts',
       response: InterfaceTuning,
       get: {
         operationId: 'getHostInterfaceTuning',
@@ -45,26 +46,23 @@ export const tuningRoutes =
       },
     })
 
-    api.put(
-      path,
-      {
-        schema: {
-          operationId: 'setHostInterfaceTuning',
-          tags,
-          summary: 'Change offloads, ring sizes and EEE; they revert automatically unless the change is confirmed',
-          params: IdParams,
-          body: TuningUpdate,
-          response: { 202: Change },
-        },
-        config: { permission: 'settings:write', audit: 'host.tune-interfaces' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        requireIfMatch(request, (await service.get(id)).revision)
-        const change = await service.change(id, request.body, { name: request.principal?.name ?? 'unknown' })
+    route(`PUT ${path}`, {
+      operationId: 'setHostInterfaceTuning',
+      summary: 'Change offloads, ring sizes and EEE; they revert automatically unless the change is confirmed',
+      params: IdParams,
+      body: TuningUpdate,
+      response: { 202: Change },
+      ifMatch: 'required',
+      sets: ['Location'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.tune-interfaces',
+      run: async ({ id, body, by, ifMatch, reply }) => {
+        ifMatch((await service.get(id)).revision)
+        const change = await service.change(id, body, by)
         reply.code(202)
         reply.header('location', `/api/v1/changes/${change.id}`)
         return change
       },
-    )
+    })
   }

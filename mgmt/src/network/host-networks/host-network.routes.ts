@@ -1,6 +1,5 @@
-import { IdParams } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { Change } from '../../host/changes/change.schema.ts'
 import {
   HostNetworkOverview,
@@ -12,95 +11,74 @@ import {
 } from './host-network.schema.ts'
 import type { HostNetworkService } from './host-network.service.ts'
 
-const tags = ['networks']
 const path = '/cluster/host-networks'
 
 /** `/cluster/host-networks`: the uplinks and host networks of all hosts, or of a standalone one. */
 export const hostNetworkRoutes =
   (service: HostNetworkService): Routes =>
   api => {
-    api.get(
-      path,
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostNetworks',
-          tags,
-          summary: 'Get the uplinks and host networks, with their state on each host',
-          response: { 200: HostNetworkOverview },
-        },
-      },
-      async (_request, reply) => {
+    const { route } = operationsOf(api, 'networks')
+
+    route(`GET ${path}`, {
+      operationId: 'getHostNetworks',
+      summary: 'Get the uplinks and host networks, with their state on each host',
+      response: HostNetworkOverview,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ etag }) => {
         const { overview, revision } = await service.get()
-        reply.header('etag', etagOf(revision))
+        etag(revision)
         return overview
       },
-    )
+    })
 
-    api.put(
-      path,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.change-host-networks' },
-        schema: {
-          operationId: 'setHostNetworks',
-          tags,
-          summary: 'Replace the uplinks and host networks; they revert automatically unless the change is confirmed',
-          body: HostNetworkUpdate,
-          response: { 202: Change },
-        },
-      },
-      async (request, reply) => {
-        const requestor = { name: request.principal?.name ?? 'unknown' }
-        const change = await service.change(request.body, revision => requireIfMatch(request, revision), requestor)
+    route(`PUT ${path}`, {
+      operationId: 'setHostNetworks',
+      summary: 'Replace the uplinks and host networks; they revert automatically unless the change is confirmed',
+      body: HostNetworkUpdate,
+      response: { 202: Change },
+      ifMatch: 'required',
+      sets: ['Location'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.change-host-networks',
+      run: async ({ body, by, ifMatch, reply }) => {
+        const change = await service.change(body, revision => ifMatch(revision), by)
         reply.code(202)
         reply.header('location', `/api/v1/changes/${change.id}`)
         return change
       },
-    )
+    })
 
-    api.post(
-      `${path}/actions/test`,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.test-host-networks' },
-        schema: {
-          operationId: 'testHostNetworks',
-          tags,
-          summary: 'Send full-size packets between all hosts in each host network, and report faulty links',
-          body: HostNetworkTestRequest,
-          response: { 200: HostNetworkTest },
-        },
-      },
-      async request => await service.test(request.body.addresses),
-    )
+    route(`POST ${path}/actions/test`, {
+      operationId: 'testHostNetworks',
+      summary: 'Send full-size packets between all hosts in each host network, and report faulty links',
+      body: HostNetworkTestRequest,
+      response: HostNetworkTest,
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.test-host-networks',
+      run: ({ body }) => service.test(body.addresses),
+    })
 
-    api.get(
-      '/hosts/:id/host-networks',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostNetworkState',
-          tags,
-          summary: 'Get the network interfaces of a host, and the state of its uplinks and host networks',
-          params: IdParams,
-          response: { 200: HostNetworkState },
-        },
-      },
-      async request => await service.readState(request.params.id),
-    )
+    route('GET /hosts/:id/host-networks', {
+      operationId: 'getHostNetworkState',
+      summary: 'Get the network interfaces of a host, and the state of its uplinks and host networks',
+      response: HostNetworkState,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id }) => service.readState(id),
+    })
 
-    api.post(
-      '/hosts/:id/host-networks/actions/test',
-      {
-        config: { permission: 'settings:write', audit: 'host.test-host-networks' },
-        schema: {
-          operationId: 'testHostNetworksFromHost',
-          tags,
-          summary: 'Send full-size packets from one host to the others in each host network',
-          params: IdParams,
-          body: HostNetworkTestRequest,
-          response: { 200: HostNetworkProbes },
-        },
-      },
-      async request => ({ probes: await service.probe(request.params.id, request.body.addresses) }),
-    )
+    route('POST /hosts/:id/host-networks/actions/test', {
+      operationId: 'testHostNetworksFromHost',
+      summary: 'Send full-size packets from one host to the others in each host network',
+      body: HostNetworkTestRequest,
+      response: HostNetworkProbes,
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'host.test-host-networks',
+      run: async ({ id, body }) => ({ probes: await service.probe(id, body.addresses) }),
+    })
   }

@@ -36,8 +36,8 @@ export function routersFeature(
     service: { ...routing, list },
     restorers: [kindRestorer(routers, { adapt: adaptRouter }), vpnRestorer(vpns)],
     routes: [
-      resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate }),
-      resourceRoutes(vpns, { item: Vpn, create: VpnCreate, update: VpnUpdate }),
+      resourceRoutes(routers, { item: Router, create: RouterCreate, update: RouterUpdate, sites: 'open' }),
+      resourceRoutes(vpns, { item: Vpn, create: VpnCreate, update: VpnUpdate, sites: 'open' }),
     ],
     background: { routers: routing },
     supportData: { routers: list, vpns: async () => await vpns.view(await vpns.list()) },

@@ -18,7 +18,21 @@ export function securityGroupsFeature(
 ): Feature<SecurityService> {
   const { checkDeletion, ...groups } = createSecurityGroupService(core)
   const service = createSecurityService(core, sim ? createSimFilter() : createOvnFilter(), networks, ports)
-  const api = { item: SecurityGroup, create: SecurityGroupCreate, update: SecurityGroupUpdate, checkDeletion }
+  const api = {
+    item: SecurityGroup,
+    create: SecurityGroupCreate,
+    update: SecurityGroupUpdate,
+    sites: 'open',
+    members: {
+      list: 'any',
+      create: 'new',
+      get: 'resource',
+      update: 'resource',
+      delete: 'resource',
+      shows: 'security-groups',
+    },
+    checkDeletion,
+  } as const
   return {
     service,
     restorers: [securityGroupRestorer(groups)],

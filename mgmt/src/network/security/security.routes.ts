@@ -1,7 +1,8 @@
 import type { FastifyRequest } from 'fastify'
 import { listedFor } from '../../core/api/access.ts'
-import { IdParams, ListQuery } from '../../core/api/common.schema.ts'
+import { ListQuery } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { pagesOfOtherHosts } from '../../core/api/other-hosts.ts'
 import { paginate } from '../../core/api/page.ts'
 import { type NetworkAdapter, NetworkAdapterList, NetworkAdapterQuery } from './adapter.schema.ts'
@@ -10,7 +11,6 @@ import { type SecurityHits, SecurityHitsList, SecurityLog, type SecurityLogEntry
 import { NetworkTrace, NetworkTraceQuery } from './trace.schema.ts'
 
 const PAGE_SIZE = 1000
-const tags = ['security-groups']
 const config = { permission: 'networks:read', servedBy: 'any' } as const
 
 const fromOthers = async <T extends object>(request: FastifyRequest, path: string) =>
@@ -28,19 +28,18 @@ async function withState(request: FastifyRequest, adapters: NetworkAdapter[], qu
 /** What security groups do: the state of network adapters, hits, the log, and traces. */
 export function securityRoutes(security: SecurityService): Routes {
   return api => {
-    api.get(
-      '/network-adapters',
-      {
-        schema: {
-          operationId: 'listNetworkAdapters',
-          tags,
-          summary: 'List the network adapters of all VMs, with their security groups',
-          querystring: NetworkAdapterQuery,
-          response: { 200: NetworkAdapterList },
-        },
-        config,
-      },
-      async request => {
+    const { route } = operationsOf(api, 'security-groups')
+
+    route('GET /network-adapters', {
+      operationId: 'listNetworkAdapters',
+      summary: 'List the network adapters of all VMs, with their security groups',
+      query: NetworkAdapterQuery,
+      response: NetworkAdapterList,
+      ...config,
+      sites: 'open',
+      members: 'any',
+      shows: 'network-adapters',
+      run: async ({ request }) => {
         const { id, vmId, securityGroupId } = request.query
         const wanted = (await security.adapters())
           .filter(listedFor(request))
@@ -52,70 +51,54 @@ export function securityRoutes(security: SecurityService): Routes {
         )
         return { ...page, items: await withState(request, page.items, [query.toString()]) }
       },
-    )
+    })
 
-    api.get(
-      '/security-groups/:id/hits',
-      {
-        schema: {
-          operationId: 'listSecurityGroupHits',
-          tags,
-          summary: 'Count the packets that each rule has matched on each host',
-          params: IdParams,
-          response: { 200: SecurityHitsList },
-        },
-        config,
-      },
-      async request => {
-        const { id } = request.params
+    route('GET /security-groups/:id/hits', {
+      operationId: 'listSecurityGroupHits',
+      summary: 'Count the packets that each rule has matched on each host',
+      response: SecurityHitsList,
+      ...config,
+      sites: 'open',
+      members: 'resource',
+      run: async ({ id, request }) => {
         const all = await Promise.all([
           security.hits(id),
           fromOthers<SecurityHits>(request, `security-groups/${id}/hits`),
         ])
         return { items: all.flat(), total: all.flat().length }
       },
-    )
+    })
 
-    api.get(
-      '/security-groups/:id/log',
-      {
-        schema: {
-          operationId: 'getSecurityGroupLog',
-          tags,
-          summary: 'List the newest logged packets',
-          params: IdParams,
-          querystring: ListQuery.pick({ limit: true }),
-          response: { 200: SecurityLog },
-        },
-        config,
-      },
-      async request => {
-        const [{ id }, { limit }] = [request.params, request.query]
+    route('GET /security-groups/:id/log', {
+      operationId: 'getSecurityGroupLog',
+      summary: 'List the newest logged packets',
+      query: ListQuery.pick({ limit: true }),
+      response: SecurityLog,
+      ...config,
+      sites: 'open',
+      members: 'resource',
+      run: async ({ params, query, request }) => {
+        const [{ id }, { limit }] = [params, query]
         const others = fromOthers<SecurityLogEntry>(request, `security-groups/${id}/log?limit=${limit}`)
         const all = (await Promise.all([security.log(id, limit), others])).flat()
         const items = all.sort((a, b) => b.at.localeCompare(a.at)).slice(0, limit)
         return { items, total: items.length }
       },
-    )
+    })
 
-    api.get(
-      '/network-trace',
-      {
-        schema: {
-          operationId: 'traceConnection',
-          tags,
-          summary: 'Explain whether one end can open a connection to another',
-          querystring: NetworkTraceQuery,
-          response: { 200: NetworkTrace },
-        },
-        config,
-      },
-      request =>
-        security.trace(request.query, (all, ids) => {
+    route('GET /network-trace', {
+      operationId: 'traceConnection',
+      summary: 'Explain whether one end can open a connection to another',
+      query: NetworkTraceQuery,
+      response: NetworkTrace,
+      ...config,
+      sites: 'open',
+      run: ({ query, request }) =>
+        security.trace(query, (all, ids) => {
           // One request is cheaper than one for each backend of a load balancer.
           const isOnePage = ids.length > 2 && all.length <= PAGE_SIZE
           return withState(request, all, isOnePage ? [`limit=${PAGE_SIZE}`] : ids.map(id => `id=${id}`))
         }),
-    )
+    })
   }
 }

@@ -1,24 +1,20 @@
 import { once } from 'node:events'
 import { Agent, request } from 'node:https'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import document from '../../../openapi.json' with { type: 'json' }
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { may, type Permission, type Role } from '../../core/api/permissions.ts'
 import { newId } from '../../core/lib/id.ts'
+import { declaredOperations } from '../../testing/route-table.ts'
 import { pairSites, type TestSite, testSite } from '../../testing/sites.ts'
-import { OPEN_TO_SITES } from './declared.rules.ts'
 
 const LONG = { timeout: 300_000 }
-type Described = { operationId: string; 'x-permission': string }
-const OPERATIONS = Object.entries<Record<string, Described>>(document.paths)
-  .filter(([path]) => path.startsWith('/api/v1'))
-  .flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, { operationId, 'x-permission': permission }]) => ({
-      method: method.toUpperCase(),
-      path: path.slice('/api/v1'.length),
-      isOpen: OPEN_TO_SITES.has(operationId),
-      permission: permission as Permission,
-    })),
-  )
+const OPERATIONS = (await declaredOperations())
+  .filter(({ path }) => path.startsWith('/api/v1'))
+  .map(({ method, path, sites, permission }) => ({
+    method,
+    path: path.slice('/api/v1'.length),
+    isOpen: sites === 'open',
+    permission: permission as Permission,
+  }))
 type Operation = (typeof OPERATIONS)[number]
 
 let hq: TestSite
@@ -79,10 +75,10 @@ it.each([
   },
 )
 
-it('treats HEAD like GET, and closes a route that nobody has declared', LONG, async () => {
+it('treats HEAD like GET', LONG, async () => {
   await edge.api.send('PATCH', '/sites/hq', { accepts: { role: 'administrator' } })
   const headOf = (path: string) => statusOf(hq, '/api/v1/sites/edge/api', 'administrator', { method: 'HEAD', path })
   expect([await headOf('/vms'), await headOf('/cluster/code')]).toEqual([200, 403])
-  using _undeclared = vi.spyOn(OPEN_TO_SITES, 'has').mockReturnValue(false)
-  expect(await headOf('/vms')).toBe(403)
+  // The proxy to further sites is a route without a declaration.
+  expect(await headOf(`/sites/hq/api/vms`)).toBe(403)
 })

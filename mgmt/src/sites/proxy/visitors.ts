@@ -15,7 +15,6 @@ import { grantsNoAccess, whyTooOld } from '../site.rules.ts'
 import { SiteRole } from '../site.schema.ts'
 import type { SiteStore } from '../site.store.ts'
 import { homeOf, lowerRole, visitorOf } from './access.rules.ts'
-import { OPEN_TO_SITES } from './declared.rules.ts'
 
 /** The name of a channel that carries one HTTP request. */
 export const API_CHANNEL = 'api'
@@ -47,11 +46,11 @@ export function createVisitors(core: Pick<Core, 'store'>, store: SiteStore, ownN
   const visits = new WeakMap<object, Identity & { session: Session }>()
   let server: Server | undefined
 
-  const isOpen = ({ routeOptions: { url, config, schema }, params, principal }: FastifyRequest) => {
+  const isOpen = ({ routeOptions: { url, config }, params, principal }: FastifyRequest) => {
     // The handler of unknown paths.
     if (url === undefined || config.permission === undefined) return true
     if (url.startsWith(`${API}/sites/:id`) && (params as { id: string }).id !== homeOf(principal)) return false
-    return OPEN_TO_SITES.has(schema?.operationId ?? '')
+    return config.sites === 'open'
   }
 
   return {

@@ -1,78 +1,69 @@
-import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
 import { listedFor } from '../../core/api/access.ts'
-import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { fromOtherHosts } from '../../core/api/other-hosts.ts'
 import { Export, ExportList, ExportQuery } from './export.schema.ts'
 import type { ExportService } from './export.service.ts'
 import { parseRange } from './range.rules.ts'
 
-const tags = ['exports']
 const config = { permission: 'volumes:write' } as const
 
 /** `/exports`: copies of VMs and volumes for download. */
 export function exportRoutes(exports: ExportService): Routes {
   return api => {
-    api.post(
-      '/volumes/:id/actions/export',
-      {
-        schema: {
-          operationId: 'exportVolume',
-          tags: ['volumes'],
-          summary: 'Export a volume as a qcow2 file, for download from `/exports`',
-          params: IdParams,
-          querystring: ExportQuery,
-          response: { 202: TaskAccepted },
-        },
-        config: { ...config, audit: 'volume.export' },
-      },
-      async (request, reply) => {
-        const requestor = { name: request.principal?.name ?? 'unknown' }
-        const { task, exportId } = await exports.volume(request.params.id, requestor, request.query.poolId)
-        return accepted(reply, task, exportId)
-      },
-    )
+    const { route, task } = operationsOf(api, 'exports')
 
-    api.get(
-      '/exports',
-      { schema: { operationId: 'listExports', tags, summary: 'List exports', response: { 200: ExportList } }, config },
-      async request => ({
+    task('POST /volumes/:id/actions/export', {
+      operationId: 'exportVolume',
+      tags: ['volumes'],
+      summary: 'Export a volume as a qcow2 file, for download from `/exports`',
+      query: ExportQuery,
+      ...config,
+      sites: 'open',
+      members: 'resource',
+      audit: 'volume.export',
+      run: async ({ id, query, by }) => {
+        const { task, exportId } = await exports.volume(id, by, query.poolId)
+        return { task, resourceId: exportId }
+      },
+    })
+
+    route('GET /exports', {
+      operationId: 'listExports',
+      summary: 'List exports',
+      response: ExportList,
+      ...config,
+      sites: 'open',
+      members: 'any',
+      shows: 'exports',
+      run: async ({ request }) => ({
         items: [...exports.list(), ...(await fromOtherHosts<Export>(request, 'exports'))].filter(listedFor(request)),
       }),
-    )
+    })
 
-    api.get(
-      '/exports/:id',
-      {
-        schema: {
-          operationId: 'getExport',
-          tags,
-          summary: 'Get an export',
-          params: IdParams,
-          response: { 200: Export },
-        },
-        config,
-      },
-      async request => exports.get(request.params.id),
-    )
+    route('GET /exports/:id', {
+      operationId: 'getExport',
+      summary: 'Get an export',
+      response: Export,
+      ...config,
+      sites: 'open',
+      members: 'export',
+      run: ({ id }) => exports.get(id),
+    })
 
-    api.get(
-      '/exports/:id/content',
-      {
-        // A HEAD request would read the whole file needlessly.
-        exposeHeadRoute: false,
-        schema: {
-          operationId: 'downloadExport',
-          tags,
-          summary: 'Download an export; `Range` resumes it',
-          produces: ['application/octet-stream'],
-          params: IdParams,
-        },
-        config: { ...config, audit: 'export.fetch' },
-      },
-      async (request, reply) => {
-        const { id, fileName, sizeBytes } = exports.get(request.params.id)
+    route('GET /exports/:id/content', {
+      operationId: 'downloadExport',
+      summary: 'Download an export; `Range` resumes it',
+      produces: ['application/octet-stream'],
+      sets: ['ETag', 'Content-Disposition', 'Accept-Ranges', 'Content-Range'],
+      ...config,
+      sites: 'open',
+      members: 'export',
+      audit: 'export.fetch',
+      // A HEAD request would read the whole file needlessly.
+      exposeHeadRoute: false,
+      run: ({ params, request, reply }) => {
+        const { id, fileName, sizeBytes } = exports.get(params.id)
         const range = parseRange(request.headers.range, sizeBytes)
         reply.header('accept-ranges', 'bytes').header('etag', `"${id}"`)
         if (range === 'outside') return reply.code(416).header('content-range', `bytes */${sizeBytes}`).send('')
@@ -84,24 +75,16 @@ export function exportRoutes(exports: ExportService): Routes {
           .header('content-disposition', `attachment; filename="${fileName}"`)
           .send(exports.read(id, { first, last }))
       },
-    )
+    })
 
-    api.delete(
-      '/exports/:id',
-      {
-        schema: {
-          operationId: 'deleteExport',
-          tags,
-          summary: 'Delete an export',
-          params: IdParams,
-          response: { 204: z.null() },
-        },
-        config: { ...config, audit: 'export.delete' },
-      },
-      async (request, reply) => {
-        await exports.remove(request.params.id)
-        return reply.code(204).send(null)
-      },
-    )
+    route('DELETE /exports/:id', {
+      operationId: 'deleteExport',
+      summary: 'Delete an export',
+      ...config,
+      sites: 'open',
+      members: 'export',
+      audit: 'export.delete',
+      run: ({ id }) => exports.remove(id),
+    })
   }
 }

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { Id } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Api, Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { BYTES, endWithResponse, streamBodies } from '../../core/api/stream-body.ts'
 import { LayerHeader, ReceivedLayer, ReceivedVolume } from './transfer.rules.ts'
 import type { VolumeTransfers } from './volume.transfer.ts'
@@ -23,57 +24,45 @@ function bytesOf({ body, headers }: { body: unknown; headers: IncomingHttpHeader
 /** Receives the disks of VMs that migrate from hosts with earlier versions. */
 export function volumeTransferRoutes(transfers: Pick<VolumeTransfers, 'receive' | 'receiveLayer'>): Routes {
   const receive = (api: Api) => {
+    const { route } = operationsOf(api, 'pools')
+
     streamBodies(api)
-    api.put(
-      '/pools/:id/volumes/:volumeId',
-      {
-        schema: {
-          operationId: 'receiveVolume',
-          tags: ['pools'],
-          summary: 'Receive a volume whose VM moves here',
-          description:
-            'Hosts of a cluster send this to each other. It is refused for volumes that are not being moved to this pool.',
-          params: z.strictObject({ id: Id, volumeId: Id }),
-          querystring: z.strictObject({
-            fillBytes: z.coerce.number().int().min(0).optional().meta({
-              description: 'the volume is sent empty, and the running VM writes this much to it while it moves',
-            }),
-          }),
-          consumes: [BYTES],
-          body: Bytes,
-          response: { 200: ReceivedVolume },
-        },
-        bodyLimit: MAX_BYTES,
-        config: { permission: 'storage:write', audit: 'volume.receive' },
-      },
-      async request => {
-        const { params, query } = request
-        return await transfers.receive(params.id, params.volumeId, ...bytesOf(request), query.fillBytes)
-      },
-    )
-    api.put(
-      '/pools/:id/volumes/:volumeId/layers',
-      {
-        schema: {
-          operationId: 'receiveVolumeLayer',
-          tags: ['pools'],
-          summary: 'Receive a layer of a volume whose VM migrates here with its snapshots',
-          description:
-            'Hosts of a cluster send this to each other. It is refused for volumes that are not being moved to this pool.',
-          params: z.strictObject({ id: Id, volumeId: Id }),
-          querystring: LayerHeader,
-          consumes: [BYTES],
-          body: Bytes,
-          response: { 200: ReceivedLayer },
-        },
-        bodyLimit: MAX_BYTES,
-        config: { permission: 'storage:write', audit: 'volume.receive' },
-      },
-      async request => {
-        const { params, query } = request
-        return await transfers.receiveLayer(params.id, params.volumeId, ...bytesOf(request), query)
-      },
-    )
+    route('PUT /pools/:id/volumes/:volumeId', {
+      operationId: 'receiveVolume',
+      summary: 'Receive a volume whose VM moves here',
+      description:
+        'Hosts of a cluster send this to each other. It is refused for volumes that are not being moved to this pool.',
+      params: z.strictObject({ id: Id, volumeId: Id }),
+      query: z.strictObject({
+        fillBytes: z.coerce.number().int().min(0).optional().meta({
+          description: 'the volume is sent empty, and the running VM writes this much to it while it moves',
+        }),
+      }),
+      consumes: [BYTES],
+      body: Bytes,
+      response: ReceivedVolume,
+      permission: 'storage:write',
+      sites: 'closed',
+      audit: 'volume.receive',
+      bodyLimit: MAX_BYTES,
+      run: ({ id, volumeId, query, request }) => transfers.receive(id, volumeId, ...bytesOf(request), query.fillBytes),
+    })
+    route('PUT /pools/:id/volumes/:volumeId/layers', {
+      operationId: 'receiveVolumeLayer',
+      summary: 'Receive a layer of a volume whose VM migrates here with its snapshots',
+      description:
+        'Hosts of a cluster send this to each other. It is refused for volumes that are not being moved to this pool.',
+      params: z.strictObject({ id: Id, volumeId: Id }),
+      query: LayerHeader,
+      consumes: [BYTES],
+      body: Bytes,
+      response: ReceivedLayer,
+      permission: 'storage:write',
+      sites: 'closed',
+      audit: 'volume.receive',
+      bodyLimit: MAX_BYTES,
+      run: ({ id, volumeId, query, request }) => transfers.receiveLayer(id, volumeId, ...bytesOf(request), query),
+    })
   }
   return async api => {
     await api.register(async (scope: Api) => receive(scope))

@@ -1,52 +1,33 @@
-import { accepted } from '../../core/api/accepted.ts'
-import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { OutdatedDiskUse, PoolDiskReplacement } from './mirror.schema.ts'
 import type { PoolMirrorService } from './mirror.service.ts'
-
-const tags = ['pools']
 
 /** `/pools/{id}/actions`: the disks of mirrored pools. */
 export const poolMirrorRoutes =
   (mirrors: PoolMirrorService): Routes =>
   api => {
-    api.post(
-      '/pools/:id/actions/replace-disk',
-      {
-        schema: {
-          operationId: 'replacePoolDisk',
-          tags,
-          summary: 'Rebuild a degraded mirror of a pool onto a disk',
-          params: IdParams,
-          body: PoolDiskReplacement,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'storage:write', audit: 'pool.replace-disk' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await mirrors.replaceDisk(id, request.body.disk, requestor), id)
-      },
-    )
+    const { task } = operationsOf(api, 'pools')
 
-    api.post(
-      '/pools/:id/actions/use-outdated-disk',
-      {
-        schema: {
-          operationId: 'useOutdatedPoolDisk',
-          tags,
-          summary: 'Start a mirrored pool from a disk that lacks its latest writes',
-          params: IdParams,
-          body: OutdatedDiskUse,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'storage:write', audit: 'pool.use-outdated-disk' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        const requestor = { name: request.principal?.name ?? 'unknown' }
-        return accepted(reply, await mirrors.useOutdatedDisk(id, request.body.acceptLoss === true, requestor), id)
-      },
-    )
+    task('POST /pools/:id/actions/replace-disk', {
+      operationId: 'replacePoolDisk',
+      summary: 'Rebuild a degraded mirror of a pool onto a disk',
+      body: PoolDiskReplacement,
+      permission: 'storage:write',
+      sites: 'open',
+      audit: 'pool.replace-disk',
+      about: 'id',
+      run: ({ id, body, by }) => mirrors.replaceDisk(id, body.disk, by),
+    })
+
+    task('POST /pools/:id/actions/use-outdated-disk', {
+      operationId: 'useOutdatedPoolDisk',
+      summary: 'Start a mirrored pool from a disk that lacks its latest writes',
+      body: OutdatedDiskUse,
+      permission: 'storage:write',
+      sites: 'open',
+      audit: 'pool.use-outdated-disk',
+      about: 'id',
+      run: ({ id, body, by }) => mirrors.useOutdatedDisk(id, body.acceptLoss === true, by),
+    })
   }

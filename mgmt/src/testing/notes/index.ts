@@ -6,4 +6,4 @@ import { Note, NoteCreate, NoteUpdate } from './note.schema.ts'
 
 /** The example in mgmt/README.md: a complete resource that only tests register. */
 export const notesFeature = ({ core }: Pick<FeatureContext, 'core'>) =>
-  resourceFeature(core, noteKind, { item: Note, create: NoteCreate, update: NoteUpdate, view: asStored })
+  resourceFeature(core, noteKind, { item: Note, create: NoteCreate, update: NoteUpdate, sites: 'open', view: asStored })

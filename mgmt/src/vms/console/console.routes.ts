@@ -5,6 +5,7 @@ import { holderOf } from '../../core/api/access.ts'
 import { Id } from '../../core/api/common.schema.ts'
 import { ApiError } from '../../core/api/errors.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { closeWithError, pump } from '../../core/http/pump.ts'
 import type { VmService } from '../vm.service.ts'
 
@@ -46,6 +47,8 @@ export function consoleRoutes(service: VmService): Routes {
   }
 
   return api => {
+    const { socket } = operationsOf(api, 'vms')
+
     for (const [which, operationId, summary] of [
       ['vnc', 'openVncConsole', 'Graphical console of a VM: RFB over a WebSocket'],
       [
@@ -54,15 +57,16 @@ export function consoleRoutes(service: VmService): Routes {
         'Serial console of a VM: raw bytes over a WebSocket, starting with recent output',
       ],
     ] as const) {
-      api.get(
-        `/vms/:id/console/${which}`,
-        {
-          websocket: true,
-          schema: { operationId, tags: ['vms'], summary, params: Params },
-          config: { permission: 'vms:console', audit: `vm.console.${which}` },
-        },
-        (socket: WebSocket, request: FastifyRequest) => void connect(socket, request, which),
-      )
+      socket(`GET /vms/:id/console/${which}`, {
+        operationId,
+        summary,
+        params: Params,
+        permission: 'vms:console',
+        sites: 'open',
+        members: 'resource',
+        audit: `vm.console.${which}`,
+        run: (client, request) => connect(client, request, which),
+      })
     }
   }
 }

@@ -11,6 +11,8 @@ export const folderRoutes = (folders: FolderService): Routes =>
     item: Folder,
     create: FolderCreate,
     update: FolderUpdate,
+    sites: 'open',
+    members: { list: 'any', create: 'new', get: 'resource', update: 'resource', delete: 'resource', shows: 'folders' },
     deleteQuery: FolderDeleteQuery,
     remove: (id, request) =>
       folders.remove(id, FolderDeleteQuery.parse(request.query).moveContents === 'true', requestorOf(request)),

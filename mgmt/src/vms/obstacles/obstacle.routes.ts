@@ -1,7 +1,8 @@
 import { z } from 'zod'
-import { Id, IdParams } from '../../core/api/common.schema.ts'
+import { Id } from '../../core/api/common.schema.ts'
 import { refersTo } from '../../core/api/field-marks.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { HostFailoverPreview, VolumeMovePreview } from './obstacle.schema.ts'
 import type { Obstacles } from './obstacles.ts'
 
@@ -9,34 +10,26 @@ import type { Obstacles } from './obstacles.ts'
 export const obstacleRoutes =
   (obstacles: Obstacles): Routes =>
   api => {
-    api.get(
-      '/hosts/:id/failover-preview',
-      {
-        config: { permission: 'vms:read' },
-        schema: {
-          operationId: 'previewHostFailover',
-          tags: ['hosts'],
-          summary: 'Preview which VMs of a host high availability can protect, and why it cannot protect the others',
-          params: IdParams,
-          response: { 200: HostFailoverPreview },
-        },
-      },
-      async request => await obstacles.ofFailover(request.params.id),
-    )
+    const { route } = operationsOf(api, 'hosts')
 
-    api.get(
-      '/volumes/:id/move-preview',
-      {
-        config: { permission: 'storage:read' },
-        schema: {
-          operationId: 'previewVolumeMove',
-          tags: ['volumes'],
-          summary: 'Preview the move of a volume to another pool',
-          params: IdParams,
-          querystring: z.strictObject({ poolId: refersTo('pools', Id) }),
-          response: { 200: VolumeMovePreview },
-        },
-      },
-      async request => await obstacles.ofVolumeMove(request.params.id, request.query.poolId),
-    )
+    route('GET /hosts/:id/failover-preview', {
+      operationId: 'previewHostFailover',
+      summary: 'Preview which VMs of a host high availability can protect, and why it cannot protect the others',
+      response: HostFailoverPreview,
+      permission: 'vms:read',
+      sites: 'open',
+      run: ({ id }) => obstacles.ofFailover(id),
+    })
+
+    route('GET /volumes/:id/move-preview', {
+      operationId: 'previewVolumeMove',
+      tags: ['volumes'],
+      summary: 'Preview the move of a volume to another pool',
+      query: z.strictObject({ poolId: refersTo('pools', Id) }),
+      response: VolumeMovePreview,
+      permission: 'storage:read',
+      sites: 'open',
+      members: 'resource',
+      run: ({ id, query }) => obstacles.ofVolumeMove(id, query.poolId),
+    })
   }

@@ -20,7 +20,14 @@ export function resourcePoolsFeature({ core, sim }: FeatureContext, ports: Ports
   return {
     service: { ...enforcer, pools },
     restorers: [kindRestorer(pools)],
-    routes: [resourceRoutes(pools, { item: ResourcePool, create: ResourcePoolCreate, update: ResourcePoolUpdate })],
+    routes: [
+      resourceRoutes(pools, {
+        item: ResourcePool,
+        create: ResourcePoolCreate,
+        update: ResourcePoolUpdate,
+        sites: 'open',
+      }),
+    ],
     background: { 'resource pools': enforcer },
   }
 }

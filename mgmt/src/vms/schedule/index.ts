@@ -10,7 +10,9 @@ export function schedulesFeature({ core, accounts }: FeatureContext, vms: Schedu
   vms.schedules.include(workOfSchedules(core, service, vms))
   return {
     service,
-    routes: [resourceRoutes(service, { item: VmSchedule, create: VmScheduleCreate, update: VmScheduleUpdate })],
+    routes: [
+      resourceRoutes(service, { item: VmSchedule, create: VmScheduleCreate, update: VmScheduleUpdate, sites: 'open' }),
+    ],
     restorers: [kindRestorer(service)],
   }
 }

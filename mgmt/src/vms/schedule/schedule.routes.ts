@@ -1,78 +1,68 @@
-import { z } from 'zod'
 import { IdParams } from '../../core/api/common.schema.ts'
-import { etagOf, requireIfMatch } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { SnapshotSchedule, SnapshotScheduleView } from './schedule.schema.ts'
 import type { ScheduleService } from './schedule.service.ts'
 
-const tags = ['vms']
 const path = '/vms/:id/snapshot-schedule'
 
 /** `/vms/{id}/snapshot-schedule`. */
 export function scheduleRoutes(schedules: ScheduleService): Routes {
   return api => {
-    api.get(
-      path,
-      {
-        schema: {
-          operationId: 'getSnapshotSchedule',
-          tags,
-          summary: 'Get the snapshot schedule of a VM',
-          params: IdParams,
-          response: { 200: SnapshotScheduleView },
-        },
-        config: { permission: 'vms:read' },
-      },
-      async (request, reply) => {
-        const { view, revision } = await schedules.get(request.params.id)
-        reply.header('etag', etagOf(revision))
+    const { route } = operationsOf(api, 'vms')
+
+    route(`GET ${path}`, {
+      operationId: 'getSnapshotSchedule',
+      summary: 'Get the snapshot schedule of a VM',
+      params: IdParams,
+      response: SnapshotScheduleView,
+      sets: ['ETag'],
+      permission: 'vms:read',
+      sites: 'open',
+      members: 'resource',
+      run: async ({ id, etag }) => {
+        const { view, revision } = await schedules.get(id)
+        etag(revision)
         return view
       },
-    )
+    })
 
-    api.put(
-      path,
-      {
-        schema: {
-          operationId: 'setSnapshotSchedule',
-          tags,
-          summary: 'Set the snapshot schedule of a VM',
-          params: IdParams,
-          body: SnapshotSchedule,
-          response: { 200: SnapshotScheduleView },
-        },
-        config: { permission: 'vms:write', audit: 'vm.set-snapshot-schedule' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    route(`PUT ${path}`, {
+      operationId: 'setSnapshotSchedule',
+      summary: 'Set the snapshot schedule of a VM',
+      params: IdParams,
+      body: SnapshotSchedule,
+      response: SnapshotScheduleView,
+      ifMatch: 'required',
+      sets: ['ETag'],
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.set-snapshot-schedule',
+      run: async ({ id, body, ifMatch, etag }) => {
         const { revision } = await schedules.get(id)
-        requireIfMatch(request, revision)
-        await schedules.set(id, request.body, revision)
+        ifMatch(revision)
+        await schedules.set(id, body, revision)
         const next = await schedules.get(id)
-        reply.header('etag', etagOf(next.revision))
+        etag(next.revision)
         return next.view
       },
-    )
+    })
 
-    api.delete(
-      path,
-      {
-        schema: {
-          operationId: 'deleteSnapshotSchedule',
-          tags,
-          summary: 'Delete the snapshot schedule; existing snapshots are kept',
-          params: IdParams,
-          response: { 204: z.null() },
-        },
-        config: { permission: 'vms:write', audit: 'vm.delete-snapshot-schedule' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    route(`DELETE ${path}`, {
+      operationId: 'deleteSnapshotSchedule',
+      summary: 'Delete the snapshot schedule; existing snapshots are kept',
+      params: IdParams,
+      ifMatch: 'required',
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.delete-snapshot-schedule',
+      run: async ({ id, ifMatch }) => {
         const { revision } = await schedules.get(id)
-        requireIfMatch(request, revision)
+        ifMatch(revision)
         await schedules.set(id, null, revision)
-        return reply.code(204).send(null)
       },
-    )
+    })
   }
 }

@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import { accepted } from '../../core/api/accepted.ts'
-import { listedFor, requestorOf } from '../../core/api/access.ts'
-import { Id, IdParams, NamedListQuery, TaskAccepted } from '../../core/api/common.schema.ts'
-import { digestOf, etagOf, honourIfMatch } from '../../core/api/etag.ts'
+import { listedFor } from '../../core/api/access.ts'
+import { Id, NamedListQuery } from '../../core/api/common.schema.ts'
+import { digestOf } from '../../core/api/etag.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { paginate } from '../../core/api/page.ts'
 import {
   Snapshot,
@@ -17,7 +17,6 @@ import {
 import type { SnapshotService } from './snapshot.service.ts'
 
 const SnapshotParams = z.strictObject({ id: Id, snapshotId: Id })
-const tags = ['vms']
 
 const revisionOf = (all: readonly Snapshot[]) =>
   digestOf(all.map(({ id, name, config }) => [id, name, config.description]))
@@ -26,121 +25,98 @@ const revisionOf = (all: readonly Snapshot[]) =>
 export function snapshotRoutes(snapshots: SnapshotService): Routes {
   const revisionNow = async (vmId: string) => revisionOf((await snapshots.list(vmId)).snapshots)
   return api => {
-    api.get(
-      '/snapshots',
-      {
-        schema: {
-          operationId: 'listSnapshots',
-          tags,
-          summary: 'List the snapshots of all VMs, newest first',
-          querystring: SnapshotOfVmQuery,
-          response: { 200: SnapshotOfVmList },
-        },
-        config: { permission: 'vms:read' },
-      },
-      request => {
-        const found = snapshots.named(request.query.name ?? '').filter(listedFor(request))
-        return paginate(found, request.query, ({ id }) => id, 'descending')
-      },
-    )
+    const { route, task } = operationsOf(api, 'vms')
 
-    api.get(
-      '/vms/:id/snapshots',
-      {
-        schema: {
-          operationId: 'listVmSnapshots',
-          tags,
-          summary: 'List the snapshots of a VM',
-          params: IdParams,
-          querystring: NamedListQuery,
-          response: { 200: SnapshotList },
-        },
-        config: { permission: 'vms:read' },
+    route('GET /snapshots', {
+      operationId: 'listSnapshots',
+      summary: 'List the snapshots of all VMs, newest first',
+      query: SnapshotOfVmQuery,
+      response: SnapshotOfVmList,
+      permission: 'vms:read',
+      sites: 'open',
+      members: 'any',
+      shows: 'snapshots',
+      run: ({ query, request }) => {
+        const found = snapshots.named(query.name ?? '').filter(listedFor(request))
+        return paginate(found, query, ({ id }) => id, 'descending')
       },
-      async ({ params, query }, reply) => {
-        const { snapshots: all, currentId } = await snapshots.list(params.id)
-        reply.header('etag', etagOf(revisionOf(all)))
+    })
+
+    route('GET /vms/:id/snapshots', {
+      operationId: 'listVmSnapshots',
+      summary: 'List the snapshots of a VM',
+      query: NamedListQuery,
+      response: SnapshotList,
+      sets: ['ETag'],
+      permission: 'vms:read',
+      sites: 'open',
+      members: 'resource',
+      run: async ({ id, query, etag }) => {
+        const { snapshots: all, currentId } = await snapshots.list(id)
+        etag(revisionOf(all))
         return { ...paginate(all, query, snapshot => snapshot.id), currentId }
       },
-    )
+    })
 
-    api.post(
-      '/vms/:id/snapshots',
-      {
-        schema: {
-          operationId: 'createVmSnapshot',
-          tags,
-          summary: 'Take a snapshot of a VM',
-          params: IdParams,
-          body: SnapshotCreate,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'vms:write', audit: 'vm.snapshot' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
-        return accepted(reply, await snapshots.take(id, request.body, requestorOf(request)), id)
-      },
-    )
+    task('POST /vms/:id/snapshots', {
+      operationId: 'createVmSnapshot',
+      summary: 'Take a snapshot of a VM',
+      body: SnapshotCreate,
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.snapshot',
+      about: 'id',
+      run: ({ id, body, by }) => snapshots.take(id, body, by),
+    })
 
-    api.patch(
-      '/vms/:id/snapshots/:snapshotId',
-      {
-        schema: {
-          operationId: 'updateVmSnapshot',
-          tags,
-          summary: 'Rename or describe a snapshot',
-          params: SnapshotParams,
-          body: SnapshotUpdate,
-          response: { 200: Snapshot },
-        },
-        config: { permission: 'vms:write', audit: 'vm.update-snapshot' },
-      },
-      async (request, reply) => {
-        const { id, snapshotId } = request.params
-        const update = () => snapshots.update(id, snapshotId, request.body)
-        const snapshot = await honourIfMatch(request, () => revisionNow(id), update)
-        reply.header('etag', etagOf(await revisionNow(id)))
+    route('PATCH /vms/:id/snapshots/:snapshotId', {
+      operationId: 'updateVmSnapshot',
+      summary: 'Rename or describe a snapshot',
+      params: SnapshotParams,
+      body: SnapshotUpdate,
+      response: Snapshot,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.update-snapshot',
+      run: async ({ id, snapshotId, body, honourIfMatch, etag }) => {
+        const update = () => snapshots.update(id, snapshotId, body)
+        const snapshot = await honourIfMatch(() => revisionNow(id), update)
+        etag(await revisionNow(id))
         return snapshot
       },
-    )
+    })
 
-    api.post(
-      '/vms/:id/snapshots/:snapshotId/actions/revert',
-      {
-        schema: {
-          operationId: 'revertToVmSnapshot',
-          tags,
-          summary: 'Revert to a snapshot; the current state is saved as a snapshot first',
-          params: SnapshotParams,
-          body: SnapshotRevert,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'vms:write', audit: 'vm.revert' },
-      },
-      async (request, reply) => {
-        const { id, snapshotId } = request.params
-        return accepted(reply, await snapshots.revert(id, snapshotId, request.body, requestorOf(request)), id)
-      },
-    )
+    task('POST /vms/:id/snapshots/:snapshotId/actions/revert', {
+      operationId: 'revertToVmSnapshot',
+      summary: 'Revert to a snapshot; the current state is saved as a snapshot first',
+      params: SnapshotParams,
+      body: SnapshotRevert,
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.revert',
+      about: 'id',
+      run: ({ id, snapshotId, body, by }) => snapshots.revert(id, snapshotId, body, by),
+    })
 
-    api.delete(
-      '/vms/:id/snapshots/:snapshotId',
-      {
-        schema: {
-          operationId: 'deleteVmSnapshot',
-          tags,
-          summary: 'Delete a snapshot; the VM keeps its current state',
-          params: SnapshotParams,
-          response: { 202: TaskAccepted },
-        },
-        config: { permission: 'vms:write', audit: 'vm.delete-snapshot' },
+    task('DELETE /vms/:id/snapshots/:snapshotId', {
+      operationId: 'deleteVmSnapshot',
+      summary: 'Delete a snapshot; the VM keeps its current state',
+      params: SnapshotParams,
+      ifMatch: 'optional',
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.delete-snapshot',
+      about: 'id',
+      run: async ({ id, snapshotId, by, honourIfMatch }) => {
+        const remove = () => snapshots.remove(id, snapshotId, by)
+        return await honourIfMatch(() => revisionNow(id), remove)
       },
-      async (request, reply) => {
-        const { id, snapshotId } = request.params
-        const remove = () => snapshots.remove(id, snapshotId, requestorOf(request))
-        return accepted(reply, await honourIfMatch(request, () => revisionNow(id), remove), id)
-      },
-    )
+    })
   }
 }

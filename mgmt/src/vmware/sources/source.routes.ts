@@ -1,7 +1,5 @@
-import { accepted } from '../../core/api/accepted.ts'
-import { requestorOf } from '../../core/api/access.ts'
-import { IdParams, TaskAccepted } from '../../core/api/common.schema.ts'
 import type { Routes } from '../../core/api/http.ts'
+import { operationsOf } from '../../core/api/operations.ts'
 import { resourceRoutes } from '../../core/kinds/resource.routes.ts'
 import {
   VmwareCertificate,
@@ -17,38 +15,31 @@ const tag = 'vmware'
 const checkRoutes =
   (sources: SourceService): Routes =>
   api => {
-    api.get(
-      '/vmware-certificate',
-      {
-        config: { permission: 'settings:write', servedBy: 'any' },
-        schema: {
-          operationId: 'getVmwareCertificate',
-          tags: [tag],
-          summary: 'Get the certificate of a vCenter or ESXi host',
-          description: 'Compare its fingerprint with the one that the server shows, then create the source with it.',
-          querystring: VmwareCertificateQuery,
-          response: { 200: VmwareCertificate },
-        },
-      },
-      ({ query }) => sources.certificate(query.address),
-    )
+    const { route, task } = operationsOf(api, 'vmware')
 
-    api.post(
-      '/vmware-sources/:id/actions/check',
-      {
-        config: { permission: 'settings:write', audit: 'vmware-source.check', servedBy: 'any' },
-        schema: {
-          operationId: 'checkVmwareSource',
-          tags: [tag],
-          summary: 'Check the hosts and privileges of a VMware source',
-          description:
-            'Changes nothing in VMware. The findings are in `state.lastCheck`; the task fails if one has failed.',
-          params: IdParams,
-          response: { 202: TaskAccepted },
-        },
-      },
-      async (request, reply) => accepted(reply, await sources.check(request.params.id, requestorOf(request))),
-    )
+    route('GET /vmware-certificate', {
+      operationId: 'getVmwareCertificate',
+      summary: 'Get the certificate of a vCenter or ESXi host',
+      description: 'Compare its fingerprint with the one that the server shows, then create the source with it.',
+      query: VmwareCertificateQuery,
+      response: VmwareCertificate,
+      permission: 'settings:write',
+      sites: 'open',
+      servedBy: 'any',
+      run: ({ query }) => sources.certificate(query.address),
+    })
+
+    task('POST /vmware-sources/:id/actions/check', {
+      operationId: 'checkVmwareSource',
+      summary: 'Check the hosts and privileges of a VMware source',
+      description:
+        'Changes nothing in VMware. The findings are in `state.lastCheck`; the task fails if one has failed.',
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'vmware-source.check',
+      servedBy: 'any',
+      run: ({ id, by }) => sources.check(id, by),
+    })
   }
 
 export const sourceRoutes = (sources: SourceService): Routes[] => [
@@ -57,6 +48,7 @@ export const sourceRoutes = (sources: SourceService): Routes[] => [
     item: VmwareSource,
     create: VmwareSourceCreate,
     update: VmwareSourceUpdate,
+    sites: 'open',
     remove: sources.remove,
     summaries: { create: 'Connect to a vCenter or ESXi host' },
   }),

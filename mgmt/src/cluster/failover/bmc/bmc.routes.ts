@@ -1,11 +1,10 @@
-import { z } from 'zod'
 import { IdParams } from '../../../core/api/common.schema.ts'
-import { digestOf, etagOf, honourIfMatch } from '../../../core/api/etag.ts'
+import { digestOf } from '../../../core/api/etag.ts'
 import type { Routes } from '../../../core/api/http.ts'
+import { operationsOf } from '../../../core/api/operations.ts'
 import { Bmc, BmcList, BmcSettings, BmcTest, BmcTestRequest, SystemIdentity } from './bmc.schema.ts'
 import type { BmcService } from './bmc.service.ts'
 
-const tags = ['cluster']
 const revisionOf = (all: readonly Bmc[]) =>
   digestOf(all.map(({ problem: _, hostName: _name, ...settings }) => settings))
 
@@ -13,83 +12,68 @@ const revisionOf = (all: readonly Bmc[]) =>
 export const bmcRoutes =
   (service: BmcService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'cluster')
+
     const path = '/cluster/members/:id/bmc'
     const revisionNow = async () => revisionOf(await service.list())
-    api.get(
-      '/cluster/bmcs',
-      {
-        config: { permission: 'hosts:read' },
-        schema: { operationId: 'listBmcs', tags, summary: 'List the BMCs of the hosts', response: { 200: BmcList } },
-      },
-      async (_, reply) => {
+    route('GET /cluster/bmcs', {
+      operationId: 'listBmcs',
+      summary: 'List the BMCs of the hosts',
+      response: BmcList,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ etag }) => {
         const items = await service.list()
-        reply.header('etag', etagOf(revisionOf(items)))
+        etag(revisionOf(items))
         return { items }
       },
-    )
-    api.put(
-      path,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.bmc.set' },
-        schema: {
-          operationId: 'setBmc',
-          tags,
-          summary: 'Test and save the BMC of a host',
-          params: IdParams,
-          body: BmcSettings,
-          response: { 200: Bmc },
-        },
-      },
-      async (request, reply) => {
-        const bmc = await honourIfMatch(request, revisionNow, () => service.set(request.params.id, request.body))
-        reply.header('etag', etagOf(await revisionNow()))
+    })
+    route(`PUT ${path}`, {
+      operationId: 'setBmc',
+      summary: 'Test and save the BMC of a host',
+      params: IdParams,
+      body: BmcSettings,
+      response: Bmc,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.bmc.set',
+      run: async ({ id, body, honourIfMatch, etag }) => {
+        const bmc = await honourIfMatch(revisionNow, () => service.set(id, body))
+        etag(await revisionNow())
         return bmc
       },
-    )
-    api.delete(
-      path,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.bmc.remove' },
-        schema: {
-          operationId: 'removeBmc',
-          tags,
-          summary: 'Remove the BMC of a host',
-          params: IdParams,
-          response: { 204: z.undefined() },
-        },
-      },
-      async (request, reply) => {
-        await honourIfMatch(request, revisionNow, () => service.remove(request.params.id))
-        return reply.code(204).send()
-      },
-    )
-    api.post(
-      `${path}/actions/test`,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.bmc.test' },
-        schema: {
-          operationId: 'testBmc',
-          tags,
-          summary: 'Read the power state and identity of a host from its BMC',
-          params: IdParams,
-          body: BmcTestRequest,
-          response: { 200: BmcTest },
-        },
-      },
-      async request => await service.test(request.params.id, request.body.settings),
-    )
-    api.get(
-      '/hosts/:id/identity',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getHostIdentity',
-          tags: ['hosts'],
-          summary: 'Get the system UUID and serial number of a host',
-          params: IdParams,
-          response: { 200: SystemIdentity },
-        },
-      },
-      async request => await service.ownIdentity(request.params.id),
-    )
+    })
+    route(`DELETE ${path}`, {
+      operationId: 'removeBmc',
+      summary: 'Remove the BMC of a host',
+      params: IdParams,
+      ifMatch: 'optional',
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.bmc.remove',
+      run: ({ id, honourIfMatch }) => honourIfMatch(revisionNow, () => service.remove(id)),
+    })
+    route(`POST ${path}/actions/test`, {
+      operationId: 'testBmc',
+      summary: 'Read the power state and identity of a host from its BMC',
+      params: IdParams,
+      body: BmcTestRequest,
+      response: BmcTest,
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.bmc.test',
+      run: ({ id, body }) => service.test(id, body.settings),
+    })
+    route('GET /hosts/:id/identity', {
+      operationId: 'getHostIdentity',
+      tags: ['hosts'],
+      summary: 'Get the system UUID and serial number of a host',
+      response: SystemIdentity,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: ({ id }) => service.ownIdentity(id),
+    })
   }

@@ -1,66 +1,53 @@
-import { IdParams } from '../../../core/api/common.schema.ts'
-import { digestOf, etagOf, honourIfMatch } from '../../../core/api/etag.ts'
+import { digestOf } from '../../../core/api/etag.ts'
 import type { Routes } from '../../../core/api/http.ts'
+import { operationsOf } from '../../../core/api/operations.ts'
 import { PoolFencing, PoolFencingList, PoolFencingSettings } from './storage-fencing.schema.ts'
 import type { StorageFencingService } from './storage-fencing.service.ts'
 
-const tags = ['cluster']
 const revisionOf = ({ enabled }: PoolFencingSettings) => digestOf(enabled)
 
 /** The pools through which failed hosts are fenced. */
 export const storageFencingRoutes =
   (service: StorageFencingService): Routes =>
   api => {
-    api.get(
-      '/cluster/storage-fencing',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'listStorageFencing',
-          tags,
-          summary: 'List the pools that can fence hosts',
-          response: { 200: PoolFencingList },
-        },
-      },
-      async () => ({ items: await service.list() }),
-    )
-    api.get(
-      '/pools/:id/fencing',
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getPoolFencing',
-          tags,
-          summary: 'Get the storage fencing of a pool',
-          params: IdParams,
-          response: { 200: PoolFencing },
-        },
-      },
-      async (request, reply) => {
-        const fencing = await service.get(request.params.id)
-        reply.header('etag', etagOf(revisionOf(fencing)))
+    const { route } = operationsOf(api, 'cluster')
+
+    route('GET /cluster/storage-fencing', {
+      operationId: 'listStorageFencing',
+      summary: 'List the pools that can fence hosts',
+      response: PoolFencingList,
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async () => ({ items: await service.list() }),
+    })
+    route('GET /pools/:id/fencing', {
+      operationId: 'getPoolFencing',
+      summary: 'Get the storage fencing of a pool',
+      response: PoolFencing,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ id, etag }) => {
+        const fencing = await service.get(id)
+        etag(revisionOf(fencing))
         return fencing
       },
-    )
-    api.put(
-      '/pools/:id/fencing',
-      {
-        config: { permission: 'settings:write', audit: 'pool.fencing' },
-        schema: {
-          operationId: 'setPoolFencing',
-          tags,
-          summary: 'Enable or disable storage fencing for a pool',
-          params: IdParams,
-          body: PoolFencingSettings,
-          response: { 200: PoolFencing },
-        },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    })
+    route('PUT /pools/:id/fencing', {
+      operationId: 'setPoolFencing',
+      summary: 'Enable or disable storage fencing for a pool',
+      body: PoolFencingSettings,
+      response: PoolFencing,
+      ifMatch: 'optional',
+      sets: ['ETag'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'pool.fencing',
+      run: async ({ id, body, honourIfMatch, etag }) => {
         const revision = async () => revisionOf(await service.get(id))
-        const fencing = await honourIfMatch(request, revision, () => service.set(id, request.body))
-        reply.header('etag', etagOf(revisionOf(fencing)))
+        const fencing = await honourIfMatch(revision, () => service.set(id, body))
+        etag(revisionOf(fencing))
         return fencing
       },
-    )
+    })
   }

@@ -1,7 +1,7 @@
 import { holderOf } from '../../../core/api/access.ts'
-import { IdParams } from '../../../core/api/common.schema.ts'
 import { ApiError } from '../../../core/api/errors.ts'
 import type { Routes } from '../../../core/api/http.ts'
+import { operationsOf } from '../../../core/api/operations.ts'
 import { whyNot } from '../../vm.rules.ts'
 import type { Vm } from '../../vm.schema.ts'
 import type { VmService } from '../../vm.service.ts'
@@ -10,22 +10,22 @@ import type { Viewers } from './viewers.ts'
 
 export function viewerRoutes(service: Pick<VmService, 'get'>, viewers: Viewers): Routes {
   return api => {
-    api.post(
-      '/vms/:id/console/viewer',
-      {
-        schema: {
-          operationId: 'createVmViewerFile',
-          tags: ['vms'],
-          summary: 'Connection file for remote-viewer: valid for one connection within two minutes',
-          params: IdParams,
-          produces: ['application/x-virt-viewer'],
-        },
-        // Also serves VMs of other hosts: this host knows when the session ends, and the viewer knows its name and
-        // certificate.
-        config: { permission: 'vms:console', audit: 'vm.console.viewer', idempotent: false, servedBy: 'any' },
-      },
-      async (request, reply) => {
-        const { id } = request.params
+    const { route } = operationsOf(api, 'vms')
+
+    route('POST /vms/:id/console/viewer', {
+      operationId: 'createVmViewerFile',
+      summary: 'Connection file for remote-viewer: valid for one connection within two minutes',
+      produces: ['application/x-virt-viewer'],
+      sets: ['Content-Disposition'],
+      // Also serves VMs of other hosts: this host knows when the session ends, and the viewer knows its name and
+      // certificate.
+      permission: 'vms:console',
+      sites: 'closed',
+      members: 'resource',
+      audit: 'vm.console.viewer',
+      idempotent: false,
+      servedBy: 'any',
+      run: async ({ id, request, reply }) => {
         const other = await request.elsewhere?.('vms', id)
         // The service of the other host guarantees the type.
         const vm = other === undefined ? service.get(id).vm : ((await other.read()) as Vm)
@@ -40,6 +40,6 @@ export function viewerRoutes(service: Pick<VmService, 'get'>, viewers: Viewers):
           .header('cache-control', 'no-store')
           .send(file)
       },
-    )
+    })
   }
 }

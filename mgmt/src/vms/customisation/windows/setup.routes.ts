@@ -1,38 +1,31 @@
-import { IdParams } from '../../../core/api/common.schema.ts'
 import type { Routes } from '../../../core/api/http.ts'
+import { operationsOf } from '../../../core/api/operations.ts'
 import { VmWindowsSetup } from './setup.schema.ts'
 import type { WindowsSetupService } from './setup.service.ts'
 
 export function windowsSetupRoutes(service: WindowsSetupService): Routes {
   return api => {
-    api.get(
-      '/vms/:id/windows-setup',
-      {
-        schema: {
-          operationId: 'getVmWindowsSetup',
-          tags: ['vms'],
-          summary: 'Show the status of the unattended setup of Windows (preview)',
-          params: IdParams,
-          response: { 200: VmWindowsSetup },
-        },
-        config: { permission: 'vms:read' },
-      },
-      request => service.get(request.params.id),
-    )
+    const { route } = operationsOf(api, 'vms')
 
-    api.post(
-      '/vms/:id/actions/discard-windows-setup',
-      {
-        schema: {
-          operationId: 'discardVmWindowsSetup',
-          tags: ['vms'],
-          summary: 'Remove the Windows answer file and its passwords now, or dismiss the result of the setup',
-          params: IdParams,
-          response: { 200: VmWindowsSetup },
-        },
-        config: { permission: 'vms:write', audit: 'vm.discard-windows-setup' },
-      },
-      request => service.discard(request.params.id),
-    )
+    route('GET /vms/:id/windows-setup', {
+      operationId: 'getVmWindowsSetup',
+      summary: 'Show the status of the unattended setup of Windows (preview)',
+      response: VmWindowsSetup,
+      permission: 'vms:read',
+      sites: 'open',
+      members: 'resource',
+      run: ({ id }) => service.get(id),
+    })
+
+    route('POST /vms/:id/actions/discard-windows-setup', {
+      operationId: 'discardVmWindowsSetup',
+      summary: 'Remove the Windows answer file and its passwords now, or dismiss the result of the setup',
+      response: VmWindowsSetup,
+      permission: 'vms:write',
+      sites: 'open',
+      members: 'resource',
+      audit: 'vm.discard-windows-setup',
+      run: ({ id }) => service.discard(id),
+    })
   }
 }

@@ -1,50 +1,44 @@
-import { etagOf, requireIfMatch } from '../../../core/api/etag.ts'
 import type { Routes } from '../../../core/api/http.ts'
+import { operationsOf } from '../../../core/api/operations.ts'
 import { MigrationSettings, MigrationSettingsUpdate } from './settings.schema.ts'
 import type { MigrationSettingsService } from './settings.ts'
-
-const tags = ['cluster']
 
 /** `/cluster/migration`: how many migrations run at once, and how fast. */
 export const migrationSettingsRoutes =
   (service: MigrationSettingsService): Routes =>
   api => {
+    const { route } = operationsOf(api, 'cluster')
+
     const path = '/cluster/migration'
-    api.get(
-      path,
-      {
-        config: { permission: 'hosts:read' },
-        schema: {
-          operationId: 'getMigrationSettings',
-          tags,
-          summary: 'Get the concurrency and bandwidth limits for migrations',
-          response: { 200: MigrationSettings },
-        },
-      },
-      async (_request, reply) => {
+    route(`GET ${path}`, {
+      operationId: 'getMigrationSettings',
+      summary: 'Get the concurrency and bandwidth limits for migrations',
+      response: MigrationSettings,
+      sets: ['ETag'],
+      permission: 'hosts:read',
+      sites: 'open',
+      run: async ({ etag }) => {
         const { settings, revision } = await service.get()
-        reply.header('etag', etagOf(revision))
+        etag(revision)
         return settings
       },
-    )
-    api.patch(
-      path,
-      {
-        config: { permission: 'settings:write', audit: 'cluster.migration' },
-        schema: {
-          operationId: 'updateMigrationSettings',
-          tags,
-          summary: 'Change the limits for migrations, including those that are queued or running',
-          body: MigrationSettingsUpdate,
-          response: { 200: MigrationSettings },
-        },
-      },
-      async (request, reply) => {
+    })
+    route(`PATCH ${path}`, {
+      operationId: 'updateMigrationSettings',
+      summary: 'Change the limits for migrations, including those that are queued or running',
+      body: MigrationSettingsUpdate,
+      response: MigrationSettings,
+      ifMatch: 'required',
+      sets: ['ETag'],
+      permission: 'settings:write',
+      sites: 'open',
+      audit: 'cluster.migration',
+      run: async ({ body, ifMatch, etag }) => {
         const before = await service.get()
-        requireIfMatch(request, before.revision)
-        const { settings, revision } = await service.update(request.body, before.revision)
-        reply.header('etag', etagOf(revision))
+        ifMatch(before.revision)
+        const { settings, revision } = await service.update(body, before.revision)
+        etag(revision)
         return settings
       },
-    )
+    })
   }
