@@ -12,7 +12,6 @@ const Stored = z.strictObject({
   format: z.literal(1),
   passwordHash: z.string(),
   changedAt: Timestamp,
-  // Earlier versions drop them when the password changes.
   sshKeys: z.array(z.string()).optional(),
 })
 const accountRecord = defineRecord({ key: 'settings/administrator', schema: Stored, scope: 'installation' })

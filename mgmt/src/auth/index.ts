@@ -70,13 +70,13 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
   for (const each of [accounts, known, tokens, factors, policy, rules, ...Object.values(providers)])
     await each.follow(log, signal)
 
-  const security = createSecurityService(rules, { twoFactor: policy, level, events, isSelfSigned })
+  const security = createSecurityService(rules, { twoFactor: policy, events, isSelfSigned })
   const checkPassword = createPasswordCheck({
     parsers: core.parsers,
     isOn: () => security.current().refuseCommonPasswords,
     hostName: ports.hostName,
   })
-  const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle(), level)
+  const sso = createSsoService(providers['single-sign-on'], known, createOpenIdClient(), createThrottle())
   const saml = createSamlService(providers.saml, known, core, {
     downloadMetadata,
     refusesWeakSignatures: () => security.current().refuseWeakSamlSignatures,
@@ -94,7 +94,7 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
     isAdministrator,
   })
   const { isRequired } = secondFactor
-  const enrolment = createEnrolmentService({ factors, policy, logins, isRequired, level, hostName: ports.hostName })
+  const enrolment = createEnrolmentService({ factors, policy, logins, isRequired, hostName: ports.hostName })
   const revokePersonalTokens = async (name: string) => {
     for (const { id } of tokens.list().filter(({ owner, personal }) => personal && owner === name)) {
       if (tokens.get(id) === undefined) continue
@@ -103,7 +103,6 @@ export async function openAuth({ core, hostDb, throttle, signal, revokeGrants, i
     }
   }
   const users = createUserService(known, logins, factors, {
-    level,
     security: security.current,
     checkPassword,
     revokePersonalTokens,

@@ -1,10 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { ApiError } from '../core/api/errors.ts'
 import type { Principal } from '../core/api/http.ts'
-import type { Level } from '../core/level/level.ts'
 import type { Logins } from './logins.ts'
 import { hashPassword } from './password.ts'
-import { requireLevelFor } from './role-level.ts'
 import type { PasswordCheck } from './security/password-check.ts'
 import type { SecuritySettings } from './security/security.schema.ts'
 import type { FactorsStore } from './two-factor/factors.store.ts'
@@ -24,7 +22,6 @@ function refuseOwn(name: string, by: Principal | undefined): void {
 }
 
 interface UserPorts {
-  level: Level
   security(): SecuritySettings
   checkPassword: PasswordCheck
   /** Deletes the grants, memberships and tokens of a user, which a later user of that name must not inherit. */
@@ -37,7 +34,7 @@ export function createUserService(
   users: UserStore,
   logins: Logins,
   factors: FactorsStore,
-  { level, security, checkPassword, release, revokePersonalTokens }: UserPorts,
+  { security, checkPassword, release, revokePersonalTokens }: UserPorts,
 ) {
   const viewOf = (name: string, { fullName, role, disabled, external }: Shown): User => ({
     name,
@@ -70,7 +67,6 @@ export function createUserService(
         `The limit of ${MAX_USERS} users has been reached. Delete some that are no longer needed.`,
       )
     }
-    requireLevelFor(level, rest.role)
     const passwordHash = await hashPassword(password)
     const temporary = security().requirePasswordChange && { isPasswordTemporary: true }
     const user = { ...rest, ...temporary, disabled, passwordHash, accessId: newAccessId() }
@@ -113,7 +109,6 @@ export function createUserService(
       if (user.external !== undefined && (change.role ?? user.role) !== user.role) {
         throw new ApiError('illegal_state', 'The role of this user comes from their groups at the identity provider.')
       }
-      requireLevelFor(level, change.role)
       const next: StoredUser = {
         ...user,
         fullName: change.fullName ?? user.fullName,

@@ -2,7 +2,6 @@ import type { Logger } from 'pino'
 import { ApiError } from '../../core/api/errors.ts'
 import { invalidField } from '../../core/api/invalid-field.ts'
 import { defineRecord } from '../../core/kinds/declarations.ts'
-import type { Level } from '../../core/level/level.ts'
 import type { Store } from '../../core/store/store.ts'
 import { admit, endSessionsOf } from '../admission.ts'
 import { checkCa } from '../check-ca.ts'
@@ -77,7 +76,7 @@ export function createLdapService(
   store: SettingsStore<LdapConfig>,
   users: UserStore,
   onServer: OnServer,
-  { level, log }: { level: Level; log: Logger },
+  { log }: { log: Logger },
 ) {
   /** Runs `work` on the first server that works. */
   async function onAnyServer<T>(config: LdapConfig, work: (directory: Directory) => Promise<T>): Promise<T> {
@@ -111,9 +110,7 @@ export function createLdapService(
       { bindPassword, userFilter, loginAttribute, ...rest }: LdapUpdate,
       revision: number,
     ): Promise<LdapSettings> {
-      level.require(2, 'LDAP')
       if (userFilter) checkFilter(userFilter)
-      if (userFilter || loginAttribute) level.require(3, 'A user filter or login attribute')
       const update = { ...rest, ...(userFilter && { userFilter }), ...(loginAttribute && { loginAttribute }) }
       const { config: current } = await store.get()
       const kept = keepsPassword(current, update) ? current.bindPassword : null

@@ -71,7 +71,7 @@ async function checked(
 export function createSamlService(
   store: SettingsStore<Stored>,
   users: UserStore,
-  { level, workers, parsers }: Pick<Core, 'level' | 'workers' | 'parsers'>,
+  { workers, parsers }: Pick<Core, 'workers' | 'parsers'>,
   { downloadMetadata, refusesWeakSignatures }: SamlPorts,
 ) {
   const throttle = createThrottle()
@@ -142,8 +142,6 @@ export function createSamlService(
     },
 
     async change({ metadataUrl, metadataCa, ...rest }: SamlUpdate, revision: number): Promise<SamlSettings> {
-      level.require(2, 'SAML')
-      if (metadataUrl) level.require(3, 'A metadata URL')
       const update = { ...rest, ...(metadataUrl && { metadataUrl }), ...(metadataUrl && metadataCa && { metadataCa }) }
       checkCa(update.metadataCa ?? null, 'metadataCa')
       const { config: current } = await store.get()

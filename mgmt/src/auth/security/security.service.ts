@@ -1,6 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
 import type { EventHub } from '../../core/events/event-hub.ts'
-import type { Level } from '../../core/level/level.ts'
 import { inNetworks } from '../../core/lib/in-networks.ts'
 import type { SettingsStore } from '../settings.store.ts'
 import type { TwoFactorSettings } from '../two-factor/two-factor.schema.ts'
@@ -16,13 +15,12 @@ type Connection = { readonly ip: string | undefined }
 
 interface Parts {
   twoFactor: SettingsStore<TwoFactorSettings>
-  level: Level
   events: EventHub
   isSelfSigned(): boolean
 }
 
 /** The stricter rules for logins and connections, and the trusted proxies. */
-export function createSecurityService(store: SecurityStore, { twoFactor, level, events, isSelfSigned }: Parts) {
+export function createSecurityService(store: SecurityStore, { twoFactor, events, isSelfSigned }: Parts) {
   let isTrustedProxy = inNetworks(store.current().trustedProxies)
   store.onChange(() => {
     isTrustedProxy = inNetworks(store.current().trustedProxies)
@@ -36,7 +34,6 @@ export function createSecurityService(store: SecurityStore, { twoFactor, level, 
     return { settings: shown, revision }
   }
   const save = async (next: SecuritySettings, revision: number): Promise<SecuritySettings> => {
-    level.require(3, 'Changing the security settings')
     const had = store.current().hadStrictTransportSecurity
     await store.put({ ...next, hadStrictTransportSecurity: had || next.strictTransportSecurity }, revision)
     events.resource('settings', 'security', 'updated')

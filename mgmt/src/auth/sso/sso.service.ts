@@ -1,11 +1,9 @@
 import { createHmac } from 'node:crypto'
 import { ApiError } from '../../core/api/errors.ts'
-import type { Level } from '../../core/level/level.ts'
 import { randomSecret } from '../../core/lib/secrets.ts'
 import { admit, endSessionsOf } from '../admission.ts'
 import { checkCa } from '../check-ca.ts'
 import { hasSecondFactor } from '../external.rules.ts'
-import { requireLevelFor } from '../role-level.ts'
 import type { ProviderLogin } from '../sessions.ts'
 import type { Throttle } from '../throttle.ts'
 import type { UserStore } from '../user.store.ts'
@@ -30,13 +28,7 @@ const viewOf = ({ clientSecret, ...config }: SsoConfig): SsoSettings => ({
 })
 
 /** Logs users in through an OpenID Connect provider. */
-export function createSsoService(
-  store: SsoStore,
-  users: UserStore,
-  provider: ProviderClient,
-  throttle: Throttle,
-  level: Level,
-) {
+export function createSsoService(store: SsoStore, users: UserStore, provider: ProviderClient, throttle: Throttle) {
   const requireOn = (): SsoConfig => {
     const config = store.current()
     if (config.enabled) return config
@@ -59,7 +51,6 @@ export function createSsoService(
       const kept = current.issuer === update.issuer ? current.clientSecret : null
       const next: SsoConfig = { ...update, clientSecret: clientSecret === '' ? null : (clientSecret ?? kept) }
       checkCa(next.ca)
-      requireLevelFor(level, next.otherwise, ...next.groups.map(({ role }) => role))
       if (next.enabled) {
         await provider.check(next)
         // First: a crash in between must not leave a session that the new settings do not allow.

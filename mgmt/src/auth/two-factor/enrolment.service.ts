@@ -1,6 +1,5 @@
 import { ApiError } from '../../core/api/errors.ts'
 import { invalidField } from '../../core/api/invalid-field.ts'
-import type { Level } from '../../core/level/level.ts'
 import { newId } from '../../core/lib/id.ts'
 import { expiringMap } from '../expiring-map.ts'
 import type { Logins } from '../logins.ts'
@@ -13,15 +12,12 @@ import { creationOptions, siteOf, verifyCreation } from './webauthn.ts'
 /** Enough to install an app. */
 const ENROLMENT_MS = 30 * 60_000
 const MAX_PASSKEYS = 50
-/** Hosts of an earlier level would accept the password alone. */
-const LEVEL = [2, 'Two-factor authentication'] as const
 
 interface Parts {
   factors: FactorsStore
   policy: SettingsStore<TwoFactorSettings>
   logins: Pick<Logins, 'entersPassword'>
   isRequired(name: string): boolean
-  level: Level
   hostName(): string
 }
 
@@ -34,14 +30,13 @@ const listed = ({ totp, passkeys }: Factors): SecondFactor[] => [
 ]
 
 /** Lets users manage their own second factors, and administrators require them. */
-export function createEnrolmentService({ factors, policy, logins, isRequired, level, hostName }: Parts) {
+export function createEnrolmentService({ factors, policy, logins, isRequired, hostName }: Parts) {
   /** By session: another one of the same user could guess the code that confirms the secret. */
   const newSecrets = expiringMap<string>(ENROLMENT_MS)
   const newPasskeys = expiringMap<{ challenge: string; origin: string; site: string }>(ENROLMENT_MS)
 
   /** The first factor comes with recovery codes, and ends the sessions that began with the password alone. */
   const add = async (user: string, edit: (current: Factors) => Partial<Factors>): Promise<string[]> => {
-    level.require(...LEVEL)
     let codes: string[] = []
     await factors.change(user, current => {
       codes = hasFactor(current) ? [] : newRecoveryCodes()
@@ -60,7 +55,6 @@ export function createEnrolmentService({ factors, policy, logins, isRequired, le
     },
 
     async change(settings: TwoFactorSettings, revision: number): Promise<TwoFactorSettings> {
-      level.require(...LEVEL)
       await policy.put(settings, revision)
       return settings
     },
@@ -76,7 +70,6 @@ export function createEnrolmentService({ factors, policy, logins, isRequired, le
     },
 
     beginTotp(user: string, sessionId: string): { secret: string; uri: string } {
-      level.check(...LEVEL)
       const totp = newTotp(`${user}@${hostName()}`)
       newSecrets.set(sessionId, totp.secret, user)
       return totp
@@ -95,7 +88,6 @@ export function createEnrolmentService({ factors, policy, logins, isRequired, le
     },
 
     async beginPasskey(user: string, origin: string) {
-      level.check(...LEVEL)
       const site = siteOf(origin)
       if (site === undefined)
         throw new ApiError(

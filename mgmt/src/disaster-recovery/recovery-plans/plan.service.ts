@@ -52,7 +52,7 @@ export function createPlanService(
   const readiness = createReadiness(context, standbys, runs)
 
   const check = async (config: RecoveryPlanConfig) => {
-    checkMappings(config, context.core.level)
+    checkMappings(config)
     const productionIds: (string | null)[] = []
     for (const id of memberIdsOf(config.groups)) {
       const standby = await findStandby(context, id)
@@ -96,7 +96,6 @@ export function createPlanService(
 
   const start = async (plan: StoredPlan, spec: Spec, by: Starter) => {
     if (spec.at !== undefined) {
-      context.core.level.require(4, 'Choosing a recovery point')
       const message = 'A planned failover takes the last changes. For an earlier point, choose an unplanned one.'
       if (spec.type === 'planned') throw new ApiError('invalid_request', message, { details: { field: 'at' } })
     }
@@ -156,7 +155,6 @@ export function createPlanService(
     },
 
     async undo(id: string, wanted: RecoveryPlanUndo, by: Starter) {
-      context.core.level.require(4, 'Undoing a failover')
       await returnToPlans(context)
       const work = (execution: Execution) => undo(context, execution, wanted)
       return await start(await store.require(id), { ...wanted, type: 'undo', work }, by)

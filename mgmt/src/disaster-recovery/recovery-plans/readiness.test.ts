@@ -1,7 +1,5 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { ApiError } from '../../core/api/errors.ts'
-import { SUPPORTED_LEVEL } from '../../core/level/level.rules.ts'
-import { setLevel } from '../../testing/api-client.ts'
 import { done, ended, lastRun, post, problemsOf, recoverySites, refusal, SOON } from '../../testing/recovery.ts'
 import type { TestSite } from '../../testing/sites.ts'
 import type { RecoveryPlan } from './plan.schema.ts'
@@ -216,7 +214,7 @@ describe('new addresses', () => {
     return commands
   }
 
-  it('are previewed, and need feature level 4', async () => {
+  it('are previewed', async () => {
     const { hq, dr } = sites
     const nics = [{ networkId: 'nat' }, { networkId: 'lan' }]
     await replicate('cloud', { nics, cloudInit: { otherNetworks: [network] } })
@@ -227,10 +225,6 @@ describe('new addresses', () => {
       { ...LAN, addresses },
       { from: 'nat', networkId: null },
     ]
-    setLevel(dr, 3)
-    onTestFinished(() => setLevel(dr, SUPPORTED_LEVEL))
-    expect((await dr.api.send('PATCH', '/recovery-plans/moved', { networkMappings })).json().message).toContain('level')
-    setLevel(dr, SUPPORTED_LEVEL)
     await change(dr, '/recovery-plans/moved', { networkMappings })
     await expectProblems('moved', null, null)
     expect((await stateOf('moved')).vms.map(vm => vm.preview?.addresses)).toMatchObject([

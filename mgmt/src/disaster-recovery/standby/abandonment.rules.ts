@@ -42,13 +42,13 @@ export function replicaLagLimit({ replication, maxLagSeconds: own, maxLagHours }
 }
 
 /** The settings after the source has reported its limit. If that is higher, or a pause, the current one becomes the target's. */
-export function withSourceLimit(config: StandbyVmConfig, maxLagSeconds: number | null, mayKeep: boolean) {
+export function withSourceLimit(config: StandbyVmConfig, maxLagSeconds: number | null) {
   const { replication } = config
   if (replication === undefined) return config
   const next = { ...config, replication: { ...replication, maxLagSeconds } }
   const before = replication.maxLagSeconds
   const isRelaxed = replication.siteId !== null && before !== null && (maxLagSeconds ?? Infinity) > before
-  return mayKeep && isRelaxed ? { ...next, maxLagSeconds: config.maxLagSeconds ?? replicaLagLimit(config) } : next
+  return isRelaxed ? { ...next, maxLagSeconds: config.maxLagSeconds ?? replicaLagLimit(config) } : next
 }
 
 export function abandonmentText(replica: Replica, now: number): string {

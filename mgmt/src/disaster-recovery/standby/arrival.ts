@@ -119,7 +119,7 @@ export async function planArrival(
   })
   const { projectId, tags, groups } = tenancy
   // Within a cluster, the VM keeps its place and its addresses.
-  const keepsAddresses = siteId === null || core.level.current() < 4
+  const keepsAddresses = siteId === null
   const { changes, former, commands, ...readdressed } = readdress(
     sent,
     keepsAddresses ? {} : mappings,

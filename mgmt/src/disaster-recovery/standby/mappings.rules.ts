@@ -1,5 +1,4 @@
 import { invalidField } from '../../core/api/invalid-field.ts'
-import type { Level } from '../../core/level/level.ts'
 import type { Mappings } from './mappings.schema.ts'
 
 export const tenancyReferences = {
@@ -18,11 +17,8 @@ export const joinMappings = (all: readonly Mappings[]) => ({
 })
 
 /** For mappings that are about to be stored. */
-export function checkMappings(mappings: Mappings, level: Pick<Level, 'require'>): void {
-  const { networkMappings = [], projectMappings, securityGroupMappings } = mappings
-  if (projectMappings ?? securityGroupMappings) level.require(4, 'Mapping projects and security groups')
-  if (networkMappings.some(({ addresses }) => addresses)) level.require(4, 'Mapping addresses')
-  for (const { from, addresses } of networkMappings)
+export function checkMappings(mappings: Mappings): void {
+  for (const { from, addresses } of mappings.networkMappings ?? [])
     for (const name of ['gateway', 'nameServers'] as const)
       if (addresses?.command?.includes(`{${name}}`) && addresses[name] === undefined)
         throw invalidField('networkMappings', `The command for "${from}" uses {${name}}, so enter a value for it.`)

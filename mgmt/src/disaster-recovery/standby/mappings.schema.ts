@@ -11,7 +11,6 @@ export const SecurityGroupMapping = z.strictObject({
   securityGroupId: Id.nullable().meta({ description: 'null lets its members run without it' }),
 })
 
-/** These and `addressField` require level 4. */
 export const tenancyFields = {
   projectMappings: z.array(ProjectMapping).max(500).optional().meta({
     description: 'required for a replica from another site that is not in its default project',

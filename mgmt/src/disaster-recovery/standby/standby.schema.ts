@@ -14,7 +14,6 @@ export const MaxLagSeconds = z.number().int().min(10).max(31_536_000)
 
 export const StandbyVmConfig = z.strictObject({
   backupTargetId: Id.meta({ description: 'the nil UUID for a replica' }),
-  // Requires level 3.
   replication: z
     .strictObject({
       id: Id,
@@ -26,7 +25,6 @@ export const StandbyVmConfig = z.strictObject({
     .optional()
     .meta({ description: 'makes it a replica: this replication updates it, instead of backups', readOnly: true }),
   sourceVmId: Id.meta({ description: 'the VM whose backups it follows; usually of another installation' }),
-  // Requires level 3.
   sourceInstallationId: Id.optional().meta({
     description:
       'the installation that it follows, if several back up a VM with that id: `installation.id` of a backup',
@@ -51,7 +49,6 @@ export const StandbyVmConfig = z.strictObject({
     }),
   ...tenancyFields,
   maxLagHours: z.number().int().min(1).max(8760).meta({ description: 'an older state raises an alert' }),
-  // These two require level 4.
   maxLagSeconds: MaxLagSeconds.optional().meta({
     description: 'an older replica raises an alert; when absent, the limit at the source, and at most `maxLagHours`',
   }),
@@ -59,7 +56,6 @@ export const StandbyVmConfig = z.strictObject({
     description: 'how long a replica stays after its replication was deleted; 30 when absent, null for no limit',
   }),
   bandwidthMiBps: z.number().int().min(1).max(100_000).nullable().meta({ description: 'limit for its updates' }),
-  // Requires level 4.
   recoveryPoints: RecoveryPointRetention.optional().meta({ description: 'that a replica keeps; 24 hours when absent' }),
 })
 export type StandbyVmConfig = z.infer<typeof StandbyVmConfig>
@@ -86,7 +82,6 @@ export const StandbyVmTestResult = z.strictObject({
   status: z.enum(['passed', 'unconfirmed', 'failed']).meta({ description: 'as for the boot test of a backup' }),
   message: z.string(),
   at: Timestamp,
-  // Requires level 4.
   pointAt: Timestamp.optional().meta({ description: 'of the recovery point, if one was chosen' }),
 })
 

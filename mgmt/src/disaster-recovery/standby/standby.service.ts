@@ -86,11 +86,9 @@ export function createStandbyService(
 
   const resources = createResourceService(core, standbyKind, {
     async check(next) {
-      checkMappings(next.config, core.level)
-      if (next.config.sourceInstallationId !== undefined) core.level.require(3, 'Choosing the source installation')
+      checkMappings(next.config)
       for (const field of ['maxLagSeconds', 'keepAbandonedDays', 'recoveryPoints'] as const) {
         if (next.config[field] === undefined) continue
-        core.level.require(4, `The setting ${field} of a standby VM`)
         if (!next.config.replication) throw invalidField(field, 'Only a replica has this setting.')
       }
       for (const poolId of [next.config.poolId ?? undefined, ...next.config.diskMappings.map(each => each.poolId)]) {

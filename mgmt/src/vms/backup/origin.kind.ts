@@ -14,7 +14,7 @@ const Arrived = z.strictObject({
 })
 export type Arrived = z.infer<typeof Arrived>
 
-/** By the id of a VM: what its failover has changed, and its failback undoes. Requires level 4. */
+/** By the id of a VM: what its failover has changed, and its failback undoes. */
 export const arrivedRecord = defineRecord({
   key: 'settings/taken-over-vm-',
   schema: Arrived,

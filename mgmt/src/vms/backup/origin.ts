@@ -85,7 +85,7 @@ async function leftBehindBy(store: Store, vm: Vm): Promise<string[]> {
     .map(title => title.slice(0, MAX_ORIGIN_TEXT))
 }
 
-export async function originOf({ store, hostStore, level }: Core, vm: Vm): Promise<Origin> {
+export async function originOf({ store, hostStore }: Core, vm: Vm): Promise<Origin> {
   const header = vm.projectId === undefined ? undefined : await readKind(store, projectKind).header(vm.projectId)
   const project = vm.projectId === undefined ? undefined : { id: vm.projectId, name: header?.name ?? vm.projectId }
   const groups = await securityGroupsOf(store, vm)
@@ -95,8 +95,7 @@ export async function originOf({ store, hostStore, level }: Core, vm: Vm): Promi
     securityGroups: groups.map(({ id, name, projectId }) => ({
       id,
       name: projectId === undefined ? name : `${project?.name}:${name}`,
-      // Below level 4, nothing tells them from those that it has joined later.
-      isFromArrival: arrived?.groupIds.includes(id) ?? level.current() < 4,
+      isFromArrival: arrived?.groupIds.includes(id) ?? false,
     })),
     snapshotSchedule: (await scheduleStore(hostStore).get(vm.id)).stored?.schedule,
     formerAddresses: arrived?.former,

@@ -42,7 +42,7 @@ async function takeDisks(context: ReplicationContext, standby: StoredStandby, vm
     const { cloudInit, customisation: _identity, ...settings } = vm.config
     // Without its secrets. Adapters that come back need their addresses.
     const config = { ...settings, ...(cloudInit && { cloudInit: { ...cloudInit, passwordHash: null, userData: '' } }) }
-    const lists = core.level.current() >= 4 ? await vms.listingsOf(vm) : undefined
+    const lists = await vms.listingsOf(vm)
     await standbys.change(standby, { incoming, formerVm: { projectId: vm.projectId, config, lists } })
     // The VM can only return with its id if no volume is left that was created for that id.
     for (const id of await ports.storage.volumesOwnedBy(vm.id)) await ports.storage.disownVolume(id)
@@ -93,7 +93,6 @@ export function serveAttachments(context: ReplicationContext, states: ReplicaSta
 
   const create = async (wanted: Attachment, caller: SiteCaller, seed: StoredVm | undefined) => {
     const { id, vmId: sourceVmId, vmName, maxLagSeconds } = wanted
-    core.level.require(3, 'A replica')
     const mappings = seed && mappingsOf(seed, wanted)
     const poolIds = mappings?.diskMappings.map(({ poolId }) => poolId) ?? []
     requirePools(caller, poolIds)

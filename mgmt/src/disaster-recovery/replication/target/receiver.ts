@@ -141,9 +141,8 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     return volume.id
   }
 
-  /** What makes a commit a recovery point. An earlier version could not read its log. */
+  /** What makes a commit a recovery point. */
   const pointOptions = async (standby: StoredStandby, disks: ReplicaDisk[], how: Pick<How, 'isFrozen' | 'signal'>) => {
-    if (core.level.current() < 4) return {}
     const { hours, maxBytes } = await states.retentionOf(standby, disks)
     const maxPointBytes = hours === 0 ? Number.MAX_SAFE_INTEGER : maxBytes
     return { maxPointBytes, keyVolumeId: await provideKey(standby, disks, how) }
@@ -152,7 +151,7 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
   /** Shows at this site why cycles are refused. The sizes in the message change each time, which is not worth a write. */
   const noteRefusal = async (standby: StoredStandby, refusal: string | null) => {
     const gist = (text?: string | null) => text?.replace(/\d\S* \w+/g, '')
-    if (core.level.current() < 4 || gist((await standbys.get(standby)).refusal) === gist(refusal)) return
+    if (gist((await standbys.get(standby)).refusal) === gist(refusal)) return
     await standbys.change(standby, { refusal })
   }
 
@@ -259,7 +258,7 @@ export function createReceiver(context: ReplicationContext, states: ReplicaState
     const standby = await requireOwn(id, caller)
     if (standby.config.replication?.maxLagSeconds !== maxLagSeconds)
       await store.update(id, ({ config }) => ({
-        config: withSourceLimit(config, maxLagSeconds, core.level.current() >= 4),
+        config: withSourceLimit(config, maxLagSeconds),
       }))
     refusePaused(standby)
     const commit = await states.publish(standby)
