@@ -4,7 +4,7 @@ import { serveBrowser } from '../../installer/browser/browser.command.ts'
 import { install } from '../../installer/install.command.ts'
 import { readConfig } from './config.ts'
 import { version } from './core/lib/version.ts'
-import { shutDownGuests } from './host/guest-shutdown/guest-shutdown.command.ts'
+import { shutDownGuests, shutDownGuestsFirst } from './host/guest-shutdown/guest-shutdown.command.ts'
 import { planUplink } from './host/management/uplink.command.ts'
 import { runConsole } from './host/menu/console.command.ts'
 import { serve } from './serve.ts'
@@ -65,7 +65,7 @@ async function main(): Promise<void> {
   }
   if (command === 'guests' && action === 'shutdown' && file === undefined) return await shutDownGuests()
   if (command === 'console' && action !== undefined && file === undefined) {
-    process.exitCode = await runConsole(action)
+    process.exitCode = await runConsole(action, shutDownGuestsFirst)
     return
   }
   if (command !== 'serve') {

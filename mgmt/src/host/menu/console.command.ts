@@ -13,7 +13,6 @@ import type { JournalEntry } from '../../system/systemd/journalctl.parse.ts'
 import { journalBackwards, journalFollow } from '../../system/systemd/journalctl.ts'
 import { failedUnits, powerOff, reboot, restartUnit } from '../../system/systemd/systemctl.ts'
 import { isOver } from '../changes/change.rules.ts'
-import { shutDownGuestsFirst } from '../guest-shutdown/guest-shutdown.command.ts'
 import { ManagementConfig } from '../management/management.schema.ts'
 import { ENABLED_MARK } from '../terminal/terminal.rules.ts'
 import { askService, ServiceDown } from './console.client.ts'
@@ -58,7 +57,7 @@ const lineOf = ({ realtime, fields }: JournalEntry) => {
   return `${at} ${fields.get('SYSLOG_IDENTIFIER') ?? ''}: ${fields.get('MESSAGE') ?? ''}`
 }
 
-function portsOn(tty: string, atScreen: boolean): MenuPorts {
+function portsOn(tty: string, atScreen: boolean, shutDownGuests: MenuPorts['shutDownGuests']): MenuPorts {
   const post = <T extends z.ZodType>(url: string, schema: T, body?: object) =>
     askService(SOCKET, ['POST', url], schema, body)
   const change = (id: string) => askService(SOCKET, ['GET', `/changes/${id}`], ConsoleChange)
@@ -117,7 +116,7 @@ function portsOn(tty: string, atScreen: boolean): MenuPorts {
       task: id => askService(SOCKET, ['GET', `/tasks/${id}`], ConsoleTask),
     },
     restartService: () => restartUnit(SERVICE, 180_000),
-    shutDownGuests: shutDownGuestsFirst,
+    shutDownGuests,
     powerOff,
     reboot,
     async lastLines() {
@@ -158,11 +157,11 @@ function withIdleTimeout(terminal: Terminal, leave: () => void): Terminal {
 }
 
 /** `limiquantixd console TTY`: the menu on this terminal. Returns the exit code, which may ask for a shell. */
-export async function runConsole(tty: string): Promise<number> {
+export async function runConsole(tty: string, shutDownGuests: MenuPorts['shutDownGuests']): Promise<number> {
   const input = new ReadStream(0)
   const terminal = withIdleTimeout(ttyTerminal(input, new WriteStream(1)), () => input.destroy())
   try {
-    const left = await menu(terminal, portsOn(tty, await isAtScreen()), error => error instanceof Gone)
+    const left = await menu(terminal, portsOn(tty, await isAtScreen(), shutDownGuests), error => error instanceof Gone)
     return left === 'shell' ? EXIT_SHELL : 0
   } catch (error) {
     if (!(error instanceof Gone)) throw error
