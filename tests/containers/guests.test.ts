@@ -38,6 +38,33 @@ function presetsStage(context: StageContext): void {
   })
 }
 
+function relationsStage(context: StageContext): void {
+  it('a source names its linked clones, and so does the volume that it leaves', async () => {
+    const { api } = context
+    const source = { name: 'gold', memoryMiB: 64, firmware: 'bios', tags: ['night'], disks: [{ sizeGiB: 1 }] }
+    await taskDone(api, await api.post('/api/v1/vms', source), TASK_MS)
+    const wanted = { name: 'gold-clone', linked: true, tags: [] }
+    await taskDone(api, await api.post('/api/v1/vms/gold/actions/clone', wanted), TASK_MS)
+    const [gold, clone] = [await context.vm('gold'), await context.vm('gold-clone')]
+    expect(clone.config.tags).toEqual([])
+    const linkedClones = [{ id: clone.id }]
+    expect(await api.get(`/api/v1/vms/${gold.id}/relations`)).toMatchObject({ linkedClones, snapshots: [{}] })
+    expect(await api.get(`/api/v1/vms/${clone.id}/relations`)).toMatchObject({ cloneSources: [{ id: gold.id }] })
+
+    const remove = async (path: string) =>
+      await taskDone(
+        api,
+        (await api.ok<{ taskId: string }>('DELETE', path, { headers: { 'if-match': '*' } })).body,
+        TASK_MS,
+      )
+    const volume = `/api/v1/volumes/${gold.config.disks[0]?.volumeId}`
+    await remove(`/api/v1/vms/${gold.id}?deleteVolumes=false`)
+    expect(await api.get(volume)).toMatchObject({ state: { attachedTo: null, linkedClones } })
+    await context.deleteVm(clone.id)
+    await remove(volume)
+  })
+}
+
 /** Operations of and on guests, beyond the first ones of a new user. */
 onContainer({
   title: 'guests',
@@ -47,6 +74,7 @@ onContainer({
   stages: [
     imagesStage,
     presetsStage,
+    relationsStage,
     devicesStage,
     clipboardStage,
     exchangeStage,
