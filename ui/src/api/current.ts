@@ -40,12 +40,15 @@ export function entryIn<Entry extends { id: string }>(list: readonly Entry[], ed
   throw deletedMeanwhile()
 }
 
-/** The same with the ETag of what has the list. */
+/** A part of what was read, with the ETag of the whole. */
+export const taggedPart = <Part extends object>({ etag }: { etag: string }, part: Part): Part => ({ ...part, etag })
+
+/** `entryIn`, with the ETag of what has the list. */
 export const taggedEntry = <Entry extends { id: string }>(
-  { etag }: { etag: string },
+  whole: { etag: string },
   list: readonly Entry[],
   edited: { id: string },
-): Entry => ({ ...entryIn(list, edited), etag })
+): Entry => taggedPart(whole, entryIn(list, edited))
 
 export const deletedMeanwhile = (): ApiFailure =>
   new ApiFailure(404, { code: 'not_found', message: 'Someone else has deleted this entry in the meantime.' })

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import type { Bmc, BmcTest, ClusterMember } from '../../../../../mgmt/api-types.ts'
 import { api, getTagged } from '../../../api/client.ts'
+import { taggedPart } from '../../../api/current.ts'
 import { fieldErrors } from '../../../api/errors.ts'
 import { FormDialog } from '../../../components/FormDialog.tsx'
 import { useAction } from '../../../components/useAction.ts'
@@ -98,8 +99,8 @@ export function BmcDialog({ member: { id, name }, saved, onClose }: Props) {
   const save = useForm({
     resource: { saved },
     async read() {
-      const { items, etag } = await getTagged('/cluster/bmcs')
-      return { saved: items.find(({ hostId }) => hostId === id), etag }
+      const all = await getTagged('/cluster/bmcs')
+      return taggedPart(all, { saved: all.items.find(({ hostId }) => hostId === id) })
     },
     toDraft: ({ saved }) => formOf(saved),
     async save(draft, { ifMatch }) {

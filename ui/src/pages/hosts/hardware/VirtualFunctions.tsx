@@ -1,6 +1,7 @@
 import type { Host, Inventory } from '../../../../../mgmt/api-types.ts'
 import { useDenied } from '../../../api/can.ts'
 import { api, getTagged } from '../../../api/client.ts'
+import { taggedPart } from '../../../api/current.ts'
 import { queries } from '../../../api/queries.ts'
 import { CopyAs } from '../../../components/copy-as/CopyAs.tsx'
 import { FormError } from '../../../components/FormError.tsx'
@@ -20,8 +21,8 @@ function Row({ host, device }: { host: Host; device: Device }) {
   const form = useForm({
     resource: device,
     async read() {
-      const { pci, etag } = await getTagged('/hosts/{id}/hardware', { params })
-      return { ...(pci.find(each => each.address === address) ?? device), etag }
+      const all = await getTagged('/hosts/{id}/hardware', { params })
+      return taggedPart(all, all.pci.find(each => each.address === address) ?? device)
     },
     toDraft: ({ virtualFunctions }) => ({ count: String(virtualFunctions?.present ?? 0) }),
     save: ({ count }, { ifMatch }) =>
