@@ -106,10 +106,16 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   const released: Simulation['released'] = async (operation, signal) => {
     while (isHeld(operation)) await delay(HOLD_POLL_MS, undefined, { signal })
   }
-  const vms = createSimVmDriver({ chaosPercent, ...files, midway: signal => released('migration', signal) })
+  const stepMs = sim.instant ? 0 : 200
+  const vms = createSimVmDriver({
+    chaosPercent,
+    ...(sim.instant && { delayMs: 0 }),
+    ...files,
+    midway: signal => released('migration', signal),
+  })
   const nameOf = nameIn(store, [volumeKind, uploadKind, imageKind])
   const makePool = (root: string, capacityBytes: number) =>
-    createSimPool({ root, capacityBytes, chaosPercent, stepMs: 200, nameOf })
+    createSimPool({ root, capacityBytes, chaosPercent, stepMs, nameOf })
   const pool = makePool(poolDir, Math.ceil(2 + sim.seed / 100) * TIB)
   const sharedPool = makePool(join(poolDir, 'shared'), 8 * TIB)
 
@@ -124,7 +130,7 @@ export function createSimulation({ sim, poolDir, stateDir }: Config, version: st
   }
   const poolTypes = simPoolTypes({
     root: join(poolDir, 'pools'),
-    stepMs: 200,
+    stepMs,
     nameOf,
     disks,
     volumeGroups,

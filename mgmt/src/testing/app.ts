@@ -44,6 +44,8 @@ export interface TestAppOptions {
   validateResponses?: boolean
   /** Simulates one host of this name instead of three. */
   host?: string
+  /** Simulated pools and hypervisors take no time. */
+  instant?: boolean
   /** How long a simulated host takes to reboot. */
   rebootMs?: number
   /** Listens on these ports of the loopback interface, with TLS, and finds etcd in `tools`. */
@@ -63,7 +65,13 @@ export async function testApp(options: TestAppOptions = {}): Promise<TestApp> {
   const settings = { ...defaults, validateResponses, uiDir: null, updateKeyFile: join(directory, 'update.pub') }
   const config = await readConfig(undefined, {
     ...settings,
-    sim: { ...defaults.sim, live, ...(host && { hosts: [host] }), ...(rebootMs && { rebootMs }) },
+    sim: {
+      ...defaults.sim,
+      live,
+      instant: options.instant ?? false,
+      ...(host && { hosts: [host] }),
+      ...(rebootMs && { rebootMs }),
+    },
     cluster: { ...defaults.cluster, ...(listen && { ports: listen.ports, tools: listen.tools }) },
   })
   const deps = await createDeps(config, pino({ level: process.env.LOG_LEVEL ?? 'silent' }))

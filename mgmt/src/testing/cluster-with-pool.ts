@@ -10,8 +10,11 @@ type Method = 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE'
 const poolsOf = ({ deps }: TestHost) => join(deps.config.poolDir, 'pools')
 
 /** Hosts of one cluster with a shared pool, so that VMs can move between them. Requests go to the first one. */
-export async function clusterWithPool(names: readonly [string, ...string[]]) {
-  const cluster = await testCluster(names)
+export async function clusterWithPool(
+  names: readonly [string, ...string[]],
+  options?: Parameters<typeof testCluster>[1],
+) {
+  const cluster = await testCluster(names, options)
   const [first, ...others] = cluster.hosts
   if (first === undefined) throw new Error('a cluster needs a host')
   const headers = await first.token('administrator')

@@ -51,7 +51,7 @@ export interface TestHost extends TestApp {
  */
 export async function testCluster(
   names: readonly string[],
-  options: Pick<TestAppOptions, 'seed' | 'tls' | 'validateResponses'> = {},
+  options: Pick<TestAppOptions, 'seed' | 'instant' | 'tls' | 'validateResponses'> = {},
 ) {
   const shared = openSqliteStore(':memory:')
   const store: Store = { ...shared, close: async () => {} }

@@ -20,7 +20,7 @@ export const ANY_LOSS = `acceptLoss=${LossKind.options}`
  * | `named` | by id | by id | shared | a replica, and the setting `protected` |
  */
 export async function protectedVms() {
-  const cluster = await clusterWithPool(['alpha', 'bravo'])
+  const cluster = await clusterWithPool(['alpha', 'bravo'], { instant: true, validateResponses: false })
   const [alpha, bravo] = cluster.hosts
   if (alpha === undefined || bravo === undefined) throw new Error('a host is missing')
   const api = apiClient(alpha, await alpha.token('administrator'))
@@ -57,7 +57,6 @@ export async function protectedVms() {
     project: (await created(api, '/projects', { name: 'other' })).id,
     target: await run('/backup-targets', { name: 'vault', location, passphrase }),
   }
-  await succeed('PATCH', '/projects/other', { networkIds: [ids.bridged], poolIds: [ids.shared, ids.encrypted] })
 
   const options = { hasBackups: true }
   const createVm = async (name: string, poolId: string, protect: (path: string) => Promise<unknown>) => {
@@ -78,6 +77,7 @@ export async function protectedVms() {
 
   /** Creates whatever is missing. */
   const build = async () => {
+    await succeed('PATCH', '/projects/other', { networkIds: [ids.bridged], poolIds: [ids.shared, ids.encrypted] })
     await ensure('/folders', 'production', { parentId: null })
     await ensure('/folders', 'databases', { parentId: 'production' })
     await ensure('/folders', 'attic', { parentId: null })

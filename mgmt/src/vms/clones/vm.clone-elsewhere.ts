@@ -4,7 +4,7 @@ import type { Requestor } from '../../core/api/ports.ts'
 import { readKind } from '../../core/kinds/kind-reader.ts'
 import { accepting, checkLoss } from '../../core/loss/check-loss.ts'
 import type { Task } from '../../core/tasks/task.schema.ts'
-import { copyOfVolume } from '../../protection/intent.rules.ts'
+import { copyOfVm, copyOfVolume } from '../../protection/intent.rules.ts'
 import { poolKind } from '../../storage/storage.kind.ts'
 import type { MigrationService } from '../migration/index.ts'
 import { startForUser } from '../power/vm.power.ts'
@@ -35,6 +35,8 @@ export async function cloneTo(
     throw new ApiError('invalid_request', 'Specify either a host or spread, not both.', {
       details: { hostId: 'not with spread' },
     })
+  const { tags } = wanted
+  if (tags) checkLoss({ changes: [copyOfVm(original.id, { ...original, config: { ...original.config, tags } })] })
   if (!spread && (hostId ?? original.hostId) === original.hostId)
     return await cloneVm(context, snapshots, original, wanted, by)
   const { snapshotId, poolId, start } = wanted
