@@ -89,6 +89,7 @@ export const EXCEPTIONS: Record<string, Exception> = {
   },
   '/replications/{id}': { holds: 'the replica and its recovery points' },
   '/security-groups/{id}': { emptiedFirst: ['vmIds', 'tags'] },
+  '/settings/memory': { settings: { limitPercent: { resetsTo: 100 } } },
   '/settings/proxy': { without: ['hasPassword'] },
   '/sites/{id}': {
     settings: { name: { required: true, description: 'identifies the site' }, formerSite: { option: true } },

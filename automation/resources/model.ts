@@ -65,6 +65,8 @@ export interface Setting extends Field {
   /** It tells the client how to proceed, and is no property of the resource. */
   option?: boolean
   growsOnly?: boolean
+  /** What Terraform sends when the argument is removed, where `null` is not the host's default. */
+  resetsTo?: unknown
 }
 
 export interface Resource {

@@ -84,6 +84,12 @@ it('gives a new clone other tags than the one that has its source backed up, and
   expect((await api.get<Vm>('/api/v1/vms/golden')).state.power).toBe('running')
 })
 
+it('returns to the default memory limit when the argument is removed, and not to none', async () => {
+  const settings = await created('memory_settings', { limit_percent: 150 })
+  await (await settings.plan({})).apply()
+  expect(await api.get('/api/v1/settings/memory')).toMatchObject({ limitPercent: 100 })
+})
+
 it('plans no change for what the previous release has created with other defaults', async () => {
   const released = await releasedProvider(PREVIOUS)
   const configs = {

@@ -45,6 +45,6 @@ export function updateOf({ settings, updateMethod }: Resource, { wanted, changed
   const values = fields.map(each => [each.key, (each.from && !changed.includes(each) ? current : wanted)[each.key]])
   const resets = fields
     .filter(each => changed.includes(each) && wanted[each.key] === UNKNOWN && !each.wrapped)
-    .map(({ key, nullable }) => [key, nullable ? null : []])
+    .map(({ key, nullable, resetsTo }) => [key, resetsTo ?? (nullable ? null : [])])
   return { ...requestOf(fields, Object.fromEntries(values)), ...Object.fromEntries(resets) }
 }
