@@ -84,6 +84,14 @@ it('gives a new clone other tags than the one that has its source backed up, and
   expect((await api.get<Vm>('/api/v1/vms/golden')).state.power).toBe('running')
 })
 
+it('only replaces a volume if the loss of its data is accepted', async () => {
+  const config = { name: 'archive', size_bytes: 2 ** 30 }
+  const volume = await created('volume', config)
+  const thick = { ...config, provisioning: 'thick' }
+  expect((await volume.plan(thick)).errors.join()).toContain('That would delete its data')
+  expect((await volume.plan({ ...thick, accept_loss: ['data'] })).action).toBe('replace')
+})
+
 it('returns to the default memory limit when the argument is removed, and not to none', async () => {
   const settings = await created('memory_settings', { limit_percent: 150 })
   await (await settings.plan({})).apply()

@@ -156,13 +156,6 @@ describe('a replacement', () => {
     expect(await exists(`volumes/${first}`)).toBe(false)
   })
 
-  it('of a volume needs the loss to be accepted', async () => {
-    const volume = await resource('volume', { name: 'archive', size_bytes: 2 ** 30 })
-    await volume.apply({})
-    expect(await volume.refusal({ image_id: 'next' })).toContain('That would delete its data')
-    expect((await volume.plan({ image_id: 'next', ...ACCEPTED })).action).toBe('replace')
-  })
-
   it('is not needed to rename a disk, and removing one needs the loss to be accepted', async () => {
     const web = await vm('renaming')
     await web.apply({ disks: [root, data] })
